@@ -30,9 +30,13 @@ pub fn fingerprint<T: Hash + ?Sized>(value: &T) -> Fingerprint {
 /// it. The value is the same on every thread and in every process, but only within one build.
 #[inline]
 pub(crate) fn quick_fingerprint<T: Hash + ?Sized>(value: &T) -> Quick {
-    let mut written = Written { word: 0, filled: 0, lanes: [KEYS.0, KEYS.1], large: 0 };
+    let mut written = Written { one: KEYS.0, two: KEYS.1, large: 0, words: 0 };
     value.hash(&mut written);
-    Quick { is_doubtful: written.large >> 40 != 0, print: written.fingerprint() }
+    Quick {
+        is_doubtful: written.large >> 40 != 0,
+        words: written.words,
+        print: written.fingerprint(),
+    }
 }
 
 /// A fingerprint computed by `quick_fingerprint`.
@@ -44,112 +48,105 @@ pub(crate) struct Quick {
     /// types rarely write a number of more than 40 bits, so such a number counts as a sign of these
     /// containers.
     pub(crate) is_doubtful: bool,
+    /// Number of words that were hashed, as a measure of the value's size.
+    pub(crate) words: usize,
 }
 
-/// Hasher that collects the written bits in words of 64 bits, and mixes each word into two hashes. Each
-/// hash multiplies to 128 bits and folds the result, as wyhash and foldhash do, with its own odd factor.
+/// Hasher that mixes each written number into two hashes. Each hash multiplies to 128 bits and folds the result, as
+/// wyhash and foldhash do, with its own odd factor. Small numbers are not collected into words first: the branches
+/// for this would take longer than the multiplications.
 struct Written {
-    /// Bits that do not fill a word yet.
-    word: u64,
-    filled: u32,
-    lanes: [u64; 2],
-    /// Bitwise OR of all 64-bit numbers that did not fit into a single byte. The highest bit that is set shows
-    /// how long the longest of these numbers is, which decides [`Quick::is_doubtful`].
+    one: u64,
+    two: u64,
+    /// Bitwise OR of all 64-bit numbers. The highest bit that is set shows how long the longest of these numbers
+    /// is, which decides [`Quick::is_doubtful`].
     large: u64,
+    words: usize,
 }
 
-const FACTORS: [u64; 2] = [0x9e37_79b9_7f4a_7c15, 0xd6e8_feb8_6659_fd93];
+const FACTORS: (u64, u64) = (0x9e37_79b9_7f4a_7c15, 0xd6e8_feb8_6659_fd93);
 
 #[inline(always)]
 fn folded(a: u64, b: u64) -> u64 {
-    let product = u128::from(a) * u128::from(b);
+    let product = (a as u128).wrapping_mul(b as u128);
     product as u64 ^ (product >> 64) as u64
 }
 
+// These methods convert with `as` and use no iterators, because most tests are built without optimisation. There,
+// every call of a small function takes longer than the multiplications.
 impl Written {
     #[inline(always)]
     fn mix(&mut self, word: u64) {
-        let [one, two] = self.lanes;
-        self.lanes = [folded(one ^ word, FACTORS[0]), folded(two ^ word, FACTORS[1])];
+        self.words += 1;
+        self.one = folded(self.one ^ word, FACTORS.0);
+        self.two = folded(self.two ^ word, FACTORS.1);
     }
 
-    /// Adds a number that is `bits` bits long, at most 64.
     #[inline(always)]
-    fn put(&mut self, number: u64, bits: u32) {
-        self.word |= number << self.filled;
-        self.filled += bits;
-        if self.filled >= u64::BITS {
-            self.mix(self.word);
-            self.filled -= u64::BITS;
-            // Begins the next word with the bits that did not fit into this one.
-            self.word = number.unbounded_shr(bits - self.filled);
-        }
-    }
-
-    /// Adds a 64-bit number, in a single byte if it is small. Most are small, because derived `Hash`
-    /// implementations write the discriminants of variants and the lengths of collections as 64-bit numbers.
-    #[inline(always)]
-    fn put_word(&mut self, number: u64) {
-        if number < 0xff {
-            self.put(number, 8);
-        } else {
-            self.large |= number;
-            self.put(0xff, 8);
-            self.put(number, 64);
-        }
-    }
-
-    #[inline]
-    fn fingerprint(mut self) -> Fingerprint {
-        self.mix(self.word);
-        self.mix(u64::from(self.filled));
+    fn fingerprint(self) -> Fingerprint {
         // Mixes the two hashes once more, so that each bit of the result depends on each bit of the
         // last word.
-        let [one, two] = self.lanes;
+        let Written { one, two, .. } = self;
         let (high, low) =
-            (folded(one, two | 1) ^ one, folded(two, FACTORS[0]) ^ one.rotate_left(32));
-        Fingerprint::from(high) << 64 | Fingerprint::from(low)
+            (folded(one, two | 1) ^ one, folded(two, FACTORS.0) ^ one.rotate_left(32));
+        (high as Fingerprint) << 64 | low as Fingerprint
     }
 }
 
 impl Hasher for Written {
-    fn write(&mut self, bytes: &[u8]) {
-        let mut words = bytes.chunks_exact(8);
-        for word in &mut words {
-            self.put(u64::from_le_bytes(word.try_into().expect("eight bytes")), 64);
+    #[inline]
+    fn write(&mut self, mut bytes: &[u8]) {
+        while let [a, b, c, d, e, f, g, h, rest @ ..] = bytes {
+            self.mix(u64::from_le_bytes([*a, *b, *c, *d, *e, *f, *g, *h]));
+            bytes = rest;
         }
-        words.remainder().iter().for_each(|byte| self.put(u64::from(*byte), 8));
+        // Reads the last bytes without a loop, some of them twice, and adds their number in the highest byte.
+        let last = match *bytes {
+            [] => return,
+            [a, b, c, d, ..] => {
+                let [.., x, y, z] = *bytes else { return };
+                u64::from_le_bytes([a, b, c, d, x, y, z, 0])
+            }
+            [a, .., z] => a as u64 | (bytes[1] as u64) << 8 | (z as u64) << 16,
+            [a] => a as u64,
+        };
+        self.mix(last | (bytes.len() as u64) << 56);
     }
 
     #[inline(always)]
     fn write_u8(&mut self, number: u8) {
-        self.put(u64::from(number), 8);
+        self.mix(number as u64);
     }
 
     #[inline(always)]
     fn write_u16(&mut self, number: u16) {
-        self.put(u64::from(number), 16);
+        self.mix(number as u64);
     }
 
     #[inline(always)]
     fn write_u32(&mut self, number: u32) {
-        self.put(u64::from(number), 32);
+        self.mix(number as u64);
     }
 
     #[inline(always)]
     fn write_u64(&mut self, number: u64) {
-        self.put_word(number);
+        self.large |= number;
+        self.mix(number);
     }
 
     #[inline(always)]
     fn write_usize(&mut self, number: usize) {
-        self.put_word(number as u64);
+        self.write_u64(number as u64);
     }
 
     #[inline(always)]
     fn write_isize(&mut self, number: isize) {
-        // Maps small negative numbers to small unsigned ones, which need a single byte.
-        self.put_word((number << 1 ^ number >> (isize::BITS - 1)) as u64);
+        self.mix(number as u64);
+    }
+
+    #[inline(always)]
+    fn write_i64(&mut self, number: i64) {
+        self.mix(number as u64);
     }
 
     fn finish(&self) -> u64 {

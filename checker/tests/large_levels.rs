@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use crate::common::{compare, oracle, search, summary};
-use checker::Options;
+use checker::{Limits, Options};
 use stateright::{Model, Property};
 
 /// Model of six counters that only grow, each up to 5. A state has one successor for each counter that
@@ -64,8 +64,11 @@ impl Model for Counters {
     }
 }
 
+/// Returns options with a limit on memory that is never reached. With such a limit, a search also recomputes the
+/// states of levels of medium size.
 fn options(threads: usize) -> Options {
-    Options { threads, keep_going: true, ..Options::default() }
+    let limits = Limits { memory: Some(1 << 40), ..Limits::default() };
+    Options { threads, keep_going: true, limits, ..Options::default() }
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::hash::Hash;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
-use crate::common::{Random, Table, oracle};
+use crate::common::{Random, Table, compare, oracle, slow_test_sample, summary};
 use checker::{CheckerBuilder, Engine, Quorate};
 use stateright::{
     Checker, HasDiscoveries, Model, PathRecorder, Property, Representative, StateRecorder,
@@ -318,4 +318,82 @@ fn limits_that_only_quorate_offers_apply_to_every_spawn_method() {
     (table.bad, table.ugly, table.good) = ([1].into(), [2].into(), [20].into());
     let all = table.quorate().keep_going().spawn_bfs().join();
     assert_eq!((all.unique_state_count(), all.discoveries().len()), (400, 3));
+}
+
+#[test]
+fn a_model_without_initial_states_ends_as_in_stateright() {
+    let mut outside = Table::chain(3);
+    outside.outside.insert(0);
+    for table in [Table::default(), outside] {
+        let theirs = table.clone().checker().spawn_dfs().join();
+        let ours = || table.clone().quorate();
+        let searches = [
+            ours().spawn_bfs(),
+            ours().spawn_dfs(),
+            ours().max_depth(3).spawn_bfs(),
+            ours().spawn_simulation(0, UniformChooser),
+        ];
+        for checking in searches.map(Checker::join) {
+            assert_eq!(answers(&checking), answers(&theirs));
+            checking.assert_no_discovery("not bad");
+            let remark =
+                "the model has no initial state within its boundary, so no property was evaluated";
+            assert_eq!(checking.remarks(), [remark]);
+        }
+    }
+}
+
+/// After its first block of states, a search hands the others over to the breadth-first engine, in the middle of
+/// a level.
+#[test]
+fn a_search_that_is_handed_over_agrees_with_the_oracle() {
+    for seed in slow_test_sample::seeds("searches that are handed over", 60, 4) {
+        let table = Table::random(&mut Random::new(seed), 1_600 + 100 * seed as usize);
+        let truth = oracle(&table);
+        let reports = [1, 2].map(|threads| {
+            let mut checking = table.clone().quorate().threads(threads).keep_going().spawn_bfs();
+            checking.wait().clone().expect("a report")
+        });
+        if truth.distinct > 0 {
+            compare(&reports[0], &truth, &seed);
+        }
+        assert_eq!(summary(&reports[0]), summary(&reports[1]), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_search_finds_a_shortest_path_on_both_sides_of_its_first_block() {
+    // Tries states on both sides of the 1,500th one.
+    for state in (0..3_600).step_by(37) {
+        let mut table = Table::square(60);
+        table.bad.insert(state);
+        let shortest = table.clone().quorate().report().expect("a report");
+        let shortest = shortest.counterexample().expect("a violation").1.len();
+        let search = table.quorate().threads(2).finish_when(HasDiscoveries::AnyFailures);
+        let path = search.spawn_bfs().join().assert_any_discovery("not bad");
+        assert_eq!((*path.last_state(), path.into_actions().len()), (state, shortest));
+    }
+}
+
+#[test]
+fn a_search_that_keeps_going_expands_a_state_that_shows_every_property() {
+    let mut table = Table::chain(10);
+    (table.bad, table.ugly, table.good) = ([3].into(), [3].into(), [3].into());
+    let search = || table.clone().quorate().keep_going();
+    for checking in [search().spawn_bfs(), search().spawn_dfs()] {
+        assert_eq!(checking.join().unique_state_count(), 10);
+    }
+}
+
+#[test]
+fn coverage_is_counted_together_with_a_setting_of_stateright() {
+    let mut checking = Table::chain(10).quorate().target_max_depth(20).coverage().spawn();
+    let report = checking.wait().as_ref().expect("a report");
+    assert_eq!(report.coverage.iter().map(|(_, times)| times).sum::<u64>(), 9);
+}
+
+#[test]
+fn the_builder_has_the_name_that_it_has_in_stateright_and_keeps_its_old_one() {
+    let old: checker::Search<Table> = builder(2);
+    assert!(std::any::type_name_of_val(&old).contains("::CheckerBuilder<"));
 }

@@ -18,7 +18,7 @@ use stateright::report::{ReportData, ReportDiscovery, Reporter};
 use stateright::{Checker, Expectation, Model, Path};
 
 use super::Outcome;
-use super::incomplete_search_warning::remark;
+use super::remarks::{print_remarks, remark};
 use super::sendable_result::{OpenedResult, SendableResult};
 use crate::search::{Cut, Progress, PropertyReport, PropertyVerdict, Report, Watch, guarded};
 
@@ -68,6 +68,9 @@ where
             let result =
                 guarded(|| search(&its_model, &its.watch)).unwrap_or_else(SendableResult::failed);
             let error = result.error().map(ToString::to_string);
+            if error.is_none() {
+                print_remarks(&its.watch);
+            }
             *its.result.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
             if let Some(error) = error {
                 // Passes the error to callers that join the thread themselves. Unlike a panic,
@@ -99,6 +102,12 @@ impl<M: Model> Checking<M> {
     /// done, unless it had already ended.
     pub fn interrupt(&self) {
         self.shared.watch.interrupt();
+    }
+
+    /// Returns the remarks that the search prints on stderr when it ends, for example that it had to begin again
+    /// because states that are equal behave differently.
+    pub fn remarks(&self) -> Vec<String> {
+        self.shared.watch.remarks()
     }
 
     /// Returns the result of the search, or `None` while the search runs.

@@ -10,12 +10,15 @@ use super::{Opaque, Plain};
 use crate::search::{Cut, Engine, Options, StaterightSettings};
 
 /// A search that has not begun: a model, and the settings of the search. The methods `spawn_bfs`,
-/// `spawn_dfs`, `spawn_simulation`, `spawn` and `report` begin the search. [`Search`] itself has
+/// `spawn_dfs`, `spawn_simulation`, `spawn` and `report` begin the search. [`CheckerBuilder`] itself has
 /// them for actor systems, and [`Plain`] has them for all other models.
+///
+/// This type takes the place of [`stateright::CheckerBuilder`]. If the compiler expects one of the two and finds the
+/// other, import `CheckerBuilder` from this crate and not from stateright.
 #[must_use = "nothing is explored before `report` or one of the `spawn` methods is called"]
-pub struct Search<M: Model, K = Opaque>(pub(super) Plain<M, K>);
+pub struct CheckerBuilder<M: Model, K = Opaque>(pub(super) Plain<M, K>);
 
-impl<M: Model, K> Deref for Search<M, K> {
+impl<M: Model, K> Deref for CheckerBuilder<M, K> {
     type Target = Plain<M, K>;
 
     fn deref(&self) -> &Plain<M, K> {
@@ -23,9 +26,9 @@ impl<M: Model, K> Deref for Search<M, K> {
     }
 }
 
-impl<M: Model, K> Search<M, K> {
+impl<M: Model, K> CheckerBuilder<M, K> {
     pub(super) fn new(model: M, knowledge: K) -> Self {
-        Search(Plain {
+        CheckerBuilder(Plain {
             model: Arc::new(model),
             knowledge,
             options: Options::default(),
@@ -54,7 +57,7 @@ impl<M: Model, K> Search<M, K> {
     }
 
     /// Ends the search after this wall-clock time. Assertions then fail, because the search is incomplete. With
-    /// [`timeout`](Search::timeout) instead of this method, they judge the states that were explored, and can
+    /// [`timeout`](CheckerBuilder::timeout) instead of this method, they judge the states that were explored, and can
     /// pass.
     pub fn time_limit(mut self, time: Duration) -> Self {
         self.0.options.limits.time = Some(time);
@@ -63,7 +66,7 @@ impl<M: Model, K> Search<M, K> {
 
     /// Ends the search when it has found more distinct states than this. In random walks, each visited state
     /// counts, even if it was visited before. Assertions then fail, because the search is incomplete. With
-    /// [`target_state_count`](Search::target_state_count) instead of this method, they judge the states that
+    /// [`target_state_count`](CheckerBuilder::target_state_count) instead of this method, they judge the states that
     /// were explored, and can pass.
     pub fn max_states(mut self, states: u64) -> Self {
         self.0.options.limits.states = Some(states);
@@ -115,7 +118,7 @@ impl<M: Model, K> Search<M, K> {
 }
 
 /// Settings with the names and the meaning that they have in stateright.
-impl<M: Model, K> Search<M, K> {
+impl<M: Model, K> CheckerBuilder<M, K> {
     fn like_stateright(mut self, change: impl FnOnce(&mut StaterightSettings<M>)) -> Self {
         change(&mut self.0.settings);
         self.0.is_like_stateright = true;
@@ -155,7 +158,7 @@ impl<M: Model, K> Search<M, K> {
         self.symmetry_fn(Representative::representative)
     }
 
-    /// Does the same as [`symmetry`](Search::symmetry), with a function that returns the
+    /// Does the same as [`symmetry`](CheckerBuilder::symmetry), with a function that returns the
     /// representative of a state.
     pub fn symmetry_fn(self, representative: fn(&M::State) -> M::State) -> Self {
         self.like_stateright(|settings| settings.representative = Some(representative))

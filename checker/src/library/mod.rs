@@ -20,20 +20,20 @@
 //! Clock.quorate().threads(2).spawn_bfs().join().assert_properties();
 //! ```
 //!
-//! [`Search`] collects the settings of a search. Afterwards it either blocks and returns a [`Report`], or
+//! [`CheckerBuilder`] collects the settings of a search. Afterwards it either blocks and returns a [`Report`], or
 //! becomes a [`Checking`], which is a [`stateright::Checker`]. This module explores no states itself, but calls
 //! the functions of [`mod@crate::search`]. `docs/stateright.md` explains the library to its users.
 //!
 //! A search of an [`ActorModel`](stateright::actor::ActorModel) stores the components of a state (the states of the
 //! actors, the messages and the history) separately. A search of any other model stores each state as a whole. A
-//! single method cannot do both, because Rust has no specialization. Therefore [`Search`] itself has the methods
-//! that begin a search of an actor system (`search_actor_model.rs`). [`Plain`], to which `Search` dereferences, has
+//! single method cannot do both, because Rust has no specialization. Therefore [`CheckerBuilder`] itself has the methods
+//! that begin a search of an actor system (`search_actor_model.rs`). [`Plain`], to which `CheckerBuilder` dereferences, has
 //! methods of the same names for all models (`search_any_model.rs`). The compiler uses these if it finds no suitable
-//! method in `Search`.
+//! method in `CheckerBuilder`.
 
 mod background_search;
 mod builder;
-mod incomplete_search_warning;
+mod remarks;
 mod search_actor_model;
 mod search_any_model;
 mod sendable_result;
@@ -44,7 +44,7 @@ use std::sync::Arc;
 use stateright::Model;
 
 pub use self::background_search::Checking;
-pub use self::builder::Search;
+pub use self::builder::CheckerBuilder;
 pub use self::search_actor_model::QuorateActors;
 pub use self::search_any_model::Plain;
 use crate::search::{Options, Report, SearchError, Watch};
@@ -52,8 +52,8 @@ use crate::search::{Options, Report, SearchError, Watch};
 /// Result of a search: a report, or the reason why there is none.
 pub type Outcome<M> = Result<Report<<M as Model>::State, <M as Model>::Action>, SearchError>;
 
-/// stateright's name for a [`Search`], for functions that take or return one.
-pub type CheckerBuilder<M> = Search<M>;
+/// Old name of [`CheckerBuilder`], kept for programs that still use it.
+pub type Search<M, K = Opaque> = CheckerBuilder<M, K>;
 
 /// Adds the method [`quorate`](Quorate::quorate), which returns a search by Quorate, to every model of
 /// stateright.
@@ -61,8 +61,8 @@ pub trait Quorate: Model + Sized {
     /// Returns a search of this model with the default options: Quorate's breadth-first engine, all cores, no
     /// limits. The search stores each state as a whole, except for an [`ActorModel`](stateright::actor::ActorModel),
     /// whose actors, messages and history it stores separately.
-    fn quorate(self) -> Search<Self> {
-        Search::new(self, Opaque)
+    fn quorate(self) -> CheckerBuilder<Self> {
+        CheckerBuilder::new(self, Opaque)
     }
 }
 

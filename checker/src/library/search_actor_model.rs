@@ -9,7 +9,8 @@ use stateright::Model;
 use stateright::actor::{Actor, ActorModel};
 
 use super::background_search::Checking;
-use super::builder::Search;
+use super::builder::CheckerBuilder;
+use super::remarks::with_remarks;
 use super::sendable_result::SendableResult;
 use super::{Knowledge, Opaque, Outcome};
 use crate::search::{
@@ -22,8 +23,8 @@ use crate::search::{
 /// or only the states of the actors. `S` is the type of an actor's state, `H` the type of the history.
 pub trait QuorateActors<S, H>: Model + Sized {
     /// Returns a search of this actor system with the default options.
-    fn quorate_actors(self) -> Search<Self, Declared<S, H>> {
-        Search::new(self, Declared::default())
+    fn quorate_actors(self) -> CheckerBuilder<Self, Declared<S, H>> {
+        CheckerBuilder::new(self, Declared::default())
     }
 }
 
@@ -79,7 +80,7 @@ mod sealed {
 
 /// Begins searches of actor systems. They store the components of a state separately: the states of the actors, the
 /// messages and the history.
-impl<A, C, H, K> Search<ActorModel<A, C, H>, K>
+impl<A, C, H, K> CheckerBuilder<ActorModel<A, C, H>, K>
 where
     A: SharedActor + 'static,
     C: Clone + Send + Sync + 'static,
@@ -109,7 +110,8 @@ where
     /// # Errors
     /// See [`SearchError`](crate::SearchError).
     pub fn report(&self) -> Outcome<ActorModel<A, C, H>> {
-        search_actors(&self.model, &self.knowledge.declared(), &self.options, &Watch::new())
+        let declared = self.knowledge.declared();
+        with_remarks(|watch| search_actors(&self.model, &declared, &self.options, watch))
     }
 
     /// Begins the search on its own thread; see [`Plain::spawn`](super::Plain::spawn).
@@ -149,7 +151,7 @@ where
     }
 }
 
-impl<A, C, H> Search<ActorModel<A, C, H>, Declared<A::State, H>>
+impl<A, C, H> CheckerBuilder<ActorModel<A, C, H>, Declared<A::State, H>>
 where
     A: Actor<Msg: Ord, Timer: Ord>,
     H: Clone + Debug + Hash,

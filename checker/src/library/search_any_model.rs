@@ -8,12 +8,13 @@ use std::sync::Arc;
 use stateright::{Checker, Chooser, Model};
 
 use super::background_search::Checking;
+use super::remarks::with_remarks;
 use super::sendable_result::SendableResult;
 use super::stateright_explorer_adapter::SharedModel;
 use super::{Knowledge, Opaque, Outcome};
 use crate::search::{Cut, Engine, Options, StaterightSettings, Watch, search, search_as, simulate};
 
-/// A [`Search`](super::Search) of a model about which nothing is known except its methods. States
+/// A [`CheckerBuilder`](super::CheckerBuilder) of a model about which nothing is known except its methods. States
 /// are stored whole, and each property is evaluated in every state.
 pub struct Plain<M: Model, K = Opaque> {
     pub(super) model: Arc<M>,
@@ -41,7 +42,7 @@ where
 
 impl<M: Model, K> Plain<M, K> {
     /// Returns the options of a search that runs in the background. Such a search ends when every property has
-    /// a discovery, unless the caller has called [`keep_going`](super::Search::keep_going).
+    /// a discovery, unless the caller has called [`keep_going`](super::CheckerBuilder::keep_going).
     pub(super) fn options_of_spawned(&self) -> Options {
         Options { until_all_shown: !self.options.keep_going, ..self.options.clone() }
     }
@@ -63,7 +64,7 @@ where
     /// # Errors
     /// See [`SearchError`](crate::SearchError).
     pub fn report(&self) -> Outcome<M> {
-        self.knowledge.search(&self.model, &self.options, &Watch::new())
+        with_remarks(|watch| self.knowledge.search(&self.model, &self.options, watch))
     }
 }
 
@@ -75,7 +76,7 @@ where
     K: Knowledge<M> + Clone,
 {
     /// Begins the search on its own thread. The search ends when every reachable state was visited,
-    /// when every property has a discovery (unless [`keep_going`](super::Search::keep_going) was
+    /// when every property has a discovery (unless [`keep_going`](super::CheckerBuilder::keep_going) was
     /// called), or at a limit.
     ///
     /// # Panics
@@ -83,7 +84,12 @@ where
     #[must_use = "dropping the returned `Checking` stops the search; call `join` or `report` to wait for its end"]
     pub fn spawn(&self) -> Checking<M> {
         if self.is_like_stateright {
-            return self.begin(false);
+            // Sends the actions themselves, unlike `spawn_bfs`, so that the report keeps its coverage.
+            let (options, settings) = self.in_order(false);
+            let search = move |model: &Arc<M>, watch: &Watch| {
+                SendableResult::new(search_as(model, &options, &settings, watch))
+            };
+            return Checking::begin(&self.model, &self.targets, search);
         }
         let (knowledge, options) = (self.knowledge.clone(), self.options_of_spawned());
         let search = move |model: &Arc<M>, watch: &Watch| {
@@ -135,7 +141,7 @@ where
     }
 
     /// Begins random walks on their own threads. They end at a limit, or when every property has a
-    /// discovery, or as [`finish_when`](super::Search::finish_when) says.
+    /// discovery, or as [`finish_when`](super::CheckerBuilder::finish_when) says.
     ///
     /// # Panics
     /// If the operating system provides no thread.

@@ -6,14 +6,19 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use derive_where::derive_where;
+use stateright::Model;
 use stateright::actor::{Actor, ActorModel, ActorModelAction, ActorModelState};
 
+use super::actor_fingerprint::actor_fingerprint;
+use super::finish_condition::Plan;
 use super::interned::{ActorModelMachine, Reading, SharedActor, is_tester};
 use super::options::Options;
 use super::report::Report;
+use super::stateright_order::{Next, Pause};
 use super::watch::Watch;
+use super::whole_state_search::{WholeSearch, are_confirmed};
 use super::{
-    SearchError, StaterightSettings, explore_rows, explore_whole, guarded, run, stateright_order,
+    Findings, SearchError, StaterightSettings, choice_of_storage, explore_rows, guarded, run,
 };
 
 /// Report of a search of an actor model.
@@ -88,34 +93,79 @@ where
     H: Clone + Debug + PartialEq + Hash + Send + Sync + 'static,
 {
     run(model, options, settings, watch, |plan| {
-        let in_order = |settings| stateright_order::explore(&**model, settings, plan, watch);
+        let whole = WholeSearch::new(&**model, plan, watch).with_printer(actor_fingerprint);
+        // Begins the search by components early if the user has declared what properties read, because a search by
+        // whole states would not use the declarations.
+        let policy = |pause: &Pause<'_, _>| match declared.readings.is_empty() {
+            true => choice_of_storage::choose(pause),
+            false => Next::GiveUp,
+        };
+        let in_order = |settings| whole.in_order(settings, &policy);
         if let Some(findings) = settings.map(in_order).transpose()?.flatten() {
             return Ok(findings);
         }
-        let rows = |supposes| {
-            let machine = guarded(|| ActorModelMachine::new(model, &declared.readings, supposes))?;
-            let found = explore_rows(&machine, plan, watch);
-            Ok((found, machine.is_mistaken()))
-        };
         // Finds out which `always` properties read only the history, by evaluating them on sample states. Such a
         // property then needs to be evaluated only once for each history. The search looks for these properties
         // only if the history is one of stateright's consistency testers. In small models and exact searches,
         // every property is evaluated in every state, unless the user has declared what the property reads.
-        let supposes = !plan.exact
-            && is_tester::<H>()
-            && (settings.is_some() || !stateright_order::is_small(&**model, plan, watch));
-        let deepest = plan
-            .first_unjudged_depth
-            .or(plan.limits.depth)
-            .map_or(usize::MAX, |steps| steps as usize);
-        let (mut found, is_mistaken) = rows(supposes.then_some(deepest))?;
-        if is_mistaken {
-            watch.restart();
-            (found, _) = rows(None)?;
-        }
-        match found? {
-            Some(found) => Ok(found.typed()),
-            None => explore_whole(&**model, plan, watch),
+        let supposes = !plan.exact && is_tester::<H>() && (settings.is_some() || !whole.is_small());
+        let reason = match by_components(model, declared, supposes, (plan, watch))? {
+            ByComponents::Found(findings) => return Ok(findings),
+            ByComponents::TooLarge => return whole.by_engine(),
+            ByComponents::Void(reason) => reason,
+        };
+        watch.restart();
+        watch
+            .remark(format!("{reason}; the search began again with whole states, which is slower"));
+        match settings {
+            Some(settings) => whole.like_stateright(settings, IN_ORDER),
+            None => whole.by_engine(),
         }
     })
 }
+
+/// Number of states that are explored in stateright's order if equal states may behave differently. The order
+/// decides which of them is explored, so only this order gives the results that stateright has.
+const IN_ORDER: usize = 100_000;
+
+/// Result of a search that divides states into components, such as the states of single actors.
+enum ByComponents<M: Model> {
+    Found(Findings<M::Action>),
+    /// The model has more actors or properties than such a search supports.
+    TooLarge,
+    /// The search may have explored states that do not exist, and left out others. Has the sign of this, in words.
+    Void(String),
+}
+
+/// Explores an actor model by components. With `supposes`, tries to find out which properties read only the history.
+fn by_components<A, C, H>(
+    model: &ActorModel<A, C, H>,
+    declared: &Declared<A::State, H>,
+    supposes: bool,
+    (plan, watch): (&Plan, &Watch),
+) -> Result<ByComponents<ActorModel<A, C, H>>, SearchError>
+where
+    A: SharedActor + 'static,
+    C: Clone + Send + Sync + 'static,
+    H: Clone + Debug + PartialEq + Hash + Send + Sync + 'static,
+{
+    watch.restart();
+    let deepest = plan.first_unjudged_depth.or(plan.limits.depth);
+    let deepest = supposes.then(|| deepest.map_or(usize::MAX, |steps| steps as usize));
+    let machine = guarded(|| ActorModelMachine::new(model, &declared.readings, deepest))?;
+    let found = explore_rows(&machine, plan, watch).map(|found| found.map(Findings::typed));
+    if machine.is_mistaken() {
+        return by_components(model, declared, false, (plan, watch));
+    }
+    if let Some(reason) = machine.reason_for_whole_states() {
+        return Ok(ByComponents::Void(reason.to_owned()));
+    }
+    Ok(match found? {
+        None => ByComponents::TooLarge,
+        Some(found) if are_confirmed(model, &found) => ByComponents::Found(found),
+        Some(_) => ByComponents::Void(UNCONFIRMED.to_owned()),
+    })
+}
+
+const UNCONFIRMED: &str = "a path could not be executed again, which happens if `==` and `Hash` leave \
+     out a part of an actor's state";

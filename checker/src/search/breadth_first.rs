@@ -14,7 +14,7 @@ use super::finish_condition::Plan;
 use super::path_to_state::find_trail;
 use super::report::Cut;
 use super::space::{Chunk, Shown, Sink, Space};
-use super::visited::{Seen, preferred};
+use super::visited::{Seen, Visited, preferred};
 use super::watch::Watch;
 use super::{Findings, SearchError, guarded, verify};
 
@@ -28,27 +28,60 @@ struct Search<'a, S: Space> {
     pool: Option<ThreadPool>,
 }
 
+/// States at one depth that wait for their expansion.
+pub(super) struct Level<C> {
+    pub(super) chunks: Vec<C>,
+    /// Properties that these states or earlier ones show (an `always` violated, a `sometimes` satisfied).
+    pub(super) shown: Shown,
+}
+
+/// A breadth-first search that another strategy has begun.
+pub(super) struct Begun<C> {
+    pub(super) visited: Visited,
+    /// Number of steps from an initial state to the states in `current`.
+    pub(super) depth: u32,
+    /// States of the current level that have not been expanded.
+    pub(super) current: Level<C>,
+    /// States of the next level that have already been found.
+    pub(super) next: Level<C>,
+}
+
 /// Explores a space level by level.
 pub(super) fn explore<S: Space>(
     space: &S,
     plan: &Plan,
     watch: &Watch,
 ) -> Result<Findings<S::Action>, SearchError> {
-    let visited = space.seen(plan);
-    // Creates the thread pool. If the operating system provides no more threads, there is no pool, and the
-    // search uses only the current thread.
-    let pool = || ThreadPoolBuilder::new().num_threads(plan.threads).build().ok();
-    let pool = if plan.threads > 1 { pool() } else { None };
-    let search = Search { space, plan, watch, visited, pool };
-    let threads = 0..plan.threads.max(1);
-    let workers = guarded(|| Vec::from_iter(threads.map(|_| Mutex::new(space.worker()))))?;
-    let mut shown: Shown = vec![None; plan.expectations.len()];
-    let mut frontier = guarded(|| search.begin(&mut lock(&workers[0]), &mut shown))?;
-    if frontier.chunks() == 0 {
+    let search = Search::new(space, space.seen(plan), plan, watch);
+    let workers = search.workers()?;
+    let first = guarded(|| search.begin(&mut lock(&workers[0])))?;
+    if first.chunks.is_empty() {
         return Err(SearchError::NoInitialState);
     }
+    explore_from(&search, workers, (0, first), None)
+}
 
-    let mut level = 0;
+/// Continues a search level by level.
+pub(super) fn resume<S: Space>(
+    space: &S,
+    Begun { visited, depth, current, next }: Begun<S::Chunk>,
+    plan: &Plan,
+    watch: &Watch,
+) -> Result<Findings<S::Action>, SearchError> {
+    let search = Search::new(space, Seen::Keys(visited), plan, watch);
+    explore_from(&search, search.workers()?, (depth, current), Some(next))
+}
+
+/// Expands a level, given with its depth, and all later ones. `early` has states of the second of these levels
+/// that have already been found.
+fn explore_from<'a, S: Space>(
+    search: &Search<'a, S>,
+    workers: Vec<Mutex<S::Worker<'a>>>,
+    (mut level, Level { chunks, mut shown }): (u32, Level<S::Chunk>),
+    mut early: Option<Level<S::Chunk>>,
+) -> Result<Findings<S::Action>, SearchError> {
+    let Search { space, plan, watch, .. } = *search;
+    let mut frontier = Frontier(vec![chunks]);
     while frontier.chunks() > 0 && !plan.finish.is_met(|index| shown[index].is_some()) {
         if plan.first_unjudged_depth == Some(level) {
             watch.stop(Cut::Depth);
@@ -56,6 +89,10 @@ pub(super) fn explore<S: Space>(
         }
         watch.set_level(level, frontier.states() as u64);
         frontier = search.level(level, frontier, &workers, &mut shown)?;
+        if let Some(early) = early.take() {
+            merge(&mut shown, early.shown);
+            frontier.0[0].extend(early.chunks);
+        }
         level += u32::from(frontier.chunks() > 0);
         if watch.stopped().is_some() {
             break;
@@ -91,16 +128,28 @@ pub(super) fn explore<S: Space>(
 }
 
 impl<'a, S: Space> Search<'a, S> {
-    /// Returns the initial states, and records the properties that they show (an `always` violated, a
-    /// `sometimes` satisfied).
-    fn begin(&self, worker: &mut S::Worker<'a>, shown: &mut Shown) -> Frontier<S::Chunk> {
+    fn new(space: &'a S, visited: Seen, plan: &'a Plan, watch: &'a Watch) -> Self {
+        // Creates the thread pool. If the operating system provides no more threads, there is no pool, and the
+        // search uses only the current thread.
+        let pool = || ThreadPoolBuilder::new().num_threads(plan.threads).build().ok();
+        let pool = if plan.threads > 1 { pool() } else { None };
+        Search { space, plan, watch, visited, pool }
+    }
+
+    /// Creates the caches and scratch space of each thread.
+    fn workers(&self) -> Result<Vec<Mutex<S::Worker<'a>>>, SearchError> {
+        let threads = 0..self.plan.threads.max(1);
+        guarded(|| threads.map(|_| Mutex::new(self.space.worker())).collect())
+    }
+
+    /// Returns the initial states, with the properties that they show.
+    fn begin(&self, worker: &mut S::Worker<'a>) -> Level<S::Chunk> {
         let wanted = self.plan.judged_at(0);
         let limits = &self.plan.limits;
         let mut sink = Sink::new(&self.visited, self.watch, limits, 0, &wanted);
         self.space.begin(worker, &mut sink);
         sink.flush();
-        merge(shown, sink.shown);
-        Frontier(vec![sink.chunks])
+        Level { chunks: sink.chunks, shown: sink.shown }
     }
 
     /// Expands a level on all threads, and returns the next level.

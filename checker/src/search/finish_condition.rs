@@ -52,6 +52,11 @@ impl Plan {
         Plan { finish, first_unjudged_depth, ..self }
     }
 
+    /// Whether a limit on depth or on distinct states ends the search, even if the model has infinitely many states.
+    pub(super) fn is_bounded(&self) -> bool {
+        self.first_unjudged_depth.or(self.limits.depth).is_some() || self.limits.states.is_some()
+    }
+
     /// Returns for each property whether it is judged. An `eventually` is not, because this would
     /// need fairness and the detection of cycles.
     pub(super) fn judged(&self) -> Vec<bool> {

@@ -4,9 +4,11 @@
 //! is executed again step by step before it is reported, verdicts are derived from the findings (`report`),
 //! limits on time and memory are watched, and a panic in the model becomes an error and never a verdict.
 
+mod actor_fingerprint;
 mod actor_models;
 mod any_system;
 mod breadth_first;
+mod choice_of_storage;
 mod collision_detection;
 mod depth_first;
 mod exact_states;
@@ -19,21 +21,24 @@ mod path_to_state;
 mod random_walk;
 mod recomputed_states;
 mod report;
+mod size_estimate;
 mod space;
 #[cfg(feature = "stateright-engines")]
 mod stateright_checkers;
 mod stateright_order;
 mod stateright_path;
+mod stateright_settings;
 mod stateright_simulation;
 mod sync;
+mod time_and_memory;
 mod untyped_values;
 mod visited;
 mod watch;
+mod whole_state_search;
 mod whole_states;
 
 use std::hash::Hash;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 use stateright::{Chooser, Expectation, Model};
@@ -52,10 +57,12 @@ use self::any_system::{AnyModel, AnySystem};
 use self::finish_condition::Plan;
 use self::interned::{Interned, Machine};
 use self::space::Space;
-pub(crate) use self::stateright_order::StaterightSettings;
+pub(crate) use self::stateright_settings::StaterightSettings;
+use self::time_and_memory::with_limits;
 use self::untyped_values::{Complete, Part};
+use self::whole_state_search::{WholeSearch, explore_steady};
 use self::whole_states::WholeStates;
-use crate::fingerprint::collision_probability;
+use crate::fingerprint::{Quick, collision_probability, fingerprint};
 use crate::function_per_property::MOST_PROPERTIES;
 use crate::system::{Event, Protocol, System, SystemState};
 
@@ -73,7 +80,8 @@ pub enum SearchError {
         /// Text of the panic, or a description of the protocol's mistake.
         message: String,
     },
-    /// The model has no initial state within its boundary.
+    /// The model has no initial state within its boundary. This is no error in a search that is begun by one of
+    /// stateright's methods, such as `spawn_bfs`.
     #[error("the model has no initial state within its boundary")]
     NoInitialState,
     /// The model has an `eventually` property. No search returns this error any more: the other
@@ -114,7 +122,8 @@ pub enum SearchError {
     /// An engine found a path that could not be executed again, so the model is not deterministic.
     #[error(
         "the search has found a path for the property `{name}`, but could not execute the path again \
-         ({reason}); a model must return the same actions and the same next state on every call"
+         ({reason}); a model must return the same actions and the same next state on every call, and \
+         states with the same `Hash` must behave alike"
     )]
     Unconfirmed {
         /// Name of the property that the path violates or satisfies.
@@ -145,6 +154,23 @@ struct Findings<A> {
     coverage: Vec<(A, u64)>,
 }
 
+impl<A> Findings<A> {
+    /// Returns the findings for a model with this number of properties, but without states.
+    fn of_no_states(properties: usize) -> Self {
+        Findings {
+            trails: (0..properties).map(|_| None).collect(),
+            distinct: 0,
+            generated: 0,
+            depth: 0,
+            exhausted: true,
+            exact: true,
+            renamings: 1,
+            explored: 0,
+            coverage: Vec::new(),
+        }
+    }
+}
+
 /// Explores the model and judges its properties.
 ///
 /// Blocks until the space is exhausted, a property is violated (unless the options say to continue), a limit
@@ -166,7 +192,7 @@ where
     M::State: Clone + PartialEq + Hash + Send + Sync + 'static,
     M::Action: Clone + PartialEq,
 {
-    run(model, options, None, watch, |plan| explore_whole(&**model, plan, watch))
+    run(model, options, None, watch, |plan| WholeSearch::new(&**model, plan, watch).by_engine())
 }
 
 /// Explores a model like stateright's checkers: in the same order, with the same counts, and with the same
@@ -183,10 +209,7 @@ where
     M::Action: Clone + PartialEq,
 {
     run(model, options, Some(settings), watch, |plan| {
-        match stateright_order::explore(&**model, settings, plan, watch)? {
-            Some(findings) => Ok(findings),
-            None => explore_whole(&**model, plan, watch),
-        }
+        WholeSearch::new(&**model, plan, watch).like_stateright(settings, 0)
     })
 }
 
@@ -206,89 +229,6 @@ where
     run(model, options, Some(settings), watch, |plan| {
         stateright_simulation::explore(&**model, settings, &chooser, plan, watch)
     })
-}
-
-/// Explores a model and stores each state whole. This is necessary if the search cannot divide the states into
-/// components, such as the states of single actors.
-fn explore_whole<M>(
-    model: &M,
-    plan: &Plan,
-    watch: &Watch,
-) -> Result<Findings<M::Action>, SearchError>
-where
-    M: Model + Sync,
-    M::State: Clone + PartialEq + Hash + Send + Sync,
-    M::Action: Clone + PartialEq,
-{
-    let found = explore_without_collisions(plan, watch, |plan, is_exact| {
-        let space = || WholeStates::new(model, plan).with_exact_states(is_exact);
-        explore_steady(plan, watch, space).map(|(found, has_merged)| (Some(found), has_merged))
-    });
-    found.map(|found| found.expect("states of every model can be stored whole"))
-}
-
-/// Explores a model and stores its states whole. To save memory, many states of the frontier are not stored,
-/// but computed again when they are needed. If an action then leads to a different state than before,
-/// explores again with the whole frontier in memory. Also returns whether different states shared a
-/// fingerprint.
-fn explore_steady<'m, M>(
-    plan: &Plan,
-    watch: &Watch,
-    space: impl Fn() -> WholeStates<'m, M>,
-) -> Result<(Findings<M::Action>, bool), SearchError>
-where
-    M: Model + Sync + 'm,
-    M::State: Clone + PartialEq + Hash + Send + Sync,
-    M::Action: Clone + PartialEq,
-{
-    let mut whole = guarded(&space)?;
-    let mut found = explore(&whole, plan, watch);
-    if whole.is_nondeterministic() {
-        watch.restart();
-        whole = guarded(|| space().keeping_all())?;
-        found = explore(&whole, plan, watch);
-    }
-    Ok((found?, whole.has_merged()))
-}
-
-/// Limit on the states of the second, exact search in `explore_without_collisions`: the number of states in
-/// the first search, multiplied by the first of these numbers, plus the second. If the second search exceeds
-/// this limit, the `Hash` of the model's states is assumed to leave something out on purpose and not by
-/// mistake.
-const MOST_MORE: (u64, u64) = (8, 20_000);
-
-/// Explores a model whose states are distinguished by fingerprints. If different states shared a fingerprint,
-/// explores again with all states stored whole. If this second search finds many times more states, or does
-/// not end, the `Hash` is assumed to leave something out on purpose, such as a number of steps. Then the
-/// findings of the first search are returned.
-///
-/// `explore` receives whether to store states whole, and returns whether different states shared a
-/// fingerprint.
-fn explore_without_collisions<A>(
-    plan: &Plan,
-    watch: &Watch,
-    explore: impl Fn(&Plan, bool) -> Result<(Option<Findings<A>>, bool), SearchError>,
-) -> Result<Option<Findings<A>>, SearchError> {
-    let (found, has_merged) = explore(plan, plan.exact)?;
-    let is_cut = watch.stopped().is_some_and(|cut| cut != Cut::Depth);
-    let Some(found) = found else { return Ok(None) };
-    if !has_merged || is_cut {
-        return Ok(Some(found));
-    }
-    let most = found.distinct.saturating_mul(MOST_MORE.0).saturating_add(MOST_MORE.1);
-    let is_own = plan.limits.states.is_some_and(|limit| limit <= most);
-    let limits = Limits {
-        states: if is_own { plan.limits.states } else { Some(most) },
-        ..plan.limits.clone()
-    };
-    let plan = Plan { options: Options { limits, ..plan.options.clone() }, ..plan.clone() };
-    let before = watch.restart();
-    let (again, _) = explore(&plan, true)?;
-    if watch.stopped() == Some(Cut::States) && !is_own {
-        watch.go_back(before);
-        return Ok(Some(found));
-    }
-    Ok(again)
 }
 
 /// Explores a model with stateright's own engines only, so that no engine of Quorate is compiled for
@@ -349,9 +289,18 @@ fn search_any(
             // `Hash` of these states leaves nothing out, and so distinguishes all of them.
             None => {
                 let is_like = |one: &Part, other: &Part| model.0.is_like(one, other);
-                let space =
-                    || WholeStates::new(&*model, plan).with_kinds(is_like).with_lasting_paths();
-                explore_steady(plan, watch, space).map(|(found, _)| found)
+                // Uses a hash function that never changes. The hashes of states decide which of the shortest
+                // paths is reported, and documents and tests quote such paths for Quorate's own systems.
+                let lasting = |state: &Complete| Quick {
+                    print: fingerprint(state),
+                    is_doubtful: false,
+                    words: 1,
+                };
+                let space = || {
+                    WholeStates::new(&*model, plan).with_kinds(is_like).with_printer(Some(lasting))
+                };
+                explore_steady(watch, space, |whole| explore(whole, plan, watch))
+                    .map(|(found, _)| found)
             }
         }
     })?;
@@ -375,7 +324,12 @@ fn explore_rows(
     watch: &Watch,
 ) -> Result<Option<Findings<Part>>, SearchError> {
     let space = guarded(|| Interned::new(machine, plan))?;
-    space.map(|space| explore(&space, plan, watch)).transpose()
+    let Some(space) = space else { return Ok(None) };
+    explore(&space, plan, watch).map(Some).inspect_err(|error| {
+        if matches!(error, SearchError::Panicked { .. }) {
+            space.distrust_panic();
+        }
+    })
 }
 
 impl Findings<Part> {
@@ -419,6 +373,8 @@ const VERIFIES_FOR: Duration = Duration::from_secs(1);
 /// Verifies that the messages that the search has removed as obsolete have no effect, and returns an error if
 /// one has. Otherwise returns whether the search still counts as exhausted. If a property is violated, there
 /// is no error: the path to the violation is a path of the model, whatever the search has left out.
+///
+/// First verifies that equal parts of states behave alike, unless no time or memory is left for another search.
 fn verify<S: Space>(
     space: &S,
     workers: &[S::Worker<'_>],
@@ -426,6 +382,11 @@ fn verify<S: Space>(
     exhausted: bool,
     is_shown: impl Fn(usize) -> bool,
 ) -> Result<bool, SearchError> {
+    if matches!(watch.stopped(), None | Some(Cut::Depth | Cut::States)) {
+        // Allows longer paths than the search has taken if they cannot lead to unexplored states.
+        let depth = watch.progress().depth.saturating_mul(if exhausted { 4 } else { 1 });
+        guarded(|| space.compare_equal_states(workers, depth))?;
+    }
     let mut expectations = plan.expectations.iter().enumerate();
     let is_violated =
         expectations.any(|(index, kind)| *kind == Expectation::Always && is_shown(index));
@@ -477,7 +438,15 @@ where
         false => stateright_checkers::explore(model, &plan, watch),
         #[cfg(not(feature = "stateright-engines"))]
         false => Err(SearchError::LeftOut { engine }),
-    })?;
+    });
+    let findings = match findings {
+        // Ends like stateright's checkers, for which such a model is no error.
+        Err(error @ SearchError::NoInitialState) if settings.is_some() => {
+            watch.remark(format!("{error}, so no property was evaluated"));
+            Findings::of_no_states(properties.len())
+        }
+        findings => findings?,
+    };
     let elapsed = began.elapsed();
 
     let mut reports = Vec::with_capacity(properties.len());
@@ -537,39 +506,4 @@ fn panic_text(payload: &(dyn std::any::Any + Send)) -> String {
         .map(|text| (*text).to_owned())
         .or_else(|| payload.downcast_ref::<String>().cloned())
         .unwrap_or_else(|| "a panic without a message".to_owned())
-}
-
-/// Time between two checks of the limits on time and memory. A search allocates only a few megabytes in this
-/// time, so it hardly exceeds its limit on memory.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
-
-/// Runs the engine while a second thread watches time and memory, and stops the engine at a limit.
-fn with_limits<T>(limits: &Limits, watch: &Watch, run: impl FnOnce() -> T) -> T {
-    if limits.time.is_none() && limits.memory.is_none() {
-        return run();
-    }
-    std::thread::scope(|scope| {
-        let (_done, finished) = channel::<()>();
-        scope.spawn(move || stop_at(limits, watch, &finished));
-        // `_done` is dropped at the end of this closure, also if `run` panics. This ends the second thread.
-        let _done = _done;
-        run()
-    })
-}
-
-fn stop_at(limits: &Limits, watch: &Watch, finished: &Receiver<()>) {
-    let deadline = limits.time.map(|time| Instant::now() + time);
-    while finished.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
-        if deadline.is_some_and(|deadline| Instant::now() >= deadline) {
-            watch.stop(Cut::Time);
-        }
-        if limits.memory.is_some_and(|limit| resident_bytes() >= limit) {
-            watch.stop(Cut::Memory);
-        }
-    }
-}
-
-/// Returns the resident memory of this process in bytes, or 0 if the system does not report it.
-fn resident_bytes() -> u64 {
-    memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem as u64)
 }

@@ -93,6 +93,13 @@ pub(super) trait Space: Sync {
         1
     }
 
+    /// Verifies that equal parts of states behave alike, if the search has relied on this and the model's types
+    /// need not ensure it. Unwinds if they do not. Looks at no state that is more than `depth` steps from an initial
+    /// one.
+    fn compare_equal_states(&self, workers: &[Self::Worker<'_>], depth: u32) {
+        let _ = (workers, depth);
+    }
+
     /// Verifies statements of the model on which the search has relied, such as that a message is obsolete.
     /// Returns a description of a wrong statement if there is one. Gives up and returns `None` when `goes_on`
     /// returns false.
@@ -119,6 +126,8 @@ const SHARES: usize = 8;
 /// Lowest number of states in a full chunk, even if there are many threads. The states of a chunk are
 /// expanded together, which saves time only if there are several.
 const FEWEST: usize = 16;
+/// Number of states from which a level counts as large, also without a limit on memory.
+const LARGE_LEVEL: usize = 1 << 15;
 
 /// Number of states that are looked up together. If it were lower, the search would wait for memory more
 /// often. If it were higher, parts that the states have in common would no longer be in the processor's
@@ -158,6 +167,8 @@ pub(super) struct Sink<'a, C> {
     probing: bool,
     /// Number of states in a full chunk.
     pub(super) full: usize,
+    /// Number of states in the previous level of a breadth-first search.
+    previous: usize,
     /// Number of offered states that are looked up together.
     batch: usize,
     /// Keys of the new states, one for each chunk, for strategies that take states one by one. `None` for all
@@ -200,6 +211,7 @@ impl<'a, C: Chunk> Sink<'a, C> {
             wanted,
             probing: level > 0 && limits.depth == Some(level - 1),
             full: FULL,
+            previous: 0,
             // Looks up each offered state alone if there is a limit on states, so that the search ends
             // exactly at the limit.
             batch: if limits.states.is_some() { 1 } else { BATCH },
@@ -231,6 +243,7 @@ impl<'a, C: Chunk> Sink<'a, C> {
     /// Chooses the size of chunks so that `threads` threads can share the new level. `states` is the number
     /// of states in the previous level, whose successors are offered.
     pub(super) fn shared(mut self, states: usize, threads: usize) -> Self {
+        self.previous = states;
         self.full = (states / (SHARES * threads)).clamp(FEWEST, FULL);
         self
     }
@@ -259,6 +272,7 @@ impl<'a, C: Chunk> Sink<'a, C> {
             wanted,
             probing: false,
             full: 1,
+            previous: 0,
             batch: usize::MAX,
             kept: None,
             left_out: Vec::new(),
@@ -358,9 +372,11 @@ impl<'a, C: Chunk> Sink<'a, C> {
     }
 
     /// Whether new states belong to a large level of a breadth-first search. Storing such a level takes so
-    /// much memory that it can be better to compute its states again.
+    /// much memory that it can be better to compute its states again. Computing takes longer, so a level of medium
+    /// size counts as large only if there is a limit on memory.
     pub(super) fn is_in_large_level(&self) -> bool {
-        self.full == FULL && self.counts() && !self.minds_the_order()
+        let is_large = self.previous >= LARGE_LEVEL || self.limits.memory.is_some();
+        self.full == FULL && is_large && self.counts() && !self.minds_the_order()
     }
 
     /// Whether the caller needs the numbers that identify actions.

@@ -1,83 +1,78 @@
 //! Search that takes states one by one, in the same order as stateright's checkers.
 //!
-//! Small models are explored in this way from beginning to end. If such a search ends early, its counts and
-//! findings are therefore those that a program written for stateright expects. Larger models are explored in
-//! this way only if the order matters. This is so for visitors, which see every state, and for functions that
+//! A search that is called by one of stateright's names begins in this way. If it ends early, its counts and
+//! findings are therefore those that a program written for stateright expects. A faster search takes over in
+//! larger models, unless the order matters. This is so for visitors, which see every state, and for functions that
 //! replace similar states by one representative. Such functions often return different representatives for
 //! similar states, so the number of explored states depends on the order.
+//!
+//! The paths of this search consist of the steps that it has really taken. They can therefore be executed again
+//! even if states that count as equal behave differently.
 
 use std::collections::VecDeque;
 use std::hash::Hash;
+use std::mem::take;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 
-use stateright::{CheckerVisitor, HasDiscoveries, Model, Property};
+use stateright::{Model, Property};
 
+use super::breadth_first::{self, Begun, Level};
 use super::finish_condition::Plan;
 use super::offer_cache::OfferCache;
-use super::options::Options;
 use super::path::{Trail, shows};
+use super::recomputed_states::States;
 use super::report::Cut;
+use super::size_estimate::Depths;
 use super::space::Space;
 use super::stateright_path::PathBuilder;
-use super::visited::{Key, Origin, Visited};
+use super::stateright_settings::StaterightSettings;
+use super::visited::{Key, Origin, Visited, preferred};
 use super::watch::Watch;
 use super::whole_states::WholeStates;
-use super::{Findings, SearchError, explore_without_collisions, guarded};
+use super::{Findings, SearchError, guarded};
 
-/// Settings of a search for programs written for stateright. Callers can change them only through methods
-/// that have the same names as in stateright.
-pub(crate) struct StaterightSettings<M: Model> {
-    /// Whether to explore the latest found state next (depth-first), and not the earliest one
-    /// (breadth-first).
-    pub(crate) is_depth_first: bool,
-    /// Whether all states are explored in stateright's order, however many there are.
-    pub(crate) stays_in_order: bool,
-    /// Condition for the end of the search: which properties must have been violated or satisfied.
-    pub(crate) finish: HasDiscoveries,
-    /// Depth (number of steps from an initial state) at which the search stops: states at this depth are
-    /// counted, but neither judged nor expanded.
-    pub(crate) first_unjudged_depth: Option<u32>,
-    /// Number of generated states at which the search ends.
-    pub(crate) generated: Option<u64>,
-    /// Number of distinct states above which the search gives up, because the model is too large. Ignored if
-    /// the caller needs stateright's order in any case.
-    pub(crate) most: Option<usize>,
-    /// Function that replaces similar states by one representative.
-    pub(crate) representative: Option<Representative<M::State>>,
-    pub(crate) visitor: Option<Visitor<M>>,
-}
-
-impl<M: Model> Default for StaterightSettings<M> {
-    /// Returns the settings of a stateright checker without any options.
-    fn default() -> Self {
-        StaterightSettings {
-            is_depth_first: false,
-            stays_in_order: false,
-            finish: HasDiscoveries::All,
-            first_unjudged_depth: None,
-            generated: None,
-            most: None,
-            representative: None,
-            visitor: None,
-        }
-    }
-}
-
-/// Function that returns the same representative for all similar states.
-pub(crate) type Representative<S> = fn(&S) -> S;
-
-pub(crate) type Visitor<M> = Arc<dyn CheckerVisitor<M> + Send + Sync>;
-
-impl<M: Model> Clone for StaterightSettings<M> {
-    fn clone(&self) -> Self {
-        StaterightSettings { finish: self.finish.clone(), visitor: self.visitor.clone(), ..*self }
-    }
-}
-
-/// Number of states after which a stateright checker tests whether it can end. A model with at most this many
-/// states is explored in stateright's order.
+/// Number of states after which a stateright checker tests whether it can end.
 const BLOCK: usize = 1500;
+
+/// Number of waiting states that a thread of a breadth-first search takes at a time, after that search has taken
+/// over.
+const CHUNK: usize = 32;
+
+/// How a search continues after a block of states.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Next {
+    /// With another block, on one thread.
+    Block,
+    /// To the end, on all threads. A breadth-first search then proceeds level by level.
+    AllThreads,
+    /// Not at all, because the caller begins another kind of search.
+    GiveUp,
+}
+
+/// A search between two blocks of states.
+pub(super) struct Pause<'a, S> {
+    /// Number of distinct states so far.
+    pub(super) found: usize,
+    /// Number of states that have been expanded.
+    pub(super) expanded: usize,
+    /// Estimated number of states that have not been expanded yet.
+    pub(super) expected: f64,
+    /// Whether the search stores all states whole, or will have to, because different states have shared a
+    /// fingerprint.
+    pub(super) needs_exact_states: bool,
+    waiting: &'a Batch<S>,
+}
+
+impl<S> Pause<'_, S> {
+    /// Iterates over the states that wait for their expansion.
+    pub(super) fn waiting(&self) -> impl ExactSizeIterator<Item = &S> {
+        self.waiting.iter().map(|waiting| &waiting.state)
+    }
+}
+
+/// Function that decides how a search continues after a block of states.
+pub(super) type Policy<'a, S> = &'a dyn Fn(&Pause<'_, S>) -> Next;
 
 /// How a state was first reached: the index of its parent in `OrderedSearch::steps`, and the index of the
 /// action among those that are possible in the parent. For an initial state, `parent` is `None` and `number`
@@ -90,6 +85,7 @@ struct Step {
 /// A state that waits to be judged and expanded.
 struct Waiting<S> {
     state: S,
+    key: Key,
     step: u32,
     depth: u32,
 }
@@ -104,18 +100,19 @@ struct WorkQueue<S> {
     busy: usize,
 }
 
-struct OrderedSearch<'a, M: Model> {
+/// A search in stateright's order.
+pub(super) struct OrderedSearch<'a, M: Model> {
     model: &'a M,
     settings: &'a StaterightSettings<M>,
     plan: &'a Plan,
     watch: &'a Watch,
     properties: Vec<Property<M>>,
-    whole: WholeStates<'a, M>,
+    whole: &'a WholeStates<'a, M>,
     visited: Visited,
     steps: boxcar::Vec<Step>,
-    /// For each property, the index in `steps` of the first state that shows it: that violates an `always`,
-    /// or satisfies a `sometimes`.
-    shown: Vec<OnceLock<u32>>,
+    /// For each property, the index in `steps` and the key of the first state that shows it: that violates an
+    /// `always`, or satisfies a `sometimes`.
+    shown: Vec<OnceLock<(u32, Key)>>,
     queue: Mutex<WorkQueue<M::State>>,
     has_work: Condvar,
     /// Whether all threads have to stop, because enough properties have been shown (violated or satisfied),
@@ -124,63 +121,6 @@ struct OrderedSearch<'a, M: Model> {
     /// Whether states were left out because they are too many steps away from an initial state.
     is_cut: AtomicBool,
     deepest: AtomicU32,
-}
-
-/// Explores a model in stateright's order. If the caller does not depend on the order, returns `None` for a
-/// large model, and for options that ask for coverage or limit the depth or the number of states.
-pub(super) fn explore<M>(
-    model: &M,
-    settings: &StaterightSettings<M>,
-    plan: &Plan,
-    watch: &Watch,
-) -> Result<Option<Findings<M::Action>>, SearchError>
-where
-    M: Model + Sync,
-    M::State: Clone + PartialEq + Hash + Send + Sync,
-    M::Action: Clone + PartialEq,
-{
-    let has_representative = settings.is_depth_first && settings.representative.is_some();
-    let is_asked_for = settings.stays_in_order || settings.visitor.is_some() || has_representative;
-    let is_limited = plan.limits.depth.is_some() || plan.limits.states.is_some();
-    if !is_asked_for && (plan.coverage || is_limited) {
-        return Ok(None);
-    }
-    let explore = |plan: &Plan, is_exact, settings: &StaterightSettings<M>, goes_on| {
-        let search = guarded(|| OrderedSearch::new(model, settings, plan, watch, is_exact))?;
-        let found = if goes_on { search.go_on() } else { search.begin_only() };
-        Ok((found?, search.whole.has_merged()))
-    };
-    if settings.visitor.is_none() {
-        return explore_without_collisions(plan, watch, |plan, exact| {
-            explore(plan, exact, settings, is_asked_for)
-        });
-    }
-    // Explores the first states without the visitor, to find out whether fingerprints distinguish them or
-    // whole states have to be compared. The search with the visitor cannot be repeated for this purpose,
-    // because a visitor must see each state only once.
-    let blind = StaterightSettings { visitor: None, ..settings.clone() };
-    let few =
-        explore_without_collisions(plan, watch, |plan, exact| explore(plan, exact, &blind, false));
-    watch.restart();
-    let is_exact = plan.exact || few.is_ok_and(|found| found.is_some_and(|found| found.exact));
-    explore(plan, is_exact, settings, true).map(|(found, _)| found)
-}
-
-/// Whether a model has at most [`BLOCK`] states. Finds this out by a search that evaluates no property.
-pub(super) fn is_small<M>(model: &M, plan: &Plan, watch: &Watch) -> bool
-where
-    M: Model + Sync,
-    M::State: Clone + PartialEq + Hash + Send + Sync,
-    M::Action: Clone + PartialEq,
-{
-    let options = Options { coverage: false, keep_going: true, ..plan.options.clone() };
-    let plan = Plan::of(&options, Vec::new());
-    // Searches at most one block of states. If this search fails, the model counts as large, and the main
-    // search reports the error, because it fails too.
-    let small = StaterightSettings { most: Some(BLOCK), ..StaterightSettings::default() };
-    let found = explore(model, &small, &plan, watch);
-    watch.restart();
-    found.is_ok_and(|found| found.is_some())
 }
 
 /// Data that one thread keeps from state to state.
@@ -197,6 +137,9 @@ struct Worker<M: Model> {
     new: Vec<u32>,
     distinct: u64,
     generated: u64,
+    /// Numbers of states at each depth. Counted only as long as a breadth-first search or a search by components
+    /// may take over.
+    depths: Option<Depths>,
 }
 
 impl<M: Model> Default for Worker<M> {
@@ -211,6 +154,7 @@ impl<M: Model> Default for Worker<M> {
             new: Vec::new(),
             distinct: 0,
             generated: 0,
+            depths: None,
         }
     }
 }
@@ -221,21 +165,21 @@ where
     M::State: Clone + PartialEq + Hash + Send + Sync,
     M::Action: Clone + PartialEq,
 {
-    fn new<'a>(
-        model: &'a M,
+    pub(super) fn new<'a>(
+        whole: &'a WholeStates<'a, M>,
         settings: &'a StaterightSettings<M>,
         plan: &'a Plan,
         watch: &'a Watch,
-        is_exact: bool,
     ) -> OrderedSearch<'a, M> {
+        let model = whole.model();
         OrderedSearch {
             model,
             settings,
             plan,
             watch,
             properties: model.properties().into_iter().take(plan.expectations.len()).collect(),
-            whole: WholeStates::new(model, plan).with_exact_states(is_exact),
-            visited: Visited::within(plan.limits.memory, is_exact),
+            whole,
+            visited: Visited::within(plan.limits.memory, whole.is_exact()),
             steps: boxcar::Vec::new(),
             shown: plan.expectations.iter().map(|_| OnceLock::new()).collect(),
             queue: Mutex::new(WorkQueue { batches: Vec::new(), busy: plan.threads.max(1) }),
@@ -246,27 +190,91 @@ where
         }
     }
 
-    /// Explores only the first [`BLOCK`] states, on one thread. Returns `None` if more states remain.
-    fn begin_only(&self) -> Result<Option<Findings<M::Action>>, SearchError> {
-        let (mut first, generated) = self.begin()?;
-        let mut worker = Worker { generated, ..Worker::default() };
-        guarded(|| self.block(&mut worker, &mut first))?;
-        let is_target = self.settings.generated.is_some_and(|most| worker.generated >= most);
-        if !first.is_empty() && !self.is_enough() && !is_target && self.watch.stopped().is_none() {
-            return Ok(None);
+    /// Explores the model. `policy` decides after each block of states how to continue. Returns `None` if it
+    /// decides to give up.
+    pub(super) fn explore(
+        self,
+        policy: Policy<'_, M::State>,
+    ) -> Result<Option<Findings<M::Action>>, SearchError> {
+        let mut waiting = self.begin()?;
+        let mut worker = Worker { depths: Some(Depths::default()), ..Worker::default() };
+        loop {
+            guarded(|| self.block(&mut worker, &mut waiting))?;
+            if waiting.is_empty() || self.is_enough() || self.watch.stopped().is_some() {
+                return self.findings(waiting.is_empty()).map(Some);
+            }
+            match guarded(|| policy(&self.pause(&worker, &waiting)))? {
+                Next::Block => {}
+                Next::GiveUp => return Ok(None),
+                Next::AllThreads if self.is_by_levels() => {
+                    return self.finish_by_levels(waiting).map(Some);
+                }
+                Next::AllThreads => return self.finish_in_order(waiting).map(Some),
+            }
         }
-        self.watch.add(self.steps.count() as u64, worker.generated);
-        self.findings(first.is_empty()).map(Some)
     }
 
-    /// Explores all states on all threads.
-    fn go_on(&self) -> Result<Option<Findings<M::Action>>, SearchError> {
-        let (first, generated) = self.begin()?;
-        self.watch.add(self.steps.count() as u64, generated);
-        self.lock().batches.push(first);
+    /// Whether a breadth-first search can take over, and proceed level by level.
+    fn is_by_levels(&self) -> bool {
+        !self.settings.takes_latest() && !self.settings.needs_order()
+    }
+
+    fn pause<'p>(&self, worker: &Worker<M>, waiting: &'p Batch<M::State>) -> Pause<'p, M::State> {
+        let depths = worker.depths.as_ref().expect("the first thread counts states by depth");
+        Pause {
+            found: self.steps.count(),
+            expanded: depths.expanded(),
+            expected: match self.settings.takes_latest() {
+                true => depths.rest_of_depth_first(),
+                false => depths.rest_of_breadth_first(self.settings.first_unjudged_depth),
+            },
+            needs_exact_states: self.whole.is_exact() || self.whole.has_merged(),
+            waiting,
+        }
+    }
+
+    /// Explores the remaining states on all threads, each of which keeps stateright's order.
+    fn finish_in_order(
+        &self,
+        waiting: Batch<M::State>,
+    ) -> Result<Findings<M::Action>, SearchError> {
+        self.lock().batches.push(waiting);
         self.on_all(self.plan.threads.max(1))?;
         let is_at_end = self.lock().batches.is_empty() && !self.is_over.load(Relaxed);
-        self.findings(is_at_end).map(Some)
+        self.findings(is_at_end)
+    }
+
+    /// Hands the visited and the waiting states over to a breadth-first search, so that no state is expanded twice.
+    fn finish_by_levels(
+        self,
+        mut waiting: Batch<M::State>,
+    ) -> Result<Findings<M::Action>, SearchError> {
+        let depth = waiting.back().map_or(0, |first| first.depth);
+        let current = waiting.split_off(waiting.partition_point(|state| state.depth > depth));
+        let (current, next) =
+            guarded(|| (self.level(current, depth), self.level(waiting, depth + 1)))?;
+        let begun = Begun { visited: self.visited, depth, current, next };
+        breadth_first::resume(self.whole, begun, self.plan, self.watch)
+    }
+
+    /// Converts waiting states at one depth for a breadth-first search. Judges them, because that search judges
+    /// a state when it finds the state, and this one only when it expands the state.
+    fn level(&self, states: Batch<M::State>, depth: u32) -> Level<States<M::State>> {
+        let mut shown: Vec<_> = self.shown.iter().map(|shown| Some(shown.get()?.1)).collect();
+        let judged = self.plan.judged_at(depth);
+        let wanted = (0..shown.len()).filter(|index| judged[*index] && shown[*index].is_none());
+        let wanted: Vec<usize> = wanted.collect();
+        let mut chunks: Vec<States<M::State>> = Vec::new();
+        for (number, Waiting { state, key, .. }) in states.into_iter().enumerate() {
+            for &index in &wanted {
+                if shows(self.model, &self.properties[index], &state) {
+                    shown[index] = Some(shown[index].map_or(key, |known| preferred(known, key)));
+                }
+            }
+            chunks.resize_with(number / CHUNK + 1, States::default);
+            chunks[number / CHUNK].push(key, state, CHUNK);
+        }
+        Level { chunks, shown }
     }
 
     fn lock(&self) -> MutexGuard<'_, WorkQueue<M::State>> {
@@ -275,14 +283,14 @@ where
 
     /// Returns the key of a state, or of its representative.
     fn key(&self, state: &M::State) -> Key {
-        match self.settings.representative {
-            Some(of) if self.settings.is_depth_first => self.whole.key(&of(state)),
-            _ => self.whole.key(state),
+        match self.settings.used_representative() {
+            Some(of) => self.whole.key(&of(state)),
+            None => self.whole.key(state),
         }
     }
 
-    /// Returns the distinct initial states, and the number of all initial states with repetitions.
-    fn begin(&self) -> Result<(Batch<M::State>, u64), SearchError> {
+    /// Returns the distinct initial states, and counts them.
+    fn begin(&self) -> Result<Batch<M::State>, SearchError> {
         let (mut first, mut generated) = (VecDeque::new(), 0);
         let mut new = Vec::new();
         let initial = guarded(|| self.model.init_states())?;
@@ -295,10 +303,11 @@ where
             self.visited.insert(&[key], &[Origin::of_initial()], &mut new);
             if !new.is_empty() {
                 let step = self.steps.push(Step { parent: None, number }) as u32;
-                first.push_back(Waiting { state, step, depth: 0 });
+                first.push_back(Waiting { state, key, step, depth: 0 });
             }
         }
-        if first.is_empty() { Err(SearchError::NoInitialState) } else { Ok((first, generated)) }
+        self.watch.add_initial(first.len() as u64, generated);
+        if first.is_empty() { Err(SearchError::NoInitialState) } else { Ok(first) }
     }
 
     fn on_all(&self, threads: usize) -> Result<(), SearchError> {
@@ -329,8 +338,6 @@ where
         while let Some(mut waiting) = self.next_batch() {
             while !waiting.is_empty() && !self.is_stopped() {
                 self.block(&mut worker, &mut waiting);
-                self.watch.add(worker.distinct, worker.generated);
-                (worker.distinct, worker.generated) = (0, 0);
                 if !waiting.is_empty() && self.is_enough() {
                     self.end();
                 }
@@ -389,14 +396,22 @@ where
         }
     }
 
-    /// Explores as many states as a stateright checker does before it tests whether to stop.
+    /// Explores as many states as a stateright checker does before it tests whether to stop, and publishes the
+    /// counts.
     fn block(&self, worker: &mut Worker<M>, waiting: &mut Batch<M::State>) {
+        self.expand_block(worker, waiting);
+        self.watch.add(take(&mut worker.distinct), take(&mut worker.generated));
+    }
+
+    fn expand_block(&self, worker: &mut Worker<M>, waiting: &mut Batch<M::State>) {
         for _ in 0..BLOCK {
             if self.watch.stopped().is_some() {
                 return;
             }
             let Some(next) = waiting.pop_back() else { return };
-            self.deepest.fetch_max(next.depth, Relaxed);
+            if next.depth > self.deepest.load(Relaxed) {
+                self.deepest.fetch_max(next.depth, Relaxed);
+            }
             if self.settings.first_unjudged_depth.is_some_and(|unjudged| next.depth >= unjudged) {
                 self.is_cut.store(true, Relaxed);
                 continue;
@@ -405,17 +420,14 @@ where
                 let (initial, numbers) = self.numbers(next.step);
                 visitor.visit(self.model, worker.paths.to(self.model, initial, &numbers));
             }
-            if self.judge(&next) {
+            if self.judge(&next) && self.is_enough() {
                 return;
             }
             if self.plan.limits.depth.is_some_and(|most| next.depth >= most) {
-                self.is_cut.fetch_or(self.goes_on(&next.state), Relaxed);
+                self.is_cut.fetch_or(self.goes_on(&next), Relaxed);
                 continue;
             }
             self.expand(worker, &next, waiting);
-            if self.settings.most.is_some_and(|most| self.steps.count() > most) {
-                return;
-            }
             if self.plan.limits.states.is_some_and(|most| self.steps.count() as u64 > most) {
                 self.watch.stop(Cut::States);
             }
@@ -425,13 +437,13 @@ where
     /// Records which properties a state shows: which `always` it violates, and which `sometimes` it
     /// satisfies. Returns whether this single state shows all properties, because a stateright checker then
     /// stops.
-    fn judge(&self, Waiting { state, step, .. }: &Waiting<M::State>) -> bool {
+    fn judge(&self, Waiting { state, key, step, .. }: &Waiting<M::State>) -> bool {
         let shows = |property| shows(self.model, property, state);
         let mut all = !self.properties.is_empty();
         for (property, shown) in self.properties.iter().zip(&self.shown) {
             if shown.get().is_none() {
                 match shows(property) {
-                    true => _ = shown.set(*step),
+                    true => _ = shown.set((*step, *key)),
                     false => all = false,
                 }
             }
@@ -441,60 +453,74 @@ where
 
     /// Whether a state has a successor other than itself. If so, a search that does not expand the state is
     /// incomplete.
-    fn goes_on(&self, state: &M::State) -> bool {
+    fn goes_on(&self, Waiting { state, key, .. }: &Waiting<M::State>) -> bool {
         let mut actions = Vec::new();
         self.model.actions(state, &mut actions);
         let mut found =
             actions.into_iter().filter_map(|action| self.model.next_state(state, action));
-        found.any(|next| self.model.within_boundary(&next) && next != *state)
+        found.any(|next| self.model.within_boundary(&next) && self.key(&next) != *key)
     }
 
     fn expand(
         &self,
         worker: &mut Worker<M>,
-        Waiting { state, step, depth }: &Waiting<M::State>,
+        Waiting { state, key: parent, step, depth }: &Waiting<M::State>,
         waiting: &mut Batch<M::State>,
     ) {
         let Worker { recent, actions, found, keys, origins, new, .. } = worker;
-        let way = Origin::of_initial();
+        let way = match self.is_by_levels() {
+            true => Origin::of_child(depth + 1, *parent),
+            false => Origin::of_initial(),
+        };
         self.model.actions(state, actions);
         for (number, action) in (0..).zip(actions.drain(..)) {
-            let next = self.model.next_state(state, action);
-            let Some(next) = next.filter(|next| self.model.within_boundary(next)) else { continue };
-            worker.generated += 1;
-            // Skips successors that equal the state itself or were found a moment ago. Many successors are
-            // such repetitions, and need not be looked up.
-            if next == *state {
+            let Some(next) = self.model.next_state(state, action) else { continue };
+            if !self.model.within_boundary(&next) {
                 continue;
             }
+            worker.generated += 1;
+            // Skips successors that are the state itself or were found a moment ago. Many successors are such
+            // repetitions, and need not be looked up.
             let key = self.key(&next);
-            if !recent.knows(key, way) {
+            if key == *parent {
+                if self.settings.used_representative().is_none() {
+                    self.whole.expect_equal(state, &next);
+                }
+            } else if !recent.knows(key, way) {
                 found.push((number, next));
                 keys.push(key);
             }
         }
+        origins.clear();
         origins.resize(found.len(), way);
         self.visited.insert(keys, origins, new);
-        keys.clear();
         if self.visited.is_full() {
             self.watch.stop(Cut::Memory);
         }
         worker.distinct += new.len() as u64;
+        if let Some(depths) = &mut worker.depths {
+            depths.count(*depth, new.len());
+        }
         let mut new = new.iter().map(|index| *index as usize).peekable();
         for (index, (number, state)) in found.drain(..).enumerate() {
             if new.next_if_eq(&index).is_none() {
                 continue;
             }
             let step = self.steps.push(Step { parent: Some(*step), number }) as u32;
-            let next = Waiting { state, step, depth: depth + 1 };
-            // Explores breadth-first if there is a limit on depth. A depth-first search could reach a state
-            // by a detour that ends at the limit, and would then miss successors of this state that a shorter
-            // path reaches.
-            match self.settings.is_depth_first && self.settings.first_unjudged_depth.is_none() {
+            let next = Waiting { state, key: keys[index], step, depth: depth + 1 };
+            // Keeps only one of the states at the limit on depth, which shows that the search is incomplete. The
+            // others are only counted, and would take most of the memory.
+            let is_unjudged =
+                |of: &Waiting<_>| Some(of.depth) == self.settings.first_unjudged_depth;
+            if is_unjudged(&next) && waiting.front().is_some_and(is_unjudged) {
+                continue;
+            }
+            match self.settings.takes_latest() {
                 true => waiting.push_back(next),
                 false => waiting.push_front(next),
             }
         }
+        keys.clear();
     }
 
     fn is_enough(&self) -> bool {
@@ -518,8 +544,8 @@ where
         if self.is_cut.load(Relaxed) {
             self.watch.stop(Cut::Depth);
         }
-        let trail = |shown: &OnceLock<u32>| -> Option<Trail<M::Action>> {
-            let (initial, numbers) = self.numbers(*shown.get()?);
+        let trail = |shown: &OnceLock<(u32, Key)>| -> Option<Trail<M::Action>> {
+            let (initial, numbers) = self.numbers(shown.get()?.0);
             Some(self.whole.trail(initial, &numbers))
         };
         let progress = self.watch.progress();

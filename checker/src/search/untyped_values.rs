@@ -63,6 +63,11 @@ impl Part {
         content.downcast_ref().expect(MADE_ITSELF)
     }
 
+    /// Whether two parts are the same value in memory, and not only equal.
+    pub(super) fn is_identical(&self, other: &Part) -> bool {
+        Arc::ptr_eq(&self.content, &other.content)
+    }
+
     /// Unwraps the value as a shared pointer. Panics if the value has another type.
     pub(super) fn share<T: Send + Sync + 'static>(&self) -> Arc<T> {
         let content: Arc<dyn Any + Send + Sync> = Arc::clone(&self.content) as _;
@@ -72,7 +77,7 @@ impl Part {
 
 impl PartialEq for Part {
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.content, &other.content)
+        self.is_identical(other)
             || self.hash == other.hash && self.content.is_equal(&*other.content)
     }
 }

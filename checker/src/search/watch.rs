@@ -1,6 +1,7 @@
 //! Connects a running search with its observers: live counters, and a way to stop the search.
 
 use std::sync::atomic::{AtomicU8, AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
 
 use super::report::Cut;
 
@@ -19,6 +20,7 @@ pub struct Watch {
     cut: AtomicU8,
     /// Number of generated states at which the search ends; 0 if there is no such limit.
     aim: AtomicU64,
+    remarks: Mutex<Vec<String>>,
 }
 
 /// Counters of a [`Watch`] at one moment.
@@ -63,6 +65,16 @@ impl Watch {
         }
     }
 
+    /// Returns sentences about surprises in the model's types, for example that the search had to begin again
+    /// because states that are equal behave differently. Most searches have none.
+    pub fn remarks(&self) -> Vec<String> {
+        self.remarks.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(super) fn remark(&self, text: String) {
+        self.remarks.lock().unwrap_or_else(PoisonError::into_inner).push(text);
+    }
+
     /// Ends the search for this reason, unless it already has another reason to end.
     pub(super) fn stop(&self, cut: Cut) {
         let code = CUTS.iter().position(|&c| c == cut).map_or(0, |index| index as u8 + 1);
@@ -75,6 +87,13 @@ impl Watch {
             0 => None,
             code => Some(CUTS[usize::from(code) - 1]),
         }
+    }
+
+    /// Counts initial states. Unlike [`Watch::add`], never ends the search, because stateright explores a block of
+    /// states before it looks at their number.
+    pub(super) fn add_initial(&self, distinct: u64, generated: u64) {
+        self.distinct.fetch_add(distinct, Relaxed);
+        self.generated.fetch_add(generated, Relaxed);
     }
 
     pub(super) fn add(&self, distinct: u64, generated: u64) {

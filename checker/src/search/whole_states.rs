@@ -16,7 +16,7 @@ use super::path::{Trail, shows};
 use super::recomputed_states::{Descendant, States, Way};
 use super::space::{Sink, Space};
 use super::visited::{Key, key_of};
-use crate::fingerprint::{Quick, fingerprint, quick_fingerprint};
+use crate::fingerprint::{Quick, quick_fingerprint};
 
 /// A model whose states are stored whole.
 pub(super) struct WholeStates<'m, M: Model> {
@@ -31,9 +31,8 @@ pub(super) struct WholeStates<'m, M: Model> {
     keeps_all: bool,
     /// Whether computing a state again has led to a different state.
     is_nondeterministic: AtomicBool,
-    /// Whether reported paths must be the same in every version of this program. This requires a hash
-    /// function that never changes.
-    is_lasting: bool,
+    /// Function that computes fingerprints in place of [`quick_fingerprint`].
+    printer: Option<Printer<M::State>>,
     /// Whether to count actions by kind.
     counts: bool,
     is_same_kind: SameKind<'m, M::Action>,
@@ -41,6 +40,16 @@ pub(super) struct WholeStates<'m, M: Model> {
 
 /// Lowest average number of successors at which computing states again costs less than storing them.
 const SUCCESSORS: u64 = 4;
+
+/// Each thread compares this many states with their successors that have the same fingerprint, and afterwards one
+/// state in the second number. In many models, half of all actions change nothing, and comparing would take long.
+const COMPARED: (u64, u64) = (20_000, 8);
+
+/// Highest total size of the states that are looked up together, in hashed words. Most of them are dropped after the
+/// look-up, and the allocator is slow if much memory is freed at once. Each thread measures the size of one state in
+/// `MEASURE_EVERY`.
+const OFFERED_WORDS: usize = 256;
+const MEASURE_EVERY: u64 = 256;
 
 /// Whether states of this type are large, or may own further memory, so that it can be better to compute them
 /// again than to store them.
@@ -51,6 +60,9 @@ fn is_worth_making<S>() -> bool {
 /// Number of ancestors that a thread collects before it looks up which of their descendants are new. Only
 /// ancestors with new descendants are then stored.
 const TOGETHER: usize = 64;
+
+/// Function that computes the fingerprint of a state.
+pub(super) type Printer<S> = fn(&S) -> Quick;
 
 /// Tells whether two actions count as the same kind.
 type SameKind<'m, A> = Box<dyn Fn(&A, &A) -> bool + Sync + 'm>;
@@ -64,7 +76,7 @@ impl<'m, M: Model> WholeStates<'m, M> {
             samples: CollisionSamples::default(),
             keeps_all: options.exact || !is_worth_making::<M::State>(),
             is_nondeterministic: AtomicBool::new(false),
-            is_lasting: false,
+            printer: None,
             counts: options.coverage,
             is_same_kind: Box::new(|one, other| discriminant(one) == discriminant(other)),
         }
@@ -91,10 +103,13 @@ impl<'m, M: Model> WholeStates<'m, M> {
         WholeStates { keeps_all: true, ..self }
     }
 
-    /// Makes reported paths independent of the version of a hash function. The hashes of states decide which
-    /// of the shortest paths is reported, and documents and tests quote such paths for Quorate's own systems.
-    pub(super) fn with_lasting_paths(self) -> Self {
-        WholeStates { is_lasting: true, ..self }
+    /// Replaces the function that computes fingerprints, unless `printer` is `None`.
+    pub(super) fn with_printer(self, printer: Option<Printer<M::State>>) -> Self {
+        WholeStates { printer, ..self }
+    }
+
+    pub(super) fn model(&self) -> &'m M {
+        self.model
     }
 }
 
@@ -104,9 +119,9 @@ where
     M::State: Clone + PartialEq + Hash + Send + Sync,
 {
     fn print(&self, state: &M::State) -> Quick {
-        match self.is_lasting {
-            true => Quick { print: fingerprint(state), is_doubtful: false },
-            false => quick_fingerprint(state),
+        match self.printer {
+            Some(printer) => printer(state),
+            None => quick_fingerprint(state),
         }
     }
 
@@ -119,6 +134,13 @@ where
                 key_of(of.print)
             }
             Some(exact) => exact.key(state, of.print as u64),
+        }
+    }
+
+    /// Compares a state with a successor that has the same key. If they differ, they share a fingerprint.
+    pub(super) fn expect_equal(&self, state: &M::State, next: &M::State) {
+        if self.exact.is_none() {
+            self.samples.compare(state, next);
         }
     }
 
@@ -209,7 +231,7 @@ where
     fn offer_successors(
         &self,
         work: &mut Work<'_, M>,
-        (key, state): (Key, &M::State),
+        (parent, state): (Key, &M::State),
         lead: Option<Lead>,
         sink: &mut Sink<'_, States<M::State>>,
     ) -> bool
@@ -217,23 +239,30 @@ where
         M::Action: Clone,
     {
         let Work { scratch, actions, tally, .. } = work;
-        sink.expands(key);
+        sink.expands(parent);
         let way = sink.way();
         self.model.actions(state, actions);
+        if scratch.expanded.is_multiple_of(MEASURE_EVERY) {
+            scratch.most_offered = OFFERED_WORDS / self.print(state).words.max(1);
+        }
         scratch.expanded += 1;
         scratch.successors += actions.len() as u64;
+        let is_compared =
+            scratch.expanded < COMPARED.0 || (parent as u64).is_multiple_of(COMPARED.1);
         for (number, action) in (0..).zip(actions.drain(..)) {
             let counted = (self.counts && sink.counts()).then(|| action.clone());
-            let next = self.model.next_state(state, action);
-            let Some(next) = next.filter(|next| self.model.within_boundary(next)) else {
+            let Some(next) = self.model.next_state(state, action) else { continue };
+            if !self.model.within_boundary(&next) {
                 continue;
-            };
+            }
             counted.inspect(|action| tally.count(self, action, state, number));
-            // Skips successors that equal the state itself or were offered a moment ago. Many successors are
-            // such repetitions, and need not be looked up.
-            let is_known = way.is_some() && next == *state;
-            let key = if is_known { 0 } else { self.key(&next) };
-            if is_known || way.is_some_and(|way| scratch.recent.knows(key, way)) {
+            // Skips successors that are the state itself or were offered a moment ago. Many successors are such
+            // repetitions, and need not be looked up.
+            let key = self.key(&next);
+            if key == parent && is_compared {
+                self.expect_equal(state, &next);
+            }
+            if way.is_some_and(|way| key == parent || scratch.recent.knows(key, way)) {
                 sink.count_alike(0, 1);
                 continue;
             }
@@ -243,7 +272,7 @@ where
             if let Some((ancestor, way)) = lead {
                 scratch.leads.push(way.then(number).map(|way| (ancestor, way)));
             }
-            if sink.is_full() {
+            if sink.is_full() || scratch.offered.len() >= scratch.most_offered {
                 self.settle(scratch, sink);
             }
         }
@@ -380,6 +409,8 @@ pub(super) struct Scratch<S> {
     recent: OfferCache,
     /// States that are offered, but not looked up in the set of visited states yet.
     offered: Vec<S>,
+    /// Highest number of states in `offered`; see [`OFFERED_WORDS`].
+    most_offered: usize,
     /// For each offered state, the way to it from an ancestor. `None` if the state is to be stored whole.
     leads: Vec<Option<Lead>>,
     /// States that are no longer needed. One is dropped for each new state, because the allocator
@@ -458,6 +489,7 @@ where
         Scratch {
             recent: OfferCache::default(),
             offered: Vec::new(),
+            most_offered: usize::MAX,
             leads: Vec::new(),
             spent: Vec::new(),
             ways: Vec::new(),

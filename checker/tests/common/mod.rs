@@ -3,6 +3,7 @@
 
 pub mod actor_oracle;
 pub mod expected_panics;
+pub mod left_out;
 pub mod register;
 pub mod slow_test_sample;
 pub mod small_actor_models;

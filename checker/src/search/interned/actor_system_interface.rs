@@ -167,6 +167,11 @@ pub(in crate::search) struct Shape {
     /// Properties that seem to read only the history, although nobody has declared it; a bit for each. The
     /// search verifies this, see [`Machine::was_mistaken`].
     pub(in crate::search) supposed: u64,
+    /// Whether `==` and `Hash` of the components may leave out parts that matter. The search then looks for signs of
+    /// this, see [`Machine::needs_whole_states`].
+    pub(in crate::search) may_leave_out: bool,
+    /// Whether the history is one of stateright's consistency testers.
+    pub(in crate::search) has_tester: bool,
     /// Whether histories take much memory. The search then does not keep most of them, but recomputes them on demand
     /// by calling [`Machine::record`] again. Changes by [`Machine::begin_event`] would get lost, so this method must
     /// not change a history.
@@ -285,12 +290,8 @@ pub(in crate::search) trait Machine: Sync {
     fn dropped_before(&self) -> Vec<Part> {
         Vec::new()
     }
-    /// Formats a message or a local state for an error about obsolete messages. Called only for systems with
-    /// [`Shape::purges`].
-    fn describe(&self, piece: &Piece<'_>) -> String {
-        let _ = piece;
-        String::new()
-    }
+    /// Formats a component with `Debug`.
+    fn describe(&self, piece: &Piece<'_>) -> String;
 
     /// Reports that a bound has excluded some behaviour.
     fn note(&self, bound: &'static str) {
@@ -314,6 +315,12 @@ pub(in crate::search) trait Machine: Sync {
     /// Called when a property that was assumed to read only the history turns out to read more. The results of the
     /// search are void after this call.
     fn was_mistaken(&self) {}
+
+    /// Called when the search gives up, because equal components cannot stand for each other. The results of the
+    /// search are void after this call. Called only for systems with [`Shape::may_leave_out`].
+    fn needs_whole_states(&self, reason: String) {
+        let _ = reason;
+    }
 
     /// Hashes a component of a state after renaming the actors that occur in it. `by` has the new index of each actor.
     /// Called only if some actors are interchangeable.

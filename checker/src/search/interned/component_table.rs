@@ -115,6 +115,11 @@ impl<T, F: Copy> Table<T, F> {
         number as Number
     }
 
+    /// Iterates over all items, each with the facts about it.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&T, F)> {
+        self.items.iter().map(|(_, (item, facts))| (item, *facts))
+    }
+
     /// Returns the item with this number, and the facts about it.
     #[inline]
     pub(super) fn item(&self, number: Number) -> (&T, F) {

@@ -74,12 +74,18 @@ impl Interned<'_> {
             let steps = steps(before);
             (steps <= MOST_STEPS).then_some(History::Later { before, outcome, steps })
         });
-        self.tables.histories.number_as(
+        let (twin, known) =
+            (self.shape.may_leave_out.then(|| history.clone()), self.tables.histories.len());
+        let number = self.tables.histories.number_as(
             FxBuildHasher.hash_one(&history),
             history,
             |number, history| *self.history(number) == *history,
             |history| fingerprint(&("history", Complete(history.clone()))),
             |_, history, print| (later.unwrap_or(History::Whole(history)), print),
-        )
+        );
+        if let Some(twin) = twin.filter(|_| (number as usize) < known) {
+            self.meet_history(number, twin);
+        }
+        number
     }
 }

@@ -81,7 +81,6 @@ impl Worker<'_> {
     /// Returns up to [`AHEAD`] successive histories that can follow the history of a state. Stops early at a
     /// history that is known to violate no property.
     fn later_histories(&mut self, row: &[Number]) -> SmallVec<[Number; AHEAD]> {
-        self.refresh();
         self.rows.clear();
         self.rows.extend(row);
         let mut later = SmallVec::new();
@@ -101,6 +100,8 @@ impl Worker<'_> {
     /// to violate no property, otherwise one whose history has changed. Returns the new history, and whether
     /// it is known to violate no property. `None` if the state has no successor.
     fn next_history(&mut self) -> Option<(Number, bool)> {
+        // Refreshes before each step, because the previous one can have added nodes that lie beyond the old lists.
+        self.refresh();
         self.load_states();
         self.find_moves(false);
         let (column, of_histories) = (self.slots + 1, &self.space.of_histories);

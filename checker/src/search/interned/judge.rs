@@ -5,7 +5,7 @@ use std::panic::resume_unwind;
 use smallvec::SmallVec;
 
 use super::Interned;
-use super::actor_system_interface::{Evidence, Number};
+use super::actor_system_interface::{Evidence, Number, Shape};
 use super::frontier_rows::Rows;
 use super::property_bitsets::{Readers, Set, members};
 use super::symmetry::Kind;
@@ -210,6 +210,10 @@ impl Worker<'_> {
             set |= self.shown_by_locals(row, locals);
         }
         if state != 0 {
+            let Shape { may_leave_out, has_tester, .. } = self.space.shape;
+            if may_leave_out {
+                self.witnesses.note(row, locals, (!has_tester).then_some(recorded));
+            }
             let whole = self.space.decode(row);
             set |= self.shown(state, &Evidence::State(&whole));
         }

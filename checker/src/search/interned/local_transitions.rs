@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 use super::Interned;
 use super::actor_system_interface::{Break, Discipline, Event, Input, Number, Recorded};
 use super::component_table::Table;
+use super::equal_components::Record;
 use super::event_codes::{event_code, is_beginning};
 use super::growing_list::{GrowingList, Spans};
 use crate::search::untyped_values::{Opaque, Part};
@@ -94,6 +95,12 @@ impl Outcomes {
         self.transitions.count() as u32
     }
 
+    /// Iterates over all cached pairs of a local state and an input, each with its outcome (the effect), which is
+    /// [`NONE`] if the input has no effect.
+    pub(super) fn all(&self) -> impl Iterator<Item = (&(Number, Input<Number>), u32)> {
+        self.known.iter()
+    }
+
     #[inline]
     pub(super) fn transition(&self, outcome: u32) -> &Arc<LocalTransition> {
         &self.transitions[outcome as usize]
@@ -178,7 +185,7 @@ impl Interned<'_> {
         let envelope = |message| tables.envelopes.item(message).0;
         let effect = machine.react(slot, &before.1, input.map(envelope))?;
         let beyond = machine.beyond(&effect.local);
-        let sent = effect.sent.into_iter().map(|envelope| tables.envelope(machine, envelope));
+        let sent = effect.sent.into_iter().map(|envelope| self.number_of_message(envelope));
         let breaks = match input {
             Input::Crash => machine.breaks(slot),
             _ => None,
@@ -190,7 +197,7 @@ impl Interned<'_> {
             slot,
             input,
             before: number,
-            after: tables.local(slot, effect.local),
+            after: self.number_of_local(slot, effect.local),
             beyond,
             sent: sent.collect(),
             tells_clients: effect.tells_clients,
@@ -207,7 +214,10 @@ impl Interned<'_> {
             return number;
         }
         let recorded = self.history_after(&self.history(number), outcome);
-        recorded.map_or(number, |after| self.number_of_history(after, Some((number, outcome))))
+        let after =
+            recorded.map_or(number, |after| self.number_of_history(after, Some((number, outcome))));
+        self.note_record(Record { before: number, outcome, after });
+        after
     }
 
     /// Returns a history after an outcome (the effect of an input) has been recorded in it, or `None` if the history

@@ -18,6 +18,8 @@ mod canonical_key;
 mod changed_fields;
 mod component_index;
 mod component_table;
+mod debug_text;
+mod equal_components;
 mod event_codes;
 mod exact_rows;
 mod expand;
@@ -26,6 +28,7 @@ mod growing_list;
 mod histories;
 mod history_lookahead;
 mod judge;
+mod left_out_parts;
 mod local_state_and_inbox;
 mod local_transitions;
 mod memo;
@@ -40,7 +43,10 @@ mod stateright_actor_system;
 mod stateright_network;
 mod successor;
 mod symmetry;
+mod twin_check;
 mod what_properties_read;
+mod wide_row;
+mod witnesses;
 mod worker;
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -49,6 +55,7 @@ use smallvec::SmallVec;
 
 use self::actor_system_interface::{Discipline, Event, Input, Number, Parts, Shape};
 use self::component_table::Table;
+use self::equal_components::Twins;
 use self::event_codes::{Beginning, MOST_SLOTS, is_beginning};
 use self::exact_rows::ExactRows;
 use self::frontier_rows::Rows;
@@ -59,9 +66,10 @@ use self::property_bitsets::{Readers, Set};
 use self::shared_tables::Tables;
 use self::symmetry::Symmetry;
 use self::worker::{Kind, Move, Worker};
+use super::finish_condition::Plan;
 use super::options::{Engine, Options};
 use super::path::Trail;
-use super::space::{Sink, Space};
+use super::space::{Chunk, Sink, Space};
 use super::untyped_values::{Opaque, Part};
 use super::visited::{self, Key, Offer, Offers, RowSet, Seen, Visited, key_of, place, sum};
 
@@ -110,12 +118,17 @@ pub(in crate::search) struct Interned<'m> {
     /// Renamings of interchangeable actors. If present, the search explores only one of all states that differ only in
     /// the names of these actors.
     symmetry: Option<Symmetry>,
+    twins: Twins,
+    /// Whether the search has no limit on depth or on states, and need not be exact. Such a search gives up if it
+    /// seems never to end only because it distinguishes more states than their `Hash` does.
+    may_be_endless: bool,
 }
 
 impl<'m> Interned<'m> {
     /// Creates the state space. Returns `None` if the system has more actors or properties than a row
     /// supports.
-    pub(super) fn new(machine: &'m dyn Machine, options: &Options) -> Option<Self> {
+    pub(super) fn new(machine: &'m dyn Machine, plan: &Plan) -> Option<Self> {
+        let options = &plan.options;
         let shape = machine.shape();
         let covered = shape.slots <= MOST_SLOTS && shape.properties.len() <= 64;
         let is_breadth_first = options.engine == Engine::Quorate;
@@ -137,6 +150,8 @@ impl<'m> Interned<'m> {
             is_by_rows,
             exact: (options.exact && !is_by_rows).then(ExactRows::default),
             symmetry,
+            twins: Twins::default(),
+            may_be_endless: !plan.exact && !plan.is_bounded(),
             shape,
         })
     }
@@ -154,10 +169,10 @@ impl<'m> Interned<'m> {
         let mut inboxes = vec![Inbox::new(); slots + 1];
         for envelope in parts.envelopes {
             let to = self.machine.ends(&envelope).1.min(slots);
-            self.put(&mut inboxes[to], tables.envelope(self.machine, envelope));
+            self.put(&mut inboxes[to], self.number_of_message(envelope));
         }
         let locals = parts.locals.into_iter().enumerate();
-        let locals = locals.map(|(slot, local)| tables.local(slot, local)).chain([NONE]);
+        let locals = locals.map(|(slot, local)| self.number_of_local(slot, local)).chain([NONE]);
         let nodes = locals.zip(&inboxes).enumerate();
         let mut row: Vec<Number> = nodes
             .map(|(slot, (local, inbox))| self.node(slot, [&[local], &**inbox].concat().into()))
@@ -168,6 +183,11 @@ impl<'m> Interned<'m> {
 
     /// Rebuilds the whole state that a row stands for.
     fn decode(&self, row: &[Number]) -> Opaque {
+        self.machine.put_together(self.parts(row))
+    }
+
+    /// Returns the components of the state that a row stands for.
+    fn parts(&self, row: &[Number]) -> Parts {
         let (tables, slots) = (&self.tables, self.shape.slots);
         let (mut locals, mut envelopes) = (Vec::with_capacity(slots), Vec::new());
         for (slot, node) in row[..=slots].iter().enumerate() {
@@ -178,12 +198,12 @@ impl<'m> Interned<'m> {
             let envelope = |number: &Number| (*tables.envelopes.item(*number).0).clone();
             envelopes.extend(content[1..].iter().map(envelope));
         }
-        self.machine.put_together(Parts {
+        Parts {
             envelopes,
             locals,
             history: self.history(row[slots + 1]).into_owned(),
             counters: (*tables.counters.item(row[slots + 2]).0).clone(),
-        })
+        }
     }
 
     /// Executes encoded events, beginning in the initial state with this index, and returns them as a path of the
@@ -250,6 +270,9 @@ impl Space for Interned<'_> {
 
     fn expand(&self, worker: &mut Worker<'_>, chunk: &Rows, sink: &mut Sink<'_, Rows>) {
         worker.expand(chunk, sink);
+        if self.shape.may_leave_out && sink.counts() {
+            worker.check_now_and_then(chunk.len(), sink.level());
+        }
     }
 
     fn trail(&self, initial: usize, numbers: &[u32]) -> Trail<Part> {
@@ -327,6 +350,12 @@ impl Space for Interned<'_> {
 
     fn is_exact(&self) -> bool {
         self.is_by_rows || self.exact.is_some()
+    }
+
+    fn compare_equal_states(&self, workers: &[Worker<'_>], depth: u32) {
+        if self.shape.may_leave_out {
+            self.look_for_left_out_parts(workers, depth);
+        }
     }
 
     fn find_wrong(

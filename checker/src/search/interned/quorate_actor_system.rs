@@ -85,6 +85,8 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
             properties: properties.map(|p| (p.name, reads(&p.condition))).collect(),
             declares: false,
             supposed: 0,
+            may_leave_out: false,
+            has_tester: false,
             has_large_histories: false,
             may_look_ahead: false,
             interchangeable: self.0.protocol().interchangeable(),

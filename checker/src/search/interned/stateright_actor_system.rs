@@ -10,8 +10,8 @@ use std::hash::Hash;
 use std::mem::needs_drop;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::ptr::fn_addr_eq;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, OnceLock};
 
 use derive_where::derive_where;
 use stateright::actor::{
@@ -21,12 +21,12 @@ use stateright::actor::{
 use stateright::{Expectation, Model};
 
 use super::actor_system_interface::{
-    Discipline, Effect, Event, Evidence, Input, Machine, OwnEvent, Parts, Reads, Recorded, Rules,
-    Shape,
+    Discipline, Effect, Event, Evidence, Input, Machine, OwnEvent, Parts, Piece, Reads, Recorded,
+    Rules, Shape,
 };
 use super::event_codes::MOST_SLOTS;
 use super::stateright_network::in_flight;
-use super::what_properties_read::{Reading, find_history_readers};
+use super::what_properties_read::{Reading, find_history_readers, is_tester};
 use crate::search::untyped_values::{Opaque, Part, opened};
 
 /// An actor of stateright whose systems can be explored on several threads. Every actor implements this trait
@@ -67,6 +67,10 @@ pub(in crate::search) struct ActorModelMachine<'m, A: SharedActor, C, H: Clone +
     around: Option<StateOf<A, H>>,
     /// Set when a property that was assumed to read only the history turns out to read more.
     is_mistaken: AtomicBool,
+    /// Set when a condition that the user has declared turns out to be wrong.
+    is_declared_wrongly: AtomicBool,
+    /// Reason why the search has given up in favour of one by whole states.
+    given_up: OnceLock<String>,
     has_boundary: bool,
     /// Whether the search may evaluate the properties first on a later history, which extends the current one: if the
     /// later one violates no property, neither does the current one. See [`Shape::may_look_ahead`].
@@ -127,14 +131,28 @@ where
         let may_look_ahead = is_final && !has_boundary && supposes == Some(usize::MAX);
         let supposes = readings.iter().flatten().any(Reading::is_supposed);
         let around = if supposes { model.init_states().into_iter().next() } else { None };
-        let is_mistaken = AtomicBool::new(false);
-        ActorModelMachine { model, readings, around, is_mistaken, has_boundary, may_look_ahead }
+        ActorModelMachine {
+            model,
+            readings,
+            around,
+            is_mistaken: AtomicBool::new(false),
+            is_declared_wrongly: AtomicBool::new(false),
+            given_up: OnceLock::new(),
+            has_boundary,
+            may_look_ahead,
+        }
     }
 
     /// Whether a property that was assumed to read only the history has turned out to read more. The results of the
     /// search are then void.
     pub(in crate::search) fn is_mistaken(&self) -> bool {
         self.is_mistaken.load(Relaxed)
+    }
+
+    /// Returns the reason why the model has to be explored by whole states, if the search has found one. The results
+    /// of the search are then void. A wrong declaration is no such reason, but an error.
+    pub(in crate::search) fn reason_for_whole_states(&self) -> Option<&str> {
+        self.given_up.get().filter(|_| !self.is_declared_wrongly.load(Relaxed)).map(String::as_str)
     }
 
     /// Evaluates the condition of a property that is assumed to read only the history. The condition is a function of
@@ -174,8 +192,7 @@ where
 
     /// Applies the commands of a handler (to set timers, for example) to the local state of its actor, and collects
     /// the messages that the handler sends.
-    fn after(local: &PlainLocal<A>, id: Id, state: Cow<'_, A::State>, out: Out<A>) -> Effect {
-        let mut local = local.clone();
+    fn after(mut local: PlainLocal<A>, id: Id, state: Cow<'_, A::State>, out: Out<A>) -> Effect {
         if let Cow::Owned(state) = state {
             local.state = Arc::new(state);
         }
@@ -184,7 +201,9 @@ where
             match command {
                 Command::Send(dst, msg) => sent.push(Envelope { src: id, dst, msg }),
                 Command::SetTimer(timer, _) => {
-                    if let Err(place) = local.timers.binary_search(&timer) {
+                    // Compares by `==`, as stateright does, because `Ord` may leave out a part.
+                    if !local.timers.contains(&timer) {
+                        let place = local.timers.partition_point(|set| *set < timer);
                         local.timers.insert(place, timer);
                     }
                 }
@@ -283,6 +302,8 @@ where
             properties: names.zip(self.readings.iter().map(reads)).collect(),
             declares: self.readings.iter().flatten().any(|reading| !reading.is_supposed()),
             supposed: supposed.fold(0, |set, index| set | 1 << index),
+            may_leave_out: true,
+            has_tester: is_tester::<H>(),
             has_large_histories: needs_drop::<H>(),
             may_look_ahead: self.may_look_ahead,
             interchangeable: Vec::new(),
@@ -352,8 +373,8 @@ where
         None
     }
 
-    fn react(&self, slot: usize, local: &Part, input: Input<&Part>) -> Option<Effect> {
-        let (actor, id, local) = (&self.model.actors[slot], Id::from(slot), Self::local(local));
+    fn react(&self, slot: usize, part: &Part, input: Input<&Part>) -> Option<Effect> {
+        let (actor, id, local) = (&self.model.actors[slot], Id::from(slot), Self::local(part));
         let mut out = Out::new();
         let mut state = Cow::Borrowed(&*local.state);
         let mut before = local.clone();
@@ -387,7 +408,11 @@ where
             }
             Input::Client(_) => return None,
         }
-        Some(Self::after(&before, id, state, out))
+        // Returns the very same local state if a handler only sends, so that the search need not compare the two.
+        let only_sends = matches!((input, &state), (Input::Message(_), Cow::Borrowed(_)))
+            && out.iter().all(|command| matches!(command, Command::Send(..)));
+        let effect = Self::after(before, id, state, out);
+        Some(if only_sends { Effect { local: part.clone(), ..effect } } else { effect })
     }
 
     fn begin_event(&self, _: &Part) -> Option<Part> {
@@ -467,11 +492,36 @@ where
             Some(Reading::Actors(asks)) => asks(&state.actor_states),
             Some(Reading::SeemsHistory) | None => return false,
         };
-        declared != (self.model.properties[property].condition)(self.model, state)
+        let is_wrong = declared != (self.model.properties[property].condition)(self.model, state);
+        if is_wrong {
+            self.is_declared_wrongly.store(true, Relaxed);
+        }
+        is_wrong
     }
 
     fn was_mistaken(&self) {
         self.is_mistaken.store(true, Relaxed);
+    }
+
+    fn needs_whole_states(&self, reason: String) {
+        let _ = self.given_up.set(reason);
+    }
+
+    fn describe(&self, piece: &Piece<'_>) -> String {
+        match piece {
+            Piece::Local(_, local) => {
+                let PlainLocal { state, timers, choices, storage, .. } = Self::local(local);
+                match timers.is_empty() && choices.is_empty() && storage.is_none() {
+                    true => format!("{state:?}"),
+                    false => format!(
+                        "{state:?}, timers {timers:?}, choices {choices:?}, storage {storage:?}"
+                    ),
+                }
+            }
+            Piece::Envelope(envelope) => format!("{:?}", Self::envelope(envelope).msg),
+            Piece::History(history) => format!("{:?}", history.get::<H>()),
+            Piece::Counters(rest) => format!("{:?}", rest.get::<Rest<A::Msg>>().last),
+        }
     }
 
     fn is_within(&self, state: &Opaque) -> bool {

@@ -1,6 +1,5 @@
 //! Data of one search thread: its views of the shared tables, its own caches, and buffers.
 
-use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -15,6 +14,8 @@ use super::local_transitions::NONE;
 use super::memo::{Memo, MemoView};
 use super::property_bitsets::{Readers, Set, members};
 use super::symmetry::{Images, Symmetry};
+use super::wide_row::Wide;
+use super::witnesses::Witnesses;
 use crate::fingerprint::Fingerprint;
 use crate::search::visited::{self, Offer, Packing};
 
@@ -98,38 +99,6 @@ pub(super) struct Seen {
     /// Word [`ARRIVALS`](super::local_state_and_inbox::ARRIVALS) of the node: where its possible deliveries are listed,
     /// or zero if they are not computed yet.
     pub(super) span: u64,
-}
-
-/// A state as a row of numbers, with room for 64 columns, the maximum. Indices are taken modulo 64, so that accesses
-/// need no bounds check.
-pub(super) struct Wide([Number; 1 << 6]);
-
-impl Wide {
-    /// Returns the first `width` columns.
-    pub(super) fn numbers(&self, width: usize) -> &[Number] {
-        &self.0[..width]
-    }
-
-    #[inline]
-    fn copy(&mut self, row: &[Number]) {
-        self.0.iter_mut().zip(row).for_each(|(to, number)| *to = *number);
-    }
-}
-
-impl Index<usize> for Wide {
-    type Output = Number;
-
-    #[inline]
-    fn index(&self, column: usize) -> &Number {
-        &self.0[column % (1 << 6)]
-    }
-}
-
-impl IndexMut<usize> for Wide {
-    #[inline]
-    fn index_mut(&mut self, column: usize) -> &mut Number {
-        &mut self.0[column % (1 << 6)]
-    }
 }
 
 /// Kind of a possible event.
@@ -291,11 +260,12 @@ pub(in crate::search) struct Worker<'s> {
     /// A second worker that looks for later histories. The second worker has its own buffers, so that the buffers
     /// of this worker are not overwritten.
     pub(super) scout: Option<Box<Worker<'s>>>,
-    /// Whether this worker only looks for later histories on behalf of another worker, and evaluates no properties.
+    /// Whether this worker only follows single paths on behalf of the search, and evaluates no properties.
     is_scout: bool,
     /// For each history, whether the conditions that the user has declared have already been compared with those of
     /// the model, in a state with this history.
     pub(super) compared: Vec<bool>,
+    pub(super) witnesses: Witnesses,
 }
 
 /// Returns the list entry at the index `number`. Extends the list with empty entries if it is too short.
@@ -378,7 +348,7 @@ impl<'s> Worker<'s> {
             alone: Vec::new(),
             before: 0,
             parent: Parent::default(),
-            row: Wide([0; 1 << 6]),
+            row: Wide::default(),
             changed: 0,
             is_seen: false,
             packing: None,
@@ -405,10 +375,11 @@ impl<'s> Worker<'s> {
             scout: None,
             is_scout: false,
             compared: Vec::new(),
+            witnesses: Witnesses::default(),
         }
     }
 
-    /// Creates a worker that only looks for later histories on behalf of another worker, and evaluates no properties.
+    /// Creates a worker that only follows single paths on behalf of the search, and evaluates no properties.
     pub(super) fn scout(space: &'s Interned<'s>) -> Self {
         Worker { is_scout: true, ..Worker::new(space) }
     }

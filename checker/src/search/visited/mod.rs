@@ -26,7 +26,7 @@ use crossbeam_utils::sync::ShardedLock;
 
 use self::key_table::{Entry, Table};
 use self::origin::REST_BITS;
-use super::resident_bytes;
+use super::time_and_memory::resident_bytes;
 
 pub(super) use self::origin::{MOST_LEVELS, Origin};
 pub(super) use self::packed_parent::Parent;
@@ -107,6 +107,9 @@ enum Inserted {
 /// Number of slots behind the last bucket, for entries that collisions have pushed out of their own bucket.
 const TAIL: usize = 512;
 const FEWEST: usize = 1 << 10;
+/// Number of buckets up to which a table is doubled when it grows.
+const MOST_DOUBLED: usize = 1 << 16;
+
 /// Limit on the growth of a table.
 #[derive(Default)]
 struct Room {
@@ -219,13 +222,13 @@ impl Visited {
         }
     }
 
-    /// Grows the table by a sixth. `buckets` is the number of buckets that the caller has seen. If the table
+    /// Grows the table. `buckets` is the number of buckets that the caller has seen. If the table
     /// has another number by now, another thread has already grown it, and this call does nothing.
     fn grow(&self, buckets: usize) {
         let mut table = self.table.write().unwrap_or_else(PoisonError::into_inner);
-        // Grows the table by only a sixth. A larger step would leave more of the table empty. Smaller steps
-        // move the entries more often, but this costs little.
-        let more = (buckets / 6).max(1);
+        // Grows a large table by only a sixth. A larger step would leave more of the table empty. A small
+        // table is doubled, because moving its entries so often would take much of the time of a small search.
+        let more = (buckets / 6).max(buckets.min(MOST_DOUBLED));
         if table.buckets == buckets && self.room.has(more * table.slot_bytes()) {
             table.grow(buckets + more);
         }
