@@ -7,7 +7,13 @@ use crate::common::{self, slow_test_sample};
 use serde_json::Value;
 
 /// Comparisons on models: the name, the number of distinct states with `--quick`, and the number of engines.
-const LINES: [(&str, u64, usize); 7] = [
+const LINES: [(&str, u64, usize); 13] = [
+    ("stateright-replicas", 1_953, 4),
+    ("small-commit", 8_832, 4),
+    ("small-replicas", 8_001, 4),
+    ("small-paxos", 16_668, 4),
+    ("small-single-copy", 4_243, 4),
+    ("small-abd", 544, 4),
     ("paxos", 16_668, 2),
     ("raft", 48_594, 3),
     ("raft-actors", 1_829, 2),

@@ -14,7 +14,7 @@ mod raft_actors;
 mod raft_typed;
 
 use bench::suite_types::{Check, EngineSettings, Model, ModelComparison, Subject, Suite, counts};
-use checker::Engine::{Quorate, StaterightBfs, StaterightDfs};
+use checker::Engine::{Quorate, QuorateDfs, StaterightBfs, StaterightDfs};
 
 // Raft's files are also compiled as a part of this crate. They import these modules from the root of their
 // crate.
@@ -73,6 +73,31 @@ pub static SUITE: Suite = Suite {
             quick: model("stateright-commit", 5),
             contestants: TWO_THREADS,
         },
+        ModelComparison {
+            name: "stateright-replicas",
+            title: "a `Model` whose states have maps and strings",
+            subject: model("stateright-replicas", 7),
+            quick: model("stateright-replicas", 4),
+            contestants: &[
+                EngineSettings::on(Quorate, 2),
+                EngineSettings::on(Quorate, 1),
+                EngineSettings::on(StaterightBfs, 1),
+                EngineSettings::on(StaterightBfs, 2),
+            ],
+        },
+        small("small-commit", "a small test: two-phase commit", model("stateright-commit", 5)),
+        small(
+            "small-replicas",
+            "a small test: states with maps and strings",
+            model("stateright-replicas", 5),
+        ),
+        small("small-paxos", "a small test: Paxos on actors", model("stateright-paxos", 2)),
+        small(
+            "small-single-copy",
+            "a small test: a register on one server",
+            model("stateright-single-copy", 3),
+        ),
+        small("small-abd", "a very small test: a replicated register", model("stateright-abd", 2)),
         ModelComparison {
             name: "paxos",
             title: "linearizability of single-decree Paxos on stateright's ActorModel",
@@ -146,6 +171,9 @@ pub static SUITE: Suite = Suite {
         theirs("stateright-commit", "resource managers", |size, options, _| {
             Ok(theirs::commit(size, options))
         }),
+        theirs("stateright-replicas", "writes", |size, options, _| {
+            Ok(theirs::replicas(size, options))
+        }),
         Model { name: "paxos", unit: "clients", check: bench::models::paxos },
         Model {
             name: "raft-actors",
@@ -176,7 +204,19 @@ pub static SUITE: Suite = Suite {
     left_out: bench::LEFT_OUT,
 };
 
-/// Declares one of stateright's own examples as a model for `bench`.
+/// Declares a comparison on a model of at most 20,000 states, the size of most tests. Each of stateright's two
+/// checkers stands beside the engine that replaces it.
+const fn small(name: &'static str, title: &'static str, subject: Subject) -> ModelComparison {
+    const BOTH_ORDERS: &[EngineSettings] = &[
+        EngineSettings::on(Quorate, 1),
+        EngineSettings::on(StaterightBfs, 1),
+        EngineSettings::on(QuorateDfs, 1),
+        EngineSettings::on(StaterightDfs, 1),
+    ];
+    ModelComparison { name, title, subject, quick: subject, contestants: BOTH_ORDERS }
+}
+
+/// Declares a model that is written for stateright as a model for `bench`.
 const fn theirs(name: &'static str, unit: &'static str, check: Check) -> Model {
     Model { name, unit, check }
 }

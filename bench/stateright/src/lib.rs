@@ -1,5 +1,7 @@
-//! Explores stateright's own examples. For the engines of Quorate, one call in them is changed: `.quorate()`
+//! Explores stateright's own examples, and a plain model of ours. For the engines of Quorate, one call in them is changed: `.quorate()`
 //! instead of `.checker()`. The engines of stateright explore them with the original call.
+
+mod replicas;
 
 use std::time::{Duration, Instant};
 
@@ -8,6 +10,8 @@ use checker::search::Cut;
 use checker::{Options, Verdict};
 use stateright::actor::Network;
 use stateright::{Checker, Model};
+
+pub use replicas::replicas;
 
 /// Explores a model with the engine that `$options` selects. The code makes the same calls as a user of this
 /// engine. A depth of 0 means no limit on depth.

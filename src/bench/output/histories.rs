@@ -7,10 +7,10 @@ use serde::Serialize;
 
 use super::super::process::{NoMeasurement, RunResult};
 use super::super::statistics::{Comparison, Row};
-use super::{RunJson, SpreadJson, error, reason, runs, spread};
+use super::{RunJson, SpreadJson, error, reason, runs, short, spread};
 use crate::args::JudgeArgs;
 use crate::error::Failure;
-use crate::output::formatting::{bytes, counted, seconds, thousands};
+use crate::output::formatting::{bytes, counted, thousands};
 use crate::output::json;
 
 pub(super) const COLUMNS: [&str; 7] =
@@ -44,11 +44,6 @@ pub(super) fn cells(comparison: &Comparison, row: &Row) -> Vec<String> {
         spread(comparison.memory_ratio(row), ratio),
     ]);
     cells
-}
-
-/// Formats a time in seconds, or in milliseconds if it is less than a second, as for most histories.
-fn short(time: f64) -> String {
-    if time < 1.0 { format!("{:.2} ms", time * 1e3) } else { seconds(time) }
 }
 
 fn verdict(found: RunResult) -> String {

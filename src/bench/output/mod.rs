@@ -148,13 +148,18 @@ fn cells(comparison: &Comparison, row: &Row) -> Vec<String> {
     let ratio = |number: f64| format!("{number:.2}");
     cells.extend([
         states(row).map_or_else(|| "-".to_owned(), thousands),
-        spread(row.seconds(), seconds),
+        spread(row.seconds(), short),
         row.rate().map_or_else(|| "-".to_owned(), |rate| whole(rate.median)),
         spread(row.bytes_per_state(), whole),
         spread(comparison.time_ratio(row), ratio),
         spread(comparison.memory_ratio(row), ratio),
     ]);
     cells
+}
+
+/// Formats a time in seconds, or in milliseconds if it is less than a second.
+fn short(time: f64) -> String {
+    if time < 1.0 { format!("{:.2} ms", time * 1e3) } else { seconds(time) }
 }
 
 fn spread(spread: Option<Spread>, show: impl Fn(f64) -> String) -> String {
