@@ -356,8 +356,8 @@ fn libraries_neither_print_nor_exit() {
     let forbidden = ["println!", "print!", "eprintln!", "eprint!", "dbg!", "process::exit"];
     let mut wrong = Vec::new();
     for source in SILENT.into_iter().flat_map(|name| files(&sources_of(name))) {
-        // `remarks.rs` prints how much an assertion has not checked, because an assertion has no
-        // other way to say so.
+        // `remarks.rs` prints how much an assertion has not checked, because an assertion has no other way to say
+        // so.
         if source.path.ends_with("checker/src/library/remarks.rs") {
             continue;
         }

@@ -1,5 +1,5 @@
-//! Explores stateright's own examples, and a plain model of ours. For the engines of Quorate, one call in them is changed: `.quorate()`
-//! instead of `.checker()`. The engines of stateright explore them with the original call.
+//! Explores stateright's own examples, and a plain model of ours. For the engines of Quorate, one call in them is
+//! changed: `.quorate()` instead of `.checker()`. The engines of stateright explore them with the original call.
 
 mod replicas;
 

@@ -26,10 +26,10 @@
 //!
 //! A search of an [`ActorModel`](stateright::actor::ActorModel) stores the components of a state (the states of the
 //! actors, the messages and the history) separately. A search of any other model stores each state as a whole. A
-//! single method cannot do both, because Rust has no specialization. Therefore [`CheckerBuilder`] itself has the methods
-//! that begin a search of an actor system (`search_actor_model.rs`). [`Plain`], to which `CheckerBuilder` dereferences, has
-//! methods of the same names for all models (`search_any_model.rs`). The compiler uses these if it finds no suitable
-//! method in `CheckerBuilder`.
+//! single method cannot do both, because Rust has no specialization. Therefore [`CheckerBuilder`] itself has the
+//! methods that begin a search of an actor system (`search_actor_model.rs`). [`Plain`], to which the builder
+//! dereferences, has methods of the same names for all models (`search_any_model.rs`). The compiler uses these if it
+//! finds no suitable method in the builder.
 
 mod background_search;
 mod builder;

@@ -367,7 +367,7 @@ fn explore<S: Space>(
     }
 }
 
-/// Time that a search may still take after it was stopped, to verify that obsolete messages have no effect.
+/// Time that a search may still take after it was stopped, to verify what it has relied on.
 const VERIFIES_FOR: Duration = Duration::from_secs(1);
 
 /// Verifies that the messages that the search has removed as obsolete have no effect, and returns an error if
@@ -382,10 +382,15 @@ fn verify<S: Space>(
     exhausted: bool,
     is_shown: impl Fn(usize) -> bool,
 ) -> Result<bool, SearchError> {
+    let (began, was_cut) = (Instant::now(), watch.stopped().is_some());
+    let goes_on = || match was_cut {
+        true => began.elapsed() < VERIFIES_FOR,
+        false => watch.stopped().is_none(),
+    };
     if matches!(watch.stopped(), None | Some(Cut::Depth | Cut::States)) {
         // Allows longer paths than the search has taken if they cannot lead to unexplored states.
         let depth = watch.progress().depth.saturating_mul(if exhausted { 4 } else { 1 });
-        guarded(|| space.compare_equal_states(workers, depth))?;
+        guarded(|| space.compare_equal_states(workers, depth, &goes_on))?;
     }
     let mut expectations = plan.expectations.iter().enumerate();
     let is_violated =
@@ -393,11 +398,6 @@ fn verify<S: Space>(
     if is_violated && !exhausted {
         return Ok(false);
     }
-    let (began, was_cut) = (Instant::now(), watch.stopped().is_some());
-    let goes_on = || match was_cut {
-        true => began.elapsed() < VERIFIES_FOR,
-        false => watch.stopped().is_none(),
-    };
     match guarded(|| space.find_wrong(workers, &goes_on))? {
         Some(message) if !is_violated => Err(SearchError::Panicked { message }),
         Some(_) => Ok(false),

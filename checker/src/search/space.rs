@@ -95,9 +95,14 @@ pub(super) trait Space: Sync {
 
     /// Verifies that equal parts of states behave alike, if the search has relied on this and the model's types
     /// need not ensure it. Unwinds if they do not. Looks at no state that is more than `depth` steps from an initial
-    /// one.
-    fn compare_equal_states(&self, workers: &[Self::Worker<'_>], depth: u32) {
-        let _ = (workers, depth);
+    /// one, and gives up when `goes_on` returns false.
+    fn compare_equal_states(
+        &self,
+        workers: &[Self::Worker<'_>],
+        depth: u32,
+        goes_on: &dyn Fn() -> bool,
+    ) {
+        let _ = (workers, depth, goes_on);
     }
 
     /// Verifies statements of the model on which the search has relied, such as that a message is obsolete.
@@ -527,6 +532,12 @@ impl<'a, C: Chunk> Sink<'a, C> {
                 self.watch.stop(Cut::States);
             }
         }
+        self.is_stopped()
+    }
+
+    /// Whether the search has to stop.
+    #[inline]
+    pub(super) fn is_stopped(&self) -> bool {
         self.watch.stopped().is_some()
     }
 

@@ -62,8 +62,9 @@ pub(super) struct Record {
 #[derive(Default)]
 pub(super) struct Twins {
     kept: boxcar::Vec<Twin>,
-    /// Number of twins so far, whether kept or not.
-    met: AtomicUsize,
+    /// Numbers of twins so far, whether kept or not: of local states, and of other components. Twins of messages
+    /// are far more frequent, and must not keep those of local states out of the sample.
+    met: [AtomicUsize; 2],
     /// The first records in histories. The search caches all records, but cannot list them.
     records: boxcar::Vec<Record>,
 }
@@ -127,7 +128,8 @@ impl Interned<'_> {
         if let Some([one, other]) = difference(&one, &other) {
             self.give_up_for(of, &format!("differ: `{one}` and `{other}`"));
         }
-        let met = self.twins.met.fetch_add(1, Relaxed);
+        let met =
+            self.twins.met[usize::from(!matches!(of, Stored::Local(_)))].fetch_add(1, Relaxed);
         if met < FIRST || met.is_multiple_of(ONE_OF) {
             self.twins.kept.push(Twin { of, part });
         }
@@ -160,7 +162,7 @@ impl Interned<'_> {
     /// Asks for a search by whole states after a panic, if the panic can have happened in a state that does not
     /// exist. Without twins, every explored state exists.
     pub(in crate::search) fn distrust_panic(&self) {
-        if self.twins.met.load(Relaxed) > 0 {
+        if !self.twins.kept.is_empty() {
             let reason = "the model has panicked in a state that does not exist, which happens if `==` and \
                           `Hash` leave out a part of an actor's state";
             self.machine.needs_whole_states(reason.to_owned());

@@ -6,6 +6,7 @@
 //! history from them on demand.
 
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::hash::BuildHasher;
 
 use rustc_hash::FxBuildHasher;
@@ -74,16 +75,19 @@ impl Interned<'_> {
             let steps = steps(before);
             (steps <= MOST_STEPS).then_some(History::Later { before, outcome, steps })
         });
-        let (twin, known) =
-            (self.shape.may_leave_out.then(|| history.clone()), self.tables.histories.len());
+        let twin = self.shape.may_leave_out.then(|| history.clone());
+        let is_new = Cell::new(false);
         let number = self.tables.histories.number_as(
             FxBuildHasher.hash_one(&history),
             history,
             |number, history| *self.history(number) == *history,
             |history| fingerprint(&("history", Complete(history.clone()))),
-            |_, history, print| (later.unwrap_or(History::Whole(history)), print),
+            |_, history, print| {
+                is_new.set(true);
+                (later.unwrap_or(History::Whole(history)), print)
+            },
         );
-        if let Some(twin) = twin.filter(|_| (number as usize) < known) {
+        if let Some(twin) = twin.filter(|_| !is_new.get()) {
             self.meet_history(number, twin);
         }
         number

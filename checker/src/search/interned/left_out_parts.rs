@@ -2,7 +2,7 @@
 //! now and then during a long one, because states that do not exist could keep the search from ending.
 //!
 //! `equal_components.rs` has already compared the `Debug` texts of equal components. The checks here are for types
-//! whose `Debug` leaves out the same part. Their effort is limited to a few percent of that of the search:
+//! whose `Debug` leaves out the same part. Their effort is limited, to a few percent in a large search:
 //!
 //! - `twin_check.rs` repeats calls of the model's functions with equal components.
 //! - Properties are evaluated with one of two equal local states or histories in place of the other.
@@ -15,9 +15,11 @@ use rustc_hash::FxHashMap;
 use super::Interned;
 use super::actor_system_interface::{Evidence, Number, Parts};
 use super::equal_components::{Stored, Twin};
+use super::frontier_rows::Rows;
 use super::property_bitsets::{Set, members};
 use super::twin_check::compare_twins;
 use super::worker::Worker;
+use crate::search::space::Sink;
 use crate::search::untyped_values::Opaque;
 
 /// Number of expanded states at which a thread first checks during the search. The number is multiplied by
@@ -35,12 +37,12 @@ const ON_A_WALK: &str = "a random walk on whole states has had other results tha
 
 /// Returns the number of handler calls that a check may make after this number of expanded states.
 fn budget(expanded: usize) -> usize {
-    expanded.clamp(1 << 12, 1 << 13) + expanded / 128
+    expanded.clamp(1 << 12, 1 << 13).min(64 * expanded) + expanded / 128
 }
 
 impl Worker<'_> {
-    /// Counts expanded states, and runs the checks that are due. `depth` is the current depth of the search.
-    pub(super) fn check_now_and_then(&mut self, states: usize, depth: u32) {
+    /// Counts expanded states, and runs the checks that are due. `sink` has received their successors.
+    pub(super) fn check_now_and_then(&mut self, states: usize, sink: &Sink<'_, Rows>) {
         let before = self.witnesses.expanded;
         self.witnesses.expanded += states;
         let expanded = self.witnesses.expanded;
@@ -52,7 +54,8 @@ impl Worker<'_> {
         }
         let rounds = |expanded: usize| (expanded / FIRST_CHECK).checked_ilog(LATER);
         if rounds(before) != rounds(expanded) {
-            self.space.look_for_left_out_parts(std::slice::from_ref(self), depth);
+            let goes_on = || !sink.is_stopped();
+            self.space.look_for_left_out_parts(std::slice::from_ref(self), sink.level(), &goes_on);
         }
     }
 
@@ -92,8 +95,13 @@ impl Worker<'_> {
 
 impl Interned<'_> {
     /// Runs all checks, and ends the search if one of them fails. Walks take at most `depth` steps, so that they call
-    /// the model only as deep as the search has.
-    pub(super) fn look_for_left_out_parts(&self, workers: &[Worker<'_>], depth: u32) {
+    /// the model only as deep as the search has. Returns early when `goes_on` returns false.
+    pub(super) fn look_for_left_out_parts(
+        &self,
+        workers: &[Worker<'_>],
+        depth: u32,
+        goes_on: &dyn Fn() -> bool,
+    ) {
         let budget = budget(workers.iter().map(|worker| worker.witnesses.expanded).sum());
         let mut comparisons = budget / COST_OF_PROPERTIES;
         let mut expected = FxHashMap::default();
@@ -107,11 +115,12 @@ impl Interned<'_> {
                     self.give_up_for(twin.of, "a property or the boundary tells them apart");
                 }
             }
+            goes_on()
         });
 
         let (mut scout, mut random) = (Worker::scout(self), Rng::with_seed(0));
         let mut steps = budget / COST_OF_STEP;
-        while steps > 0 {
+        while steps > 0 && goes_on() {
             steps -= scout.walk(steps.min(depth as usize), &mut random).max(1);
         }
     }

@@ -271,7 +271,7 @@ impl Space for Interned<'_> {
     fn expand(&self, worker: &mut Worker<'_>, chunk: &Rows, sink: &mut Sink<'_, Rows>) {
         worker.expand(chunk, sink);
         if self.shape.may_leave_out && sink.counts() {
-            worker.check_now_and_then(chunk.len(), sink.level());
+            worker.check_now_and_then(chunk.len(), sink);
         }
     }
 
@@ -352,9 +352,9 @@ impl Space for Interned<'_> {
         self.is_by_rows || self.exact.is_some()
     }
 
-    fn compare_equal_states(&self, workers: &[Worker<'_>], depth: u32) {
+    fn compare_equal_states(&self, workers: &[Worker<'_>], depth: u32, goes_on: &dyn Fn() -> bool) {
         if self.shape.may_leave_out {
-            self.look_for_left_out_parts(workers, depth);
+            self.look_for_left_out_parts(workers, depth, goes_on);
         }
     }
 

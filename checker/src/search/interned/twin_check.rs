@@ -40,8 +40,13 @@ struct Check<'s> {
 }
 
 /// Repeats cached calls with the twins of a search, at most `budget` times. Ends the search if a twin behaves
-/// differently. Calls `judge` with each twin, so that the caller can compare properties, too.
-pub(super) fn compare_twins(space: &Interned<'_>, mut budget: usize, mut judge: impl FnMut(&Twin)) {
+/// differently. Calls `judge` with each twin, so that the caller can compare properties, too, and returns early
+/// if it returns false.
+pub(super) fn compare_twins(
+    space: &Interned<'_>,
+    mut budget: usize,
+    mut judge: impl FnMut(&Twin) -> bool,
+) {
     let twins = in_turns(first_twins(space));
     if twins.is_empty() {
         return;
@@ -52,8 +57,9 @@ pub(super) fn compare_twins(space: &Interned<'_>, mut budget: usize, mut judge: 
     // Has a queue for each priority. The second one is for further paths to a component. The last one is for
     // components of another kind, because a left-out part rarely moves, for example from a state into a message.
     let mut waiting = [twins.into_iter().enumerate().collect(), VecDeque::new(), VecDeque::new()];
-    while let Some((first, twin)) = waiting.iter_mut().find_map(VecDeque::pop_front) {
-        judge(&twin);
+    while let Some((first, twin)) = waiting.iter_mut().find_map(VecDeque::pop_front)
+        && judge(&twin)
+    {
         for call in check.calls.get(&twin.of).into_iter().flatten() {
             let Some(left) = budget.checked_sub(1) else { return };
             budget = left;
