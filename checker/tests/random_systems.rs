@@ -388,7 +388,7 @@ fn a_wrong_answer_of_is_obsolete_is_an_error_or_changes_no_result() {
     // answers are harmless, because other messages have the same effect as the removed one.
     assert!(right > 0 && wrong > 0, "{right} right, {wrong} wrong");
     if slow_test_sample::is_everything() {
-        assert_eq!((right, wrong, harmless), (632, 288, 76));
+        assert_eq!((right, wrong, harmless), (632, 344, 80));
     }
 }
 
