@@ -13,8 +13,10 @@ use crate::fingerprint::quick_fingerprint;
 /// Number of states above which a model counts as large, whatever the estimate of its size says.
 const LARGE: usize = 20_000;
 
-/// A search by components begins if at least this many times as many states are expected as have been expanded.
-const WORTH_REPEATING: f64 = 2.5;
+/// A search by components begins if the expected number of remaining states exceeds the first of these numbers, plus
+/// the number of expanded states multiplied by the second. With fewer, filling the caches and repeating the expanded
+/// states takes longer than the search saves.
+const WORTH_REPEATING: (f64, f64) = (2_000.0, 1.5);
 
 /// Highest number of waiting states in which the distinct states of each actor are counted.
 const MOST_SAMPLED: usize = 256;
@@ -32,7 +34,8 @@ pub(super) fn choose<A: Actor, H>(pause: &Pause<'_, ActorModelState<A, H>>) -> N
         let is_certain = pause.waiting().len() >= FEWEST_SAMPLED;
         return if is_certain && shares_little(pause) { Next::AllThreads } else { Next::GiveUp };
     }
-    let is_nearly_done = pause.expected < WORTH_REPEATING * pause.expanded as f64;
+    let is_nearly_done =
+        pause.expected < WORTH_REPEATING.0 + WORTH_REPEATING.1 * pause.expanded as f64;
     if is_nearly_done || shares_little(pause) { Next::Block } else { Next::GiveUp }
 }
 

@@ -21,6 +21,7 @@ mod path_to_state;
 mod random_walk;
 mod recomputed_states;
 mod report;
+mod resident_memory;
 mod size_estimate;
 mod space;
 #[cfg(feature = "stateright-engines")]
@@ -69,6 +70,9 @@ use crate::system::{Event, Protocol, System, SystemState};
 /// Beginning of the error message for a protocol whose `is_obsolete` says that a message can have no effect
 /// any more, although a handler still reacts to the message.
 const WRONG: &str = "the protocol contradicts itself";
+
+/// Words in the message of each panic by which an engine, and not the model, reports that a model is too large.
+const UNSUPPORTED: &str = "which the search does not support";
 
 /// Reason why a search has no report. No such error says anything about the model's properties.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -155,6 +159,17 @@ struct Findings<A> {
 }
 
 impl<A> Findings<A> {
+    /// Returns the probability that two different states shared a fingerprint in a search by this engine.
+    fn collision_probability(&self, engine: Engine) -> f64 {
+        if self.exact {
+            return 0.0;
+        }
+        // Multiplies the probability by the number of renamings, n. With symmetry reduction, each state is identified
+        // by the smallest of n fingerprints, which collides at most n times as often as a single one.
+        let one = collision_probability(self.explored, engine.fingerprint_bits());
+        (one * self.renamings as f64).min(1.0)
+    }
+
     /// Returns the findings for a model with this number of properties, but without states.
     fn of_no_states(properties: usize) -> Self {
         Findings {
@@ -326,7 +341,7 @@ fn explore_rows(
     let space = guarded(|| Interned::new(machine, plan))?;
     let Some(space) = space else { return Ok(None) };
     explore(&space, plan, watch).map(Some).inspect_err(|error| {
-        if matches!(error, SearchError::Panicked { .. }) {
+        if matches!(error, SearchError::Panicked { message } if !message.contains(UNSUPPORTED)) {
             space.distrust_panic();
         }
     })
@@ -449,6 +464,7 @@ where
     };
     let elapsed = began.elapsed();
 
+    let collision_probability = findings.collision_probability(engine);
     let mut reports = Vec::with_capacity(properties.len());
     for (property, trail) in properties.iter().zip(findings.trails) {
         let path = match trail {
@@ -477,16 +493,7 @@ where
         cut: if findings.exhausted { None } else { watch.stopped() },
         elapsed,
         exact: findings.exact,
-        collision_probability: match findings.exact {
-            true => 0.0,
-            false => {
-                // Multiplies the probability by the number of renamings, n. With symmetry reduction, each
-                // state is identified by the smallest of n fingerprints, which collides at most n times as
-                // often as a single one.
-                let one = collision_probability(findings.explored, engine.fingerprint_bits());
-                (one * findings.renamings as f64).min(1.0)
-            }
-        },
+        collision_probability,
         coverage: findings.coverage,
     })
 }

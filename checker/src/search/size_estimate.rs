@@ -7,7 +7,7 @@ const LEVELS_AHEAD: u32 = 8;
 
 /// Factor by which the number of states is assumed to grow with each depth to which a depth-first search has not
 /// returned yet.
-const GROWTH_WITH_DEPTH: f64 = 1.6;
+const GROWTH_WITH_DEPTH: f64 = 3.0;
 
 /// Numbers of states by their depth, which is their number of steps from an initial state.
 #[derive(Default)]

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::options::Limits;
 use super::report::Cut;
+use super::resident_memory::resident_bytes;
 use super::watch::Watch;
 
 /// Time between two checks of the limits on time and memory. A search allocates only a few megabytes in this
@@ -35,9 +36,4 @@ fn stop_at(limits: &Limits, watch: &Watch, finished: &Receiver<()>) {
             watch.stop(Cut::Memory);
         }
     }
-}
-
-/// Returns the resident memory of this process in bytes, or 0 if the system does not report it.
-pub(super) fn resident_bytes() -> u64 {
-    memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem as u64)
 }

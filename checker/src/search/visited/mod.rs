@@ -26,7 +26,7 @@ use crossbeam_utils::sync::ShardedLock;
 
 use self::key_table::{Entry, Table};
 use self::origin::REST_BITS;
-use super::time_and_memory::resident_bytes;
+use super::resident_memory::resident_bytes;
 
 pub(super) use self::origin::{MOST_LEVELS, Origin};
 pub(super) use self::packed_parent::Parent;
