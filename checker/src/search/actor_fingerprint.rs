@@ -10,6 +10,10 @@ use stateright::actor::{Actor, ActorModelState, Network};
 
 use crate::fingerprint::{Quick, quick_fingerprint};
 
+/// Size that is added for each part of a state. The containers around the parts write nothing into a hash, but take
+/// most of the time when a state is copied.
+const WORDS_OF_CONTAINER: usize = 16;
+
 /// Kind of a part of a state. Parts of different kinds have different fingerprints.
 #[derive(Hash)]
 enum Kind {
@@ -52,5 +56,5 @@ pub(super) fn actor_fingerprint<A: Actor, H: Hash>(state: &ActorModelState<A, H>
 fn add(sum: &mut Quick, part: &impl Hash) {
     let part = quick_fingerprint(part);
     sum.print = sum.print.wrapping_add(part.print);
-    sum.words += part.words;
+    sum.words += part.words + WORDS_OF_CONTAINER;
 }
