@@ -34,6 +34,7 @@ pub(crate) fn quick_fingerprint<T: Hash + ?Sized>(value: &T) -> Quick {
     value.hash(&mut written);
     Quick {
         is_doubtful: written.large >> 40 != 0,
+        is_ambiguous: false,
         words: written.words,
         print: written.fingerprint(),
     }
@@ -48,6 +49,8 @@ pub(crate) struct Quick {
     /// types rarely write a number of more than 40 bits, so such a number counts as a sign of these
     /// containers.
     pub(crate) is_doubtful: bool,
+    /// Whether different parts of states are known to have had the same fingerprint.
+    pub(crate) is_ambiguous: bool,
     /// Number of words that were hashed, as a measure of the value's size.
     pub(crate) words: usize,
 }

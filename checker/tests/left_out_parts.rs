@@ -241,6 +241,36 @@ fn a_search_ends_although_only_the_hash_of_an_actor_omits_its_steps() {
     assert!(remarks.len() == 2 && remarks[1].contains("count as one state"), "{remarks:?}");
 }
 
+/// Number of turns up to 300, and a flag that only the last turn can set. The hash omits the flag by mistake.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Late {
+    turns: u16,
+    is_marked: bool,
+}
+
+impl Hash for Late {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.turns.hash(hasher);
+    }
+}
+
+impl Dial for Late {
+    fn turn(&mut self, timer: u8) {
+        if self.turns < 300 {
+            self.turns += 1;
+            self.is_marked = self.turns == 300 && timer == 3;
+        }
+    }
+}
+
+#[test]
+fn a_single_late_pair_of_actor_states_with_the_same_hash_is_noticed() {
+    let search = || turners::<Late>(1).quorate();
+    for checking in [search().spawn_bfs(), search().spawn_dfs()] {
+        assert_eq!(checking.join().unique_state_count(), 302);
+    }
+}
+
 // ---- Models without actors ----------------------------------------------------------------------
 
 /// A counter whose `==` compares nothing, although its `Hash` is complete.

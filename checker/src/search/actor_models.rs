@@ -10,6 +10,7 @@ use stateright::Model;
 use stateright::actor::{Actor, ActorModel, ActorModelAction, ActorModelState};
 
 use super::actor_fingerprint::actor_fingerprint;
+use super::collision_detection::CollisionSamples;
 use super::finish_condition::Plan;
 use super::interned::{ActorModelMachine, Reading, SharedActor, is_tester};
 use super::options::Options;
@@ -93,7 +94,9 @@ where
     H: Clone + Debug + PartialEq + Hash + Send + Sync + 'static,
 {
     run(model, options, settings, watch, |plan| {
-        let whole = WholeSearch::new(&**model, plan, watch).with_printer(actor_fingerprint);
+        let samples = CollisionSamples::default();
+        let printer = |state: &ActorModelState<A, H>| actor_fingerprint(state, &samples);
+        let whole = WholeSearch::new(&**model, plan, watch).with_printer(&printer);
         // Begins the search by components early if the user has declared what properties read, because a search by
         // whole states would not use the declarations.
         let policy = |pause: &Pause<'_, _>| match declared.readings.is_empty() {

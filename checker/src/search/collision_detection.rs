@@ -68,6 +68,9 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
     /// none. Does nothing if the fingerprint does not belong to the sample.
     #[inline]
     pub(super) fn check(&self, state: &S, of: Quick) {
+        if of.is_ambiguous && !self.has_merged() {
+            self.has_merged.store(true, Relaxed);
+        }
         // Selects the sample by bits of the fingerprint that no hash table uses, so the sample is independent
         // of the tables.
         let drawn = (of.print >> 112) as u32;

@@ -309,10 +309,11 @@ fn search_any(
                 let lasting = |state: &Complete| Quick {
                     print: fingerprint(state),
                     is_doubtful: false,
+                    is_ambiguous: false,
                     words: 1,
                 };
                 let space = || {
-                    WholeStates::new(&*model, plan).with_kinds(is_like).with_printer(Some(lasting))
+                    WholeStates::new(&*model, plan).with_kinds(is_like).with_printer(Some(&lasting))
                 };
                 explore_steady(watch, space, |whole| explore(whole, plan, watch))
                     .map(|(found, _)| found)

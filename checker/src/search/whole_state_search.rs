@@ -31,7 +31,7 @@ pub(super) struct WholeSearch<'a, M: Model> {
     model: &'a M,
     plan: &'a Plan,
     watch: &'a Watch,
-    printer: Option<Printer<M::State>>,
+    printer: Option<Printer<'a, M::State>>,
 }
 
 impl<'a, M> WholeSearch<'a, M>
@@ -45,7 +45,7 @@ where
     }
 
     /// Computes fingerprints with this function, and not from the `Hash` of whole states.
-    pub(super) fn with_printer(self, printer: Printer<M::State>) -> Self {
+    pub(super) fn with_printer(self, printer: Printer<'a, M::State>) -> Self {
         WholeSearch { printer: Some(printer), ..self }
     }
 

@@ -32,7 +32,7 @@ pub(super) struct WholeStates<'m, M: Model> {
     /// Whether computing a state again has led to a different state.
     is_nondeterministic: AtomicBool,
     /// Function that computes fingerprints in place of [`quick_fingerprint`].
-    printer: Option<Printer<M::State>>,
+    printer: Option<Printer<'m, M::State>>,
     /// Whether to count actions by kind.
     counts: bool,
     is_same_kind: SameKind<'m, M::Action>,
@@ -62,7 +62,7 @@ fn is_worth_making<S>() -> bool {
 const TOGETHER: usize = 64;
 
 /// Function that computes the fingerprint of a state.
-pub(super) type Printer<S> = fn(&S) -> Quick;
+pub(super) type Printer<'m, S> = &'m (dyn Fn(&S) -> Quick + Sync);
 
 /// Tells whether two actions count as the same kind.
 type SameKind<'m, A> = Box<dyn Fn(&A, &A) -> bool + Sync + 'm>;
@@ -104,7 +104,7 @@ impl<'m, M: Model> WholeStates<'m, M> {
     }
 
     /// Replaces the function that computes fingerprints, unless `printer` is `None`.
-    pub(super) fn with_printer(self, printer: Option<Printer<M::State>>) -> Self {
+    pub(super) fn with_printer(self, printer: Option<Printer<'m, M::State>>) -> Self {
         WholeStates { printer, ..self }
     }
 
