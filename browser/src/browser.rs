@@ -19,6 +19,18 @@ pub type Failure = fantoccini::error::CmdError;
 /// leads to this failure.
 const MOST_WAIT: Duration = Duration::from_secs(90);
 
+/// JavaScript function that cancels the next click unless it hits an element that a CSS selector finds.
+/// Afterwards, `endWatchingClick()` returns whether the click was cancelled.
+const WATCH_CLICK: &str = "(selector) => {
+    let hasMissed = false;
+    const watch = (event) => {
+        hasMissed = event.target.closest(selector) === null;
+        if (hasMissed) { event.preventDefault(); event.stopImmediatePropagation(); }
+    };
+    addEventListener('click', watch, { capture: true, once: true });
+    window.endWatchingClick = () => { removeEventListener('click', watch, true); return hasMissed; };
+}";
+
 /// A browser with one window.
 pub struct Browser {
     client: Client,
@@ -172,15 +184,24 @@ impl Browser {
         }
     }
 
-    /// Waits for the element that a CSS selector finds, and clicks it.
+    /// Waits for the element that a CSS selector finds, and clicks it. The driver clicks a position, so it
+    /// misses an element that moves at that moment. Such a click is cancelled and repeated.
     ///
     /// # Panics
-    /// The element does not appear, or another element covers it.
+    /// The element does not appear, another element covers it, or every click misses it.
     pub async fn click(&self, selector: &str) {
-        let wait = self.client.wait().at_most(MOST_WAIT);
-        let element = wait.for_element(Locator::Css(selector)).await;
-        let element = element.unwrap_or_else(|error| panic!("{selector}: {error}"));
-        element.click().await.unwrap_or_else(|error| panic!("{selector}: {error}"));
+        let began = Instant::now();
+        loop {
+            let wait = self.client.wait().at_most(MOST_WAIT);
+            let element = wait.for_element(Locator::Css(selector)).await;
+            let element = element.unwrap_or_else(|error| panic!("{selector}: {error}"));
+            self.js(&format!("({WATCH_CLICK})({})", json!(selector))).await;
+            element.click().await.unwrap_or_else(|error| panic!("{selector}: {error}"));
+            if self.js("window.endWatchingClick?.()").await != json!(true) {
+                return;
+            }
+            assert!(began.elapsed() < MOST_WAIT, "{selector}: every click missed the element");
+        }
     }
 
     /// Waits for the element that a CSS selector finds, and returns its visible text.

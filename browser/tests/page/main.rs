@@ -2,6 +2,7 @@
 //! browser, the tests are skipped and print a message.
 
 mod branches;
+mod clicks;
 mod compare;
 mod diagram;
 mod difficult_data;
