@@ -71,10 +71,8 @@ fn the_state_graph_of_a_small_instance_is_drawn_in_levels() {
         for look in LOOKS {
             set_look(browser, look).await;
             browser.goto(&explorer.page("#/home")).await;
-            browser.until("document.querySelector('.graph-link') !== null || document.querySelector('form button') !== null").await;
-            if count(browser, ".graph-link").await == 0 {
-                browser.click("form button[type=submit]").await;
-            }
+            // Waits for the form, because in a narrow window it pushes the link down when it appears.
+            browser.until("document.querySelector('form button') !== null").await;
             browser.click(".graph-link button").await;
             browser.until("document.querySelector('.state-graph svg') !== null").await;
             assert_eq!(browser.text("h1").await, "977 states in 19 levels.");
