@@ -26,7 +26,7 @@ use crate::missing_features;
 pub(crate) use bench::{BenchArgs, JudgeArgs, WorkloadArgs};
 #[cfg(feature = "explore")]
 pub(crate) use explore::ExploreArgs;
-pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg};
+pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
 pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
 pub(crate) use record::RecordArgs;
@@ -250,8 +250,8 @@ pub(crate) struct ReplayArgs {
 #[derive(Debug, Default, Args)]
 pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read
-    /// as parts of one recording. A directory can contain one recording, as `record` writes it, or several,
-    /// which are judged separately
+    /// as parts of one recording. A directory or a tar archive can contain one recording, as `record` writes it, or
+    /// several at any depth, such as Jepsen's `store`, which are judged separately
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
     /// The object that clients used, for example `register`; `list` shows all objects [default: the object
@@ -271,6 +271,14 @@ pub(crate) struct ValidateArgs {
     /// Meaning of a failed compare-and-set [default: as the recording states, or else as usual in its format]
     #[arg(long, value_name = "MEANING", value_enum)]
     pub(crate) failed_cas: Option<FailedCasArg>,
+    /// Meaning of the answer to a put or write [default: as the recording states; otherwise answers are not judged,
+    /// with a warning]
+    #[arg(long, value_name = "MEANING", value_enum)]
+    pub(crate) put_returns: Option<PutReturnsArg>,
+    /// The functions that numbers stand for in Porcupine's operations, for example `get,put,cas` or `1=get,2=put`
+    /// [default: get,put,append]
+    #[arg(long, value_name = "FUNCTIONS")]
+    pub(crate) op_numbers: Option<traces::OperationNumbers>,
     /// The value of each key before the first write [default: as the recording states, or else as usual in
     /// its format]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
@@ -287,9 +295,13 @@ pub(crate) struct ValidateArgs {
     /// separate lines [default: order]
     #[arg(long, value_name = "WHAT", value_enum)]
     pub(crate) clock: Option<ClockArg>,
-    /// Stop judging after this time, for example 60s or 5min
+    /// Stop judging a recording after this time, for example 60s or 5min
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(crate) time_limit: Option<Duration>,
+    /// Time for all work after a verdict: the reason, other conventions, and weaker levels [default: as long as
+    /// judging took, or half a second if that is more]
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub(crate) explain_time: Option<Duration>,
     /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
     /// the available memory]
     #[arg(long, value_name = "SIZE", value_parser = parse_size)]
@@ -324,18 +336,6 @@ fn output_or_recorded_formats() -> clap::builder::PossibleValuesParser {
     let printed = ["human", "json"].into_iter().map(PossibleValue::new);
     let recorded = traces::Format::ALL.map(|format| PossibleValue::new(format.name()).hide(true));
     clap::builder::PossibleValuesParser::new(printed.chain(recorded))
-}
-
-impl ValidateArgs {
-    /// Returns the output format.
-    pub(crate) fn format(&self) -> Format {
-        if self.format.iter().any(|format| format == "json") { Format::Json } else { Format::Human }
-    }
-
-    /// Returns the format of the recording, if `--input-format` or `--format` names one.
-    pub(crate) fn recorded_format(&self) -> Option<traces::Format> {
-        self.input_format.iter().chain(&self.format).find_map(|name| traces::Format::named(name))
-    }
 }
 
 #[derive(Debug, Args)]

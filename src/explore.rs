@@ -5,11 +5,8 @@ use std::fs::File;
 use std::io::Read;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
-use checker::linearize::{Attention, Level, Limits};
 use explorer::{Config, Opened, Recording, Server, Subject};
-use models::judge::JudgeOptions;
 use models::registry::{Request, find, nearest};
 
 use crate::args::ExploreArgs;
@@ -138,21 +135,7 @@ fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
 }
 
 fn history(context: &Context, args: &ExploreArgs, path: &Path) -> Result<ToShow, Failure> {
-    let args = args.of_recording(PathBuf::from(path));
-    let attention = Arc::new(Attention::default());
-    let Some(mut history) = validate::read(context, &args, &attention)? else {
-        return Err(Failure::new(Kind::File, "interrupted while reading"));
-    };
-    let limits = Limits { time: None, memory: memory::limit(args.memory_limit), steps: None };
-    let options = JudgeOptions {
-        level: Level::Linearizable,
-        limits: &limits,
-        core_time: validate::CORE_TIME,
-        weaker_time: validate::CORE_TIME,
-        attention: &attention,
-    };
-    let (object, judgement) = validate::judge_by_object(context, &args, &mut history, &options)?;
-    let view = html_report::recording_view(&args.files, &history, object, &judgement);
-    let recording = Recording::new(history, object, &judgement, html_report::WORDS);
+    let plan = validate::Plan::new(context, &args.of_recording(PathBuf::from(path)));
+    let (view, recording) = validate::open(&plan)?;
     Ok((Opened::History(Box::new(view)), Some(recording)))
 }

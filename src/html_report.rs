@@ -3,12 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use explorer::{HistoryView, MOST_STEPS_WITH_EVENTS, Words};
-use models::judge::{Judge, Judgement};
 use models::registry::SavedCounterexample;
-use traces::History;
 
 use crate::command_context::Registry;
 use crate::error::Failure;
+use crate::output::validate::Validated;
 use crate::{files, output};
 
 /// Functions that describe recordings in words, so that pages say the same as the terminal.
@@ -29,27 +28,13 @@ pub(crate) fn write_counterexample(
     files::write_text(path, &explorer::report_on_trace(&trace)?)
 }
 
-/// Writes a page about a recording to the file `path`. `files` are the files that the user named.
-pub(crate) fn write_recording(
-    path: &Path,
-    files: &[PathBuf],
-    history: &History,
-    object: &dyn Judge,
-    judgement: &Judgement,
-) -> Result<(), Failure> {
-    let view = recording_view(files, history, object, judgement);
-    files::write_text(path, &explorer::report_on_history(&view)?)
-}
-
-/// Returns the content of a page about a recording.
-pub(crate) fn recording_view(
-    files: &[PathBuf],
-    history: &History,
-    object: &dyn Judge,
-    judgement: &Judgement,
-) -> HistoryView {
+/// Returns the content of a page about a recording. `files` are the files that the user named.
+pub(crate) fn recording_view(files: &[PathBuf], validated: &Validated<'_>) -> HistoryView {
+    let Validated { history, object, judgement, reason, .. } = *validated;
     let names: Vec<String> = files.iter().map(|path| title(path)).collect();
-    let view = explorer::history_view(history, object, judgement, &WORDS);
+    let mut view = explorer::history_view(history, object, judgement, &WORDS);
+    view.core = view.core.map(|core| core.with_reason(reason));
+    view.warnings.extend(validated.notes().into_iter().chain(validated.undone()));
     HistoryView { file: names.join(", "), ..view }
 }
 

@@ -107,6 +107,13 @@ pub(crate) fn judging<T>(attention: &Attention, work: impl FnOnce() -> T) -> T {
     })
 }
 
+/// Looks for the reason of a verdict with `work`, and shows the elapsed time meanwhile.
+pub(crate) fn explaining<T>(work: impl FnOnce() -> T) -> T {
+    with_spinner(work, |elapsed| {
+        format!("explaining the verdict for {} s; Ctrl-C ends it early", elapsed.as_secs())
+    })
+}
+
 /// Simulates a protocol with `work`, and shows the elapsed time meanwhile.
 pub(crate) fn measuring<T>(work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {

@@ -300,7 +300,8 @@ fn every_option_is_in_the_reference_of_the_command_line() {
 
 #[test]
 fn every_json_field_is_in_the_reference() {
-    let page = std::fs::read_to_string(root().join("docs/json.md")).expect("the page");
+    let read = |name| std::fs::read_to_string(root().join(name)).expect("the page");
+    let page = read("docs/json.md") + &read("docs/json-of-recordings.md");
     let known: BTreeSet<&str> = page.split('`').skip(1).step_by(2).collect();
     let recording = root().join("traces/data/stale-read.jsonl").display().to_string();
     let mut wrong = BTreeSet::new();

@@ -28,7 +28,7 @@ fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
 /// operations than necessary.
 fn wrong(file: &Path, is_linearizable: bool) -> Option<String> {
     let output = Command::new(env!("CARGO_BIN_EXE_quorate"))
-        .args(["validate", "--format", "json", "--time-limit", "60s"])
+        .args(["validate", "--format", "json", "--time-limit", "60s", "--explain-time", "5s"])
         .arg(file)
         .output()
         .expect("the program runs");

@@ -21,6 +21,7 @@ mod output_files;
 mod record;
 mod recordings;
 mod recordings_end;
+mod recordings_of_other_tools;
 mod released;
 mod transcripts;
 mod validate;

@@ -13,7 +13,7 @@ fn report(arguments: &str) -> (i32, Value, String) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/recordings");
     let output = std::process::Command::new(common::quorate())
         .current_dir(folder)
-        .args(["validate", "--format", "json"])
+        .args(["validate", "--format", "json", "--explain-time", "5s"])
         .args(arguments.split_whitespace())
         .output()
         .expect("the program runs");
@@ -41,10 +41,10 @@ const VERDICTS: [(&str, &str, u64); 28] = [
     ("pending-528.jsonl.gz", "linearizable", 1704),
     ("pending-535.jsonl.gz", "linearizable", 1727),
     ("two-runs", "linearizable", 1),
-    ("two-runs/run-1.txt two-runs/run-2.txt", "not-linearizable", 3),
+    ("two-runs/run-1.txt two-runs/run-2.txt --nil-read value", "not-linearizable", 3),
     ("nil-after-write.edn", "linearizable", 2),
     ("nil-after-write.edn --nil-read value", "not-linearizable", 2),
-    ("nil-after-write.txt", "not-linearizable", 2),
+    ("nil-after-write.txt --nil-read value", "not-linearizable", 2),
     ("counter-advice.jsonl", "not-linearizable", 2),
     ("explanation.jsonl", "not-linearizable", 4),
     ("flat-cas.edn", "linearizable", 3),

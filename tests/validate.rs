@@ -241,7 +241,7 @@ fn logs_of_jepsen_are_recognised_by_their_content() {
     write_file(folder.path(), "bad.log", &(log + &line("1", ":ok\t:read\tnil")));
     let (code, judged) = report(folder.path(), "good.log");
     assert_eq!((code, &judged["operations"]), (0, &2.into()), "{judged}");
-    assert_eq!(report(folder.path(), "bad.log").0, 1);
+    assert_eq!(report(folder.path(), "bad.log --nil-read value").0, 1);
 }
 
 #[test]

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use checker::linearize::{Core, Level};
-use histories::judge::{Answer, Evidence, Judge, Judgement, Weaker};
+use histories::judge::{Answer, Judge, Judgement, ShortReason, Unproved, Weaker};
 use serde::Serialize;
 use traces::{Clock, FaultPeriod, Function, History, JsonLines, Key, Operation, Outcome, Value};
 
@@ -183,6 +183,15 @@ pub struct CoreView {
     pub to: u64,
 }
 
+impl CoreView {
+    /// Replaces the sentences by the short reason for the violation, if it has one.
+    #[must_use]
+    pub fn with_reason(self, reason: Option<&ShortReason>) -> CoreView {
+        let sentences = reason.map_or(self.sentences, |reason| vec![reason.sentence.clone()]);
+        CoreView { sentences, ..self }
+    }
+}
+
 /// Unit and origin of the times in a [`HistoryView`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClockView {
@@ -261,7 +270,7 @@ pub(crate) fn verdict(history: &History, answer: &Answer) -> (&'static str, Opti
         Answer::Weakened => {
             let weakened = "no violation was found, but one may have been missed, because some \
                             writes could only be judged approximately";
-            ("unknown", Some(Evidence::of(history).reason().unwrap_or(weakened).to_owned()))
+            ("unknown", Some(Unproved::of(history).message.unwrap_or(weakened).to_owned()))
         }
         Answer::Contradictory(mistake) => ("unknown", Some(mistake.clone())),
     }

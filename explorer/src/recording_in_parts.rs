@@ -149,8 +149,10 @@ impl Recording {
             return Err(Problem::Unknown { what: "key", name, nearest: None });
         }
         let part = self.history.part(&places);
-        let judged = self.object.judge(&part, options);
-        let judgement = judged.map_err(|misuse| Problem::Malformed(misuse.problem))?;
+        let decided = self.object.decide(&part, options);
+        let mut decision = decided.map_err(|misuse| Problem::Malformed(misuse.problem))?;
+        decision.explain(self.object, &part, options, self.words.operation);
+        let judgement = decision.judgement;
         let (verdict, reason) = verdict(&part, &judgement.answer);
         // The judge saw only the operations of this key, and numbered them from 0. Its indices are translated
         // to indices in the whole recording.
@@ -162,6 +164,7 @@ impl Recording {
         };
         named.into_iter().flatten().for_each(|id| *id = places[*id as usize]);
         let core = core_view(&self.history, &answer, &self.words, self.base);
+        let core = core.map(|core| core.with_reason(decision.reason.as_ref()));
         let orders = match answer {
             Answer::Linearizable(orders) => Some(orders),
             _ => None,

@@ -13,7 +13,10 @@ pub fn history(bytes: &[u8], format: Option<Format>) {
     let history = match read([Source::bytes("file", bytes)], &options) {
         Ok(history) => history,
         Err(error) => {
-            let is_whole = matches!(error.problem, Problem::UnknownFormat { .. });
+            let is_whole = matches!(
+                error.problem,
+                Problem::UnknownFormat { .. } | Problem::Archive | Problem::OtherFileOfJepsen { .. }
+            );
             assert!(error.file == "file" && (error.line > 0 || is_whole), "{error}");
             let lines = bytes.iter().filter(|byte| **byte == b'\n').count() + 1;
             let is_compressed = bytes.starts_with(&[0x1f, 0x8b]);

@@ -1,10 +1,15 @@
 //! The arguments of `explore`.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
 
 use super::{Format, ValidateArgs, parse_bound, parse_size, recorded_formats};
+
+/// Time for the work after the verdict on a recording. Longer than in `validate`, because people look at a page
+/// for a while, and cannot ask for more time there.
+const EXPLAIN_TIME: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
@@ -48,6 +53,7 @@ impl ExploreArgs {
             object: self.object.clone(),
             input_format: self.input_format.clone(),
             memory_limit: self.memory_limit,
+            explain_time: Some(EXPLAIN_TIME),
             ..ValidateArgs::default()
         }
     }

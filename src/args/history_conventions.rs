@@ -20,6 +20,15 @@ pub(crate) enum FailedCasArg {
     Observed,
 }
 
+/// Meaning of the answer to a write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum PutReturnsArg {
+    /// The value that the key had before, as with Java's maps and Redis' GETSET
+    Old,
+    /// The answer says nothing about the value
+    Nothing,
+}
+
 /// Whether the values in a recording of Jepsen contain keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum KeysArg {

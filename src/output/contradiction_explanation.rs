@@ -7,6 +7,7 @@ mod reads_from_faulty_nodes;
 mod two_register_values;
 
 use checker::linearize::Core;
+use models::judge::{found_by, written_by};
 use traces::{FailedCas, Function, History, Key, Operation, Outcome, Value, WarningKind};
 
 /// Returns the letter by which an explanation refers to an operation: A to Z, then A1 to Z1, and so on.
@@ -32,6 +33,9 @@ pub(crate) fn describe(history: &History, operation: &Operation) -> String {
             _ => String::new(),
         };
         return format!("cas {} → {}{outcome}", show(from), show(to));
+    }
+    if let Some(previous) = history.names.previous(operation.result) {
+        return format!("getset {} = {}", show(operation.argument), show(previous));
     }
     let argument = match operation.argument {
         Value::Nil if operation.function != Function::Write => String::new(),
@@ -78,27 +82,19 @@ fn has_result(function: Function) -> bool {
 /// Largest number of operations that are listed and explained one by one.
 pub(crate) const MOST_EXPLAINED: usize = 40;
 
-/// Text for more than [`MOST_EXPLAINED`] operations that contradict each other, if all of them are on
-/// registers.
-const MANY_VALUES: &str = "Clients write the same few values again and again. To show that no write \
-                           explains one of the reads, this many operations are necessary.";
-
-/// Text for more than [`MOST_EXPLAINED`] operations that contradict each other, if some are not on registers.
+/// Text for more than [`MOST_EXPLAINED`] operations that contradict each other. Reports replace it by a
+/// [`ShortReason`](models::judge::ShortReason).
 const MANY: &str = "There are too many operations to explain how they contradict each other.";
 
 /// Explains in sentences why the operations of a core cannot be ordered. The core of a contradiction is a
 /// small set of operations that contradict each other, whatever the results of all other operations were.
 pub(crate) fn explain(history: &History, core: &Core) -> Vec<String> {
-    let (is_by_element, core) = (core.is_by_element, &core.operations[..]);
+    let (is_by_element, is_minimal) = (core.is_by_element, core.is_minimal);
+    let core = &core.operations[..];
     let operations: Vec<&Operation> =
         core.iter().map(|&place| &history.operations[place as usize]).collect();
     if operations.len() > MOST_EXPLAINED {
-        let is_of_register = |operation: &&Operation| {
-            use Function::{Cas, Delete, Read, Write};
-            matches!(operation.function, Read | Write | Cas | Delete)
-        };
-        let is_register = operations.iter().all(is_of_register);
-        return vec![if is_register { MANY_VALUES } else { MANY }.to_owned()];
+        return vec![MANY.to_owned()];
     }
     // A process can call an operation at exactly the time at which its previous operation returned. The first
     // operation then precedes the second one, but only if every process of the recording waits for a return
@@ -123,6 +119,10 @@ pub(crate) fn explain(history: &History, core: &Core) -> Vec<String> {
     }
     sentences.extend(excluded_values(history, &operations));
     sentences.push(match operations.len() {
+        2.. if !is_minimal => {
+            "Therefore these operations cannot be ordered. Some of them may be unnecessary for the \
+             contradiction.".to_owned()
+        }
         _ if is_by_element => {
             "Therefore the operations on these elements cannot be ordered, whatever happened to all \
              other elements. If any one of these elements is left out, the operations on the others \
@@ -192,6 +192,7 @@ fn observed_values(history: &History, operations: &[&Operation]) -> Vec<Value> {
 /// compare-and-set can also return the value that it found.
 fn observed_value(history: &History, operation: &Operation) -> Option<Value> {
     let is_told = match operation.function {
+        Function::Write => return history.names.previous(operation.result),
         Function::Read => !matches!(operation.result, Value::List(_)),
         Function::Cas => is_observed(history, operation) && operation.result != Value::Nil,
         _ => false,
@@ -226,15 +227,7 @@ fn excluded_values(history: &History, operations: &[&Operation]) -> Vec<String> 
 
 /// Whether an operation writes this value, or may have written it.
 fn writes(history: &History, operation: &Operation, value: Value) -> bool {
-    !is_failed(operation)
-        && match operation.function {
-            Function::Write => operation.argument == value,
-            Function::Delete => value == Value::Nil,
-            Function::Cas => {
-                history.names.pair(operation.argument).is_some_and(|(_, to)| to == value)
-            }
-            _ => false,
-        }
+    !is_failed(operation) && written_by(history, operation) == Some(value)
 }
 
 /// Explains that a value was overwritten before it was read: another write followed the only write of the
@@ -353,14 +346,12 @@ fn writers(history: &History, core: &[u32], operations: &[&Operation], value: Va
     }
 }
 
-/// Returns the letters of the compare-and-sets that replaced a value by another one.
+/// Returns the letters of the operations that found a value and replaced it by another one.
 fn replacers(history: &History, operations: &[&Operation], value: Value) -> Vec<String> {
     let takes = |operation: &Operation| {
-        let pair = history.names.pair(operation.argument);
-        let is_done = matches!(operation.outcome, Outcome::Ok { .. });
-        is_done
-            && operation.function == Function::Cas
-            && pair.is_some_and(|(from, to)| from == value && to != value)
+        matches!(operation.outcome, Outcome::Ok { .. })
+            && found_by(history, operation) == Some(value)
+            && written_by(history, operation).is_some_and(|written| written != value)
     };
     (0..operations.len()).filter(|&index| takes(operations[index])).map(label).collect()
 }

@@ -10,7 +10,7 @@ use super::check;
 use super::check_result_data::CheckRun;
 use super::check_scope_all;
 use super::counterexample::{self, ShownPath};
-use super::validate::Validated;
+use super::validate::{Text, Validated};
 use crate::error::Failure;
 
 /// Width of lines in columns. A report is written to a file, so there is no terminal that decides it.
@@ -90,7 +90,7 @@ fn trace(run: &CheckRun<'_>, property: &PropertyReport<StateView, EventView>) ->
 
 /// Returns the test case for a recording that was judged.
 pub(crate) fn recording(validated: &Validated<'_>) -> TestCase {
-    let (verdict, report) = validated.report();
+    let text = Text::new(validated);
     let kind = match validated.judgement.answer {
         Answer::Linearizable(_) | Answer::Kept(_) => None,
         Answer::NotLinearizable(_) | Answer::Broken(_) => {
@@ -101,10 +101,14 @@ pub(crate) fn recording(validated: &Validated<'_>) -> TestCase {
         }
     };
     let status = kind.map_or_else(TestCaseStatus::success, |(kind, name)| {
-        problem(kind, name, verdict.trim_end(), &report)
+        problem(kind, name, &text.headline, &text.whole)
     });
     let mut case = TestCase::new(validated.file(), status);
     case.set_classname(validated.judgement.level.name()).set_time(validated.judgement.elapsed);
+    // A test that passed has no description, but its warnings and notes must not get lost.
+    if kind.is_none() && !text.remarks.is_empty() {
+        case.set_system_out(text.whole);
+    }
     case
 }
 

@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use checker::linearize::Attention;
 use recorder::{System, Watch};
 
 use crate::args::{RecordArgs, ValidateArgs};
@@ -87,7 +86,7 @@ fn judge(context: &Context, directory: &Path, is_json: bool) -> Result<(Exit, St
     let format = if is_json { vec!["json".to_owned()] } else { Vec::new() };
     let (files, time_limit) = (vec![directory.to_owned()], Some(JUDGING_TIME_LIMIT));
     let args = ValidateArgs { files, format, time_limit, ..ValidateArgs::default() };
-    let judged = validate::judge(context, &args, &Arc::new(Attention::default()))?;
+    let judged = validate::judge_all(&validate::Plan::new(context, &args))?;
     Ok((judged.exit, judged.text))
 }
 

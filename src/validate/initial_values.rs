@@ -2,34 +2,25 @@
 //! keys are unknown. With `--any-initial`, this module finds initial values that explain the recording.
 //! Without this option, it finds out whether the option would help.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use checker::linearize::{Core, Reason};
-use models::judge::{Answer, FirstValues, Judge, JudgeOptions, Judgement};
-use traces::{Function, History, Operation, Value};
+use models::judge::{Answer, Decision, FirstValues};
+use traces::{Function, History, Key, Operation, Value};
 
-use super::judge_by_object;
-use super::judge_with_other_conventions::{MOST_TIME, is_linearizable, judge_briefly};
-use crate::args::ValidateArgs;
-use crate::command_context::Context;
+use super::other_conventions::Retrial;
 use crate::error::{Failure, Kind};
+use crate::output::contradiction_explanation::describe;
 
-/// Maximum time to look for the few operations that contradict each other. They show which key has a wrong
-/// initial value.
+/// Maximum time to look for the few operations that contradict each other, if keys were not judged separately.
+/// These operations show which key has a wrong initial value.
 const CORE_TIME: Duration = Duration::from_millis(300);
 
-/// If the user gave `--any-initial`, assumes an initial value for each key.
+/// Assumes an initial value for each key.
 ///
 /// # Errors
 /// The recording has functions other than reads and writes of values.
-pub(super) fn assume(
-    args: &ValidateArgs,
-    history: &mut History,
-) -> Result<Option<FirstValues>, Failure> {
+pub(super) fn assume(history: &mut History) -> Result<FirstValues, Failure> {
     use Function::{Append, Cas, Delete, Read, Write};
-    if !args.any_initial {
-        return Ok(None);
-    }
     // Appends are allowed only if the object is a text. If a read returns a list, the object is a log or a
     // set.
     let has_appends = history.operations.iter().any(|o| o.function == Append);
@@ -45,89 +36,78 @@ pub(super) fn assume(
         );
         return Err(Failure::new(Kind::Usage, message));
     }
-    Ok(Some(FirstValues::assume(history)))
+    Ok(FirstValues::assume(history))
 }
 
-/// Assumes other initial values for keys whose operations cannot be explained, and judges again after each
-/// change. Stops when the recording is explained, when no initial value explains a key, or when the time is
-/// over.
-pub(super) fn try_others(
-    context: &Context,
-    args: &ValidateArgs,
-    history: &mut History,
-    values: &mut FirstValues,
-    (object, judgement): (&dyn Judge, &mut Judgement),
-    options: &JudgeOptions<'_>,
-) -> Result<(), Failure> {
-    let began = Instant::now();
-    while let Answer::NotLinearizable(core) = &judgement.answer {
-        let is_late = args.time_limit.is_some_and(|most| began.elapsed() >= most);
-        let mut other = || with_other_value(context, object.name(), history, values, core, options);
-        match if is_late { None } else { other() } {
-            Some(true) => *judgement = judge_by_object(context, args, history, options)?.1,
-            Some(false) => break,
-            None => judgement.answer = Answer::Unknown(Reason::Time),
+/// Finds an option with which the violation `decision` would disappear, because the option allows another initial
+/// value. Tries an empty text as the initial value if the recording has reads of such a text, and then
+/// `--any-initial`. Returns `Some(None)` if neither option helps, and `None` if the time was too short.
+pub(super) fn better_initial(
+    retrial: &Retrial<'_>,
+    history: &History,
+    decision: &Decision,
+) -> Option<Option<&'static str>> {
+    // Tries the violated key alone first, which is much faster in a large recording, and usually does not help.
+    if let Some(key) = only_key(history, decision).filter(|_| history.names.keys() > 1) {
+        let places = history.operations.iter().zip(0..).filter(|(one, _)| one.key == key);
+        let part = history.part(&places.map(|(_, place)| place).collect::<Vec<u32>>());
+        if helpful_option(retrial, &part)?.is_none() {
+            return Some(None);
         }
     }
-    // The weaker consistency levels were judged with the first assumption about the initial values, so
-    // nothing is known for other initial values.
-    judgement.weaker.clear();
-    Ok(())
+    helpful_option(retrial, history)
 }
 
-/// Finds an option with which a violation would disappear, because the option allows another initial value.
-/// Tries an empty text as the initial value if the recording has reads of such a text, and then
-/// `--any-initial`. Returns `None` if neither option helps.
-pub(super) fn better_initial(
-    context: &Context,
-    object: &str,
-    history: &History,
-    options: &JudgeOptions<'_>,
-) -> Option<&'static str> {
-    let is_empty = |operation: &traces::Operation| matches!(operation.result, Value::Text(text) if history.names.text(text).is_empty());
+/// Like [`better_initial`], for any recording that is not linearizable.
+fn helpful_option(retrial: &Retrial<'_>, history: &History) -> Option<Option<&'static str>> {
+    let is_empty = |operation: &Operation| matches!(operation.result, Value::Text(text) if history.names.text(text).is_empty());
+    retrial.left().filter(|left| !left.is_zero())?;
     if history.operations.iter().any(is_empty) {
         let mut other = history.clone();
         other.conventions.initial = Value::Text(other.names.intern(""));
         // With the suggested option, the user states the initial value, so it is no longer an assumption.
         other.is_initial_assumed = false;
-        if is_linearizable(context, object, &mut other, options) == Some(true) {
-            return Some("--initial '\"\"'");
+        if retrial.holds(&mut other) == Some(true) {
+            return Some(Some("--initial '\"\"'"));
         }
     }
     let mut other = history.clone();
-    let mut values = FirstValues::assume(&mut other);
-    let began = Instant::now();
-    while began.elapsed() < MOST_TIME {
-        match judge_briefly(context, object, &mut other, options, CORE_TIME)? {
-            Answer::Linearizable(_) | Answer::Weakened => return Some("--any-initial"),
-            Answer::NotLinearizable(core) => {
-                let changed =
-                    with_other_value(context, object, &mut other, &mut values, &core, options);
-                changed.filter(|is_explained| *is_explained)?;
-            }
+    let Ok(mut values) = assume(&mut other) else { return Some(None) };
+    loop {
+        let decision = retrial.decide(&mut other)?;
+        match decision.judgement.answer {
+            Answer::Linearizable(_) | Answer::Weakened => return Some(Some("--any-initial")),
+            Answer::NotLinearizable(_) if change(retrial, &mut other, &mut values, &decision)? => {}
+            Answer::NotLinearizable(_) => return Some(None),
             _ => return None,
         }
     }
-    None
 }
 
-/// Assumes another initial value for the key whose operations contradict each other. Returns `Some(true)` if
-/// the key is explained now, `Some(false)` if no initial value explains it, and `None` if that could not be
-/// decided.
-fn with_other_value(
-    context: &Context,
-    object: &str,
+/// Assumes another initial value for the key of the violation `decision`. Returns `Some(true)` if the key is
+/// explained now, `Some(false)` if no initial value explains it, and `None` if that could not be decided.
+pub(super) fn change(
+    retrial: &Retrial<'_>,
     history: &mut History,
     values: &mut FirstValues,
-    core: &Core,
-    options: &JudgeOptions<'_>,
+    decision: &Decision,
 ) -> Option<bool> {
-    let mut keys = core.operations.iter().map(|&place| history.operations[place as usize].key);
-    let key = keys.next()?;
     // If keys were not judged separately, the operations that contradict each other can be on several keys.
     // Then nobody knows which of these keys has the wrong initial value.
-    if keys.any(|other| other != key) {
-        return None;
-    }
-    values.change(history, key, |own| is_linearizable(context, object, own, options))
+    let key = only_key(history, decision).or_else(|| {
+        let (mut decision, limits) =
+            (decision.clone(), retrial.plan.limits(history.operations.len(), None));
+        let time = retrial.left().map_or(CORE_TIME, |left| left.min(CORE_TIME));
+        decision.explain(retrial.object, history, &retrial.plan.options(&limits, time), describe);
+        only_key(history, &decision)
+    })?;
+    values.change(history, key, |own| retrial.holds(own))
+}
+
+/// Returns the key of a violation, unless its core has several.
+fn only_key(history: &History, decision: &Decision) -> Option<Option<Key>> {
+    let Answer::NotLinearizable(core) = &decision.judgement.answer else { return None };
+    let mut keys = core.operations.iter().map(|&place| history.operations[place as usize].key);
+    let key = keys.next()?;
+    keys.all(|other| other == key).then_some(key)
 }

@@ -1,45 +1,24 @@
-//! Finds the files of each recording that the user named, and reads them.
+//! Reads one recording, within the memory limit.
 
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use checker::linearize::{Attention, Reason};
-use traces::{Clock, FailedCas, History, Keys, NilRead, Problem, Source, WarningKind};
+use checker::linearize::Reason;
+use traces::directory::RecordingFiles;
+use traces::{History, Problem, WarningKind};
 
-use crate::args::{ClockArg, FailedCasArg, KeysArg, NilReadArg, ValidateArgs};
-use crate::command_context::Context;
+use super::plan::Plan;
 use crate::error::{Failure, Kind};
 use crate::{memory, output, progress};
 
 /// Result of reading a recording.
-pub(crate) enum Read {
+pub(super) enum Read {
     /// The files contain a history.
     Recorded(Box<History>),
     /// The files seem to be something else than a recording. In a directory, such files are skipped.
     NotARecording(Failure),
     /// Reading was interrupted by Ctrl-C, or reached the memory limit.
     Stopped(Reason),
-}
-
-/// Opens the files that the user named, and returns one list of files for each recording. All files together
-/// are one recording, unless a directory contains several recordings. In that case, every recording of the
-/// directory and every other named file is judged by itself.
-pub(super) fn open(args: &ValidateArgs) -> Result<Vec<Vec<Source>>, Failure> {
-    let (mut recordings, mut has_several) = (Vec::new(), false);
-    for path in &args.files {
-        if path == Path::new("-") {
-            recordings.push(vec![Source::standard_input()]);
-        } else if path.is_dir() {
-            let found = traces::directory::recordings(path).map_err(unreadable)?;
-            has_several |= found.len() > 1;
-            recordings.extend(found);
-        } else {
-            recordings.push(traces::directory::file(path).map_err(unreadable)?);
-        }
-    }
-    let together = |all: Vec<Vec<Source>>| vec![all.into_iter().flatten().collect()];
-    Ok(if has_several { recordings } else { together(recordings) })
 }
 
 fn unreadable(error: traces::Error) -> Failure {
@@ -50,13 +29,9 @@ fn unreadable(error: traces::Error) -> Failure {
 const LOOK_EVERY: u64 = 4 << 20;
 
 /// Reads one recording. Stops early on Ctrl-C or at the memory limit.
-pub(super) fn read(
-    context: &Context,
-    args: &ValidateArgs,
-    sources: Vec<Source>,
-    attention: &Arc<Attention>,
-) -> Result<Read, Failure> {
-    let most = memory::limit(args.memory_limit);
+pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Failure> {
+    let (most, attention) = (plan.memory_limit, &plan.attention);
+    let sources = files.open().map_err(unreadable)?;
     let (read, is_too_large) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
     let watched = sources.into_iter().map(|source| {
         let (read, attention) = (Arc::clone(&read), Arc::clone(attention));
@@ -70,8 +45,8 @@ pub(super) fn read(
             !attention.interrupt.load(Ordering::Relaxed) && !is_too_large.load(Ordering::Relaxed)
         })
     });
-    let options = options(context, args);
-    let history = progress::reading(&read, || traces::read(watched, &options));
+    let history =
+        progress::reading(&read, || traces::read_with(watched, &plan.reading, &plan.dialect));
     if attention.interrupt.load(Ordering::Relaxed) && history.is_err() {
         return Ok(Read::Stopped(Reason::Interrupt));
     }
@@ -100,31 +75,6 @@ pub(super) fn read(
 fn is_named_as_recording(name: &str) -> bool {
     let name = name.strip_suffix(".gz").unwrap_or(name);
     [".jsonl", ".ndjson", ".edn"].iter().any(|ending| name.ends_with(ending))
-}
-
-fn options(context: &Context, args: &ValidateArgs) -> traces::Options {
-    let named = context.objects.iter().flat_map(|object| object.named_functions());
-    traces::Options {
-        format: args.recorded_format(),
-        nil_read: args.nil_read.map(|meaning| match meaning {
-            NilReadArg::Wildcard => NilRead::Wildcard,
-            NilReadArg::Value => NilRead::Value,
-        }),
-        failed_cas: args.failed_cas.map(|meaning| match meaning {
-            FailedCasArg::Absent => FailedCas::Absent,
-            FailedCasArg::Observed => FailedCas::Observed,
-        }),
-        initial: args.initial.clone(),
-        functions: named.map(|name| (*name).to_owned()).collect(),
-        keys: args.keys.map_or(Keys::Detect, |keys| match keys {
-            KeysArg::Tuples => Keys::Tuples,
-            KeysArg::None => Keys::None,
-        }),
-        clock: args.clock.map(|clock| match clock {
-            ClockArg::Order => Clock::Order,
-            ClockArg::Time => Clock::Nanoseconds,
-        }),
-    }
 }
 
 /// Returns an error if a history has no operations. An empty history is linearizable, but this verdict would

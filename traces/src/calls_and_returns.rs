@@ -8,7 +8,8 @@ use crate::arguments_and_results::{
 use crate::edn::Raw;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
-use crate::json_lines::NEMESIS;
+use crate::json_lines::{INFO_WITHOUT_CALL, NEMESIS};
+use crate::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
 use crate::{Clock, Function, Key, Keys, Names, Operation, Outcome, Value, WarningKind};
 
 /// A call or a return, with its fields as they are written.
@@ -73,13 +74,14 @@ impl Events {
         if let Some(index) = event.index {
             builder.id("index", natural("index", index)?, index.line)?;
         }
-        let Some(process) = client(event.process, builder.names())? else {
-            let detail = event.value.filter(|value| !value.is_nil());
-            let detail = detail.map(|value| value.word().unwrap_or_else(|_| value.text().into()));
-            let when = FaultTime { at, until: None, line: event.line };
-            let (process, function) = (event.process.word()?, event.function.word()?);
-            builder.fault(&process, &function, detail.as_deref(), when);
-            return Ok(());
+        let process = match client(event.process, builder.names()) {
+            Ok(Some(process)) => process,
+            Ok(None) => return add_fault(event, at, builder),
+            Err(_) if event.kind.bytes == b":info" => {
+                builder.notice(INFO_WITHOUT_CALL, event.line);
+                return Ok(());
+            }
+            Err(problem) => return Err(problem),
         };
         let number = builder.names().intern_process(process) as usize;
         if number >= self.processes.len() {
@@ -100,7 +102,11 @@ impl Events {
                 return Ok(());
             }
             (State::Calling(called), b":ok" | b":fail" | b":info") => called,
-            (_, b":ok" | b":fail" | b":info") => {
+            (_, b":info") => {
+                builder.notice(INFO_WITHOUT_CALL, event.line);
+                return Ok(());
+            }
+            (_, b":ok" | b":fail") => {
                 let process = builder.names().show(process).to_string();
                 return Err(Problem::ReturnWithoutCall { process }.at(event.line));
             }
@@ -152,7 +158,7 @@ impl Events {
             None => detect(event, function, builder.keys()),
         };
         self.keyed = Some(keyed);
-        let (key, argument) = split(keyed, event, builder)?;
+        let (key, argument) = split(keyed, function, event, builder)?;
         let operation = call(process, function, argument, at, event.line);
         let (version, node) = (version(event)?, node(event, builder)?);
         builder.operation(Operation { key, version, node, ..operation })
@@ -173,10 +179,17 @@ impl Events {
         }
         let mut ended = operation;
         ended.outcome = if is_ok { Outcome::Ok { at } } else { Outcome::Failed { at } };
+        let returns_previous = is_ok
+            && operation.function == Function::Write
+            && builder.returns_previous(operation.function, &event.function.word()?);
         if is_ok {
-            let (key, result) = split(self.keyed.unwrap_or(Keyed::Not), event, builder)?;
+            let keyed = self.keyed.unwrap_or(Keyed::Not);
+            let (key, result) = split(keyed, operation.function, event, builder)?;
             self.same_key(operation.key, key, operation.line, event, builder)?;
-            complete(&mut ended, result, event, builder)?;
+            match returns_previous {
+                true => ended.result = result,
+                false => complete(&mut ended, result, event, builder)?,
+            }
         }
         if !is_ok && let Some(error) = event.error.filter(|error| !error.is_nil()) {
             store_refusal(&mut ended, &error.word()?, builder.names());
@@ -187,10 +200,14 @@ impl Events {
         if let Some(result) = result {
             ended.result = result.value(builder.names())?;
         }
+        if returns_previous {
+            ended.result = builder.names().intern_previous(ended.result);
+        }
         interpret_result(&mut ended, builder.names()).map_err(|problem| problem.at(event.line))?;
         ended.version = version(event)?.or(operation.version);
         ended.node = node(event, builder)?.or(operation.node);
         builder.history.operations[called] = ended;
+        builder.history.annotations.set_return_line(called, event.line);
         Ok(())
     }
 
@@ -230,6 +247,20 @@ impl Events {
     }
 }
 
+/// Adds an event of a process that is not a client, at the time `at`.
+fn add_fault(
+    event: &Event<'_>,
+    at: u64,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<(), ProblemAtLine> {
+    let detail = event.value.filter(|value| !value.is_nil());
+    let detail = detail.map(|value| value.word().unwrap_or_else(|_| value.text().into()));
+    let when = FaultTime { at, until: None, line: event.line };
+    let (process, function) = (event.process.word()?, event.function.word()?);
+    builder.fault(&process, &function, detail.as_deref(), when);
+    Ok(())
+}
+
 /// Stores the value of a return in its operation. The value is usually the result. But if the call had no
 /// argument and the function needs one, the value is the argument. If the function observes nothing, a value
 /// that equals the argument is not stored, because it only repeats the argument.
@@ -241,12 +272,19 @@ fn complete(
 ) -> Result<(), ProblemAtLine> {
     use Function::{Cas, Enqueue, Insert, Push, Write};
     let function = operation.function;
+    // Maps and stores often answer a `put` or `set` with another value. In Jepsen's `write`, another value
+    // shows that the return belongs to another call.
+    let may_differ = || {
+        let is_explained = builder.put_returns().is_some();
+        function == Write && (is_explained || event.function.word().is_ok_and(|f| f != "write"))
+    };
     if returns_observation(function) {
         operation.result = value;
     } else if operation.argument == Value::Nil && needs_argument(function) {
         operation.argument = value;
     } else if matches!(function, Write | Enqueue | Push | Insert | Cas)
         && ![Value::Nil, operation.argument].contains(&value)
+        && !may_differ()
     {
         let show = |value| short(&builder.history.names.show(value).to_string());
         let (found, expected) = (show(value), show(operation.argument));
@@ -282,6 +320,21 @@ fn value(raw: Option<Raw<'_>>, builder: &mut HistoryBuilder<'_>) -> Result<Value
     raw.map_or(Ok(Value::Nil), |raw| raw.value(builder.names()))
 }
 
+/// Returns the argument or the result of a call of `function`.
+fn own_value(
+    function: Function,
+    raw: Option<Raw<'_>>,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<Value, ProblemAtLine> {
+    match raw {
+        Some(map) if is_of_lock(function) && map.bytes.starts_with(b"{") => {
+            builder.notice(OF_LOCK, map.line);
+            Ok(lock_answer(function, map.bytes))
+        }
+        _ => value(raw, builder),
+    }
+}
+
 /// Decides from the first call in which part of each event the key is.
 fn detect(event: &Event<'_>, function: Function, keys: Keys) -> Keyed {
     let pair = event.value.and_then(|value| value.exactly());
@@ -305,11 +358,12 @@ fn detect(event: &Event<'_>, function: Function, keys: Keys) -> Keyed {
 /// Returns the key and the actual value of an event.
 fn split(
     keyed: Keyed,
+    function: Function,
     event: &Event<'_>,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(Option<Key>, Value), ProblemAtLine> {
     let (key, inner) = match keyed {
-        Keyed::Not => return Ok((None, value(event.value, builder)?)),
+        Keyed::Not => return Ok((None, own_value(function, event.value, builder)?)),
         Keyed::Field => {
             let key = event.key.filter(|key| !key.is_nil());
             (key.ok_or_else(|| Problem::Missing("key").at(event.line))?, event.value)
@@ -318,7 +372,7 @@ fn split(
             let tuple = event.value.and_then(|value| value.exactly());
             if let Some([key, inner]) = tuple {
                 (key, Some(inner))
-            } else if let Some([key, expected, new]) = flat(event) {
+            } else if let Some([key, expected, new]) = flat(function, event) {
                 let pair = [expected.value(builder.names())?, new.value(builder.names())?];
                 let key = key.value(builder.names())?;
                 return Ok((builder.key(key), Value::List(builder.names().intern_list(&pair))));
@@ -329,14 +383,12 @@ fn split(
         }
     };
     let key = key.value(builder.names())?;
-    Ok((builder.key(key), value(inner, builder)?))
+    Ok((builder.key(key), own_value(function, inner, builder)?))
 }
 
 /// Returns the parts of a compare-and-set that is written as `[key expected new]`.
-fn flat<'a>(event: &Event<'a>) -> Option<[Raw<'a>; 3]> {
-    let is_cas =
-        event.function.word().is_ok_and(|name| Function::named(&name) == Some(Function::Cas));
-    event.value.filter(|_| is_cas)?.exactly()
+fn flat<'a>(function: Function, event: &Event<'a>) -> Option<[Raw<'a>; 3]> {
+    event.value.filter(|_| function == Function::Cas)?.exactly()
 }
 
 fn natural(field: &'static str, raw: Raw<'_>) -> Result<u64, ProblemAtLine> {

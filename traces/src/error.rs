@@ -30,6 +30,25 @@ pub enum Problem {
         /// Name of the compression.
         name: &'static str,
     },
+    /// The file is an archive, and was not opened as one, for example because it came from the standard input.
+    #[error("is a tar archive; name the file or the unpacked directory on the command line")]
+    Archive,
+    /// The file belongs to a test of Jepsen, but has no history that can be read.
+    #[error("is {what}, and not a history that can be read; take history.edn beside it")]
+    OtherFileOfJepsen {
+        /// Description of the file.
+        what: &'static str,
+    },
+    /// Porcupine's operations lack a field, probably because Go has not written it.
+    #[error(
+        "{missing}. Go's JSON leaves out fields whose names begin with a small letter; rename them, as in `{example}`"
+    )]
+    UnexportedFields {
+        /// Description of the missing field.
+        missing: &'static str,
+        /// A declaration in Go whose fields are written.
+        example: &'static str,
+    },
     /// An operation is a transaction. Quorate recognises it by the name of its function or by the steps in its
     /// argument, and cannot judge it.
     #[error(
@@ -64,7 +83,7 @@ pub enum Problem {
     /// A directory contains no recording.
     #[error(
         "is a directory without a recording; expected files like {known}, or these \
-             with .gz, or client-*/operations.json"
+             with .gz, or client-*/operations.json, at any depth"
     )]
     EmptyDirectory {
         /// Patterns of the names that recordings have.
@@ -170,7 +189,9 @@ pub enum Problem {
 }
 
 fn hint(nearest: Option<&str>) -> String {
-    nearest.map_or(String::new(), |name| format!("; did you mean `{name}`?"))
+    let usual = "; write one of these instead: read, write, cas, append or delete for a value; add, remove or \
+                 contains for a set; enqueue or dequeue; push or pop; increment or decrement; acquire or release";
+    nearest.map_or(usual.to_owned(), |name| format!("; did you mean `{name}`?"))
 }
 
 /// Message about bytes that are not UTF-8.

@@ -4,7 +4,7 @@
 
 use std::num::NonZeroU64;
 
-use crate::{Key, Names, Text, Value};
+use crate::{Annotations, Key, Names, Text, Value};
 
 /// The operations that clients called, with their results, in the order of the lines in the files.
 #[derive(Debug, Clone, Default)]
@@ -35,6 +35,8 @@ pub struct History {
     pub clock: Clock,
     /// The files of the history, in the order in which they were read.
     pub files: Vec<Span>,
+    /// Further facts that the reader has found, such as parts of the recording that are not judged.
+    pub annotations: Annotations,
 }
 
 impl History {
@@ -50,6 +52,11 @@ impl History {
     /// other fields are kept.
     #[must_use]
     pub fn part(&self, places: &[u32]) -> History {
+        // Moves the beginnings of the files, which is right if `places` is sorted.
+        let in_part = |span: &Span| Span {
+            name: span.name.clone(),
+            first_operation: places.partition_point(|&p| (p as usize) < span.first_operation),
+        };
         History {
             operations: places.iter().map(|&place| self.operations[place as usize]).collect(),
             names: self.names.clone(),
@@ -61,7 +68,8 @@ impl History {
             is_initial_assumed: self.is_initial_assumed,
             format: self.format,
             clock: self.clock,
-            files: self.files.clone(),
+            files: self.files.iter().map(in_part).collect(),
+            annotations: self.annotations.part(places),
         }
     }
 
@@ -92,7 +100,8 @@ pub struct Operation {
     /// The argument. For a compare-and-set, a list with the expected and the new value.
     pub argument: Value,
     /// The result, if the outcome is [`Outcome::Ok`]. For a failed compare-and-set, the value that it
-    /// found, if the recording has it. Otherwise `Nil`.
+    /// found, if the recording has it. Otherwise `Nil`. If a write has returned the previous value,
+    /// [`Names::previous`] finds this value in the result.
     pub result: Value,
     /// Time of the call, by the [`Clock`] of the history.
     pub call: u64,

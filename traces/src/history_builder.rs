@@ -3,26 +3,27 @@
 
 use std::collections::BTreeMap;
 
-use rustc_hash::FxHashMap;
-
 use crate::edn::Scanner;
 use crate::error::{Problem, ProblemAtLine, short};
+use crate::function_names::{FunctionNames, is_get_and_set};
 use crate::json_scalar::Scalar;
 use crate::lint::{Ids, Sequences, first_tie};
 use crate::unanswered_calls::UnansweredCalls;
 use crate::{
-    Clock, Fault, Format, Function, Header, History, Key, Keys, Names, Operation, Options, Outcome,
-    Span, Value, Warning, WarningKind,
+    Clock, Dialect, Fault, Format, Function, Header, History, Key, Keys, Names, Operation, Options,
+    Outcome, PutReturns, Span, Value, Warning, WarningKind, unjudged_fields,
 };
 
 /// A history that is being built.
 pub(crate) struct HistoryBuilder<'a> {
     pub history: History,
     pub options: &'a Options,
+    pub dialect: &'a Dialect,
     /// Values from the headers of the files.
     pub header_values: HeaderValues,
-    /// Functions by name: the known ones, and those that the options add.
-    functions: FxHashMap<Box<str>, Function>,
+    /// The initial value that the content of the files suggests, instead of the default of their format.
+    pub usual_initial: Option<Value>,
+    functions: FunctionNames,
     ids: Ids,
     sequences: Sequences,
     calls: UnansweredCalls,
@@ -38,22 +39,19 @@ pub(crate) struct HeaderValues {
     pub initial: Option<Value>,
     pub clock: Option<Clock>,
     pub keys: Keys,
+    pub put_returns: Option<PutReturns>,
 }
 
 impl<'a> HistoryBuilder<'a> {
-    pub fn new(options: &'a Options) -> HistoryBuilder<'a> {
+    pub fn new(options: &'a Options, dialect: &'a Dialect) -> HistoryBuilder<'a> {
         let mut history = History::default();
-        let mut functions: FxHashMap<Box<str>, Function> = FxHashMap::default();
-        for name in &options.functions {
-            let function = Function::Other(history.names.intern(name));
-            functions.insert(name.as_str().into(), function);
-        }
-        // Adds the known functions last, so that names in the options do not replace them.
-        functions.extend(Function::NAMES.map(|(name, function)| (name.into(), function)));
+        let functions = FunctionNames::new(&options.functions, &mut history.names);
         HistoryBuilder {
             history,
             options,
+            dialect,
             header_values: HeaderValues::default(),
+            usual_initial: None,
             functions,
             ids: Ids::default(),
             sequences: Sequences::default(),
@@ -74,17 +72,24 @@ impl<'a> HistoryBuilder<'a> {
 
     /// Returns the function with this name, or an error with the most similar known name.
     pub fn function(&self, name: &str, line: u32) -> Result<Function, ProblemAtLine> {
-        if let Some(function) = self.functions.get(name) {
-            return Ok(*function);
-        }
-        if ["txn", "transaction"].contains(&name) {
-            return Err(Problem::Transaction { found: format!("`{name}`") }.at(line));
-        }
-        let near =
-            self.functions.keys().map(|known| (strsim::damerau_levenshtein(known, name), known));
-        let near = near.filter(|(distance, known)| *distance <= 2 && *distance < known.len());
-        let nearest = near.min().map(|(_, known)| known.to_string());
-        Err(Problem::UnknownFunction { name: short(name), nearest }.at(line))
+        self.functions.find(name).map_err(|problem| problem.at(line))
+    }
+
+    /// Whether the answer to `function`, which the recording calls `name`, is the previous value of its key.
+    pub fn returns_previous(&self, function: Function, name: &str) -> bool {
+        function == Function::Write
+            && (self.put_returns() == Some(PutReturns::Old) || is_get_and_set(name))
+    }
+
+    /// Returns the meaning of the answer to a write, if the caller or the header states it.
+    pub fn put_returns(&self) -> Option<PutReturns> {
+        self.dialect.put_returns.or(self.header_values.put_returns)
+    }
+
+    /// Counts a line of the current file about which the user has to know `message`.
+    pub fn notice(&mut self, message: &str, line: u32) {
+        let file = self.history.files.last().map_or("", |span| &span.name);
+        self.history.annotations.notice(message, file, line);
     }
 
     /// Checks that no earlier operation or event has the ID `id`, and stores the ID.
@@ -191,6 +196,8 @@ impl<'a> HistoryBuilder<'a> {
             warnings.insert(kind, Warning { kind, file, line, count });
         }
         self.history.warnings = warnings.into_values().collect();
+        let are_writes_explained = self.put_returns().is_some();
+        unjudged_fields::add_notices(&mut self.history, are_writes_explained);
         self.history
     }
 
@@ -207,7 +214,7 @@ impl<'a> HistoryBuilder<'a> {
         let conventions = &mut self.history.conventions;
         let known = asked.or(self.header_values.initial);
         self.history.is_initial_assumed = known.is_none();
-        conventions.initial = known.unwrap_or(usual);
+        conventions.initial = known.or(self.usual_initial).unwrap_or(usual);
         conventions.nil_read =
             options.nil_read.or(self.header_values.nil_read).unwrap_or(custom.nil_read);
         conventions.failed_cas =

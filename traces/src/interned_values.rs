@@ -129,6 +129,21 @@ impl Names {
         }
     }
 
+    /// Returns a special result for a write that has returned `value` as the previous value of its key.
+    pub fn intern_previous(&mut self, value: Value) -> Value {
+        let parts = [Value::Text(self.intern(PREVIOUS)), value];
+        Value::List(self.intern_list(&parts))
+    }
+
+    /// Returns the previous value that a write has returned, or `None` if `result` is another result.
+    #[must_use]
+    pub fn previous(&self, result: Value) -> Option<Value> {
+        match self.pair(result)? {
+            (Value::Text(mark), value) if self.text(mark) == PREVIOUS => Some(value),
+            _ => None,
+        }
+    }
+
     /// Returns the key with this number, as the value that names the key in the recording.
     #[must_use]
     pub fn key(&self, key: Key) -> Value {
@@ -204,6 +219,9 @@ impl fmt::Display for Shown<'_> {
 
 /// First element in the result of a refused operation. No recording contains this text.
 const REFUSAL: &str = "\u{0}refused";
+
+/// First element in the result of a write that has returned the previous value. No recording contains this text.
+const PREVIOUS: &str = "\u{0}previous";
 
 /// Distinct texts or lists, stored one after the other in one vector.
 #[derive(Debug, Clone)]

@@ -39,7 +39,7 @@ const TYPES: [&[u8]; 4] = [b":invoke", b":ok", b":fail", b":info"];
 /// event, one column is the type, and the column before it ends with the process. Columns are separated by
 /// tabs, or by blanks if an editor has replaced the tabs.
 pub(crate) fn event(bytes: &[u8], line: u32) -> Result<Option<Event<'_>>, ProblemAtLine> {
-    let bytes = without_colours(bytes);
+    let bytes = bytes.trim_ascii_end();
     let tabbed = by_tabs(bytes);
     let is_tabbed = tabbed.is_some();
     let Some((process, rest)) = tabbed.or_else(|| by_blanks(bytes)) else { return Ok(None) };
@@ -66,18 +66,6 @@ pub(crate) fn event(bytes: &[u8], line: u32) -> Result<Option<Event<'_>>, Proble
         node: None,
         error: error.map(|error| Raw::edn(error, line)),
     }))
-}
-
-/// Removes the escape codes at the end of a line that change the colours of a terminal.
-fn without_colours(line: &[u8]) -> &[u8] {
-    let mut line = line.trim_ascii_end();
-    while let Some(begin) = memchr::memrchr(0x1b, line)
-        && let Some(code) = line[begin..].strip_prefix(b"\x1b[").and_then(|c| c.strip_suffix(b"m"))
-        && code.iter().all(|byte| byte.is_ascii_digit() || *byte == b';')
-    {
-        line = line[..begin].trim_ascii_end();
-    }
-    line
 }
 
 /// Whether a byte can separate columns instead of a tab: a blank, or a separator that spreadsheet programs

@@ -12,18 +12,26 @@ use crate::arguments_and_results::{
     has_no_argument, interpret_result, needs_argument, returns_observation, store_refusal,
 };
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
+use crate::function_names::is_get_and_set;
 use crate::history_builder::{FaultTime, HeaderValues, HistoryBuilder, call};
 use crate::json_object_splitter::Objects;
-use crate::json_scalar::{Scalar, is_given, syntax};
+use crate::json_scalar::{OBJECT, Scalar, is_given, syntax};
+use crate::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
 use crate::protocol_events;
 use crate::text_decoding::Input;
-use crate::{Clock, FailedCas, Function, Header, Keys, Names, NilRead, Operation, Outcome, Value};
+use crate::{
+    Clock, FailedCas, Function, Header, Keys, Names, NilRead, Operation, Outcome, PutReturns, Value,
+};
 
 /// Version of the format.
 pub(crate) const SCHEMA: u64 = 1;
 
 /// Name of the process that injects faults. All other processes are clients.
 pub(crate) const NEMESIS: &str = "nemesis";
+
+/// Warning about a line of the type `info` that belongs to no call.
+pub(crate) const INFO_WITHOUT_CALL: &str =
+    "left out: an :info without a call, such as a line about the set-up of a test";
 
 /// Type of a line that was written before the answer to its operation was known.
 const CALL: &str = "invoke";
@@ -71,7 +79,16 @@ fn add(
     {
         return fault(text, &fields, line, builder);
     }
-    let operation = operation(&fields, line, builder)?;
+    // A known function without a time is a mistake, because the operation may have taken effect.
+    if let (Scalar::Text(kind), Scalar::Text(name)) = (&fields.kind, &fields.f)
+        && fields.invoke.is_nothing()
+        && kind == "info"
+        && builder.function(name, line).is_err()
+    {
+        builder.notice(INFO_WITHOUT_CALL, line);
+        return Ok(());
+    }
+    let operation = operation(text, &fields, line, builder)?;
     if fields.is_call() {
         return builder.unanswered_call(operation);
     }
@@ -146,6 +163,8 @@ struct HeaderFields<'a> {
     /// Whether values are tuples with a key. Only for a header in a file of Jepsen's format.
     #[serde(borrow)]
     keys: Scalar<'a>,
+    #[serde(borrow)]
+    put_returns: Scalar<'a>,
 }
 
 fn is_there<'de: 'a, 'a, D>(deserializer: D) -> Result<Option<Scalar<'a>>, D::Error>
@@ -156,6 +175,7 @@ where
 }
 
 fn operation(
+    text: &str,
     fields: &Fields<'_>,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
@@ -199,9 +219,7 @@ fn operation(
         }
     };
     if kind == "ok" || kind == "fail" && function == Function::Cas {
-        operation.result = value("result", fields.result.as_ref(), builder.names(), line)?;
-        answer(&mut operation, fields, line)?;
-        interpret_result(&mut operation, builder.names()).map_err(|problem| problem.at(line))?;
+        store_result(&mut operation, text, fields, line, builder)?;
     }
     if kind == "fail"
         && let Scalar::Text(error) = &fields.error
@@ -214,6 +232,32 @@ fn operation(
         operation.version = NonZeroU64::new(fields.version.natural("version", line)?);
     }
     Ok(operation)
+}
+
+/// Stores the result of an operation that has returned. `text` is the line, and `fields` are its fields.
+fn store_result(
+    operation: &mut Operation,
+    text: &str,
+    fields: &Fields<'_>,
+    line: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<(), ProblemAtLine> {
+    let (function, name) = (operation.function, fields.f.text("f", line)?);
+    operation.result = match fields.result {
+        Some(Scalar::Other(OBJECT)) if is_of_lock(function) => {
+            let answer: Answer = serde_json::from_str(text).map_err(|e| syntax(&e, line))?;
+            builder.notice(OF_LOCK, line);
+            lock_answer(function, answer.result.get().as_bytes())
+        }
+        _ => value("result", fields.result.as_ref(), builder.names(), line)?,
+    };
+    answer(operation, fields, line)?;
+    if fields.result.is_some() && builder.returns_previous(function, name) {
+        operation.result = builder.names().intern_previous(operation.result);
+    } else if function == Function::Write && is_get_and_set(name) {
+        return Err(Problem::Missing("result").at(line));
+    }
+    interpret_result(operation, builder.names()).map_err(|problem| problem.at(line))
 }
 
 /// Stores the result of a read, which is in the field `result`, or, as in Jepsen's format, in the field
@@ -241,6 +285,13 @@ fn answer(operation: &mut Operation, fields: &Fields<'_>, line: u32) -> Result<(
         operation.argument = Value::Nil;
     }
     Ok(())
+}
+
+/// The field `result` of an operation, as it is written.
+#[derive(Debug, serde::Deserialize)]
+struct Answer<'a> {
+    #[serde(borrow)]
+    result: &'a RawValue,
 }
 
 /// The field `value` of a fault, as it is written.
@@ -323,7 +374,14 @@ pub(crate) fn header(
         ref other => return Err(other.wrong("keys", "true or false", line)),
     };
     let header = Header { schema: Some(SCHEMA as u32), object };
-    builder.header(header, HeaderValues { nil_read, failed_cas, initial, clock, keys }, line)
+    let put_returns = fields.put_returns.one_of(
+        "put_returns",
+        "`old` or `nothing`",
+        &[("old", PutReturns::Old), ("nothing", PutReturns::Nothing)],
+        line,
+    )?;
+    let values = HeaderValues { nil_read, failed_cas, initial, clock, keys, put_returns };
+    builder.header(header, values, line)
 }
 
 fn value(

@@ -31,6 +31,9 @@ pub(crate) fn is_given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<boo
     IgnoredAny::deserialize(deserializer).map(|_| true)
 }
 
+/// Description of a JSON object in [`Scalar::Other`].
+pub(crate) const OBJECT: &str = "an object";
+
 /// Any value of JSON. Values that histories cannot contain are kept only as a description for messages.
 #[derive(Debug, Default)]
 pub(crate) enum Scalar<'a> {
@@ -224,6 +227,6 @@ impl<'de> Visitor<'de> for ScalarVisitor {
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Scalar<'de>, A::Error> {
         while entries.next_entry::<IgnoredAny, IgnoredAny>()?.is_some() {}
-        Ok(Scalar::Other("an object"))
+        Ok(Scalar::Other(OBJECT))
     }
 }

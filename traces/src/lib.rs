@@ -4,6 +4,7 @@
 //! and line, something suspicious is a [`Warning`], and nothing is repaired. This crate does not decide which
 //! results are correct: that is the task of the crate `histories`, which judges a [`History`].
 
+mod annotations;
 mod arguments_and_results;
 mod calls_and_returns;
 pub mod directory;
@@ -11,6 +12,7 @@ mod edn;
 mod error;
 mod etcd;
 mod fault_periods;
+mod function_names;
 mod history;
 mod history_builder;
 mod interned_values;
@@ -21,22 +23,27 @@ mod json_lines;
 mod json_object_splitter;
 mod json_scalar;
 mod lint;
+mod lock_answers;
+mod porcupine_json;
 mod protocol_events;
 mod read;
 mod read_options;
 mod text_decoding;
 mod unanswered_calls;
+mod unjudged_fields;
 mod write;
 
+pub use annotations::{Annotations, Doubt, Notice};
 pub use error::{Error, Problem};
 pub use fault_periods::FaultPeriod;
+pub use function_names::SYNONYMS;
 pub use history::{
     Clock, Conventions, EventKind, FailedCas, Fault, Format, Function, Header, History, LeftOut,
     NilRead, Operation, Outcome, ProtocolEvent, Span, Warning, WarningKind, Weakened,
 };
 pub use interned_values::{Key, List, Names, Shown, Text, Value};
-pub use read::read;
-pub use read_options::{Keys, Options};
+pub use read::{read, read_with};
+pub use read_options::{Dialect, Keys, OperationNumbers, Options, PutReturns};
 pub use text_decoding::Source;
 pub use write::{JsonLines, write_jepsen_edn, write_json_lines};
 

@@ -5,9 +5,11 @@ use crate::edn::Scanner;
 use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::json_scalar::{Scalar, is_given};
+use crate::text_decoding::markdown_fences::{FirstProse, before_fence};
 use crate::text_decoding::{Input, Source};
 use crate::{
-    Clock, Error, Format, History, Options, etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines,
+    Clock, Dialect, Error, Format, History, Options, etcd, jepsen_edn, jepsen_json, jepsen_log,
+    json_lines, porcupine_json,
 };
 
 /// Maximum number of bytes at the beginning of a file that are examined to recognise its format.
@@ -23,7 +25,19 @@ pub fn read(
     sources: impl IntoIterator<Item = Source>,
     options: &Options,
 ) -> Result<History, Error> {
-    let mut builder = HistoryBuilder::new(options);
+    read_with(sources, options, &Dialect::default())
+}
+
+/// Like [`read`], for a recording whose operations have other meanings than usual.
+///
+/// # Errors
+/// A source cannot be read, or contains a mistake that would make a verdict meaningless.
+pub fn read_with(
+    sources: impl IntoIterator<Item = Source>,
+    options: &Options,
+    dialect: &Dialect,
+) -> Result<History, Error> {
+    let mut builder = HistoryBuilder::new(options, dialect);
     let mut open = Open::default();
     let mut known = options.format;
     for source in sources {
@@ -37,16 +51,20 @@ pub fn read(
         builder.history.clock =
             options.clock.or(builder.header_values.clock).unwrap_or(Clock::Order);
     }
-    open.report.finish(&mut builder);
+    if format == Format::EtcdReport {
+        open.report.finish(&mut builder);
+    }
+    open.requests.finish(&mut builder)?;
     Ok(builder.finish(format))
 }
 
-/// State that the readers keep from one source to the next: calls without a return, and the values in reports
-/// of etcd.
+/// State that the readers keep from one source to the next: calls without a return, the values in reports of
+/// etcd, and Porcupine's operations, whose meaning depends on all of them.
 #[derive(Default)]
 struct Open {
     events: Events,
     report: etcd::Report,
+    requests: porcupine_json::Requests,
 }
 
 /// Reads one source and returns its format. If `known` is given, the source must have this format. For an
@@ -57,24 +75,14 @@ fn read_one(
     open: &mut Open,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<Option<Format>, ProblemAtLine> {
-    let mut input = Input::new(source)?;
-    while input.window().len() < ENOUGH && input.fill()? {}
-    let mut found = recognise(input.window());
-    let is_plain = match found {
-        Some((Format::JepsenLog, true)) => !input.has_quoted_columns(),
-        Some((_, is_certain)) => is_certain,
-        None => jepsen_json::is_json(input.window()),
-    };
-    if !is_plain {
-        let unquoted = recognise(&input.unquoted_window()).filter(|(_, is_certain)| *is_certain);
-        if unquoted.is_some() {
-            input = input.unquoted()?;
-            while input.window().len() < ENOUGH && input.fill()? {}
-            found = unquoted;
-        }
+    let name = source.name().to_owned();
+    let first_prose = FirstProse::default();
+    let (mut input, found) = unwrapped(Input::new(source)?, &first_prose)?;
+    if let Some(what) = other_file_of_jepsen(&name, input.window()) {
+        return Err(Problem::OtherFileOfJepsen { what }.at(0));
     }
     let is_asked = builder.options.format.is_some();
-    let found = if is_asked { known } else { found.map(|(format, _)| format) };
+    let found = if is_asked { known } else { found };
     if input.is_at_end() && input.window().trim_ascii().is_empty() {
         return Ok(known);
     }
@@ -91,13 +99,67 @@ fn read_one(
     };
     match format {
         Format::JsonLines => json_lines::read(&mut input, builder)?,
+        Format::PorcupineKv if porcupine_json::is_operation(first_object(input.window())) => {
+            open.requests.read(&mut input, builder)?;
+        }
         Format::JepsenEdn | Format::PorcupineKv => {
             jepsen_edn::read(&mut input, &mut open.events, builder)?
         }
         Format::JepsenLog => jepsen_log::read(&mut input, &mut open.events, builder)?,
         Format::EtcdReport => etcd::read(&mut input, &mut open.report, builder)?,
     }
+    if let Some(line) = first_prose.get() {
+        builder.notice("left out: text outside of the code blocks of Markdown", line);
+    }
     Ok(Some(format))
+}
+
+/// Removes the fences of Markdown and the quotes of a spreadsheet program, if the text has them. Returns the rest
+/// with its format.
+fn unwrapped(
+    mut input: Input,
+    first_prose: &FirstProse,
+) -> Result<(Input, Option<Format>), ProblemAtLine> {
+    while input.window().len() < ENOUGH && input.fill()? {}
+    let begin = &input.window()[..input.window().len().min(ENOUGH)];
+    if before_fence(begin).is_some_and(|before| recognise(before).is_none()) {
+        input = input.unfenced(first_prose.clone())?;
+        while input.window().len() < ENOUGH && input.fill()? {}
+    }
+    let mut found = recognise(input.window());
+    let is_plain = match found {
+        Some((Format::JepsenLog, true)) => !input.has_quoted_columns(),
+        Some((_, is_certain)) => is_certain,
+        None => jepsen_json::is_json(input.window()),
+    };
+    if !is_plain {
+        let unquoted = recognise(&input.unquoted_window()).filter(|(_, is_certain)| *is_certain);
+        if unquoted.is_some() {
+            input = input.unquoted()?;
+            while input.window().len() < ENOUGH && input.fill()? {}
+            found = unquoted;
+        }
+    }
+    Ok((input, found.map(|(format, _)| format)))
+}
+
+/// Describes a file that Jepsen writes beside its history, by the name and the first bytes of the file. Returns
+/// `None` for all other files.
+fn other_file_of_jepsen(name: &str, bytes: &[u8]) -> Option<&'static str> {
+    let name = name.strip_suffix(".gz").unwrap_or(name);
+    if name.ends_with(".fressian") || name.ends_with("test.jepsen") {
+        return Some("Jepsen's binary copy of the test");
+    }
+    let is_result = bytes.trim_ascii_start().starts_with(b"{:")
+        && matches!(recognise_edn(bytes), Some((_, false)))
+        && memchr::memmem::find(bytes, b":valid?").is_some();
+    is_result.then_some("Jepsen's own verdict")
+}
+
+/// Returns JSON text from its first object on, which may be in an array.
+fn first_object(text: &[u8]) -> &[u8] {
+    let text = text.trim_ascii_start();
+    text.strip_prefix(b"[").unwrap_or(text)
 }
 
 /// Recognises the format from the first bytes of a file. The returned flag says whether an operation could be
@@ -135,6 +197,8 @@ struct Marks<'a> {
     is_watch: bool,
     #[serde(rename = "invoke", deserialize_with = "is_given")]
     has_call: bool,
+    #[serde(rename = "return", deserialize_with = "is_given")]
+    has_return: bool,
     #[serde(borrow, rename = "type")]
     kind: Scalar<'a>,
     #[serde(borrow)]
@@ -155,10 +219,23 @@ struct Marks<'a> {
 
 /// Recognises the format of a JSON file. Returns `None` if its first object has no field of a recording.
 fn recognise_json(text: &[u8]) -> Option<Format> {
-    let text = text.strip_prefix(b"[").unwrap_or(text);
-    let mut objects = serde_json::Deserializer::from_slice(text).into_iter::<Marks>();
-    let Some(Ok(marks)) = objects.next() else { return Some(Format::JsonLines) };
+    let text = first_object(text);
+    if porcupine_json::is_operation(text) {
+        return Some(Format::PorcupineKv);
+    }
     let is = |scalar: &Scalar<'_>, word: &str| matches!(scalar, Scalar::Text(text) if text.strip_prefix(':').unwrap_or(text) == word);
+    let mut rest = text;
+    let marks = loop {
+        let mut objects = serde_json::Deserializer::from_slice(rest).into_iter::<Marks>();
+        let Some(Ok(marks)) = objects.next() else { return Some(Format::JsonLines) };
+        // Skips lines about the set-up of a test, which look alike in both formats.
+        let has_times = marks.has_call || marks.has_return;
+        if !is(&marks.kind, "info") || has_times || is(&marks.process, json_lines::NEMESIS) {
+            break marks;
+        }
+        rest = rest[objects.byte_offset()..].trim_ascii_start();
+        rest = rest.strip_prefix(b",").unwrap_or(rest);
+    };
     // In Quorate's own format, an object has the time of the call in the field `invoke`. A call or a fault
     // without this field is therefore an object in Jepsen's format.
     let is_event = is(&marks.kind, "invoke") || is(&marks.process, json_lines::NEMESIS);

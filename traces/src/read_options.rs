@@ -1,6 +1,10 @@
 //! Facts about a recording that the caller can state when its files do not.
 
-use crate::{Clock, Conventions, FailedCas, Format, NilRead, Value};
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
+use crate::function_names::FunctionNames;
+use crate::{Clock, Conventions, FailedCas, Format, Names, NilRead, Value};
 
 /// Options for reading a history. Where an option is not set, the content of the files decides, and then the
 /// default of their format.
@@ -25,6 +29,60 @@ pub struct Options {
     /// the field `:time`, and [`Clock::Order`] uses the positions of calls and returns in the file. If absent,
     /// the header decides, and then the default, which is the positions.
     pub clock: Option<Clock>,
+}
+
+/// Meanings that the recorded program gives to its operations, for [`read_with`](crate::read_with).
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub struct Dialect {
+    /// Meaning of the answer to a write. If absent, the header decides. If the header says nothing either, answers
+    /// are not judged, and the history has a [`Notice`](crate::Notice) about them.
+    pub put_returns: Option<PutReturns>,
+    /// Functions that numbers stand for in Porcupine's operations. If absent, 0 is get, 1 is put and 2 is append.
+    pub operation_numbers: Option<OperationNumbers>,
+}
+
+/// Meaning of the answer to a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum PutReturns {
+    /// The answer says nothing about the value.
+    Nothing,
+    /// The answer is the value that the key had before the write.
+    Old,
+}
+
+/// Names of functions by their numbers. Parsed from a text such as `get,put,cas` or `1=get,2=put`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OperationNumbers(BTreeMap<i64, String>);
+
+impl OperationNumbers {
+    /// Returns the name of the function with this number.
+    pub(crate) fn name(&self, number: i64) -> Option<&str> {
+        self.0.get(&number).map(String::as_str)
+    }
+}
+
+impl FromStr for OperationNumbers {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<OperationNumbers, String> {
+        let known = FunctionNames::new(&[], &mut Names::default());
+        let (mut names, mut next) = (BTreeMap::new(), Some(0));
+        for item in text.split(',') {
+            let (number, name) = match item.split_once('=') {
+                Some((number, name)) => (number.trim().parse::<i64>().ok(), name.trim()),
+                None => (next, item.trim()),
+            };
+            let number = number.ok_or("expected a list such as `get,put,cas` or `1=get,2=put`")?;
+            known.find(name).map_err(|problem| problem.to_string())?;
+            if names.insert(number, name.to_owned()).is_some() {
+                return Err(format!("the number {number} is used twice"));
+            }
+            next = number.checked_add(1);
+        }
+        Ok(OperationNumbers(names))
+    }
 }
 
 /// Whether values are tuples `[key value]`, as Jepsen writes them for independent keys. For example, a
@@ -74,8 +132,9 @@ impl Format {
     pub(crate) fn custom(self) -> Conventions {
         let (nil_read, failed_cas, initial) = match self {
             Format::JsonLines => (NilRead::Value, FailedCas::Absent, Value::Int(0)),
-            Format::JepsenEdn => (NilRead::Wildcard, FailedCas::Absent, Value::Nil),
-            Format::JepsenLog => (NilRead::Value, FailedCas::Observed, Value::Nil),
+            Format::JepsenEdn | Format::JepsenLog => {
+                (NilRead::Wildcard, FailedCas::Absent, Value::Nil)
+            }
             Format::PorcupineKv => (NilRead::Value, FailedCas::Absent, Value::Nil),
             Format::EtcdReport => (NilRead::Value, FailedCas::Observed, Value::Nil),
         };

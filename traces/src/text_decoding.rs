@@ -1,7 +1,9 @@
 //! Reads text piece by piece from a file or stream. Decompresses gzip and converts other encodings to
-//! UTF-8. The module knows no format of histories.
+//! UTF-8. Removes the colours of a terminal. The module knows no format of histories.
 
+pub(crate) mod markdown_fences;
 mod spreadsheet_quotes;
+mod terminal_colours;
 mod utf16;
 
 use std::fs::File;
@@ -11,6 +13,7 @@ use std::path::Path;
 use flate2::read::MultiGzDecoder;
 
 use crate::error::{Problem, ProblemAtLine};
+use markdown_fences::FirstProse;
 
 /// Maximum length in bytes of a line or an EDN value, because each of them must fit into memory as a whole.
 const LONGEST: usize = 64 << 20;
@@ -24,6 +27,14 @@ const MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
 /// First bytes of files with other compressions, which are reported as errors.
 const FOREIGN: [(&[u8], &str); 4] =
     [(b"PK\x03\x04", "zip"), (b"\x28\xb5\x2f\xfd", "zstd"), (b"\xfd7zXZ", "xz"), (b"BZh", "bzip2")];
+
+/// Length in bytes of the header of a file in a tar archive.
+pub(crate) const TAR_HEADER: usize = 512;
+
+/// Whether the bytes begin with the header of a file in a tar archive.
+pub(crate) fn is_tar(bytes: &[u8]) -> bool {
+    matches!(bytes.get(257..265), Some(b"ustar\x0000" | b"ustar  \0"))
+}
 
 /// A file or another stream of bytes, plain or compressed with gzip.
 pub struct Source {
@@ -74,6 +85,11 @@ impl Source {
     /// killed before it finished the line.
     pub(crate) fn whole_lines(self) -> Source {
         Source { is_cut: true, ..self }
+    }
+
+    /// Returns the source with another name for messages.
+    pub(crate) fn named(self, name: String) -> Source {
+        Source { name, ..self }
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -130,6 +146,10 @@ impl Input {
         if let Some((_, name)) = foreign {
             return Err(Problem::Compressed { name }.at(0));
         }
+        while input.window().len() < TAR_HEADER && input.fill()? {}
+        if is_tar(input.window()) {
+            return Err(Problem::Archive.at(0));
+        }
         if let Some((order, mark)) = utf16::order(input.window()) {
             input.consume(mark, 0);
             input = Input::begun(Box::new(utf16::Decoder::new(order, input.rest())))?;
@@ -139,6 +159,7 @@ impl Input {
         if input.window().starts_with(&MARK) {
             input.consume(MARK.len(), 0);
         }
+        input = Input::begun(Box::new(terminal_colours::Decoder::new(input.rest())))?;
         if input.has_old_ends()? {
             let rest = OldEnds(input.rest());
             input = Input::begun(Box::new(rest))?;
@@ -167,8 +188,22 @@ impl Input {
 
     /// Returns an input that removes the quotes of a spreadsheet program from all remaining text.
     pub fn unquoted(self) -> Result<Input, ProblemAtLine> {
+        self.decoded(|rest| Box::new(spreadsheet_quotes::Decoder::new(rest)))
+    }
+
+    /// Returns an input with only the code blocks of the remaining text, which is Markdown. Reading it stores the
+    /// first line with other text in `first_prose`.
+    pub fn unfenced(self, first_prose: FirstProse) -> Result<Input, ProblemAtLine> {
+        self.decoded(|rest| Box::new(markdown_fences::Decoder::new(rest, first_prose)))
+    }
+
+    /// Returns an input that reads the remaining text through the reader that `decoder` makes.
+    fn decoded(
+        self,
+        decoder: impl FnOnce(Box<dyn Read>) -> Box<dyn Read>,
+    ) -> Result<Input, ProblemAtLine> {
         let is_cut = self.is_cut;
-        let mut input = Input::begun(Box::new(spreadsheet_quotes::Decoder::new(self.rest())))?;
+        let mut input = Input::begun(decoder(Box::new(self.rest())))?;
         input.is_cut = is_cut;
         input.cut();
         Ok(input)
@@ -353,6 +388,14 @@ mod tests {
             while input.fill().expect("it can be read") {}
             assert_eq!(String::from_utf8_lossy(input.window()), plain.join("\n") + "\n");
         }
+    }
+
+    #[test]
+    fn colours_are_removed_wherever_a_read_ends() {
+        let text = "\x1b[1;34m\"a\"\x1b[0m:\x1b(B\x1b[m 1\x1b[K\n\x1b[32mb\x1b[0m";
+        assert_eq!(lines(Source::bytes("x", text)), ["\"a\": 1", "b"]);
+        let long = " ".repeat(TAR_HEADER) + "\n" + text;
+        assert_eq!(lines(Source::new("x", Slow(Cursor::new(long.into()))))[1..], ["\"a\": 1", "b"]);
     }
 
     #[test]

@@ -7,6 +7,7 @@ use std::io::{self, Write};
 use serde_json::json;
 
 use crate::arguments_and_results::returns_observation;
+use crate::function_names::GET_AND_SET;
 use crate::jepsen_edn::HEADER;
 use crate::json_lines::{NEMESIS, SCHEMA};
 use crate::protocol_events;
@@ -112,13 +113,21 @@ fn quoted(text: &str) -> serde_json::Value {
     text.into()
 }
 
+/// Returns the name of the function. A write that has returned the previous value has a name of its own.
+fn function_name<'a>(operation: &Operation, names: &'a Names) -> &'a str {
+    match names.previous(operation.result) {
+        Some(_) => GET_AND_SET[0],
+        None => operation.function.name(names),
+    }
+}
+
 fn json_operation(operation: &Operation, names: &Names, line: &mut String) {
     let show = |value| json_value(value, names);
     let _ = write!(line, "{{\"process\":{}", show(names.process(operation.process)));
     if let Some(key) = operation.key {
         let _ = write!(line, ",\"key\":{}", show(names.key(key)));
     }
-    let function = quoted(operation.function.name(names));
+    let function = quoted(function_name(operation, names));
     let _ = write!(line, ",\"f\":{function},\"value\":{}", show(operation.argument));
     let (kind, end) = match operation.outcome {
         Outcome::Ok { at } => ("ok", Some(at)),
@@ -127,7 +136,8 @@ fn json_operation(operation: &Operation, names: &Names, line: &mut String) {
     };
     let end = end.map_or("null".to_owned(), |end| end.to_string());
     let error = names.refusal(operation.result);
-    let result = if error.is_some() { Value::Nil } else { operation.result };
+    let result = names.previous(operation.result).unwrap_or(operation.result);
+    let result = if error.is_some() { Value::Nil } else { result };
     let _ = write!(line, ",\"type\":\"{kind}\",\"result\":{}", show(result));
     let _ = write!(line, ",\"invoke\":{},\"return\":{end}", operation.call);
     if let Some(node) = operation.node {
@@ -267,7 +277,7 @@ fn edn_event(kind: &str, number: usize, history: &History, line: &mut String) ->
         return Err(io::Error::new(io::ErrorKind::InvalidData, text));
     };
     let _ = write!(line, ":process {process}, :type :{kind}, :f ");
-    edn_word(operation.function.name(names), line);
+    edn_word(function_name(operation, names), line);
     line.push_str(", :value ");
     let is_answer = kind == "ok" && returns_observation(operation.function);
     let value = if is_answer { operation.result } else { operation.argument };
@@ -286,7 +296,7 @@ fn edn_event(kind: &str, number: usize, history: &History, line: &mut String) ->
         edn_text(error, line);
     } else if kind != "invoke" && !is_answer && operation.result != Value::Nil {
         line.push_str(", :result ");
-        edn_value(operation.result, names, line);
+        edn_value(names.previous(operation.result).unwrap_or(operation.result), names, line);
     }
     if kind == "invoke" {
         if let Some(node) = operation.node {

@@ -24,7 +24,10 @@ fn told(history: &History) -> String {
         }
         let _ = write!(text, ", {}", operation.call);
         let _ = match operation.outcome {
-            Outcome::Ok { at } => write!(text, "–{at} ok {}", names.show(operation.result)),
+            Outcome::Ok { at } => match names.previous(operation.result) {
+                Some(previous) => write!(text, "–{at} ok, replaced {}", names.show(previous)),
+                None => write!(text, "–{at} ok {}", names.show(operation.result)),
+            },
             Outcome::Failed { at } => match names.refusal(operation.result) {
                 Some(error) => write!(text, "–{at} refused: {error}"),
                 None => write!(text, "–{at} failed {}", names.show(operation.result)),
@@ -56,6 +59,12 @@ fn told(history: &History) -> String {
     }
     for warning in &history.warnings {
         let _ = writeln!(text, "{warning}");
+    }
+    for notice in &history.annotations.notices {
+        let _ = writeln!(text, "{notice}");
+    }
+    if let Some(doubt) = &history.annotations.doubt {
+        let _ = writeln!(text, "{}: {}", doubt.name, doubt.message);
     }
     text
 }
@@ -111,6 +120,16 @@ fn jepsen_edn_with_the_clock_time_is_read_as_in_the_cases() {
 fn jepsen_logs_are_read_as_in_the_cases() {
     let format = Some(Format::JepsenLog);
     cases("jepsen-log.txt", &Options { format, ..Options::default() });
+}
+
+#[test]
+fn operations_of_porcupine_are_read_as_in_the_cases() {
+    cases("porcupine-json.txt", &Options::default());
+}
+
+#[test]
+fn other_words_and_wrappings_are_read_as_in_the_cases() {
+    cases("other-words.txt", &Options::default());
 }
 
 #[test]

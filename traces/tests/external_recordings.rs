@@ -67,7 +67,7 @@ fn logs_of_jepsen_are_read_completely() {
         let history = history(&path);
         assert_eq!(history.format, Format::JepsenLog);
         assert_eq!(history.operations.len(), lines_with(&path, ":invoke"), "{}", path.display());
-        assert_eq!(history.conventions.failed_cas, FailedCas::Observed);
+        assert_eq!(history.conventions.failed_cas, FailedCas::Absent);
         assert_eq!(history.warnings, []);
     }
 }

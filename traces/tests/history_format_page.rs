@@ -1,12 +1,14 @@
-//! Checks docs/history-format.md: its examples can be read, and it lists all functions and formats.
+//! Checks docs/history-format.md and docs/other-tools.md: their examples can be read, and they list all functions
+//! and formats.
 
 use std::path::Path;
 
 use traces::{Format, Function, History, Options, Source, read};
 
 fn page() -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/history-format.md");
-    std::fs::read_to_string(path).expect("the page is there")
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+    let read = |name| std::fs::read_to_string(docs.join(name)).expect("the page is there");
+    read("history-format.md") + &read("other-tools.md")
 }
 
 /// Reads all code examples on the page that are marked with this language.
@@ -34,14 +36,16 @@ fn examples_on_the_page_are_read_as_described() {
     let edn = examples(&page, "edn");
     assert_eq!((edn.len(), edn[0].operations.len(), edn[0].faults.len()), (1, 2, 1));
     assert_eq!(edn[0].names.keys(), 1);
+    let go = examples(&page, "json");
+    assert_eq!((go.len(), go[0].operations.len(), go[0].format), (1, 2, Format::PorcupineKv));
     assert!(json.iter().chain(&edn).all(|history| history.warnings.is_empty()));
 }
 
 #[test]
 fn the_page_lists_all_functions_formats_and_events() {
     let page = page();
-    let names = Function::NAMES.map(|(name, _)| name);
-    for name in names.into_iter().chain(Format::ALL.map(Format::name)) {
+    let names = Function::NAMES.into_iter().chain(traces::SYNONYMS).map(|(name, _)| name);
+    for name in names.chain(Format::ALL.map(Format::name)) {
         assert!(page.contains(&format!("`{name}`")), "{name} is not on the page");
     }
     for (name, kind) in traces::EventKind::NAMES {

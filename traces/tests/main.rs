@@ -2,6 +2,7 @@
 //! file.
 
 mod cases;
+mod directories;
 mod etcd;
 mod external_recordings;
 mod fault_periods;

@@ -47,7 +47,18 @@ const ETCD: &str = r#"{"ClientId":1,"Input":{"Type":"txn","LeaseGrant":null,"Ran
 {"Request":{"Key":"k","WithPrefix":true},"Responses":[{"Events":[{"Type":"put-operation","Key":"k"}],"Revision":3,"Time":7}]}
 "#;
 
-const FILES: [(&str, Format); 5] = [
+const GO: &str = r#"[{"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"a","Version":0},"Call":10,"Output":{"Value":"","Version":0,"Err":"ErrMaybe"},"Return":20},
+{"ClientId":1,"Input":{"Op":0,"Key":"x","Value":"","Version":0},"Call":25,"Output":{"Value":"a","Version":1,"Err":"OK"},"Return":30},
+{"ClientId":1,"Input":{"Op":"put","Key":"x","Value":"b","Expected":"a","Version":1},"Call":35,"Output":{"Ok":true,"Found":false},"Return":40}]
+"#;
+
+const FENCED: &str = "A recording:\n```json\n\
+    \x1b[1m{\"process\":0,\"f\":\"getset\",\"value\":1,\"result\":null,\"type\":\"ok\",\"invoke\":1,\"return\":2}\x1b[0m\n\
+    {\"process\":0,\"f\":\"lock\",\"result\":{\"ok\":false},\"type\":\"ok\",\"invoke\":3,\"return\":4}\n```\n";
+
+const FILES: [(&str, Format); 7] = [
+    (GO, Format::PorcupineKv),
+    (FENCED, Format::JsonLines),
     (JSON, Format::JsonLines),
     (EDN, Format::JepsenEdn),
     (LOG, Format::JepsenLog),

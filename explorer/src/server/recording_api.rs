@@ -9,7 +9,7 @@ use axum::http::header;
 use axum::response::IntoResponse;
 use axum::routing::{get, post};
 use checker::linearize::{Attention, Level, Limits};
-use histories::judge::{JudgeOptions, Refusal, judge_as};
+use histories::judge::{JudgeOptions, Refusal, decide_as};
 use serde::{Deserialize, Serialize};
 
 use super::Shared;
@@ -73,8 +73,8 @@ fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<Histo
     let limits = Limits { time: Some(JUDGING_TIME_LIMIT), memory: all.config.memory, steps: None };
     let attention = Attention::default();
     let options = options_within(&limits, &attention);
-    let judged = judge_as(objects, named, &mut history, &options);
-    let (object, judgement) = judged.map_err(|refusal| match refusal {
+    let judged = decide_as(objects, named, &mut history, &options);
+    let (object, mut decision) = judged.map_err(|refusal| match refusal {
         Refusal::Unknown(name) => {
             Problem::unknown("object", &name, objects.iter().map(|object| object.name()))
         }
@@ -88,8 +88,12 @@ fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<Histo
         }
     })?;
     let words = all.config.words;
-    let view = history_view(&history, object, &judgement, &words);
-    let handle = all.recordings.store(Recording::new(history, object, &judgement, words));
+    decision.explain(object, &history, &options, words.operation);
+    decision.judge_weaker(object, &history, &options);
+    let judgement = &decision.judgement;
+    let mut view = history_view(&history, object, judgement, &words);
+    view.core = view.core.map(|core| core.with_reason(decision.reason.as_ref()));
+    let handle = all.recordings.store(Recording::new(history, object, judgement, words));
     Ok(HistoryView { handle: Some(handle), ..view })
 }
 

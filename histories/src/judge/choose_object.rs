@@ -4,9 +4,10 @@
 use rustc_hash::FxHashMap;
 use traces::{Format, Function, History, Key, NilRead, Operation, Value};
 
+use super::vacuous_verdicts::finds_only_nothing;
 use super::{
-    Evidence, Judge, JudgeOptions, Judgement, Misuse, has_failed, has_result, holds,
-    without_positive_claims,
+    Answer, Decision, Evidence, Judge, JudgeOptions, Judgement, Misuse, found_by, has_failed,
+    has_result, holds, written_by,
 };
 
 /// The reason why a recording cannot be judged.
@@ -36,6 +37,32 @@ pub fn judge_as(
     history: &mut History,
     options: &JudgeOptions<'_>,
 ) -> Result<(&'static dyn Judge, Judgement), Refusal> {
+    let judge =
+        |object: &dyn Judge, history: &History| object.judge(history, options).map(Decision::from);
+    let (object, decision) = by_first_fitting(objects, name, history, judge)?;
+    Ok((object, decision.judgement))
+}
+
+/// Like [`judge_as`], but returns as soon as the verdict is known; see [`Judge::decide`].
+///
+/// # Errors
+/// Returns an error if there is no object with this name, or if no object allows all recorded operations.
+pub fn decide_as(
+    objects: &[&'static dyn Judge],
+    name: Option<&str>,
+    history: &mut History,
+    options: &JudgeOptions<'_>,
+) -> Result<(&'static dyn Judge, Decision), Refusal> {
+    by_first_fitting(objects, name, history, |object, history| object.decide(history, options))
+}
+
+/// Calls `judge` with the object called `name`, or else with each fitting object until one allows the recording.
+fn by_first_fitting(
+    objects: &[&'static dyn Judge],
+    name: Option<&str>,
+    history: &mut History,
+    judge: impl Fn(&dyn Judge, &History) -> Result<Decision, Misuse>,
+) -> Result<(&'static dyn Judge, Decision), Refusal> {
     let name = name.or(history.header.object.as_deref());
     let candidates: Vec<&'static dyn Judge> = match name {
         Some(name) => {
@@ -51,14 +78,12 @@ pub fn judge_as(
     for object in candidates {
         let is_absent = is_seen_absent || (is_assumed && object.is_absent_at_first());
         history.conventions.initial = if is_absent { Value::Nil } else { usual };
-        match object.judge(history, options) {
-            Ok(judgement) => {
-                let shows_nothing = Evidence::of(history).reason().is_some();
-                let is_empty = shows_nothing && holds(&judgement);
-                let judgement =
-                    if is_empty { without_positive_claims(judgement) } else { judgement };
-                return Ok((object, judgement));
+        match judge(object, history) {
+            Ok(decision) if proves_nothing(history, &decision.judgement) => {
+                let (answer, weaker) = (Answer::Weakened, Vec::new());
+                return Ok((object, Judgement { answer, weaker, ..decision.judgement }.into()));
             }
+            Ok(decision) => return Ok((object, decision)),
             // If no object allows all recorded operations, reports the error of the first object that was
             // tried. The recording is most probably of this object.
             Err(misuse) if matches!(refusal, Refusal::Unfit) => {
@@ -68,6 +93,13 @@ pub fn judge_as(
         }
     }
     Err(refusal)
+}
+
+/// Whether a verdict says nothing about the recorded system, because no write was acknowledged.
+fn proves_nothing(history: &History, judgement: &Judgement) -> bool {
+    let is_violated = matches!(judgement.answer, Answer::NotLinearizable(_) | Answer::Broken(_));
+    Evidence::of(history) != Evidence::Writes
+        && (holds(judgement) || is_violated && finds_only_nothing(history))
 }
 
 /// Whether the recording shows that registers were nil at first, and not 0 as usual: some operation found nil
@@ -99,24 +131,6 @@ fn shows_absence(history: &History) -> bool {
     history.operations.iter().all(is_register)
         && is_there_first(Value::Nil)
         && !is_there_first(Value::Int(0))
-}
-
-/// The value that an operation writes to a register, if any.
-fn written_by(history: &History, operation: &Operation) -> Option<Value> {
-    match operation.function {
-        Function::Write => Some(operation.argument),
-        Function::Cas => history.names.pair(operation.argument).map(|(_, to)| to),
-        _ => None,
-    }
-}
-
-/// The value that the register must have held before an operation, if the recording shows it.
-fn found_by(history: &History, operation: &Operation) -> Option<Value> {
-    match operation.function {
-        Function::Read => Some(operation.result),
-        Function::Cas => history.names.pair(operation.argument).map(|(from, _)| from),
-        _ => None,
-    }
 }
 
 /// Returns the judges whose objects have all functions of a recording, in the order of `judges`.

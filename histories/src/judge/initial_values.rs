@@ -223,7 +223,11 @@ fn add_facts(history: &History, operation: &Operation, facts: &mut KeyFacts) {
         (Function::Read, Outcome::Ok { at }) => {
             facts.told.extend((!is_anything).then_some((call, at, operation.result)));
         }
-        (Function::Write, _) if !is_failed => write(operation.argument),
+        (Function::Write, _) if !is_failed => {
+            write(operation.argument);
+            let previous = history.names.previous(operation.result);
+            facts.told.extend(previous.map(|value| (call, operation.end(), value)));
+        }
         (Function::Delete, _) if !is_failed => write(Value::Nil),
         (Function::Cas, Outcome::Failed { at }) if !is_refused => {
             let is_observed = conventions.failed_cas == FailedCas::Observed;

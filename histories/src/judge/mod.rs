@@ -4,8 +4,11 @@
 //! Objects implement [`Recorded`]. The rest of the program uses [`Judge`], which has no type parameters.
 
 mod choose_object;
+mod explain;
+mod first_violation;
 mod initial_values;
 mod restore_ignored_operations;
+mod short_reason;
 mod translate;
 mod vacuous_verdicts;
 mod weaker_levels;
@@ -13,19 +16,22 @@ mod weaker_levels;
 use std::time::{Duration, Instant};
 
 use rustc_hash::FxHashSet;
-use traces::{Function, History};
+use traces::{Function, History, Outcome};
 
 use crate::linearize::{
     Attention, Contradiction, Core, Entry, Level, Limits, Object, Reason, RequiredOrder, Typed,
     Untyped, Verdict, check_untyped, core_untyped, verify_untyped,
 };
 
-pub use choose_object::{Refusal, fitting, judge_as};
+pub use choose_object::{Refusal, decide_as, fitting, judge_as};
 pub use initial_values::FirstValues;
 use restore_ignored_operations::with_silent_operations;
+pub use short_reason::{Describe, Row, ShortReason};
 pub use translate::{Misuse, Numbers, Translated, Wrong};
+pub use translate::{found_by, written_by};
 pub use translate::{has_failed, has_found_nothing, has_result, key, operations, operations_with};
-pub use vacuous_verdicts::Evidence;
+pub(crate) use translate::{has_get_and_set, without_expectation};
+pub use vacuous_verdicts::{Evidence, Unproved};
 pub use weaker_levels::Weaker;
 
 /// Minimum time to look for an explanation of a violation, even if the verdict has used up the time limit.
@@ -67,6 +73,42 @@ pub trait Judge: Sync {
     fn is_absent_at_first(&self) -> bool;
     /// Judges whether a recording keeps a consistency level, and explains the verdict.
     fn judge(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Judgement, Misuse>;
+
+    /// Like [`judge`](Judge::judge), but returns as soon as the verdict is known. [`Decision::explain`] and
+    /// [`Decision::judge_weaker`] do the rest.
+    fn decide(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
+        self.judge(history, options).map(Decision::from)
+    }
+
+    /// Finds a core among operations that contradict each other, within `options.core_time`. The operations are
+    /// given as indices in the history. Returns `None` if [`decide`](Judge::decide) already finds the core.
+    fn core(&self, _: &History, _: &Contradiction, _options: &JudgeOptions<'_>) -> Option<Core> {
+        None
+    }
+
+    /// Judges the levels below linearizability within `options.weaker_time`, for [`Judgement::weaker`].
+    fn weaker(&self, _: &History, _options: &JudgeOptions<'_>) -> Vec<(Level, Weaker)> {
+        Vec::new()
+    }
+}
+
+/// A verdict whose explanation can follow later.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Decision {
+    /// The verdict. Until [`explain`](Decision::explain) is called, the core of a violation has all operations that
+    /// returned in the violated part of the recording.
+    pub judgement: Judgement,
+    /// The reason for a violation in one sentence, if its core is too large to be read.
+    pub reason: Option<ShortReason>,
+    /// The violation as the engine has found it, with indices in the history.
+    contradiction: Option<Contradiction>,
+}
+
+impl From<Judgement> for Decision {
+    fn from(judgement: Judgement) -> Decision {
+        Decision { judgement, reason: None, contradiction: None }
+    }
 }
 
 /// Options for judging a recording.
@@ -125,7 +167,7 @@ pub enum Answer {
     /// The recording keeps the level that was judged, but this proves nothing about the recorded system. Either
     /// some recorded writes were replaced by weaker operations, which allow more orders than the writes did,
     /// see [`History::is_weakened`](traces::History::is_weakened); or no write was acknowledged, see
-    /// [`Evidence`].
+    /// [`Evidence`]; or the meaning of the recording is in doubt. [`Unproved`] says which.
     Weakened,
     /// An engine returned an order that is not valid, because the engine has a bug. Holds a description of the
     /// mistake in the order.
@@ -171,23 +213,57 @@ impl<T: Recorded> Judge for Of<T> {
     }
 
     fn judge(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Judgement, Misuse> {
-        let Translated { object, entries, places } = T::translate(history)?;
-        let (typed, entries) = Typed::from_owned(&object, entries);
-        let recorded = Numbered::new(&typed, entries, &places, history);
-        let judgement = recorded.judge(history, options)?;
-        Ok(if history.is_weakened() { without_positive_claims(judgement) } else { judgement })
+        let began = Instant::now();
+        // Returns the time for an explanation: `usual`, or the rest of the time limit if that is shorter. The
+        // rest counts as at least `LEAST_EXPLANATION_TIME`.
+        let within = |usual: Duration| {
+            let left =
+                |most: Duration| most.saturating_sub(began.elapsed()).max(LEAST_EXPLANATION_TIME);
+            options.limits.time.map_or(usual, |most| usual.min(left(most)))
+        };
+        numbered::<T, _>(history, |recorded| {
+            let Decision { mut judgement, contradiction, .. } = recorded.decide(options)?;
+            if let Some(contradiction) = contradiction {
+                let core = recorded.core(&contradiction, within(options.core_time), options);
+                judgement.answer = Answer::NotLinearizable(core);
+                judgement.weaker =
+                    weaker_levels::weaker(recorded, within(options.weaker_time), options);
+            }
+            Ok(judgement)
+        })?
+    }
+
+    fn decide(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
+        numbered::<T, _>(history, |recorded| recorded.decide(options))?
+    }
+
+    fn core(
+        &self,
+        history: &History,
+        contradiction: &Contradiction,
+        options: &JudgeOptions<'_>,
+    ) -> Option<Core> {
+        let began = Instant::now();
+        let left = || options.core_time.saturating_sub(began.elapsed());
+        numbered::<T, _>(history, |recorded| recorded.core(contradiction, left(), options)).ok()
+    }
+
+    fn weaker(&self, history: &History, options: &JudgeOptions<'_>) -> Vec<(Level, Weaker)> {
+        let began = Instant::now();
+        let left = || options.weaker_time.saturating_sub(began.elapsed());
+        let levels = |recorded: &Numbered<'_>| weaker_levels::weaker(recorded, left(), options);
+        numbered::<T, _>(history, levels).unwrap_or_default()
     }
 }
 
-/// Removes every verdict that the recording keeps a consistency level. Called for recordings that cannot prove
-/// this, because no write was acknowledged or because some writes were replaced by weaker operations, which
-/// allow more orders than the writes did.
-fn without_positive_claims(mut judgement: Judgement) -> Judgement {
-    if holds(&judgement) {
-        judgement.answer = Answer::Weakened;
-    }
-    judgement.weaker.retain(|(_, weaker)| *weaker != Weaker::Kept);
-    judgement
+/// Translates a recording for the object `T`, and passes it to `work`.
+fn numbered<T: Recorded, R>(
+    history: &History,
+    work: impl FnOnce(&Numbered<'_>) -> R,
+) -> Result<R, Misuse> {
+    let Translated { object, entries, places } = T::translate(history)?;
+    let (typed, entries) = Typed::from_owned(&object, entries);
+    Ok(work(&Numbered::new(&typed, entries, &places, history)))
 }
 
 /// Whether the recording keeps the level that was judged.
@@ -198,6 +274,7 @@ fn holds(judgement: &Judgement) -> bool {
 /// A recording in the form that engines use: without the type of the object, and with a number in place of each
 /// operation.
 struct Numbered<'a> {
+    history: &'a History,
     object: &'a dyn Untyped,
     entries: Vec<Entry<u32>>,
     /// For each operation in `entries`, the index of the recorded operation in the history.
@@ -211,59 +288,77 @@ impl<'a> Numbered<'a> {
         object: &'a dyn Untyped,
         entries: Vec<Entry<u32>>,
         places: &'a [u32],
-        history: &History,
+        history: &'a History,
     ) -> Numbered<'a> {
         let process = |&place: &u32| history.operations[place as usize].process;
-        Numbered { object, entries, places, processes: places.iter().map(process).collect() }
+        Numbered {
+            history,
+            object,
+            entries,
+            places,
+            processes: places.iter().map(process).collect(),
+        }
     }
 
     /// Judges the recording by the level in `options`.
-    fn judge(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Judgement, Misuse> {
-        if options.level != Level::Linearizable {
-            return self.weaker_level(options);
+    fn decide(&self, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
+        let mut decision = match options.level {
+            _ if self.history.annotations.doubt.is_some() => Decision::from(Judgement {
+                answer: Answer::Weakened,
+                engines: Vec::new(),
+                keys: Some(self.history.names.keys().max(1)),
+                operations: self.entries.len(),
+                elapsed: Duration::ZERO,
+                level: options.level,
+                weaker: Vec::new(),
+            }),
+            Level::Linearizable => self.linearizability(options),
+            _ => Decision::from(self.weaker_level(options)?),
+        };
+        if self.history.is_weakened() && holds(&decision.judgement) {
+            decision.judgement.answer = Answer::Weakened;
         }
-        let mut judgement = self.linearizability(options);
-        // Counts the keys of the recording. The number of parts that the engine has judged can be larger,
-        // because the engine judges each element of a set separately, for example.
-        let keys = self.places.iter().map(|&place| history.operations[place as usize].key);
-        judgement.keys = judgement.keys.map(|_| keys.collect::<FxHashSet<_>>().len());
-        Ok(judgement)
+        Ok(decision)
     }
 
-    fn linearizability(&self, options: &JudgeOptions<'_>) -> Judgement {
+    fn linearizability(&self, options: &JudgeOptions<'_>) -> Decision {
         let JudgeOptions { limits, attention, .. } = *options;
-        let began = Instant::now();
-        // Returns the time for an explanation: `usual`, or the rest of the time limit if that is shorter. The
-        // rest counts as at least `LEAST_EXPLANATION_TIME`.
-        let within = |usual: Duration| {
-            let left = limits
-                .time
-                .map(|most| most.saturating_sub(began.elapsed()).max(LEAST_EXPLANATION_TIME));
-            left.map_or(usual, |left| usual.min(left))
-        };
         let report = check_untyped(self.object, &self.entries, &self.processes, limits, attention);
-        let mut weaker = Vec::new();
+        let mut contradiction = None;
         let answer = match &report.verdict {
             Verdict::Unknown(reason) => Answer::Unknown(*reason),
             Verdict::Linearizable(orders) => self.linearizable(orders),
-            Verdict::NotLinearizable(contradiction) => {
-                let core = self.core(contradiction, within(options.core_time), options);
-                weaker =
-                    weaker_levels::weaker(self, limits, within(options.weaker_time), attention);
-                Answer::NotLinearizable(core)
+            Verdict::NotLinearizable(Contradiction { members, suspects }) => {
+                let (members, suspects) = (self.in_history(members), self.in_history(suspects));
+                let of = |place: &u32| &self.history.operations[*place as usize];
+                let mut operations = members.clone();
+                operations.retain(|place| of(place).outcome != Outcome::Pending);
+                operations.sort_by_key(|place| (of(place).call, *place));
+                operations.dedup();
+                contradiction = Some(Contradiction { members, suspects });
+                Answer::NotLinearizable(Core {
+                    operations,
+                    is_minimal: false,
+                    is_by_element: false,
+                })
             }
         };
-        Judgement {
+        // Counts the keys of the recording. The number of parts that the engine has judged can be larger,
+        // because the engine judges each element of a set separately, for example.
+        let keys = self.places.iter().map(|&place| self.history.operations[place as usize].key);
+        let judgement = Judgement {
             answer,
             engines: report.engines().map(|engine| engine.name()).collect(),
-            keys: report.is_by_key.then_some(report.parts),
+            keys: report.is_by_key.then(|| keys.collect::<FxHashSet<_>>().len()),
             operations: self.entries.len(),
             elapsed: report.elapsed,
             level: options.level,
-            weaker,
-        }
+            weaker: Vec::new(),
+        };
+        Decision { judgement, reason: None, contradiction }
     }
 
+    /// Finds the core of a contradiction whose operations are given as indices in the history.
     fn core(
         &self,
         contradiction: &Contradiction,
@@ -273,8 +368,12 @@ impl<'a> Numbered<'a> {
         let limits = Limits { time: Some(time), ..options.limits.clone() };
         let (entries, processes) = (&self.entries, &self.processes);
         let attention = options.attention;
-        let mut core =
-            core_untyped(self.object, entries, processes, contradiction, &limits, attention);
+        let Contradiction { members, suspects } = contradiction;
+        let own = Contradiction {
+            members: self.in_entries(members),
+            suspects: self.in_entries(suspects),
+        };
+        let mut core = core_untyped(self.object, entries, processes, &own, &limits, attention);
         // Lists each recorded operation only once, although some were translated into several operations. An
         // example is an operation that drains a queue, which becomes one operation for each element.
         let mut seen = FxHashSet::default();
@@ -308,6 +407,14 @@ impl<'a> Numbered<'a> {
     /// Converts indices in `entries` to indices in the recorded history.
     fn in_history(&self, entries: &[u32]) -> Vec<u32> {
         entries.iter().map(|&entry| self.places[entry as usize]).collect()
+    }
+
+    /// Converts indices in the recorded history to the indices of all their operations in `entries`.
+    fn in_entries(&self, places: &[u32]) -> Vec<u32> {
+        let mut is_wanted = vec![false; self.history.operations.len()];
+        places.iter().for_each(|&place| is_wanted[place as usize] = true);
+        let all = 0..self.entries.len() as u32;
+        all.filter(|&entry| is_wanted[self.places[entry as usize] as usize]).collect()
     }
 
     /// Verifies the orders with code that is independent of the engines, and converts them to indices in the

@@ -93,6 +93,40 @@ pub fn has_found_nothing(history: &History, operation: &Operation) -> bool {
     is_value && has_result(operation) && operation.result == Value::Nil
 }
 
+/// The value that an operation writes to a register if it takes effect, if any.
+pub fn written_by(history: &History, operation: &Operation) -> Option<Value> {
+    match operation.function {
+        Function::Write => Some(operation.argument),
+        Function::Delete => Some(Value::Nil),
+        Function::Cas => history.names.pair(operation.argument).map(|(_, to)| to),
+        _ => None,
+    }
+}
+
+/// The value that a register must have held before an operation if it succeeded, if the recording shows it.
+pub fn found_by(history: &History, operation: &Operation) -> Option<Value> {
+    match operation.function {
+        Function::Read => Some(operation.result),
+        Function::Write => history.names.previous(operation.result),
+        Function::Cas => history.names.pair(operation.argument).map(|(from, _)| from),
+        _ => None,
+    }
+}
+
+/// Whether some write has returned the previous value. Such a write is judged as a compare-and-set that expects
+/// this value.
+pub(crate) fn has_get_and_set(history: &History) -> bool {
+    history.operations.iter().any(|operation| {
+        operation.function == Function::Write && history.names.previous(operation.result).is_some()
+    })
+}
+
+/// Replaces a compare-and-set by a plain write. Objects do this to ignore the result of a write that has returned
+/// the previous value: without its result, this write expects nothing.
+pub(crate) fn without_expectation(access: Access) -> Access {
+    if let Access::Cas(_, to) = access { Access::Write(to) } else { access }
+}
+
 /// Number of the operation's key. All operations without a key have the number 0.
 pub fn key(operation: &Operation) -> u32 {
     operation.key.map_or(0, |key| key.index() as u32 + 1)
@@ -221,7 +255,10 @@ impl Numbers {
                     (true, found) => Access::Read(self.of(found)),
                 }
             }
-            _ => Access::Write(self.of(operation.argument)),
+            _ => match history.names.previous(operation.result) {
+                Some(previous) => Access::Cas(self.of(previous), self.of(operation.argument)),
+                None => Access::Write(self.of(operation.argument)),
+            },
         }))
     }
 }

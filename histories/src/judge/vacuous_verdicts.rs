@@ -2,7 +2,7 @@
 //! anything. If no write was acknowledged, a valid order of the operations says nothing about the recorded
 //! system.
 
-use traces::{Function, History, Operation, Outcome, Value};
+use traces::{Function, History, NilRead, Operation, Outcome, Value};
 
 /// The kinds of operations that were acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +37,54 @@ impl Evidence {
             Evidence::Writes => None,
         }
     }
+}
+
+/// The reason for [`Answer::Weakened`](super::Answer::Weakened).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Unproved<'a> {
+    /// Name of the reason, for programs.
+    pub name: &'static str,
+    /// The reason for people. `None` if it is that some writes could only be judged approximately.
+    pub message: Option<&'a str>,
+}
+
+impl Unproved<'_> {
+    /// Finds out why a recording proves nothing.
+    pub fn of(history: &History) -> Unproved<'_> {
+        if let Some(doubt) = &history.annotations.doubt {
+            return Unproved { name: doubt.name, message: Some(&doubt.message) };
+        }
+        let evidence = Evidence::of(history);
+        let name = match evidence {
+            Evidence::Nothing => "nothing-acknowledged",
+            Evidence::ReadsOnly => "no-write-acknowledged",
+            Evidence::Writes => "weakened",
+        };
+        Unproved { name, message: evidence.reason() }
+    }
+}
+
+/// Whether all reads have found the object empty, such as `[]` for a set or 0 for a counter, and nobody has stated
+/// another initial value. Without a write, nothing shows which object it is, so the reads are no violation.
+pub(super) fn finds_only_nothing(history: &History) -> bool {
+    let names = &history.names;
+    let is_empty = |value: Value| match value {
+        Value::Nil | Value::Int(0) => true,
+        Value::Text(text) => names.text(text).is_empty(),
+        Value::List(list) => names.list(list).is_empty(),
+        Value::Bool(_) | Value::Int(_) => false,
+    };
+    let is_wildcard = history.conventions.nil_read == NilRead::Wildcard;
+    let told = || history.operations.iter().filter(|one| matches!(one.outcome, Outcome::Ok { .. }));
+    let Some(empty) = told().map(|one| one.result).find(|value| *value != Value::Nil) else {
+        return false;
+    };
+    // Collections accept nil as another way to write `[]`.
+    let allows_nil = is_wildcard || matches!(empty, Value::List(_));
+    history.is_initial_assumed
+        && is_empty(empty)
+        && told().all(|one| one.result == empty || allows_nil && one.result == Value::Nil)
 }
 
 /// Whether an acknowledged operation counts as a write. Every operation does, except reads and operations that

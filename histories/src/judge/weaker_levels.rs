@@ -8,7 +8,7 @@ use crate::linearize::{
 };
 
 use super::restore_ignored_operations::with_silent_operations;
-use super::{Answer, Numbered};
+use super::{Answer, JudgeOptions, Numbered};
 
 /// The verdict on a weaker level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,10 +56,10 @@ pub(super) fn answer(
 /// levels together.
 pub(super) fn weaker(
     recorded: &Numbered<'_>,
-    limits: &Limits,
     time: Duration,
-    attention: &Attention,
+    options: &JudgeOptions<'_>,
 ) -> Vec<(Level, Weaker)> {
+    let JudgeOptions { limits, attention, .. } = *options;
     let began = Instant::now();
     let mut known: Vec<(Level, Weaker)> = Vec::new();
     for (index, level) in Level::ALL.into_iter().enumerate().skip(1) {
@@ -75,6 +75,12 @@ pub(super) fn weaker(
         // Sequential consistency gets half of the time, and the other levels share the rest.
         let levels_left = (Level::ALL.len() - index) as u32;
         let time = time.saturating_sub(began.elapsed()) / if index == 1 { 2 } else { levels_left };
+        // Begins no level without time, because the engines prepare a large recording before they look at the clock.
+        if time.is_zero() {
+            let is_defined = index == 1 || has_guarantees(recorded.object, &recorded.entries);
+            known.extend(is_defined.then_some((level, Weaker::Unknown(Reason::Time))));
+            continue;
+        }
         let limits = Limits { time: Some(time), ..limits.clone() };
         let weaker = match answer(level, recorded, &limits, attention) {
             None => continue,
@@ -84,5 +90,7 @@ pub(super) fn weaker(
         };
         known.push((level, weaker));
     }
+    // A recording with simplified writes cannot prove that it keeps a level.
+    known.retain(|(_, weaker)| *weaker != Weaker::Kept || !recorded.history.is_weakened());
     known
 }

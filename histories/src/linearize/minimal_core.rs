@@ -13,7 +13,7 @@
 //! A take that found nothing counts as an element of its own. A pending take is never left out, because it
 //! may have taken any element.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -96,6 +96,9 @@ pub(crate) fn core_untyped(
 
 /// The time for the judgement of one subset of the operations is the whole time limit divided by this number.
 const MOST_TIME_OF_ONE: u32 = 10;
+
+/// Minimum time for the judgement of one subset, so that a short pause of the process does not spoil the core.
+const LEAST_TIME_OF_ONE: Duration = Duration::from_millis(100);
 
 /// The verdict of an engine on a few operations, while the results of all others are ignored.
 enum Answer {
@@ -299,10 +302,10 @@ impl CoreSearch<'_> {
         let processes = places.iter().filter_map(|&p| self.processes.get(p as usize).copied());
         let processes: Vec<u32> = processes.collect();
         // Limits the time for these operations, so that a hard subset leaves time for others.
-        let time = self
-            .limits
-            .time
-            .map(|time| time.saturating_sub(self.began.elapsed()).min(time / MOST_TIME_OF_ONE));
+        let time = self.limits.time.map(|time| {
+            time.saturating_sub(self.began.elapsed())
+                .min(LEAST_TIME_OF_ONE.max(time / MOST_TIME_OF_ONE))
+        });
         let limits = Limits { time, ..self.limits.clone() };
         let budget = Budget::new(&limits, Some(&self.attention.interrupt));
         let nobody = Attention::default();

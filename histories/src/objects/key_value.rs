@@ -6,7 +6,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use traces::{Function, History, Value};
 
 use super::split_appended_texts::words;
-use crate::judge::{Misuse, Numbers, Recorded, Translated, has_failed, key, operations};
+use crate::judge::{
+    Misuse, Numbers, Recorded, Translated, has_failed, has_get_and_set, key, operations,
+    without_expectation,
+};
 
 /// The object: values by key, with get, put, append, delete and compare-and-set.
 #[derive(Clone, Debug)]
@@ -25,6 +28,8 @@ pub struct KeyValue {
     /// appended to it. Texts that can be composed in several ways are missing. The map is empty if
     /// `is_of_texts` is false, or if different texts could have the same words.
     words: FxHashMap<u32, Box<[u32]>>,
+    /// Whether some compare-and-sets stand for writes that have returned the previous value.
+    has_get_and_set: bool,
 }
 
 impl KeyValue {
@@ -93,6 +98,16 @@ impl Object for KeyValue {
 
     fn is_read_only(&self, call: &Call) -> bool {
         matches!(call, Call::Access { access, .. } if access.is_read_only())
+    }
+
+    fn without_result(&self, call: &Call) -> Option<Call> {
+        let call = match *call {
+            Call::Access { key, access } if self.has_get_and_set => {
+                Call::Access { key, access: without_expectation(access) }
+            }
+            other => other,
+        };
+        (!self.is_read_only(&call)).then_some(call)
     }
 
     fn foresees(&self) -> bool {
@@ -204,7 +219,14 @@ impl Recorded for KeyValue {
         let known = texts.iter().filter(|(number, _)| **number != nil);
         let numbers = known.map(|(&number, text)| (text.clone(), number)).collect();
         Ok(Translated {
-            object: KeyValue { initial, texts, numbers, is_of_texts, words },
+            object: KeyValue {
+                initial,
+                texts,
+                numbers,
+                is_of_texts,
+                words,
+                has_get_and_set: has_get_and_set(history),
+            },
             entries,
             places,
         })

@@ -6,7 +6,9 @@
 use crate::linearize::{Access, Object};
 use traces::{Function, History};
 
-use crate::judge::{Misuse, Numbers, Recorded, Translated, key, operations};
+use crate::judge::{
+    Misuse, Numbers, Recorded, Translated, has_get_and_set, key, operations, without_expectation,
+};
 
 /// An operation on one key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -21,6 +23,8 @@ pub struct Call {
 #[derive(Clone, Copy, Debug)]
 struct Cells {
     initial: u32,
+    /// Whether some compare-and-sets stand for writes that have returned the previous value.
+    has_get_and_set: bool,
 }
 
 impl Cells {
@@ -44,7 +48,7 @@ macro_rules! register {
         impl $name {
             /// Creates registers that all have the value `initial` at first.
             pub fn holding(initial: u32) -> $name {
-                $name(Cells { initial })
+                $name(Cells { initial, has_get_and_set: false })
             }
         }
 
@@ -68,6 +72,14 @@ macro_rules! register {
                 Some(call.key)
             }
 
+            fn without_result(&self, call: &Call) -> Option<Call> {
+                let access = match self.0.has_get_and_set {
+                    true => without_expectation(call.access),
+                    false => call.access,
+                };
+                (!access.is_read_only()).then_some(Call { access, ..*call })
+            }
+
             fn initial_value(&self) -> Option<u32> {
                 Some(self.0.initial)
             }
@@ -89,7 +101,8 @@ macro_rules! register {
                     let access = numbers.access(history, operation)?;
                     Ok(access.map(|access| Call { key: key(operation), access }))
                 })?;
-                Ok(Translated { object: $name::holding(initial), entries, places })
+                let cells = Cells { initial, has_get_and_set: has_get_and_set(history) };
+                Ok(Translated { object: $name(cells), entries, places })
             }
         }
     };

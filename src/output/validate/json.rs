@@ -1,16 +1,16 @@
 //! The report on a recording as JSON.
 
 use checker::linearize::{Core, Reason};
-use models::judge::{Answer, Evidence, Weaker};
+use models::judge::{Answer, Row, ShortReason, Unproved, Weaker};
 use models::registry::SCHEMA;
 use serde::Serialize;
 use traces::{Clock, History, Outcome, Value};
 
-use super::{Validated, describe_warning, failed_cas, nil_read};
-use crate::args::ValidateArgs;
+use super::remarks::{Warning, failed_cas, nil_read};
+use super::validated::Validated;
 use crate::error::Failure;
 use crate::memory;
-use crate::output::contradiction_explanation::{explain, label};
+use crate::output::contradiction_explanation::{describe, explain, label};
 use crate::output::json;
 
 #[derive(Serialize)]
@@ -27,7 +27,7 @@ pub(crate) struct Report {
     seconds: f64,
     total_seconds: f64,
     peak_memory_bytes: u64,
-    warnings: Vec<WarningJson>,
+    warnings: Vec<Warning>,
     reason: Option<&'static str>,
     core: Option<CoreJson>,
     level: &'static str,
@@ -48,6 +48,13 @@ pub(crate) struct Report {
     /// Option that allows another initial value, with which the recording would be linearizable. Null if
     /// there is no such option.
     better_initial: Option<&'static str>,
+    /// Options with which the verdict would be the opposite.
+    depends_on: Vec<String>,
+    notes: Vec<String>,
+    /// Names of the work after the verdict for which there was no time.
+    undone: Vec<&'static str>,
+    /// The reason why the verdict is unknown, for people, unless it is a limit.
+    reason_text: Option<String>,
 }
 
 /// Reads that returned nil, in a recording where such a read may have found any value.
@@ -56,24 +63,6 @@ struct NilReadsJson {
     count: u64,
     /// Verdict on the recording if nil means that there was no value.
     strict_verdict: &'static str,
-}
-
-/// Report on several recordings: the fields of the report with the worst verdict, followed by all reports.
-#[derive(Serialize)]
-struct Several<'a> {
-    #[serde(flatten)]
-    worst: &'a Report,
-    recordings: &'a [Report],
-    /// Errors of the recordings that could not be judged.
-    errors: Vec<json::Error<'a>>,
-}
-
-#[derive(Serialize)]
-struct WarningJson {
-    file: String,
-    line: u32,
-    count: u64,
-    message: String,
 }
 
 #[derive(Serialize)]
@@ -85,6 +74,24 @@ struct CoreJson {
     /// operation may be unnecessary.
     by_element: bool,
     argument: String,
+    /// The first operation whose return leaves no order, if `argument` names it.
+    first_unexplained: Option<FirstUnexplained>,
+    /// The operations that `argument` names, if it is a single sentence about a large core.
+    rows: Option<Vec<RowJson>>,
+}
+
+#[derive(Serialize)]
+struct FirstUnexplained {
+    file: Option<String>,
+    line: u32,
+    return_line: u32,
+}
+
+/// One operation, or several that play one role in the reason for a violation.
+#[derive(Serialize)]
+struct RowJson {
+    text: String,
+    lines: Vec<u32>,
 }
 
 #[derive(Serialize)]
@@ -123,11 +130,13 @@ pub(super) fn report(validated: &Validated<'_>) -> Report {
     let Validated { history, judgement, remarks, .. } = validated;
     let (verdict, reason, core) = match &judgement.answer {
         Answer::Linearizable(_) => ("linearizable", None, None),
-        Answer::NotLinearizable(core) => ("not-linearizable", None, Some(core_json(history, core))),
+        Answer::NotLinearizable(core) => {
+            ("not-linearizable", None, Some(core_json(history, core, validated.reason)))
+        }
         Answer::Kept(_) => ("kept", None, None),
         Answer::Broken(_) => ("broken", None, None),
         Answer::Unknown(reason) => ("unknown", Some(reason.name()), None),
-        Answer::Weakened => ("unknown", Some(weakened(history)), None),
+        Answer::Weakened => ("unknown", Some(Unproved::of(history).name), None),
         Answer::Contradictory(_) => ("unknown", Some("error"), None),
     };
     let weaker = judgement.weaker.iter().map(|(level, weaker)| {
@@ -142,12 +151,6 @@ pub(super) fn report(validated: &Validated<'_>) -> Report {
         Answer::Broken(operations) => Some(operations_json(history, operations)),
         _ => None,
     };
-    let warnings = history.warnings.iter().map(|warning| WarningJson {
-        file: warning.file.clone(),
-        line: warning.line,
-        count: warning.count,
-        message: describe_warning(warning.kind, 1),
-    });
     Report {
         schema: SCHEMA,
         file: validated.file(),
@@ -161,14 +164,14 @@ pub(super) fn report(validated: &Validated<'_>) -> Report {
         seconds: judgement.elapsed.as_secs_f64(),
         total_seconds: validated.context.began.elapsed().as_secs_f64(),
         peak_memory_bytes: memory::peak(),
-        warnings: warnings.collect(),
+        warnings: Warning::all(history),
         reason,
         core,
         level: judgement.level.name(),
         weaker: (!judgement.weaker.is_empty()).then(|| weaker.collect()),
         broken_by,
-        nil_read: nil_read(history),
-        failed_cas: failed_cas(history),
+        nil_read: nil_read(history.conventions.nil_read),
+        failed_cas: failed_cas(history.conventions.failed_cas),
         initial: value(history, history.conventions.initial),
         clock: match history.clock {
             Clock::Nanoseconds => "nanoseconds",
@@ -176,7 +179,7 @@ pub(super) fn report(validated: &Validated<'_>) -> Report {
         },
         faults: history.faults.len(),
         protocol_events: history.events.len(),
-        memory_limit_bytes: memory::limit(validated.asked_memory),
+        memory_limit_bytes: validated.memory_limit,
         first_values: remarks.first_values,
         nil_reads: remarks.nil_reads.map(|reads| NilReadsJson {
             count: reads.count,
@@ -187,35 +190,20 @@ pub(super) fn report(validated: &Validated<'_>) -> Report {
             },
         }),
         better_initial: remarks.better_initial,
+        depends_on: remarks.depends_on.iter().map(|other| other.options()).collect(),
+        notes: validated.notes().into_iter().chain(validated.undone()).collect(),
+        undone: remarks.undone.iter().map(|undone| undone.words().0).collect(),
+        reason_text: matches!(judgement.answer, Answer::Weakened)
+            .then(|| Unproved::of(history).message.map(str::to_owned))
+            .flatten(),
     }
-}
-
-/// Returns the reason why the verdict is unknown, although no violation was found: too few operations succeeded,
-/// or some writes could only be judged approximately.
-fn weakened(history: &History) -> &'static str {
-    match Evidence::of(history) {
-        Evidence::Nothing => "nothing-acknowledged",
-        Evidence::ReadsOnly => "no-write-acknowledged",
-        Evidence::Writes => "weakened",
-    }
-}
-
-/// Returns the JSON for several recordings. `worst` is the index of the report with the worst verdict.
-pub(crate) fn several(
-    reports: &[Report],
-    worst: usize,
-    broken: &[Failure],
-) -> Result<String, Failure> {
-    let errors = broken.iter().map(json::error).collect();
-    json::text(&Several { worst: &reports[worst], recordings: reports, errors })
 }
 
 /// Returns the JSON for a recording that was not read completely.
-pub(crate) fn nothing_read(args: &ValidateArgs, reason: Reason) -> Result<String, Failure> {
-    let files = args.files.iter().map(|path| path.display().to_string());
+pub(crate) fn nothing_read(name: &str, reason: Reason) -> Result<String, Failure> {
     json::text(&serde_json::json!({
         "schema": SCHEMA,
-        "file": files.collect::<Vec<_>>().join(", "),
+        "file": name,
         "verdict": "unknown",
         "reason": reason.name(),
         "core": null,
@@ -235,7 +223,10 @@ fn operations_json(history: &History, places: &[u32]) -> Vec<OperationJson> {
             value: value(history, operation.argument),
             result: match error {
                 Some(_) => serde_json::Value::Null,
-                None => value(history, operation.result),
+                None => value(
+                    history,
+                    history.names.previous(operation.result).unwrap_or(operation.result),
+                ),
             },
             call: operation.call,
             end: (operation.outcome != Outcome::Pending).then(|| operation.end()),
@@ -247,12 +238,24 @@ fn operations_json(history: &History, places: &[u32]) -> Vec<OperationJson> {
     places.iter().enumerate().map(operation).collect()
 }
 
-fn core_json(history: &History, core: &Core) -> CoreJson {
+fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> CoreJson {
+    let of = |place: u32| &history.operations[place as usize];
+    let first = |place: u32| FirstUnexplained {
+        file: history.file_of(place as usize).map(str::to_owned),
+        line: of(place).line,
+        return_line: history.annotations.return_line(place as usize).unwrap_or(of(place).line),
+    };
+    let row = |row: &Row| RowJson {
+        text: row.summary.clone().unwrap_or_else(|| describe(history, of(row.operations[0]))),
+        lines: row.operations.iter().map(|&place| of(place).line).collect(),
+    };
     CoreJson {
         operations: operations_json(history, &core.operations),
         minimal: core.is_minimal,
         by_element: core.is_by_element,
-        argument: explain(history, core).join(" "),
+        argument: reason.map_or_else(|| explain(history, core).join(" "), |r| r.sentence.clone()),
+        first_unexplained: reason.and_then(|reason| reason.first_unexplained).map(first),
+        rows: reason.map(|reason| reason.rows.iter().map(row).collect()),
     }
 }
 

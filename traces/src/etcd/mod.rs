@@ -14,6 +14,7 @@
 //! [`History::is_weakened`](crate::History::is_weakened) says whether a history has such weaker operations.
 
 mod report_lines;
+mod single_client;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Deserialize;
@@ -432,6 +433,7 @@ impl Report {
             };
             builder.history.operations[number] = operation;
         }
+        builder.history.annotations.doubt = single_client::doubt(&builder.history);
     }
 }
 

@@ -1,0 +1,252 @@
+//! Explains a violation in one sentence, if its core has too many operations to be read one by one.
+//!
+//! Cores are large if clients write the same few values again and again, because every earlier write of a value
+//! belongs to the proof that a read of it is impossible. The sentence counts these writes instead of listing them.
+
+use traces::{Function, History, NilRead, Operation, Outcome, Value};
+
+use super::translate::{found_by, has_failed, has_result, written_by};
+use crate::linearize::Core;
+
+/// Describes an operation and its result in a few words, such as `read = 3`.
+pub type Describe = fn(&History, &Operation) -> String;
+
+/// The reason for a violation, as one sentence and the operations that it names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ShortReason {
+    /// The reason, which names operations by their lines.
+    pub sentence: String,
+    /// The operations that the sentence names. The last row is the operation that cannot be explained.
+    pub rows: Vec<Row>,
+    /// Index of the first operation whose return leaves no order. `None` if there was no time to find it.
+    pub first_unexplained: Option<u32>,
+}
+
+/// One operation, or several that play one role in a [`ShortReason`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Row {
+    /// Indices of the operations in the history.
+    pub operations: Vec<u32>,
+    /// Description of the operations, such as `60 operations that wrote 0`. `None` for a single operation.
+    pub summary: Option<String>,
+}
+
+/// The operations on a register that decide whether one of them, the reader, can have found its value.
+pub(super) struct Sources {
+    value: Value,
+    /// The operation with the latest call that left another value, and returned before the reader was called.
+    other: u32,
+    /// Writes of the value that returned before `other` was called, and are therefore too early.
+    early: Vec<u32>,
+    /// All other writes of the value that were called before the reader returned.
+    late: Vec<u32>,
+    /// Operations that replaced the value, and did not return before `other` was called.
+    rivals: Vec<u32>,
+}
+
+impl Sources {
+    /// Returns `None` if the operation `reader` has found no value of a register, or nothing came before it.
+    pub(super) fn of(history: &History, reader: u32) -> Option<Sources> {
+        let own = &history.operations[reader as usize];
+        let value = found_by(history, own).filter(|_| has_result(own))?;
+        let others = || {
+            let all = history.operations.iter().zip(0_u32..);
+            all.filter(|&(one, place)| {
+                place != reader && one.key == own.key && one.call <= own.end()
+            })
+        };
+        if !others().all(|(one, _)| is_of_register(one)) {
+            return None;
+        }
+        let before = others().filter(|(one, _)| one.end() < own.call);
+        let differing = before.filter(|(one, _)| left_by(history, one).is_some_and(|v| v != value));
+        let (last, other) = differing.max_by_key(|(one, _)| one.call)?;
+        let mut sources = Sources { value, other, early: vec![], late: vec![], rivals: vec![] };
+        for (one, place) in others().filter(|&(one, place)| !has_failed(one) && place != other) {
+            let is_early = one.end() < last.call;
+            match written_by(history, one) {
+                Some(written) if written == value && is_early => sources.early.push(place),
+                Some(written) if written == value => sources.late.push(place),
+                Some(_)
+                    if !is_early && has_result(one) && found_by(history, one) == Some(value) =>
+                {
+                    sources.rivals.push(place);
+                }
+                _ => {}
+            }
+        }
+        Some(sources)
+    }
+
+    /// Returns the operations that contradict the reader, if all writes of its value are too early.
+    pub(super) fn contradicting(&self) -> Option<Vec<u32>> {
+        self.late.is_empty().then(|| [&self.early[..], &[self.other]].concat())
+    }
+}
+
+/// Whether an operation reads or replaces a whole value.
+pub(super) fn is_of_register(operation: &Operation) -> bool {
+    matches!(
+        operation.function,
+        Function::Read | Function::Write | Function::Cas | Function::Delete
+    )
+}
+
+/// Returns the value that a register certainly had right after an operation.
+fn left_by(history: &History, operation: &Operation) -> Option<Value> {
+    let is_wildcard = history.conventions.nil_read == NilRead::Wildcard;
+    let read = found_by(history, operation).filter(|value| *value != Value::Nil || !is_wildcard);
+    written_by(history, operation).or(read).filter(|_| has_result(operation))
+}
+
+/// Puts a violation into words.
+pub(super) struct Narrator<'a> {
+    pub history: &'a History,
+    pub describe: Describe,
+}
+
+impl Narrator<'_> {
+    /// Explains the violation that `core` shows. `first_unexplained` is as in [`ShortReason`], and `suspects` are
+    /// the operations at which the engine has stopped.
+    pub(super) fn reason(
+        &self,
+        core: &Core,
+        first_unexplained: Option<u32>,
+        suspects: &[u32],
+    ) -> Option<ShortReason> {
+        let latest = |places: &[u32]| {
+            let returned =
+                places.iter().copied().filter(|&p| self.of(p).outcome != Outcome::Pending);
+            returned.max_by_key(|&place| self.of(place).end())
+        };
+        let suspect = latest(suspects).filter(|_| !core.is_minimal);
+        let last = first_unexplained.or(suspect).or_else(|| latest(&core.operations))?;
+        // Without the first unexplained operation, only writes that are all too early prove anything.
+        let sources = Sources::of(self.history, last)
+            .filter(|sources| first_unexplained.is_some() || sources.late.is_empty());
+        let others: Vec<u32> =
+            core.operations.iter().copied().filter(|&place| place != last).collect();
+        let name = self.name(last);
+        let (cause, mut rows) = match sources {
+            Some(sources) => (self.missing_value(last, &sources), self.rows(sources)),
+            None => {
+                let cause = match first_unexplained {
+                    None if !core.is_minimal => format!("the search for one has ended at {name}"),
+                    None => format!("{name} contradicts {} other operations", others.len()),
+                    Some(_) if has_failed(self.of(last)) => {
+                        format!("the other operations do not allow the failure of {name}")
+                    }
+                    Some(_) => format!("{name} fits at no moment between its call and its return"),
+                };
+                (
+                    cause,
+                    Vec::from_iter(row(
+                        others,
+                        if core.is_minimal {
+                            "that contradict the next one"
+                        } else {
+                            "that may be involved"
+                        },
+                    )),
+                )
+            }
+        };
+        rows.extend(row(vec![last], ""));
+        let place = first_unexplained.map_or("There is no order".to_owned(), |_| self.cut(last));
+        Some(ShortReason { sentence: format!("{place}: {cause}."), rows, first_unexplained })
+    }
+
+    /// Says up to which line there is an order.
+    fn cut(&self, last: u32) -> String {
+        let key = self.of(last).key.map(|key| self.history.names.key(key));
+        let on_key = key.map_or(String::new(), |key| format!(" of key {}", self.show(key)));
+        let is_by_line =
+            self.history.clock == traces::Clock::Order && self.history.files.len() == 1;
+        match self.history.annotations.return_line(last as usize).filter(|_| is_by_line) {
+            Some(line) => format!(
+                "Up to line {} there is an order{on_key}; with line {line} there is none",
+                line - 1
+            ),
+            None => format!(
+                "Up to the return of the operation in {} there is an order{on_key}; with it there is none",
+                self.line(last)
+            ),
+        }
+    }
+
+    /// Says why no write explains the value that `reader` has found.
+    fn missing_value(&self, reader: u32, sources: &Sources) -> String {
+        let (value, other) = (self.show(sources.value), self.name(sources.other));
+        let mut text =
+            format!("{} found {value}, though {other} had returned before", self.name(reader));
+        let before = "had returned before that one was called";
+        text += &match sources.early[..] {
+            [] if sources.late.is_empty() => format!(", and nobody had written {value}"),
+            [] => String::new(),
+            [only] => format!(", and {} {before}", self.name(only)),
+            _ => {
+                let all = if sources.late.is_empty() { "all " } else { "" };
+                format!(", and {all}{} operations that wrote {value} {before}", sources.early.len())
+            }
+        };
+        text += &match sources.late[..] {
+            [] => return text,
+            [only] => format!("; no order lets {} supply the value", self.name(only)),
+            _ => format!(
+                "; no order lets one of {} later or pending writes supply the value",
+                sources.late.len()
+            ),
+        };
+        text + &match sources.rivals[..] {
+            [] => String::new(),
+            [only] => format!(", which {} needs, too", self.name(only)),
+            _ => format!(", which {} other operations need, too", sources.rivals.len()),
+        }
+    }
+
+    fn rows(&self, sources: Sources) -> Vec<Row> {
+        let value = self.show(sources.value);
+        let rows = [
+            row(sources.early, &format!("that wrote {value}")),
+            row(vec![sources.other], ""),
+            row(sources.late, &format!("that write {value} later, or are pending")),
+            row(sources.rivals, &format!("that replaced {value}")),
+        ];
+        rows.into_iter().flatten().collect()
+    }
+
+    fn of(&self, place: u32) -> &Operation {
+        &self.history.operations[place as usize]
+    }
+
+    /// Formats a value, without the end of a long one.
+    fn show(&self, value: Value) -> String {
+        const MOST: usize = 60;
+        let shown = self.history.names.show(value).to_string();
+        shown
+            .char_indices()
+            .nth(MOST)
+            .map_or(shown.clone(), |(end, _)| format!("{}…", &shown[..end]))
+    }
+
+    /// Describes an operation, with its line.
+    fn name(&self, place: u32) -> String {
+        format!("`{}` ({})", (self.describe)(self.history, self.of(place)), self.line(place))
+    }
+
+    fn line(&self, place: u32) -> String {
+        match (self.of(place).line, self.history.file_of(place as usize)) {
+            (0, _) => "before the recording".to_owned(),
+            (line, Some(file)) if self.history.files.len() > 1 => format!("{file}:{line}"),
+            (line, _) => format!("line {line}"),
+        }
+    }
+}
+
+/// Returns a row for operations of which `role` is true, or `None` if there are none.
+fn row(operations: Vec<u32>, role: &str) -> Option<Row> {
+    let summary = (operations.len() > 1).then(|| format!("{} operations {role}", operations.len()));
+    (!operations.is_empty()).then_some(Row { operations, summary })
+}

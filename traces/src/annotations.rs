@@ -1,0 +1,84 @@
+//! Facts that readers find out about a recording in addition to its operations: parts that are not judged, reasons
+//! why no verdict is possible, and the lines of returns.
+
+use std::fmt;
+
+/// Facts about a recording that its reader has found. A history that was not read from files has none.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Annotations {
+    /// Parts of the recording that are not judged, or whose meaning was assumed, with one entry for each kind.
+    pub notices: Vec<Notice>,
+    /// The reason why the operations may differ from what the clients did, so that no verdict is possible.
+    pub doubt: Option<Doubt>,
+    /// For each operation, the line of its return, or 0. Empty if calls and returns share their lines.
+    return_lines: Vec<u32>,
+}
+
+impl Annotations {
+    /// Returns the line with the return of the operation with this index, if that is not the line of its call.
+    #[must_use]
+    pub fn return_line(&self, operation: usize) -> Option<u32> {
+        self.return_lines.get(operation).copied().filter(|line| *line > 0)
+    }
+
+    pub(crate) fn set_return_line(&mut self, operation: usize, line: u32) {
+        if self.return_lines.len() <= operation {
+            self.return_lines.resize(operation + 1, 0);
+        }
+        self.return_lines[operation] = line;
+    }
+
+    /// Returns the annotations for a history that has only the operations at the indices `places`.
+    pub(crate) fn part(&self, places: &[u32]) -> Annotations {
+        let lines = places.iter().map_while(|&place| self.return_lines.get(place as usize));
+        Annotations {
+            notices: self.notices.clone(),
+            doubt: self.doubt.clone(),
+            return_lines: lines.copied().collect(),
+        }
+    }
+
+    /// Counts a line about which the user has to know `message`.
+    pub(crate) fn notice(&mut self, message: &str, file: &str, line: u32) {
+        match self.notices.iter_mut().find(|notice| notice.message == message) {
+            Some(notice) => notice.count += 1,
+            None => {
+                let (message, file) = (message.to_owned(), file.to_owned());
+                self.notices.push(Notice { message, file, line, count: 1 });
+            }
+        }
+    }
+}
+
+/// A warning about a part of a recording that is not judged, or whose meaning was assumed. Unlike a
+/// [`Warning`](crate::Warning), a notice can name a function or a field.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Notice {
+    /// The fact, and how the user can change it.
+    pub message: String,
+    /// File of the first line that the notice concerns.
+    pub file: String,
+    /// First line that the notice concerns.
+    pub line: u32,
+    /// Number of times that the fact was seen.
+    pub count: u64,
+}
+
+impl fmt::Display for Notice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}: {}", self.file, self.line, self.message)?;
+        if self.count > 1 { write!(f, " ({} times)", self.count) } else { Ok(()) }
+    }
+}
+
+/// A reason why a recording can be read, but not judged.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Doubt {
+    /// Name of the reason for programs: `ambiguous` or `incomplete`.
+    pub name: &'static str,
+    /// The reason for people, and how they can remove it.
+    pub message: String,
+}

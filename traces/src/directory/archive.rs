@@ -1,0 +1,68 @@
+//! Unpacks the recordings in a tar archive into a temporary directory.
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Component, Path, PathBuf};
+
+use flate2::read::MultiGzDecoder;
+use tempfile::TempDir;
+
+use super::layouts::has_ending_of_recording;
+use crate::text_decoding::{TAR_HEADER, is_tar};
+
+/// Opens a file, and decompresses it if it begins like gzip.
+fn open(path: &Path) -> io::Result<Box<dyn Read>> {
+    let mut begin = [0; 2];
+    File::open(path)?.read_exact(&mut begin)?;
+    let file = File::open(path)?;
+    Ok(if begin == [0x1f, 0x8b] { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) })
+}
+
+/// Whether a path leads to a tar archive, plain or compressed. Never reads from a pipe, whose bytes would be lost.
+pub(super) fn is_archive(path: &Path) -> bool {
+    let mut header = [0; TAR_HEADER];
+    path.is_file()
+        && open(path).and_then(|mut file| file.read_exact(&mut header)).is_ok()
+        && is_tar(&header)
+}
+
+/// Unpacks an archive. Files that cannot be recordings become empty, because only their names matter. Symbolic
+/// links are left out, because everything in the archive is found without them.
+///
+/// `go_on` receives the size of each file before it is unpacked, and ends the work by returning an error.
+pub(super) fn unpack(
+    path: &Path,
+    go_on: &mut dyn FnMut(u64) -> io::Result<()>,
+) -> io::Result<TempDir> {
+    let folder = tempfile::tempdir()?;
+    let mut archive = tar::Archive::new(open(path)?);
+    for entry in archive.entries()? {
+        let mut entry = entry?;
+        let kind = entry.header().entry_type();
+        if !kind.is_file() && !kind.is_hard_link() {
+            continue;
+        }
+        let target = inside(folder.path(), &entry.path()?);
+        let is_wanted = has_ending_of_recording(&target);
+        go_on(if is_wanted { entry.size() } else { 0 })?;
+        std::fs::create_dir_all(target.parent().unwrap_or(folder.path()))?;
+        match entry.link_name()?.filter(|_| kind.is_hard_link()) {
+            Some(_) if target.exists() => {}
+            Some(other) => std::fs::hard_link(inside(folder.path(), &other), &target)?,
+            None if is_wanted => {
+                if io::copy(&mut entry, &mut File::create(&target)?)? < entry.size() {
+                    return Err(io::Error::other("the archive ends inside of a file"));
+                }
+            }
+            None => drop(File::create(&target)?),
+        }
+    }
+    Ok(folder)
+}
+
+/// Returns the place in `folder` for a path in the archive. Ignores `..` and a leading `/`, so that no path leads
+/// out of the folder.
+fn inside(folder: &Path, path: &Path) -> PathBuf {
+    let names = path.components().filter(|part| matches!(part, Component::Normal(_)));
+    folder.join(names.collect::<PathBuf>())
+}

@@ -1,0 +1,91 @@
+//! Finds the function that a word in a recording stands for. Tools and systems have different words for one
+//! function, and spell them differently.
+
+use rustc_hash::FxHashMap;
+
+use crate::error::{Problem, short};
+use crate::{Function, Names};
+
+/// Further words for the functions of [`Function::NAMES`]. A function that the caller defines takes precedence
+/// over such a word.
+pub const SYNONYMS: [(&str, Function); 16] = [
+    (GET_AND_SET[0], Function::Write),
+    (GET_AND_SET[1], Function::Write),
+    ("compare-and-set", Function::Cas),
+    ("compare-and-swap", Function::Cas),
+    ("del", Function::Delete),
+    ("broadcast", Function::Add),
+    ("offer", Function::Enqueue),
+    ("enq", Function::Enqueue),
+    ("poll", Function::Dequeue),
+    ("deq", Function::Dequeue),
+    ("incr", Function::Increment),
+    ("incrby", Function::Increment),
+    ("inc", Function::Increment),
+    ("decr", Function::Decrement),
+    ("decrby", Function::Decrement),
+    ("dec", Function::Decrement),
+];
+
+/// Words for a write that returns the previous value. Quorate writes the first one.
+pub(crate) const GET_AND_SET: [&str; 2] = ["getset", "get-and-set"];
+
+/// The functions that a recording may call, by their names.
+#[derive(Debug)]
+pub(crate) struct FunctionNames(FxHashMap<Box<str>, Function>);
+
+impl FunctionNames {
+    /// Returns the known functions, and those that the caller defines with the names `own`.
+    pub fn new(own: &[String], names: &mut Names) -> FunctionNames {
+        let mut functions: FxHashMap<Box<str>, Function> = FxHashMap::default();
+        functions.extend(SYNONYMS.map(|(name, function)| (name.into(), function)));
+        for name in own {
+            functions.insert(name.as_str().into(), Function::Other(names.intern(name)));
+        }
+        // Adds the known functions last, so that the names of the caller do not replace them.
+        functions.extend(Function::NAMES.map(|(name, function)| (name.into(), function)));
+        FunctionNames(functions)
+    }
+
+    /// Returns the function with this name, or an error with the most similar known name.
+    pub fn find(&self, name: &str) -> Result<Function, Problem> {
+        if let Some(function) = self.0.get(name) {
+            return Ok(*function);
+        }
+        let plain = without_spelling(name);
+        if let Some(function) = self.0.get(plain.as_str()) {
+            return Ok(*function);
+        }
+        if ["txn", "transaction"].contains(&plain.as_str()) {
+            return Err(Problem::Transaction { found: format!("`{name}`") });
+        }
+        // Suggests no synonyms, because most of them are so short that they resemble many unrelated words.
+        let is_synonym = |known: &str| SYNONYMS.iter().any(|(synonym, _)| *synonym == known);
+        let known = self.0.keys().filter(|known| !is_synonym(known));
+        let near = known.map(|known| (strsim::damerau_levenshtein(known, &plain), known));
+        let near = near.filter(|(distance, known)| *distance <= 2 && *distance < known.len());
+        let nearest = near.min().map(|(_, known)| known.to_string());
+        Err(Problem::UnknownFunction { name: short(name), nearest })
+    }
+}
+
+/// Whether `name`, which is a word for a write, says that the write returns the previous value.
+pub(crate) fn is_get_and_set(name: &str) -> bool {
+    let is_long_enough = name.len() >= GET_AND_SET[0].len();
+    is_long_enough && GET_AND_SET.contains(&without_spelling(name).as_str())
+}
+
+/// Converts a name such as `GETSET`, `getAndSet` or `get_and_set` to small letters with hyphens.
+fn without_spelling(name: &str) -> String {
+    let mut plain = String::with_capacity(name.len() + 2);
+    let mut is_after_small = false;
+    for character in name.chars() {
+        if is_after_small && character.is_ascii_uppercase() {
+            plain.push('-');
+        }
+        plain.push(if character == '_' { '-' } else { character.to_ascii_lowercase() });
+        is_after_small = character.is_ascii_lowercase();
+    }
+    let joined = plain.replace('-', "");
+    if SYNONYMS.iter().any(|(name, _)| *name == joined) { joined } else { plain }
+}

@@ -1,0 +1,31 @@
+//! Interprets answers of locks that are maps, such as `{:acquired true, :token 7}`. Other operations cannot have
+//! maps as values, but a lock needs only to know whether the call succeeded.
+
+use crate::{Function, Value};
+
+/// Warning about an answer of a lock that says more than whether the call succeeded.
+pub(crate) const OF_LOCK: &str =
+    "answers of a lock are not judged, except for whether the call succeeded";
+
+/// Names of the fields that say whether any call succeeded.
+const SUCCESS: [&str; 3] = ["ok", "success", "succeeded"];
+
+/// Whether the function acquires or releases a lock.
+pub(crate) fn is_of_lock(function: Function) -> bool {
+    matches!(function, Function::Acquire | Function::Release)
+}
+
+/// Returns the result of an operation on a lock whose answer is `map`, in EDN or JSON: `false` if the map says
+/// that the call did not succeed, and otherwise nil.
+pub(crate) fn lock_answer(function: Function, map: &[u8]) -> Value {
+    let text = String::from_utf8_lossy(map).to_lowercase();
+    let words = text.split(|character: char| !character.is_alphanumeric() && character != '-');
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let own: &[&str] = match function {
+        Function::Acquire => &["acquired", "granted", "locked"],
+        _ => &["released", "unlocked"],
+    };
+    let is_about_call = |name| SUCCESS.contains(&name) || own.contains(&name);
+    let is_refused = words.windows(2).any(|pair| pair[1] == "false" && is_about_call(pair[0]));
+    if is_refused { Value::Bool(false) } else { Value::Nil }
+}
