@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::request::{Fate, Request};
 use crate::error::Problem;
 use crate::history_builder::HistoryBuilder;
-use crate::{Doubt, Function, Value};
+use crate::{Doubt, Error, Function, Value};
 
 /// Names of the functions with the numbers 0, 1 and 2 in Porcupine's own tests.
 const USUAL: [&str; 3] = ["get", "put", "append"];
@@ -31,7 +31,9 @@ pub(super) struct Habits {
     /// Whether some operation writes the zero value.
     writes_zero: bool,
     /// Whether answers have a field such as `Found`.
-    pub has_found: bool,
+    has_found: bool,
+    /// Whether `Ok: false` in the answer to a get means that the key had no value. Otherwise, the get has failed.
+    pub ok_means_found: bool,
     /// Whether answers distinguish a missing key from the zero value, in any way.
     knows_absence: bool,
     /// Functions for which `Ok` is true at least once. For the others, the field was never set.
@@ -42,7 +44,8 @@ pub(super) struct Habits {
 }
 
 impl Habits {
-    pub fn of(requests: &[Request], builder: &mut HistoryBuilder<'_>) -> Result<Habits, Problem> {
+    /// Examines the requests of a recording, which must not be empty.
+    pub fn of(requests: &[Request], builder: &mut HistoryBuilder<'_>) -> Result<Habits, Error> {
         let mut values = requests.iter().flat_map(|one| [one.value, one.expected]);
         let mut results = requests.iter().map(|request| request.result);
         let is_given = |value: &Value| *value != Value::Nil;
@@ -54,10 +57,13 @@ impl Habits {
         };
         let mut habits = Habits { zero, ..Habits::default() };
         habits.find_meanings(requests, builder)?;
-        habits.refuse_missing_fields(requests)?;
+        habits
+            .refuse_missing_fields(requests)
+            .map_err(|problem| requests[0].error(problem, builder))?;
         for request in requests {
             habits.learn(request);
         }
+        habits.learn_absence(requests);
         let numbered = builder.dialect.operation_numbers.is_none();
         let doubt =
             requests.iter().find_map(|request| habits.ambiguity(request, numbered, builder));
@@ -72,7 +78,7 @@ impl Habits {
         &mut self,
         requests: &[Request],
         builder: &HistoryBuilder<'_>,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         let numbers = builder.dialect.operation_numbers.as_ref();
         for request in requests {
             if self.meanings.contains_key(&request.kind) {
@@ -88,7 +94,9 @@ impl Habits {
                 }
             };
             if let Some(name) = name {
-                let function = builder.function(name, request.line).map_err(|at| at.problem)?;
+                let function = builder
+                    .function(name, request.line)
+                    .map_err(|at| request.error(at.problem, builder))?;
                 let returns_previous = builder.returns_previous(function, name);
                 self.meanings.insert(request.kind, Meaning { function, returns_previous });
             }
@@ -99,7 +107,7 @@ impl Habits {
     /// Fails if all operations lack a field without which they say nothing.
     fn refuse_missing_fields(&self, requests: &[Request]) -> Result<(), Problem> {
         let all_of = |function: Function, lacks: fn(&Request) -> bool| {
-            let mut own = requests.iter().filter(|one| self.function(one) == Some(function));
+            let mut own = self.calls(requests, function);
             own.next().is_some_and(lacks) && own.all(lacks)
         };
         let (missing, example) = if requests.iter().all(|request| request.has_empty_input) {
@@ -122,16 +130,34 @@ impl Habits {
         if request.ok == Some(true) {
             self.uses_ok.insert(function);
         }
-        let is_read = function == Function::Read;
-        self.has_found |= request.found.is_some();
-        self.knows_absence |=
-            self.has_found || is_read && (request.ok == Some(true) || request.fate == Fate::NoKey);
         self.writes_zero |= matches!(function, Function::Write | Function::Cas)
             && self.is_zero(request.written(function));
         // A field `Version` that is always 0 counts only if a put can be refused.
         let has_version = request.version > Some(0) || request.result_version > 0;
         self.has_versions |= request.version.is_some() && (has_version || request.has_error_field);
-        self.knows_absence |= self.has_versions;
+    }
+
+    /// Finds out how the answers to gets say that a key has no value.
+    fn learn_absence(&mut self, requests: &[Request]) {
+        let of = |function| self.calls(requests, function);
+        let gets =
+            || of(Function::Read).filter(|get| get.end.is_some() && get.fate != Fate::Unknown);
+        // A field `Found` that is false even in gets with a value is meant for another function.
+        let has_found = requests.iter().any(|request| request.found.is_some())
+            && (gets().any(|get| get.found == Some(true))
+                || gets().all(|get| self.is_zero(get.result)));
+        // `Ok` means success if it is true for a key that nobody has written, or false for a put.
+        let is_unwritten =
+            |get: &Request| get.ok == Some(true) && self.is_zero(get.result) && !self.writes_zero;
+        let has_failed =
+            |put: &Request| put.fate == Fate::Answered && self.is_denied(put, Function::Write);
+        let ok_means_found = !has_found
+            && gets().any(|get| self.is_denied(get, Function::Read))
+            && !gets().any(is_unwritten)
+            && !of(Function::Write).any(has_failed);
+        let has_no_key = gets().any(|get| get.fate == Fate::NoKey);
+        self.knows_absence = has_found || ok_means_found || has_no_key || self.has_versions;
+        (self.has_found, self.ok_means_found) = (has_found, ok_means_found);
     }
 
     /// Describes why the meaning of a request is uncertain. `is_usual` says that the numbers are assumed to mean
@@ -171,7 +197,7 @@ impl Habits {
 
     /// Describes why the meaning of the recording is uncertain, although no single request shows this.
     fn ambiguity_of_all(&self, requests: &[Request], is_usual: bool) -> Option<String> {
-        let of = |function| requests.iter().filter(move |one| self.function(one) == Some(function));
+        let of = |function| self.calls(requests, function);
         let has_numbers = is_usual && requests.iter().any(|one| matches!(one.kind, Value::Int(_)));
         let is_unused = |put: &Request| self.is_zero(put.written(Function::Write));
         let mut puts = of(Function::Write).peekable();
@@ -193,6 +219,15 @@ impl Habits {
 
     pub fn meaning(&self, request: &Request) -> Option<Meaning> {
         self.meanings.get(&request.kind).copied()
+    }
+
+    /// Returns the requests that call `function`.
+    fn calls<'a>(
+        &'a self,
+        requests: &'a [Request],
+        function: Function,
+    ) -> impl Iterator<Item = &'a Request> {
+        requests.iter().filter(move |request| self.function(request) == Some(function))
     }
 
     fn function(&self, request: &Request) -> Option<Function> {
@@ -233,15 +268,22 @@ impl Habits {
         }
     }
 
+    /// Whether the answer to a compare-and-set says in any way whether it succeeded.
+    pub fn shows_success(&self, request: &Request) -> bool {
+        let has_field = request.ok.is_some() || request.has_error_field;
+        has_field
+            || matches!(request.result, Value::Bool(_))
+            || self.uses_ok.contains(&Function::Cas)
+    }
+
     /// Returns the value that a call of `function` has found in its key.
     pub fn found(&self, request: &Request, function: Function) -> Value {
         let is_missing = match self.has_found {
             true => request.found != Some(true),
+            false if self.ok_means_found => self.is_denied(request, function),
             false => {
-                let is_empty =
-                    self.is_zero(request.result) && (self.has_versions || !self.writes_zero);
-                self.is_denied(request, function)
-                    || is_empty && request.result_version == 0 && request.ok != Some(true)
+                let is_empty = self.is_zero(request.result) && request.result_version == 0;
+                is_empty && (self.has_versions || !self.writes_zero)
             }
         };
         if is_missing || request.fate == Fate::NoKey {

@@ -44,19 +44,16 @@ impl Requests {
     pub fn finish(self, builder: &mut HistoryBuilder<'_>) -> Result<(), Error> {
         let requests = self.0;
         let Some(first) = requests.first() else { return Ok(()) };
-        let files: Vec<String> =
-            builder.history.files.iter().map(|span| span.name.clone()).collect();
         if !builder.history.operations.is_empty() {
             let mixed =
                 Problem::MixedFormats { found: "of Go's JSON", expected: "porcupine-kv in EDN" };
-            return Err(mixed.at(0).in_file(&files[first.file]));
+            return Err(first.error(mixed, builder));
         }
-        let habits = Habits::of(&requests, builder)
-            .map_err(|problem| problem.at(first.line).in_file(&files[first.file]))?;
+        let habits = Habits::of(&requests, builder)?;
         for request in &requests {
             let added = operation(request, &habits, builder)
                 .and_then(|operation| builder.timed_operation(operation));
-            added.map_err(|problem| problem.in_file(&files[request.file]))?;
+            added.map_err(|at| request.error(at.problem, builder))?;
         }
         for (file, span) in builder.history.files.iter_mut().enumerate() {
             span.first_operation = requests.partition_point(|request| request.file < file);
@@ -144,9 +141,12 @@ fn outcome(request: &Request, function: Function, habits: &Habits) -> Outcome {
         Fate::Mismatch | Fate::NoKey if is_conditional => Outcome::Failed { at },
         Fate::NoKey if function == Function::Read => Outcome::Ok { at },
         Fate::Mismatch | Fate::NoKey => Outcome::Pending,
+        Fate::Answered if function == Function::Cas && !habits.shows_success(request) => {
+            Outcome::Pending
+        }
         Fate::Answered if !is_denied => Outcome::Ok { at },
         Fate::Answered if is_conditional => Outcome::Failed { at },
-        Fate::Answered if function == Function::Read && !habits.has_found => Outcome::Ok { at },
+        Fate::Answered if function == Function::Read && habits.ok_means_found => Outcome::Ok { at },
         Fate::Answered => Outcome::Pending,
     }
 }

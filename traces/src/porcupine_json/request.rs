@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
 use crate::json_scalar::{Scalar, syntax};
-use crate::{Function, Key, Names, Value};
+use crate::{Error, Function, Key, Names, Value};
 
 /// Times from this one on mean that an operation never returned. Most users write the largest `int64`.
 const NEVER: u64 = 1 << 62;
@@ -123,6 +123,11 @@ impl Request {
             request.read_output(output.get(), builder)?;
         }
         Ok(request)
+    }
+
+    /// Returns an error at the place of this request.
+    pub fn error(&self, problem: Problem, builder: &HistoryBuilder<'_>) -> Error {
+        problem.at(self.line).in_file(&builder.history.files[self.file].name)
     }
 
     /// Returns the value that the request writes, if it calls `function`. In Porcupine's model of etcd, this is
