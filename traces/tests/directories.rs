@@ -174,13 +174,19 @@ fn an_archive_is_searched_like_a_directory_and_cannot_write_outside_of_its_folde
 }
 
 #[test]
-fn damaged_archives_cause_no_panic_and_a_cut_file_is_an_error() {
+fn damaged_archives_cause_no_panic_and_a_damaged_file_is_an_error() {
     let (folder, whole) = (folder(&[]), archive(&["a/history.edn", "b/history.edn"]));
     let search = |bytes: &[u8]| {
         std::fs::write(folder.path().join("a.tar"), bytes).expect("it is written");
         search(folder.path(), &["a.tar"])
     };
     assert!(search(&whole[..3 * 512 + 5]).is_err());
+    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::none());
+    std::io::Write::write_all(&mut packed, &whole).expect("it is memory");
+    let mut packed = packed.finish().expect("it is memory");
+    assert!(search(&packed).is_ok());
+    packed[15 + 512] ^= 1;
+    assert!(search(&packed).is_err(), "the checksum shows a changed byte in a file");
     let mut random = fastrand::Rng::with_seed(42);
     for _ in 0..200 {
         let mut bytes = whole[..random.usize(1..=whole.len())].to_vec();

@@ -10,6 +10,12 @@ use tempfile::TempDir;
 use super::layouts::has_ending_of_recording;
 use crate::text_decoding::{TAR_HEADER, is_tar};
 
+/// Space in bytes that each file takes on a disk, in addition to its content.
+const BLOCK: u64 = 4096;
+
+/// Maximum number of bytes that are read after the last file of an archive.
+const MOST_PADDING: u64 = 16 << 20;
+
 /// Opens a file, and decompresses it if it begins like gzip.
 fn open(path: &Path) -> io::Result<Box<dyn Read>> {
     let mut begin = [0; 2];
@@ -18,10 +24,13 @@ fn open(path: &Path) -> io::Result<Box<dyn Read>> {
     Ok(if begin == [0x1f, 0x8b] { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) })
 }
 
-/// Whether a path leads to a tar archive, plain or compressed. Never reads from a pipe, whose bytes would be lost.
+/// Whether a path leads to a tar archive, plain or compressed. Never reads from a pipe or a device, whose
+/// bytes would be lost.
 pub(super) fn is_archive(path: &Path) -> bool {
     let mut header = [0; TAR_HEADER];
     path.is_file()
+        && !path.starts_with("/dev/fd")
+        && path != Path::new("/dev/stdin")
         && open(path).and_then(|mut file| file.read_exact(&mut header)).is_ok()
         && is_tar(&header)
 }
@@ -44,7 +53,7 @@ pub(super) fn unpack(
         }
         let target = inside(folder.path(), &entry.path()?);
         let is_wanted = has_ending_of_recording(&target);
-        go_on(if is_wanted { entry.size() } else { 0 })?;
+        go_on(BLOCK.saturating_add(if is_wanted { entry.size() } else { 0 }))?;
         std::fs::create_dir_all(target.parent().unwrap_or(folder.path()))?;
         match entry.link_name()?.filter(|_| kind.is_hard_link()) {
             Some(_) if target.exists() => {}
@@ -57,6 +66,8 @@ pub(super) fn unpack(
             None => drop(File::create(&target)?),
         }
     }
+    // Reads on to the end, where gzip compares its checksum.
+    io::copy(&mut archive.into_inner().take(MOST_PADDING), &mut io::sink())?;
     Ok(folder)
 }
 
