@@ -89,15 +89,15 @@ pub(crate) fn reading<T>(read: &AtomicU64, work: impl FnOnce() -> T) -> T {
     })
 }
 
-/// Judges a recording with `work`, and shows meanwhile how many of its parts are done. The operations on one
-/// key, for example, are a part that is judged separately.
-pub(crate) fn judging<T>(attention: &Attention, work: impl FnOnce() -> T) -> T {
+/// Judges the recording `name` with `work`, and shows meanwhile how many of its parts are done. The operations on
+/// one key, for example, are a part that is judged separately.
+pub(crate) fn judging<T>(name: &str, attention: &Attention, work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {
         let of = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         let operations = of(&attention.operations);
         let rate = (operations as f64 / elapsed.as_secs_f64().max(0.001)) as u64;
         format!(
-            "judging: {} of {} parts, {} operations, {}/s, {} in use",
+            "judging: {} of {} parts, {} operations, {}/s, {} in use\n  {name}",
             rounded(of(&attention.parts)),
             rounded(of(&attention.all_parts)),
             rounded(operations),

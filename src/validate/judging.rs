@@ -30,8 +30,9 @@ pub(super) struct Judged {
 pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Judged, Failure> {
     let began = Instant::now();
     let recorded = history.operations.len();
+    let name = history.files.first().map(|span| span.name.clone()).unwrap_or_default();
     let mut values = plan.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
-    let (object, decision) = progress::judging(&plan.attention, || {
+    let (object, decision) = progress::judging(&name, &plan.attention, || {
         let (object, decision) = by_object(plan, &mut history, plan.time_limit)?;
         let Some(values) = &mut values else { return Ok((object, decision)) };
         let retrial = Retrial { plan, object, began, time: plan.time_limit };
