@@ -16,7 +16,8 @@ fn quorate(folder: &Path, command: &str) -> (i32, String) {
 }
 
 fn report(folder: &Path, command: &str) -> (i32, Value) {
-    let (code, text) = quorate(folder, &format!("validate --format json {command}"));
+    let (code, text) =
+        quorate(folder, &format!("validate --format json --explain-time 5s {command}"));
     let report = serde_json::from_str(&text).unwrap_or_else(|e| panic!("{command}: {e} in {text}"));
     (code, report)
 }
@@ -36,7 +37,7 @@ fn weaker_levels_are_reported_for_violations() {
     let levels = judged["weaker"].as_object().expect("levels");
     assert_eq!(levels.len(), 5);
     assert!(levels.values().all(|level| level == "kept"), "{levels:?}");
-    let (code, text) = quorate(folder, "validate stale.jsonl");
+    let (code, text) = quorate(folder, "validate stale.jsonl --explain-time 5s");
     assert_eq!(code, 1);
     assert!(text.contains("keeps sequential, read-your-writes,"), "{text}");
 

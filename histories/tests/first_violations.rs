@@ -101,9 +101,9 @@ fn earlier_writes_of_a_value_are_counted_in_one_row() {
     let reason = decision.reason.expect("the core is large");
     assert_eq!(
         reason.sentence,
-        "Up to line 243 there is an order; with line 244 there is none: `read` (line 243) found 0, though \
-         `write` (line 241) had returned before, and all 60 operations that wrote 0 had returned before that \
-         one was called."
+        "Up to line 243 there is an order; with line 244 there is none: `read` (line 243) needs the value 0, \
+         but `write` (line 241) had returned before, and all 60 operations that wrote 0 had returned before \
+         that one was called."
     );
     let rows: Vec<_> = reason.rows.iter().map(|row| row.operations.len()).collect();
     assert_eq!(rows, [60, 1, 1]);

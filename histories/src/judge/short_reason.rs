@@ -67,6 +67,8 @@ impl Sources {
         for (one, place) in others().filter(|&(one, place)| !has_failed(one) && place != other) {
             let is_early = one.end() < last.call;
             match written_by(history, one) {
+                // A compare-and-set that writes the value that it has found brings no value back.
+                written if written == found_by(history, one) => {}
                 Some(written) if written == value && is_early => sources.early.push(place),
                 Some(written) if written == value => sources.late.push(place),
                 Some(_)
@@ -179,8 +181,10 @@ impl Narrator<'_> {
     /// Says why no write explains the value that `reader` has found.
     fn missing_value(&self, reader: u32, sources: &Sources) -> String {
         let (value, other) = (self.show(sources.value), self.name(sources.other));
-        let mut text =
-            format!("{} found {value}, though {other} had returned before", self.name(reader));
+        let mut text = format!(
+            "{} needs the value {value}, but {other} had returned before",
+            self.name(reader)
+        );
         let before = "had returned before that one was called";
         text += &match sources.early[..] {
             [] if sources.late.is_empty() => format!(", and nobody had written {value}"),
@@ -193,16 +197,16 @@ impl Narrator<'_> {
         };
         text += &match sources.late[..] {
             [] => return text,
-            [only] => format!("; no order lets {} supply the value", self.name(only)),
+            [only] => format!("; no order lets {} supply it", self.name(only)),
             _ => format!(
-                "; no order lets one of {} later or pending writes supply the value",
+                "; no order lets one of {} later or pending writes supply it",
                 sources.late.len()
             ),
         };
         text + &match sources.rivals[..] {
             [] => String::new(),
-            [only] => format!(", which {} needs, too", self.name(only)),
-            _ => format!(", which {} other operations need, too", sources.rivals.len()),
+            [only] => format!(", and {} needs it, too", self.name(only)),
+            _ => format!(", and {} other operations need it, too", sources.rivals.len()),
         }
     }
 

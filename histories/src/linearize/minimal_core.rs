@@ -98,7 +98,7 @@ pub(crate) fn core_untyped(
 const MOST_TIME_OF_ONE: u32 = 10;
 
 /// Minimum time for the judgement of one subset, so that a short pause of the process does not spoil the core.
-const LEAST_TIME_OF_ONE: Duration = Duration::from_millis(100);
+const LEAST_TIME_OF_ONE: Duration = Duration::from_millis(25);
 
 /// The verdict of an engine on a few operations, while the results of all others are ignored.
 enum Answer {

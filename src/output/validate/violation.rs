@@ -157,8 +157,8 @@ fn has_several_files(history: &History) -> bool {
 /// Maximum number of columns between two successive calls or returns in the drawing.
 const WIDEST_GAP: usize = 6;
 
-/// Draws a bar for each pair of a call and a return. The bars show the order of calls and returns, but their lengths do not
-/// show how much time passed.
+/// Draws a bar for each pair of a call and a return. The bars show the order of calls and returns, but their
+/// lengths do not show how much time passed.
 fn bars(extents: &[(u64, u64)]) -> Vec<String> {
     let mut times: Vec<u64> = extents.iter().flat_map(|&(call, end)| [call, end]).collect();
     times.sort_unstable();
