@@ -113,11 +113,13 @@ fn a_copy_in_place_of_a_link_is_not_a_second_run() {
 #[test]
 fn named_paths_are_parts_of_one_recording_unless_they_are_whole_runs() {
     let runs = ["20260101T1/history.edn", "20260102T1/history.edn", "20260102T1/history.txt"];
-    let folder = folder(&[&runs[..], &["a/x.jsonl", "b/x.jsonl"]].concat());
+    let folder = folder(&[&runs[..], &["a/x.jsonl", "b/x.jsonl", "c/history.edn"]].concat());
     let found = |paths: &[&str]| found(folder.path(), paths);
     assert_eq!(found(&["a/x.jsonl", "b/x.jsonl"]), ["a/x.jsonl, b/x.jsonl"]);
     assert_eq!(found(&["a", "b"]), ["a/x.jsonl, b/x.jsonl"]);
     assert_eq!(found(&["20260101T1", "20260102T1"]), runs[..2]);
+    assert_eq!(found(&["20260101T1", "20260101T1"]), runs[..1]);
+    assert_eq!(found(&["a", "c"]), ["a/x.jsonl", "c/history.edn"]);
     let repeated = "20260102T1/history.txt: belongs to the run of 20260102T1/history.edn";
     assert_eq!(found(&runs), [runs[0], runs[1], repeated]);
 }

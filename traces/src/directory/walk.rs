@@ -20,6 +20,8 @@ pub(super) struct Walk {
     pub found: Found,
     /// The files and directories that were visited, by their paths without links, each with its name.
     visited: FxHashMap<PathBuf, String>,
+    /// Number of times that a file or directory was visited again.
+    repeats: usize,
     /// Links and copies that wait until all real directories were searched, so that runs get their real names.
     links: VecDeque<(PathBuf, bool)>,
     /// The archive that is being searched: its name, and its unpacked files.
@@ -78,14 +80,16 @@ impl Walk {
 
     /// Searches a directory that the caller named, and everything below it.
     fn tree(&mut self, root: &Path) -> Result<(), Error> {
-        let counts =
-            |found: &Found| (found.recordings.len(), found.skipped.len(), found.errors.len());
-        let before = counts(&self.found);
+        let counts = |walk: &Walk| {
+            let Found { recordings, skipped, errors } = &walk.found;
+            (recordings.len(), skipped.len(), errors.len(), walk.repeats)
+        };
+        let before = counts(self);
         self.directory(root, false);
         while let Some((link, is_in_run)) = self.links.pop_front() {
             self.directory(&link, is_in_run);
         }
-        if counts(&self.found) == before {
+        if counts(self) == before {
             return Err(layouts::no_recording(&self.name(root)));
         }
         let added = &mut self.found.recordings[before.0..];
@@ -147,7 +151,7 @@ impl Walk {
         });
         match original.map(|original| original.name.clone()) {
             Some(original) => self.skip(directory, format!("a copy of {original}")),
-            None => self.add(run.files, run.is_whole),
+            None => self.add(run.files, run.is_whole || run.tool == Tool::Jepsen),
         }
     }
 
@@ -190,6 +194,7 @@ impl Walk {
             self.visited.insert(real, name);
             return true;
         };
+        self.repeats += 1;
         if *earlier != name {
             self.skip(path, format!("leads to {earlier}"));
         }
