@@ -5,6 +5,7 @@ use crate::seeded_bugs;
 
 seeded_bugs! {
     /// Seeded bug: a deliberate mistake in the algorithm, which a search has to find.
+    #[derive(Hash)]
     pub enum SeededBug;
 
     /// Half of the servers, N/2, count as a majority, instead of N/2 + 1.

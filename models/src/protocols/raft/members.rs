@@ -130,7 +130,7 @@ impl Handler<'_> {
     /// With `Effect::Applied`, the rule is that of etcd-io/raft: the leader only waits until it has applied
     /// all entries that were in its log at its election, and needs no committed entry of its own. That is
     /// safe, because a change then takes effect only after the old members have committed it.
-    fn may_change(&self, effect: Effect) -> bool {
+    pub(super) fn may_change(&self, effect: Effect) -> bool {
         let State { persistent, commit_index, last_applied, .. } = &*self.state;
         let log = &persistent.log;
         let pending = newest(log).map_or(0, |(index, _)| index);

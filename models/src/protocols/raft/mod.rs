@@ -21,6 +21,7 @@
 //! - `labels.rs`: short texts for messages and states
 //! - `picture.rs`: the picture of a state for the explorer
 //! - `election_experiment.rs`: simulations of the time without a leader
+//! - `single_step.rs`: the handlers of one server, for logs of real servers
 //!
 //! # What is modelled
 //!
@@ -96,6 +97,8 @@ mod properties;
 mod reads;
 mod scopes;
 mod sessions;
+#[doc(hidden)]
+pub mod single_step;
 mod snapshots;
 mod state;
 #[cfg(test)]

@@ -167,7 +167,7 @@ impl Bounds {
 }
 
 /// The optional parts that a scope turns on, in the form in which the algorithm reads them.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Parts {
     /// Whether disk writes take time.
     pub disk: bool,

@@ -5,6 +5,7 @@ use crate::seeded_bugs;
 
 seeded_bugs! {
     /// Seeded bug: a deliberate mistake in the algorithm, which a search has to find.
+    #[derive(Hash)]
     pub enum SeededBug;
 
     /// Votes compare only the numbers of servers, and a leader does not give up if a follower has newer

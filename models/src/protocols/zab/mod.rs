@@ -89,6 +89,8 @@ mod properties;
 mod reachability;
 mod scopes;
 mod server;
+#[doc(hidden)]
+pub mod single_step;
 mod state;
 #[cfg(test)]
 mod tests;
