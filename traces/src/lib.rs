@@ -29,6 +29,7 @@ mod protocol_events;
 mod read;
 mod read_options;
 mod text_decoding;
+mod text_lines;
 mod unanswered_calls;
 mod unjudged_fields;
 mod write;
@@ -45,6 +46,7 @@ pub use interned_values::{Key, List, Names, Shown, Text, Value};
 pub use read::{read, read_with};
 pub use read_options::{Dialect, Keys, OperationNumbers, Options, PutReturns};
 pub use text_decoding::Source;
+pub use text_lines::TextLines;
 pub use write::{JsonLines, write_jepsen_edn, write_json_lines};
 
 // Older name of this type, for programs that still use it.

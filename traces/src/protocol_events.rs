@@ -1,5 +1,5 @@
 //! Events inside the system: messages, writes to disk, and elections. A history keeps these events, but they
-//! are not used yet to decide whether the history is linearizable.
+//! do not decide whether the history is linearizable. The crate `conformance` holds them against a model.
 
 use std::fmt::Write as _;
 
@@ -9,6 +9,9 @@ use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
 use crate::json_scalar::{Scalar, syntax};
 use crate::{EventKind, Names, ProtocolEvent, Text};
+
+/// Events that only `validate --protocol` reads. A history does not keep them, because [`EventKind`] cannot grow.
+const ONLY_FOR_MODELS: [&str; 4] = ["start", "crash", "state", "apply"];
 
 /// Fields of a line with an event.
 #[derive(Debug, Default, serde::Deserialize)]
@@ -40,9 +43,12 @@ pub(crate) fn read(
 ) -> Result<(), ProblemAtLine> {
     let fields: Fields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
     let name = fields.event.text("event", line)?;
+    if ONLY_FOR_MODELS.contains(&name) {
+        return Ok(());
+    }
     let named = EventKind::NAMES.iter().find(|(known, _)| *known == name);
     let (_, kind) = *named.ok_or_else(|| {
-        let known = "send, receive, persist and lead";
+        let known = "send, receive, persist, lead, start, crash, state and apply";
         Problem::UnknownEvent { name: short(name), known }.at(line)
     })?;
     let peer = match kind.peer_field() {

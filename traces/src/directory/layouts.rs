@@ -18,6 +18,9 @@ pub(super) const CALLS: &str = "calls.jsonl";
 /// Name of the file with the options of `quorate record`.
 const RUN: &str = "run.json";
 
+/// The file in which `quorate record` keeps what the servers did, and which has no operations.
+pub(super) const SERVERS: &str = "servers.jsonl";
+
 /// Names of the files of a Jepsen test that contain its history. Only the first existing one is read.
 const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 

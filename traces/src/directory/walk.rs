@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 use super::archive;
 use super::found::{Found, FoundFile, RecordingFiles, Skipped};
-use super::layouts::{self, RESULTS, Run, Tool, plain_name};
+use super::layouts::{self, RESULTS, Run, SERVERS, Tool, plain_name};
 use crate::Error;
 use crate::error::Problem;
 
@@ -168,7 +168,9 @@ impl Walk {
                 true => self.skip(&path, "Jepsen's own verdict"),
                 false => self.add(vec![path], false),
             }
-        } else if layouts::has_ending(&path, &["jsonl", "ndjson", "edn"]) {
+        } else if layouts::has_ending(&path, &["jsonl", "ndjson", "edn"])
+            && plain_name(&path) != SERVERS
+        {
             self.skip(&path, "not a part of the run around it; name it to judge it");
         }
     }
