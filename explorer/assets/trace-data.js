@@ -93,6 +93,12 @@ export class Trace {
     return this.witness ? `${this.witness.sentence}.` : this.data.sentence ?? 'a trace';
   }
 
+  /** For a run of real servers, the `details` of its verdict; null for a path of a model. Such a run cannot be
+   * executed, so it has no branches, no other forms and no possible events. */
+  get observed() {
+    return this.data.initial.observed ?? null;
+  }
+
   /** Whether the trace shows something desired (a `sometimes` property), and not a violation. */
   get isExample() {
     return this.data.kind === 'sometimes';

@@ -26,7 +26,7 @@ export function formatsOf(trace, hasServer) {
     ? { ...format, what: `the diagram, ${count(MOST_DRAWN)} steps around this one; JSON contains all steps` } : format);
   // Some formats are only possible for a trace that violates or reaches a property, because their file must
   // name the property.
-  const isShown = trace.violation !== null;
+  const isShown = trace.violation !== null && !trace.observed;
   return FORMATS.filter((format) => (hasServer || !format.needsServer) && (isShown || !format.needsViolation)).map(told).map(ofExample);
 }
 
@@ -54,6 +54,7 @@ function traceText(trace) {
   const lines = [`${protocol}, scope ${scope}${bug ? `, with the bug ${bug}` : ''}`, '', plainText(trace.sentence)];
   if (trace.witness) lines.push(plainText(trace.data.sentence));
   if (statement) lines.push(`It says: ${statement}.`);
+  if (trace.observed) lines.push(...trace.observed.details.map(plainText));
   if (trace.ending) lines.push(trace.ending);
   lines.push('');
   const width = Math.max(4, trace.lastNumber.length + 2);

@@ -18,10 +18,11 @@ import { Verdict } from './trace-verdict.js';
 
 /** The page of a trace. `first` says what to show at the beginning: the tab and its form, which `tabs` has
  * already loaded, the row, and perhaps a notice. */
-export function TracePage({ tabs, first, hasServer }) {
+export function TracePage({ tabs, first, hasServer: isServed }) {
   const [here, setHere] = useState(first.here);
   const [look, setLookOnly] = useState(() => ({ ...first.look, opened: new Set() }));
   const trace = tabs.known(here.id, here.form);
+  const hasServer = isServed && !trace.observed;
   const [at, setAt] = useState(() => openingRow(trace, first.row));
   const [playing, setPlaying] = useState(false);
   const [dialog, setDialog] = useState(null);
@@ -52,13 +53,13 @@ export function TracePage({ tabs, first, hasServer }) {
   const rival = other && (other.id !== here.id || other.form !== here.form) ? tabs.known(other.id, other.form) : null;
   useAddress(page);
   useEffect(() => {
-    if (hasServer) document.title = `${trace.data.protocol}: ${trace.data.property ?? 'a trace'} – Quorate`;
+    if (isServed) document.title = `${trace.data.protocol}: ${trace.data.property ?? 'a trace'} – Quorate`;
   }, [trace]);
   usePlaying(playing, () => at < trace.rows - 1 && (go(at + 1), true), () => setPlaying(false));
   useKeys((key) => traceKey(key, page));
   const pin = () => setLook({ ...look, pin: look.pin === at ? null : at });
   return html`
-    <${TopBar} place=${placeOf(trace.data)} hasServer=${hasServer} help=${() => setDialog('help')}>
+    <${TopBar} place=${placeOf(trace.data)} hasServer=${isServed} help=${() => setDialog('help')}>
       ${hasServer && html`<button type="button" class="text-button" title=${fitsLink(trace) ? 'Share a link (s)' : 'Share (s): the path is too long for a link; its JSON can be sent'} onClick=${() => share(page)}>${icon('share')} <span class="wide-only">Share</span><span class="sr narrow-only">Share</span></button>`}
       <${ExportMenu} formats=${formatsOf(trace, hasServer)} take=${(format) => exportOrSay(page, format)} />
     <//>
@@ -75,9 +76,9 @@ export function TracePage({ tabs, first, hasServer }) {
           <${StepPanel} trace=${trace} view=${view} go=${go} pin=${pin} />
           <${ProtocolView} view=${trace.state(at).view} before=${at > 0 || look.pin !== null ? trace.before(at, look.pin ?? at - 1).view : null} />
           <${ServerCards} trace=${trace} view=${view} opened=${look.opened} setOpened=${(opened) => setLook({ ...look, opened })} unpin=${() => setLook({ ...look, pin: null })} />
-          <${NextPanel} next=${next} trace=${trace} go=${go} taken=${at < trace.rows - 1 ? trace.steps[at] : null} select=${() => go(at + 1)} take=${hasServer ? (event) => takeBranch(page, event) : null} />
+          ${!trace.observed && html`<${NextPanel} next=${next} trace=${trace} go=${go} taken=${at < trace.rows - 1 ? trace.steps[at] : null} select=${() => go(at + 1)} take=${hasServer ? (event) => takeBranch(page, event) : null} />`}
           <${FlightPanel} trace=${trace} view=${view} />
-          <${PropertiesPanel} trace=${trace} view=${view} />
+          ${!trace.observed && html`<${PropertiesPanel} trace=${trace} view=${view} />`}
         </div>
       </div>
     </main>

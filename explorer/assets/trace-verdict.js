@@ -13,6 +13,7 @@ export function Verdict({ trace, page }) {
   return html`<section class=${classes('verdict', kind)}>
     <h1>${trace.witness ? headline(trace, page.go) : sentence(trace.sentence)}</h1>
     ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}It says: ${label(data.statement, 600)}</p>`}
+    ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
     ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
     ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
     <div class="forms"><${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>

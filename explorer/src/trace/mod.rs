@@ -6,6 +6,7 @@
 
 mod build;
 mod messages;
+mod observed;
 mod states;
 
 use std::collections::BTreeMap;
@@ -18,6 +19,7 @@ pub use build::{TraceRequest, minimised, trace};
 pub(crate) use build::{catch_panics, describe_events, hex};
 pub(crate) use messages::Traffic;
 pub use messages::{End, Message};
+pub use observed::{ObservedLine, ObservedRun, observed};
 pub use states::Judged;
 pub(crate) use states::state as state_json;
 

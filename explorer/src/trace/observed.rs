@@ -1,0 +1,125 @@
+//! A run of real servers as a trace. Its steps are lines of their logs, and its states are those with which a model
+//! explains the lines. Such a trace cannot be executed again, minimised or branched.
+
+use std::collections::BTreeMap;
+
+use registry::{EventView, MessageView, SentView, StateView, Vanished};
+use serde_json::json;
+
+use super::messages::Traffic;
+use super::states::{Votes, advance, changed, state};
+use super::{Bounds, KEYFRAME, Lane, Step, Trace};
+use crate::{SCHEMA, Subject};
+
+/// Some lines of the logs of real servers.
+#[derive(Clone, Debug)]
+pub struct ObservedRun {
+    /// Name of the model.
+    pub protocol: String,
+    /// The verdict as a sentence.
+    pub headline: String,
+    /// Further sentences about the verdict.
+    pub details: Vec<String>,
+    /// The state before the first line.
+    pub initial: StateView,
+    /// The lines, in an order in which each message is sent before it is received.
+    pub lines: Vec<ObservedLine>,
+    /// Whether the verdict is a violation, which the last line shows.
+    pub is_violation: bool,
+}
+
+/// A line of a log.
+#[derive(Clone, Debug)]
+pub struct ObservedLine {
+    /// The event of the line, of the kind `deliver` if it receives a message.
+    pub event: EventView,
+    /// The message that the line sends.
+    pub sent: Option<MessageView>,
+    /// The state after the line.
+    pub after: StateView,
+}
+
+/// Returns the trace that shows a run of real servers.
+pub fn observed(run: ObservedRun) -> Trace {
+    let names: Vec<_> = run.initial.actors.iter().map(|actor| actor.name.clone()).collect();
+    let (mut traffic, mut votes) = (Traffic::new(names.clone()), Votes::default());
+    let mut initial = state(&run.initial, traffic.begin(&sent_before(&run.lines)));
+    let (mut current, mut steps, mut keyframes) = (initial.clone(), Vec::new(), BTreeMap::new());
+    let mut latest = vec![None; names.len() + 1];
+    for (index, ObservedLine { event, sent, after }) in run.lines.into_iter().enumerate() {
+        let sent = Vec::from_iter(sent.map(|message| SentView { message, arrives: None }));
+        let (effects, lane) =
+            (traffic.step(index, &event, &sent, &Vanished::default()), traffic.lane(&event.actor));
+        let sending =
+            effects.consumes.and_then(|id| usize::try_from(traffic.messages[id].sent).ok());
+        let before = current.clone();
+        let patch = advance(&mut current, &after, effects.network, &mut votes);
+        if (index + 1).is_multiple_of(KEYFRAME) {
+            keyframes.insert(index + 1, current.clone());
+        }
+        steps.push(Step {
+            lane: Some(lane),
+            label: event.label.clone(),
+            action: event,
+            fingerprint: index.to_string(),
+            changed: changed(&before, &current),
+            patch,
+            sends: effects.sends,
+            consumes: effects.consumes,
+            how: effects.how,
+            causes: sending.into_iter().chain(latest[lane].replace(index)).collect(),
+        });
+    }
+    // Marks the trace for the page. `Trace` cannot get a field for this, because programs construct it.
+    initial["observed"] = json!({ "details": run.details });
+    Trace {
+        schema: SCHEMA,
+        handle: None,
+        subject: Subject {
+            protocol: run.protocol,
+            scope: Some("logs of real servers".to_owned()),
+            ..Subject::default()
+        },
+        flaw: None,
+        bounds: Bounds(Vec::new()),
+        property: None,
+        kind: None,
+        statement: None,
+        sentence: run.headline,
+        witness: None,
+        prefix_steps: 0,
+        violation: run.is_violation.then(|| steps.len() as isize - 1),
+        minimised: false,
+        minimal: None,
+        lanes: names.into_iter().map(|name| Lane { name, client: false }).collect(),
+        view: initial["view"]["kind"].as_str().unwrap_or("none").to_owned(),
+        initial,
+        fingerprint: String::new(),
+        steps,
+        keyframes,
+        messages: traffic.messages,
+        properties: Vec::new(),
+        next: None,
+    }
+}
+
+/// Returns the messages that some line receives, and that no earlier line sends.
+fn sent_before(lines: &[ObservedLine]) -> Vec<MessageView> {
+    let (mut known, mut earlier) = (Vec::new(), Vec::new());
+    for ObservedLine { event, sent, .. } in lines {
+        known.extend(sent.clone());
+        if let (Some(from), Some(message)) = (event.from.clone(), event.message.clone()) {
+            let label = message
+                .as_object()
+                .and_then(|kind| kind.values().next()?.as_str())
+                .unwrap_or_default()
+                .to_owned();
+            let received = MessageView { from, to: event.actor.clone(), message, label };
+            if !known.contains(&received) {
+                known.push(received.clone());
+                earlier.push(received);
+            }
+        }
+    }
+    earlier
+}
