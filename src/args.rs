@@ -71,7 +71,7 @@ pub(crate) enum Verb {
     /// Run clients and faults against a real cluster, and record what the clients see
     #[cfg(feature = "record")]
     Record(RecordArgs),
-    /// Judge a recording of what clients did: is it linearizable, and if not, why
+    /// Judge a recording: is the history of its clients linearizable, and did its servers follow a model
     Validate(ValidateArgs),
     /// Generate a random recording: linearizable by construction, or with one planted violation
     Generate(GenerateArgs),
@@ -254,6 +254,10 @@ pub(crate) struct ValidateArgs {
     /// several at any depth, such as Jepsen's `store`, which are judged separately
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
+    /// Read the files as logs of servers, and hold them against the model of this protocol. A history of clients
+    /// among them is judged as usual
+    #[arg(long, value_name = "PROTOCOL")]
+    pub(crate) protocol: Option<String>,
     /// The object that clients used, for example `register`; `list` shows all objects [default: the object
     /// that the recording names, or else the first one in `list` that has all functions that the clients
     /// called]

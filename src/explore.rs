@@ -67,6 +67,11 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
         no_protocol(args, "the command names no protocol")?;
         return Ok((Opened::Nothing, None));
     };
+    if let Some(protocol) = &args.protocol {
+        no_protocol(args, "the command names logs")?;
+        let plan = validate::Plan::new(context, &args.of_recording(PathBuf::from(what)));
+        return Ok((Opened::Trace(Box::new(validate::servers::open(&plan, protocol)?)), None));
+    }
     if context.registry.iter().any(|protocol| protocol.name() == what) {
         return Ok((protocol(context, args, what)?, None));
     }

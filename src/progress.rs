@@ -114,6 +114,16 @@ pub(crate) fn explaining<T>(work: impl FnOnce() -> T) -> T {
     })
 }
 
+/// Holds logs against a model with `work`, and shows the elapsed time meanwhile.
+pub(crate) fn conforming<T>(work: impl FnOnce() -> T) -> T {
+    with_spinner(work, |elapsed| {
+        format!(
+            "holding the logs against the model for {} s; Ctrl-C ends it early",
+            elapsed.as_secs()
+        )
+    })
+}
+
 /// Simulates a protocol with `work`, and shows the elapsed time meanwhile.
 pub(crate) fn measuring<T>(work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {

@@ -3,6 +3,7 @@
 //!
 //! The options are worked out once, into a [`Plan`]. Five steps follow, each of which takes the plan and the
 //! result of the step before it: `finding`, and for each recording `reading`, `judging`, `reasoning` and `telling`.
+//! With `--protocol`, `servers` holds the logs of servers against a model.
 
 mod finding;
 mod initial_values;
@@ -11,6 +12,7 @@ mod other_conventions;
 mod plan;
 mod reading;
 mod reasoning;
+pub(crate) mod servers;
 mod telling;
 
 use std::sync::atomic::Ordering;
@@ -20,7 +22,7 @@ use traces::directory::RecordingFiles;
 
 use crate::args::ValidateArgs;
 use crate::command_context::Context;
-use crate::error::{Exit, Failure};
+use crate::error::{Exit, Failure, Kind};
 use crate::files::ResultFile;
 use crate::{files, interrupt, junit, output};
 pub(crate) use plan::Plan;
@@ -35,8 +37,21 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
         (&plan.junit, ResultFile::Junit),
     ])?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
-    let Verdicts { exit, text, cases } = judge_all(&plan)?;
+    let advised = |failure: Failure| match servers::advice(&plan.paths) {
+        Some(advice) if failure.kind == Kind::File => failure.hint(advice),
+        _ => failure,
+    };
+    let Verdicts { exit, text, cases } = match &args.protocol {
+        Some(protocol) => servers::judge_all(&plan, protocol)?,
+        None => judge_all(&plan).map_err(advised)?,
+    };
     output::print(&text)?;
+    if exit == Exit::Violated
+        && args.protocol.is_none()
+        && plan.paths.iter().all(|path| path.is_dir())
+    {
+        servers::advice(&plan.paths).inspect(|advice| output::note(advice));
+    }
     if let Some(path) = &plan.junit {
         // The verdict is already printed. The failure is only reported, and does not replace the verdict.
         if let Err(failure) = junit::write(path, &output::junit::recordings(cases)) {
@@ -79,7 +94,6 @@ fn judge_one(plan: &Plan<'_>, files: &RecordingFiles, is_brief: bool) -> Result<
 pub(crate) fn open(
     plan: &Plan<'_>,
 ) -> Result<(explorer::HistoryView, explorer::Recording), Failure> {
-    use crate::error::Kind;
     let found = finding::find(plan)?;
     let files = finding::only(&found, "only one recording can be opened")?;
     let history = match reading::read(plan, files)? {

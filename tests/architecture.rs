@@ -12,12 +12,13 @@ use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by the names of their folders. `src` is the command
 /// line. A new crate needs an entry here.
-const MAY_KNOW: [(&str, &[&str]); 13] = [
+const MAY_KNOW: [(&str, &[&str]); 14] = [
     (
         "src",
         &[
             "bench",
             "bench/comparisons",
+            "conformance",
             "explorer",
             "recorder",
             "models",
@@ -36,6 +37,8 @@ const MAY_KNOW: [(&str, &[&str]); 13] = [
     ("bench/stateright", &["bench", "checker"]),
     // `explorer` depends on `models` only in its tests.
     ("explorer", &["models", "registry", "checker", "histories", "traces"]),
+    // `conformance` depends on `checker` only in its tests.
+    ("conformance", &["models", "checker", "traces"]),
     ("models", &["registry", "checker", "histories", "traces"]),
     ("registry", &["checker"]),
     ("checker", &["histories", "traces"]),
@@ -61,11 +64,12 @@ const KNOW_STATERIGHT: [&str; 8] = [
 ];
 
 /// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 10] = [
+const SILENT: [&str; 11] = [
     "bench",
     "bench/comparisons",
     "bench/stateright",
     "checker",
+    "conformance",
     "explorer",
     "histories",
     "models",
@@ -157,7 +161,7 @@ fn crates_depend_on_each_other_only_in_the_allowed_direction() {
     }
     let rule = "crates depend on each other in this direction only: \
                 src → models, explorer, bench → registry → checker → histories → traces; \
-                recorder → traces";
+                src → conformance → models; recorder → traces";
     assert_none(rule, &wrong);
 }
 
@@ -335,7 +339,10 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
         // A recorded system may have the same name as its protocol. Only the files of that system contain the
         // name.
         let is_system = source.path.starts_with("recorder/src/systems/");
-        if source.path.starts_with("models/src/protocols/") || is_figure || is_system {
+        let is_own = ["models/src/protocols/", "conformance/src/protocols/"]
+            .iter()
+            .any(|folder| source.path.starts_with(folder));
+        if is_own || is_figure || is_system {
             continue;
         }
         for (index, line) in source.text.lines().enumerate() {
@@ -347,7 +354,7 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
             }
         }
     }
-    let rule = "a protocol is named only in models/src/protocols, in the list in models/src/lib.rs and in bench";
+    let rule = "a protocol is named only in the folders `protocols`, in the list in models/src/lib.rs and in bench";
     assert_none(rule, &wrong);
 }
 

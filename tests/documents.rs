@@ -56,6 +56,8 @@ printed! {
     check_your_system_prints_what_it_shows: "docs/check-your-system.md",
     first_protocol_prints_what_it_shows: "docs/first-protocol.md",
     json_prints_what_it_shows: "docs/json.md",
+    server_logs_print_what_they_show: "docs/server-logs.md",
+    server_log_formats_print_what_they_show: "docs/server-log-formats.md",
     tour_prints_what_it_shows: "docs/tour.md",
     verdicts_print_what_they_show: "docs/verdicts.md",
     protocols_print_what_they_show: "docs/protocols/README.md",
@@ -301,7 +303,10 @@ fn every_option_is_in_the_reference_of_the_command_line() {
 #[test]
 fn every_json_field_is_in_the_reference() {
     let read = |name| std::fs::read_to_string(root().join(name)).expect("the page");
-    let page = read("docs/json.md") + &read("docs/json-of-recordings.md");
+    let page = ["docs/json.md", "docs/json-of-recordings.md", "docs/server-log-formats.md"]
+        .map(read)
+        .concat();
+    let logs = |name| root().join("conformance/data").join(name).display().to_string();
     let known: BTreeSet<&str> = page.split('`').skip(1).step_by(2).collect();
     let recording = root().join("traces/data/stale-read.jsonl").display().to_string();
     let mut wrong = BTreeSet::new();
@@ -311,6 +316,8 @@ fn every_json_field_is_in_the_reference() {
         &["measure", "gossip", "--published", "--runs", "3"],
         &["list"],
         &["validate", &recording],
+        &["validate", "--protocol", "raft", &logs("etcd-cut-off-member")],
+        &["validate", "--protocol", "raft", &logs("raft-rs-vote-not-persisted.ndjson.gz")],
         &["record", "raft-rs", "--seconds", "2", "--validate"],
         &["bench", "--quick", "--only", "stateright-paxos", "--only", "register-small"],
     ] {

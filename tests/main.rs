@@ -23,5 +23,6 @@ mod recordings;
 mod recordings_end;
 mod recordings_of_other_tools;
 mod released;
+mod server_logs;
 mod transcripts;
 mod validate;

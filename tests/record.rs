@@ -207,6 +207,18 @@ fn recorded_demonstrations_have_their_verdicts() {
 
 // ---- With real servers -------------------------------------------------------------------------
 
+/// Checks that the servers of a recording did what the model of Raft allows.
+fn assert_servers_conform(run: &Path) {
+    let arguments =
+        ["validate", "--protocol", "raft", run.to_str().expect("a path"), "--format", "json"];
+    let (_, report) = json(&quorate(), &arguments);
+    let logs = report["logs"].as_array().expect("logs");
+    assert!(
+        logs[0]["verdict"] == "conforms" && logs.iter().all(|log| log["verdict"] != "refused"),
+        "{report}"
+    );
+}
+
 /// Records a demonstration until it has the expected verdict, with up to six seeds. Real servers behave
 /// differently in each run, so a fault can fail to cause a violation, and a busy machine can record too
 /// little. But a demonstration that should be linearizable must never violate linearizability.
@@ -218,7 +230,11 @@ fn assert_demonstration(system: &str, (demo, seconds, verdict): (&str, &str, &st
     for seed in ["1", "2", "3", "4", "5", "6"] {
         let arguments =
             [system, "--demo", demo, "--seconds", seconds, "--seed", seed, "--validate"];
-        report = record(&arguments).1;
+        let directory;
+        (_, report, directory) = record(&arguments);
+        if system == "etcd" {
+            assert_servers_conform(&directory.path().join("run"));
+        }
         assert!(report["operations"].as_u64().is_some(), "{system} {demo}: {report}");
         let found = &report["validation"]["verdict"];
         assert!(verdict != "linearizable" || found != "not-linearizable", "{demo}: {report}");

@@ -60,3 +60,17 @@ pub fn schedule(bytes: &[u8]) {
     let again: recorder::Schedule = serde_json::from_slice(&written).expect("we wrote it");
     assert_eq!(again, schedule);
 }
+
+/// Judges a file as the log of servers of each protocol.
+#[cfg(feature = "all")]
+pub fn server_logs(bytes: &[u8]) {
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    std::fs::write(&file, bytes).expect("room for the file");
+    for protocol in conformance::PROTOCOLS {
+        let Ok(found) = protocol.find(&[file.path().to_owned()]) else { continue };
+        for report in protocol.judge(&found, &conformance::Options::default()).unwrap_or_default() {
+            let is_explained = report.explained == report.lines;
+            assert!(is_explained || report.verdict != conformance::Verdict::Conforms);
+        }
+    }
+}

@@ -15,6 +15,7 @@ pub struct Prepared<'a> {
     system: &'a dyn System,
     plan: &'a Plan,
     directory: PathBuf,
+    keeps_server_logs: bool,
 }
 
 /// Checks that a system can be recorded as planned, and creates the directory, which must be empty or not
@@ -33,24 +34,35 @@ pub fn prepare<'a>(
         system.check_installed()?;
     }
     make_directory(directory)?;
-    Ok(Prepared { system, plan, directory: directory.to_owned() })
+    Ok(Prepared { system, plan, directory: directory.to_owned(), keeps_server_logs: true })
 }
 
 impl Prepared<'_> {
+    /// Leaves out the log of a simulated cluster's servers, which takes as long to write as all the rest.
+    #[must_use]
+    pub fn without_server_logs(self) -> Self {
+        Prepared { keeps_server_logs: false, ..self }
+    }
+
     /// Runs the recording. Starts a cluster first, unless the plan names one that already runs.
     ///
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
     pub fn record(self, watch: &Arc<Watch>) -> Result<Recorded, Error> {
-        let Prepared { system, plan, directory } = self;
+        let Prepared { system, plan, directory, keeps_server_logs } = self;
         let began = Instant::now();
         let description = RunDescription::of(system.name(), system.is_embedded(), plan, &directory);
         description.write()?;
         plan.schedule.write(&directory.join(SCHEDULE))?;
         let is_buffered = system.is_embedded();
         let journal = Journal::open(&directory, plan.object, system.failed_cas(), is_buffered)?;
-        let output =
-            Output { directory: directory.clone(), journal, description, watch: watch.clone() };
+        let output = Output {
+            directory: directory.clone(),
+            journal,
+            description,
+            keeps_server_logs,
+            watch: watch.clone(),
+        };
         let ran = system.record(plan, &output);
         output.journal.finish(&directory)?;
         let ran = ran.inspect_err(|error| {

@@ -39,6 +39,11 @@ pub trait System: Sync {
     /// proves nothing.
     fn failed_cas(&self) -> &'static str;
 
+    /// Returns the name of the model against which the logs in a recording of this system can be held, if any.
+    fn protocol(&self) -> Option<&'static str> {
+        None
+    }
+
     /// Returns whether the cluster is simulated inside this process. Time is virtual then, so the same seed
     /// always gives the same recording.
     fn is_embedded(&self) -> bool {
@@ -76,6 +81,8 @@ pub struct Output {
     pub journal: Journal,
     /// Contents of `run.json` so far.
     pub(crate) description: RunDescription,
+    /// Whether a simulated cluster writes down what its servers do.
+    pub(crate) keeps_server_logs: bool,
     /// Progress of the recording, and the switch that stops it.
     pub watch: Arc<Watch>,
 }

@@ -26,6 +26,9 @@ pub(crate) struct ExploreArgs {
     /// Switch on a seeded bug, which is a deliberate mistake in the protocol
     #[arg(long, value_name = "BUG")]
     pub(crate) bug: Option<String>,
+    /// Read the file or directory as logs of servers, and hold them against the model of this protocol
+    #[arg(long, value_name = "PROTOCOL", requires = "what")]
+    pub(crate) protocol: Option<String>,
     /// The object that the clients of a recording used [default: the object that the recording names, or else
     /// the first one in `list` that has all functions that the clients called]
     #[arg(long, value_name = "OBJECT")]

@@ -10,7 +10,7 @@ use super::check;
 use super::check_result_data::CheckRun;
 use super::check_scope_all;
 use super::counterexample::{self, ShownPath};
-use super::validate::{Text, Validated};
+use super::validate::{ServerLogs, Text, Validated};
 use crate::error::Failure;
 
 /// Width of lines in columns. A report is written to a file, so there is no terminal that decides it.
@@ -109,6 +109,20 @@ pub(crate) fn recording(validated: &Validated<'_>) -> TestCase {
     if kind.is_none() && !text.remarks.is_empty() {
         case.set_system_out(text.whole);
     }
+    case
+}
+
+/// Returns the test case for the logs of servers in one format.
+pub(crate) fn server_logs(logs: &ServerLogs<'_>, report: &conformance::Report) -> TestCase {
+    let of = |kind, name| problem(kind, name, &logs.headline(report), &logs.whole(report));
+    let status = match report.verdict {
+        conformance::Verdict::Conforms => TestCaseStatus::success(),
+        conformance::Verdict::Refused => of(NonSuccessKind::Failure, "violated"),
+        _ if logs.reports.iter().any(|other| other.unknown.is_none()) => TestCaseStatus::skipped(),
+        _ => of(NonSuccessKind::Error, "unknown"),
+    };
+    let mut case = TestCase::new(logs.name(), status);
+    case.set_classname(format!("{}.{}", logs.protocol, report.format)).set_time(logs.took);
     case
 }
 

@@ -134,10 +134,13 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
         Some(report) => format!("{text}\n{report}"),
         None => {
             let place = shell_word(&place.to_string());
-            text + &format!(
-                "\n{BOLD}To judge it:{BOLD:#}\n  {} validate {place}\n",
-                context.program()
-            )
+            let command = format!("{} validate", context.program());
+            text += &format!("\n{BOLD}To judge it:{BOLD:#}\n  {command} {place}\n");
+            if let Some(protocol) = system.protocol().filter(|_| plan.endpoints.is_empty()) {
+                text += &format!("\n{BOLD}To judge what its servers did, too:{BOLD:#}\n");
+                text += &format!("  {command} --protocol {protocol} {place}\n");
+            }
+            text
         }
     }
 }

@@ -1,14 +1,20 @@
 //! The reports of `validate`, as text and as JSON.
 
+mod joined;
 mod json;
 mod remarks;
+mod server_logs;
+mod server_logs_page;
 mod several;
 mod text;
 mod validated;
 mod violation;
 
+pub(crate) use joined::Joined;
 pub(crate) use json::{nothing_read, witness};
 pub(crate) use remarks::{NilReads, OtherConventions, Remarks, Undone, warnings};
+pub(crate) use server_logs::ServerLogs;
+pub(crate) use server_logs_page::page;
 pub(crate) use several::{LeftOut, MOST_IN_FULL, Printed, Several};
 pub(crate) use text::Text;
 pub(crate) use validated::Validated;

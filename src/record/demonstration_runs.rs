@@ -89,7 +89,7 @@ fn repeat(
         let watch = Arc::new(Watch::default());
         let directory = folder.path().join("recording");
         let recorded = progress::with_bar_only(interrupted, &watch, &plan, || {
-            recorder::record(system, &plan, &directory, &watch)
+            recorder::prepare(system, &plan, &directory)?.without_server_logs().record(&watch)
         })?;
         if recorded.is_interrupted {
             break;

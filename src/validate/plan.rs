@@ -25,6 +25,7 @@ const LEAST_EXPLAIN_TIME: Duration = Duration::from_millis(300);
 const BYTES_PER_OPERATION: u64 = 160;
 
 /// Everything that the steps of `validate` need to know of the command line.
+#[derive(Clone)]
 pub(crate) struct Plan<'a> {
     pub(super) context: &'a Context,
     /// Lets Ctrl-C end the work, and shows its progress.
@@ -42,8 +43,8 @@ pub(crate) struct Plan<'a> {
     pub(super) time_limit: Option<Duration>,
     /// Maximum memory of the process in bytes: the user's limit, or the default.
     pub(super) memory_limit: Option<u64>,
-    has_own_memory_limit: bool,
-    explain_time: Option<Duration>,
+    pub(super) has_own_memory_limit: bool,
+    pub(super) explain_time: Option<Duration>,
     pub(super) format: Format,
     pub(super) witness: Option<PathBuf>,
     pub(super) report: Option<PathBuf>,

@@ -161,11 +161,17 @@ pub fn matches(expected: &[String], found: &[&str]) -> bool {
 /// Copies the files that commands in documents read, to the same relative paths as in the repository.
 fn copy_recordings(directory: &Path) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    for folder in ["traces/data", "examples"] {
-        std::fs::create_dir_all(directory.join(folder)).expect("a folder");
-        for file in std::fs::read_dir(root.join(folder)).expect("a folder of ours") {
-            let name = Path::new(folder).join(file.expect("a file").file_name());
-            std::fs::copy(root.join(&name), directory.join(&name)).expect("a copy");
+    let mut folders =
+        Vec::from(["traces/data", "conformance/data", "examples"].map(std::path::PathBuf::from));
+    while let Some(folder) = folders.pop() {
+        std::fs::create_dir_all(directory.join(&folder)).expect("a folder");
+        for file in std::fs::read_dir(root.join(&folder)).expect("a folder of ours") {
+            let name = folder.join(file.expect("a file").file_name());
+            if root.join(&name).is_dir() {
+                folders.push(name);
+            } else {
+                std::fs::copy(root.join(&name), directory.join(&name)).expect("a copy");
+            }
         }
     }
 }

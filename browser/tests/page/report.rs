@@ -115,3 +115,29 @@ fn a_history_shows_linearization_points_pending_operations_and_faults() {
         assert_no_errors(browser, "file:", None).await;
     });
 }
+
+#[test]
+fn a_report_on_logs_of_servers_opens_at_the_refused_line() {
+    with_browser(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let log = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../conformance/data/raft-rs-vote-not-persisted.ndjson.gz"
+        );
+        open(
+            browser,
+            folder.path(),
+            &report(folder.path(), &["validate", "--protocol", "raft", log]),
+        )
+        .await;
+        browser
+            .until("document.querySelector('.row.now.violation')?.textContent.includes('starts')")
+            .await;
+        browser
+            .until("document.querySelector('.verdict').textContent.includes('first at line 211')")
+            .await;
+        assert_eq!(count(browser, ".next").await, 0, "a real run has no other steps");
+        browser.key(fantoccini::key::Key::Home).await;
+        assert_no_errors(browser, "file:", None).await;
+    });
+}

@@ -6,6 +6,7 @@
 
 mod clients;
 mod fault_injection;
+mod kept_logs;
 pub(crate) mod network;
 pub(crate) mod process;
 mod readmission;
@@ -47,6 +48,11 @@ pub(crate) trait Server: System {
     /// Chooses ports, opens proxies, and writes the configuration files of the nodes. Returns the command and
     /// the client address of each node.
     fn members(&self, layout: &mut Layout<'_>) -> Result<Vec<Member>, Error>;
+
+    /// Returns the folder within the data of a node that has its write-ahead log, if recordings keep that log.
+    fn write_ahead_log(&self) -> Option<&'static str> {
+        None
+    }
 
     /// Creates the files that a node needs before each start, also after its data was deleted.
     fn before_start(&self, directory: &Path) -> std::io::Result<()> {
@@ -417,6 +423,7 @@ fn try_start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluste
     let mut cluster =
         Cluster { nodes: nodes.collect(), endpoints, network, keep_data: plan.keep_data };
     for node in &mut cluster.nodes {
+        node.write_ahead_log = server.write_ahead_log();
         node.start()?;
     }
     await_ready(server, output, &mut cluster)?;

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
+use super::kept_logs::keep;
 use crate::Error;
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
@@ -41,6 +42,8 @@ pub(crate) struct Node {
     pub(crate) name: String,
     pub(crate) command: Vec<String>,
     pub(crate) directory: PathBuf,
+    /// Folder within the data whose files are kept when the data is deleted.
+    pub(crate) write_ahead_log: Option<&'static str>,
     running: Option<Running>,
 }
 
@@ -54,7 +57,7 @@ struct Running {
 
 impl Node {
     pub(crate) fn new(name: String, command: Vec<String>, directory: PathBuf) -> Node {
-        Node { name, command, directory, running: None }
+        Node { name, command, directory, write_ahead_log: None, running: None }
     }
 
     /// Returns the directory with the data of the node whose files are in `directory`.
@@ -125,10 +128,12 @@ impl Node {
         }
     }
 
-    /// Deletes the data of the node.
+    /// Deletes the data of the node, apart from a copy of its write-ahead log.
     pub(crate) fn wipe(&self) -> std::io::Result<()> {
         let data = Node::data(&self.directory);
-        if data.exists() { std::fs::remove_dir_all(data) } else { Ok(()) }
+        let kept =
+            self.write_ahead_log.map_or(Ok(()), |folder| keep(&data.join(folder), &self.directory));
+        if data.exists() { std::fs::remove_dir_all(data).and(kept) } else { Ok(()) }
     }
 
     /// Returns an error that says what is wrong with the node, and shows the end of its log.

@@ -110,6 +110,10 @@ impl System for Etcd {
         "observed"
     }
 
+    fn protocol(&self) -> Option<&'static str> {
+        Some("raft")
+    }
+
     fn check_installed(&self) -> Result<(), Error> {
         match printed(PROGRAM, &["--version"]) {
             Some(_) => Ok(()),
@@ -182,6 +186,10 @@ impl Server for Etcd {
             Member { command: command.map(str::to_owned).to_vec(), endpoint }
         };
         Ok(ports.iter().enumerate().map(member).collect())
+    }
+
+    fn write_ahead_log(&self) -> Option<&'static str> {
+        Some("member/wal")
     }
 
     /// Creates only the parent directory, because etcd creates its data directory itself.

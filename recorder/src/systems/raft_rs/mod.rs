@@ -15,8 +15,10 @@
 
 mod node;
 mod replicated_data;
+mod server_log;
 mod simulation;
 
+use self::server_log::ServerLog;
 use crate::{
     Bug, Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, ReadMode,
     RecordedCluster, RepeatedFault, Sessions, System, Target,
@@ -207,6 +209,10 @@ impl System for RaftRs {
         "observed"
     }
 
+    fn protocol(&self) -> Option<&'static str> {
+        Some("raft")
+    }
+
     fn is_embedded(&self) -> bool {
         true
     }
@@ -221,7 +227,15 @@ impl System for RaftRs {
 
     fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error> {
         let bug = plan.bug.and_then(|bug| SEEDED_BUGS.iter().find(|(name, _)| *name == bug));
-        simulation::run(plan, bug.map(|(_, bug)| *bug), output);
+        let path = output.directory.join(server_log::FILE);
+        let failed = |error| Error::file(&path, format!("cannot be written: {error}"));
+        let log = if output.keeps_server_logs {
+            ServerLog::create(&path).map_err(failed)?
+        } else {
+            ServerLog::default()
+        };
+        simulation::run(plan, bug.map(|(_, bug)| *bug), output, &log);
+        log.finish().map_err(failed)?;
         Ok(RecordedCluster { version: "raft 0.7".to_owned(), ..RecordedCluster::default() })
     }
 }

@@ -11,6 +11,7 @@ use raft::{Config, RawNode, StateRole, Storage};
 
 use super::SeededBug;
 use super::replicated_data::ReplicatedData;
+use super::server_log::ServerLog;
 use crate::{Outcome, Request};
 
 /// Range of the election time-out in ticks, without its end. A node begins an election if it hears nothing
@@ -47,6 +48,7 @@ pub(super) struct Effects {
 /// A node of the simulated cluster.
 pub(super) struct Node {
     id: u64,
+    pub(super) log: ServerLog,
     bug: Option<SeededBug>,
     /// The running instance of the library, or `None` while the node is down.
     running: Option<RawNode<MemStorage>>,
@@ -75,6 +77,7 @@ impl Node {
         let voters: Vec<u64> = (1..=nodes).collect();
         Node {
             id,
+            log: ServerLog::default(),
             bug,
             running: None,
             disk: MemStorage::new_with_conf_state((voters, vec![])),
@@ -126,7 +129,7 @@ impl Node {
         let disk = self.disk.clone();
         let node =
             guarded(|| RawNode::new(&config, disk, &logger).map_err(|error| error.to_string()));
-        self.running = Some(node??);
+        self.log.state("start", &self.running.insert(node??).raft);
         self.era = (0, StateRole::Follower);
         self.draw_election();
         Ok(())
@@ -134,7 +137,9 @@ impl Node {
 
     /// Stops the node, which loses everything that is not on its disk.
     pub(super) fn crash(&mut self, now: u64) {
-        self.running = None;
+        if self.running.take().is_some() {
+            self.log.crash(self.id);
+        }
         self.data = ReplicatedData::default();
         self.applied = 0;
         self.waiting.clear();
@@ -212,7 +217,10 @@ impl Node {
             Input::Tick => drop(node.tick()),
             // Ignores an error. A message that the library refuses has no effect, like a message that was
             // lost.
-            Input::Message(message) => drop(node.step(message)),
+            Input::Message(message) => {
+                self.log.receive(&message);
+                drop(node.step(message));
+            }
             // If the change is refused, the simulation proposes it again later.
             Input::Change(change) => drop(node.propose_conf_change(vec![], change)),
             Input::Operation { id, reused_context } => {
@@ -258,6 +266,11 @@ impl Node {
     fn settle(&mut self, requests: &[Request], now: u64, effects: &mut Effects) {
         while let Some(node) = self.running.as_mut().filter(|node| node.has_ready()) {
             let mut ready = node.ready();
+            let is_written = !ready.entries().is_empty() || ready.hs().is_some();
+            if is_written || ready.ss().is_some() {
+                self.log.state(if is_written { "persist" } else { "state" }, &node.raft);
+                self.log.stored_changes(self.id, ready.entries());
+            }
             let mut messages = ready.take_messages();
             let mut committed = ready.take_committed_entries();
             if !ready.entries().is_empty() {
@@ -281,11 +294,13 @@ impl Node {
             let mut light = node.advance(ready);
             if let Some(commit) = light.commit_index() {
                 self.disk.wl().mut_hard_state().commit = commit;
+                self.log.state("state", &node.raft);
             }
             messages.extend(light.take_messages());
             committed.extend(light.take_committed_entries());
             node.advance_apply();
             effects.has_voted |= messages.iter().any(is_granted_vote);
+            messages.iter().for_each(|message| self.log.send(message));
             effects.messages.extend(messages);
             for state in read_states {
                 let context = number(&state.request_ctx);

@@ -9,6 +9,7 @@ use std::collections::BinaryHeap;
 use raft::eraftpb::Message;
 
 use super::node::{Effects, Input, Node};
+use super::server_log::ServerLog;
 use super::{REUSED_CONTEXT, SeededBug};
 use crate::fault_schedule::{Moment, Step, named, resolve};
 use crate::journal::Called;
@@ -141,8 +142,9 @@ struct Simulation<'a> {
 }
 
 /// Runs the simulation to its end, or until the recording is stopped.
-pub(super) fn run(plan: &Plan, bug: Option<SeededBug>, output: &Output) {
+pub(super) fn run(plan: &Plan, bug: Option<SeededBug>, output: &Output, log: &ServerLog) {
     let mut simulation = Simulation::new(plan, bug, output);
+    simulation.nodes.iter_mut().for_each(|node| node.log = log.clone());
     simulation.begin();
     let mut count = 0_u32;
     while let Some((at, event)) = simulation.take() {
@@ -150,6 +152,7 @@ pub(super) fn run(plan: &Plan, bug: Option<SeededBug>, output: &Output) {
             break;
         }
         simulation.now = at;
+        log.set_time(at);
         simulation.happen(event);
         count = count.wrapping_add(1);
         if count.is_multiple_of(1024) {

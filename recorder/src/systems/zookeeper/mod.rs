@@ -125,6 +125,10 @@ impl System for ZooKeeper {
         "absent"
     }
 
+    fn protocol(&self) -> Option<&'static str> {
+        Some("zab")
+    }
+
     fn check_installed(&self) -> Result<(), Error> {
         let missing = |what: String| {
             Err(Error::Missing {

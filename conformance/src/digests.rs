@@ -1,0 +1,33 @@
+//! Compares the payloads of entries. Two entries with the same term and index must have the same payload, of which
+//! only a digest of four bytes is kept.
+
+use std::hash::Hasher;
+
+use rustc_hash::{FxHashMap, FxHasher};
+
+/// Number of consecutive entries whose digests are stored together.
+const BUCKET: u64 = 16;
+
+/// Returns the digest of a payload, which is never 0.
+pub(crate) fn digest(payload: &[u8]) -> u32 {
+    let mut hasher = FxHasher::default();
+    hasher.write(payload);
+    let hash = hasher.finish();
+    ((hash >> 32) as u32 ^ hash as u32).max(1)
+}
+
+/// The first digest that was seen for each term and index; 0 where none was seen.
+#[derive(Default)]
+pub(crate) struct Digests(FxHashMap<(u64, u64), [u32; BUCKET as usize]>);
+
+impl Digests {
+    /// Returns whether an entry has the same digest as in earlier lines, and remembers a new digest.
+    pub(crate) fn agrees(&mut self, term: u64, index: u64, digest: u32) -> bool {
+        let known =
+            &mut self.0.entry((term, index / BUCKET)).or_default()[(index % BUCKET) as usize];
+        if *known == 0 {
+            *known = digest;
+        }
+        *known == digest
+    }
+}

@@ -1,0 +1,94 @@
+//! Finds the files that a user means, and opens them as text or as bytes, as often as necessary.
+
+use std::io::{BufRead, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+use flate2::read::MultiGzDecoder;
+use tempfile::{NamedTempFile, TempPath};
+use traces::{Source, TextLines};
+
+use crate::error::Error;
+
+/// A file that may contain a log.
+#[derive(Debug)]
+pub struct File {
+    /// Name for messages: the path as the user gave it.
+    pub name: String,
+    /// Path from which the file can be read.
+    pub path: PathBuf,
+    /// Whether the user named this file, and not only its directory.
+    pub is_named: bool,
+    /// Copy of a stream, such as standard input, which can be read only once.
+    _copy: Option<TempPath>,
+}
+
+impl File {
+    /// Opens the file as text.
+    ///
+    /// # Errors
+    /// The file cannot be read.
+    pub fn text(&self) -> Result<TextLines, Error> {
+        Ok(TextLines::new(Source::new(&self.name, self.open()?))?)
+    }
+
+    /// Opens the file as bytes, which are decompressed if they begin as gzip does.
+    ///
+    /// # Errors
+    /// The file cannot be read.
+    pub fn bytes(&self) -> Result<Box<dyn Read>, Error> {
+        let mut reader = BufReader::with_capacity(1 << 16, self.open()?);
+        let first = reader.fill_buf().map_err(|error| Error::unreadable(&self.name, &error))?;
+        Ok(match first.starts_with(&[0x1f, 0x8b]) {
+            true => Box::new(BufReader::with_capacity(1 << 16, MultiGzDecoder::new(reader))),
+            false => Box::new(reader),
+        })
+    }
+
+    fn open(&self) -> Result<std::fs::File, Error> {
+        std::fs::File::open(&self.path).map_err(|error| Error::unreadable(&self.name, &error))
+    }
+
+    fn at(path: &Path, is_named: bool) -> File {
+        File { name: path.display().to_string(), path: path.to_owned(), is_named, _copy: None }
+    }
+
+    fn copied(name: String, mut stream: impl Read) -> Result<File, Error> {
+        let mut copy = NamedTempFile::new()?;
+        std::io::copy(&mut stream, &mut copy).map_err(|error| Error::unreadable(&name, &error))?;
+        let copy = copy.into_temp_path();
+        Ok(File { name, path: copy.to_path_buf(), is_named: true, _copy: Some(copy) })
+    }
+}
+
+/// Returns the files at these paths and in these directories, each of them once. The order depends only on their
+/// names, so that the order of the arguments has no effect on a verdict. `-` stands for standard input.
+pub(crate) fn find(paths: &[PathBuf]) -> Result<Vec<File>, Error> {
+    let mut files = Vec::new();
+    for path in paths {
+        if path == Path::new("-") {
+            files.push(File::copied("standard input".to_owned(), std::io::stdin())?);
+            continue;
+        }
+        let file = File::at(path, true);
+        let kind =
+            std::fs::metadata(path).map_err(|error| Error::unreadable(&file.name, &error))?;
+        if kind.is_file() {
+            files.push(file);
+        } else if kind.is_dir() {
+            for entry in walkdir::WalkDir::new(path) {
+                let entry = entry.map_err(|error| Error::unreadable(&file.name, &error.into()))?;
+                // `._` begins the names of the files in which macOS keeps attributes.
+                let is_hidden = entry.file_name().to_string_lossy().starts_with("._");
+                if entry.path().is_file() && !is_hidden {
+                    files.push(File::at(entry.path(), false));
+                }
+            }
+        } else {
+            files.push(File::copied(file.name.clone(), file.open()?)?);
+        }
+    }
+    files.sort_by(|one, other| (&one.name, other.is_named).cmp(&(&other.name, one.is_named)));
+    let mut known = std::collections::HashSet::new();
+    files.retain(|file| known.insert(file.path.canonicalize().unwrap_or(file.path.clone())));
+    Ok(files)
+}

@@ -1,0 +1,213 @@
+//! The logs of one cluster in one format: how a format is declared, and where its reader puts the lines.
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::error::Error;
+use crate::files::File;
+use crate::servers::{Names, Server, Servers};
+use crate::spool::{Place, Spool};
+
+/// Tells long work whether to stop.
+pub type Stop<'a> = &'a (dyn Fn() -> bool + Sync);
+
+/// Number of lines between two calls of [`Stop`].
+pub(crate) const LINES_BETWEEN_STOPS: u64 = 4096;
+
+/// Greatest term or index that a log may contain, so that sums of them cannot overflow.
+pub(crate) const GREATEST_NUMBER: u64 = 1 << 56;
+
+/// Finds the index of the entry that made each version of the replicated data. Returns them by version.
+pub type Versions = fn(&[&File]) -> Result<Vec<u64>, Error>;
+
+/// A format of logs, whose reader makes lines of the type `L`.
+pub struct Format<L> {
+    /// Name of the format in reports.
+    pub name: &'static str,
+    /// Word for one part of a file: `line` or `record`.
+    pub unit: &'static str,
+    /// Recognises a file by its first bytes, and by its beginning as text.
+    pub recognises: fn(&[u8], &str) -> bool,
+    /// Reads all files of this format.
+    pub read: fn(&[&File], &mut Logs<'_, L>) -> Result<(), Error>,
+    /// Translates the versions that clients see. `None` if they are indices of entries.
+    pub versions: Option<Versions>,
+}
+
+/// The log of one server.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ServerLog {
+    pub(crate) lines: u64,
+    /// Numbers of the files that contain the lines.
+    pub(crate) files: Vec<u32>,
+}
+
+/// The lines of all servers, and facts about their files.
+pub struct Logs<'a, L> {
+    /// Names of the servers, including those that have no log.
+    pub names: Names,
+    pub(crate) spool: Spool<L>,
+    pub(crate) files: Vec<String>,
+    pub(crate) servers: Vec<ServerLog>,
+    /// Number of lines that say nothing about the protocol.
+    pub(crate) skipped: u64,
+    /// Remarks of the reader for the user.
+    pub(crate) notes: Vec<String>,
+    /// Number of lines whose server is not that of the line before.
+    switches: u64,
+    latest: Option<Server>,
+    calls: u64,
+    stop: Stop<'a>,
+}
+
+impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
+    pub(crate) fn new(stop: Stop<'a>) -> Logs<'a, L> {
+        Logs {
+            names: Names::default(),
+            spool: Spool::new(),
+            files: Vec::new(),
+            servers: Vec::new(),
+            skipped: 0,
+            notes: Vec::new(),
+            switches: 0,
+            latest: None,
+            calls: 0,
+            stop,
+        }
+    }
+
+    /// Begins to read a file, and returns the place before its first line.
+    pub fn begin(&mut self, file: &File) -> Place {
+        self.files.push(file.name.clone());
+        Place { file: self.files.len() as u32 - 1, line: 0 }
+    }
+
+    /// Appends a line to the log of a server.
+    ///
+    /// # Errors
+    /// The temporary file cannot be written, or the caller has asked to stop.
+    pub fn push(&mut self, server: Server, place: Place, line: &L) -> Result<(), Error> {
+        if self.servers.len() <= usize::from(server) {
+            self.servers.resize(usize::from(server) + 1, ServerLog::default());
+        }
+        let log = &mut self.servers[usize::from(server)];
+        log.lines += 1;
+        if log.files.last() != Some(&place.file) {
+            log.files.push(place.file);
+        }
+        self.switches += u64::from(self.latest.replace(server).is_some_and(|last| last != server));
+        self.spool.push(server, place, line)?;
+        self.check_stop()
+    }
+
+    /// Counts a line that says nothing about the protocol.
+    ///
+    /// # Errors
+    /// The caller has asked to stop.
+    pub fn skip(&mut self) -> Result<(), Error> {
+        self.skipped += 1;
+        self.check_stop()
+    }
+
+    /// Adds a remark for the user.
+    pub fn note(&mut self, note: String) {
+        self.notes.push(note);
+    }
+
+    /// Calls `read` for each line of a text file that is not blank. `read` returns whether the line was about the
+    /// protocol, or a description of its mistake. A wrong last line without a line break is left out with a note,
+    /// because a server that is killed leaves such a line.
+    ///
+    /// # Errors
+    /// The file cannot be read, or `read` has found a mistake.
+    pub fn each_line(
+        &mut self,
+        file: &File,
+        mut read: impl FnMut(&mut Self, Place, &str) -> Result<bool, Mistake>,
+    ) -> Result<(), Error> {
+        let (mut lines, start) = (file.text()?, self.begin(file));
+        while let Some((line, text, is_whole)) = lines.next_line()? {
+            let text = text.trim_ascii();
+            if text.is_empty() {
+                continue;
+            }
+            match read(self, Place { line, ..start }, text) {
+                Ok(true) => {}
+                Ok(false) => self.skip()?,
+                Err(Mistake::Unfinished(_)) if !is_whole && line > 1 => {
+                    self.note(format!(
+                        "{}:{line}: the last line is unfinished, and was left out",
+                        file.name
+                    ));
+                }
+                Err(Mistake::Unfinished(problem) | Mistake::InLine(problem)) => {
+                    return Err(Error::at(&file.name, line, problem));
+                }
+                Err(Mistake::Other(error)) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+
+    fn check_stop(&mut self) -> Result<(), Error> {
+        self.calls += 1;
+        let stops = self.calls.is_multiple_of(LINES_BETWEEN_STOPS) && (self.stop)();
+        if stops { Err(Error::Stopped) } else { Ok(()) }
+    }
+
+    /// Returns the servers that have at least one line.
+    pub(crate) fn logged(&self) -> Servers {
+        (0..)
+            .zip(&self.servers)
+            .filter(|(_, log)| log.lines > 0)
+            .map(|(server, _)| server)
+            .collect()
+    }
+
+    /// Returns whether all lines are in one file, in which the servers take turns. The logs then end together, and
+    /// the order of the lines shows which of several refused lines came first.
+    pub(crate) fn is_one_sequence(&self) -> bool {
+        self.files.len() == 1 && self.switches >= self.logged().len() as u64
+    }
+}
+
+/// The reason why a reader refuses a line.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Mistake {
+    /// The line is wrong, as the text describes.
+    InLine(String),
+    /// The line ends too early, as the text describes.
+    Unfinished(String),
+    /// The cause is not in the line.
+    Other(Error),
+}
+
+impl From<String> for Mistake {
+    fn from(problem: String) -> Mistake {
+        Mistake::InLine(problem)
+    }
+}
+
+impl From<Error> for Mistake {
+    fn from(error: Error) -> Mistake {
+        Mistake::Other(error)
+    }
+}
+
+impl From<serde_json::Error> for Mistake {
+    fn from(error: serde_json::Error) -> Mistake {
+        let text = error.to_string();
+        let problem =
+            text.rsplit_once(" at line ").map_or(&*text, |(problem, _)| problem).to_owned();
+        match error.classify() {
+            serde_json::error::Category::Eof => {
+                Mistake::Unfinished(format!("the JSON is unfinished: {problem}"))
+            }
+            serde_json::error::Category::Syntax => {
+                Mistake::InLine(format!("the line is not JSON: {problem}"))
+            }
+            _ => Mistake::InLine(problem),
+        }
+    }
+}

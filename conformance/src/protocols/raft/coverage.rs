@@ -1,0 +1,158 @@
+//! Finds out how much of the model some logs have used: which kinds of steps, and which seeded bugs would have changed
+//! one of these steps.
+
+use models::protocols::raft::single_step::{SeededBug, bug_named};
+use models::registry::Describe;
+
+use super::kernel::{Belief, Disk, Kernel, State, Step, Surroundings, bugs_of};
+use super::line::Message;
+use super::survey::Survey;
+use crate::log_tree::Term;
+use crate::protocol::Usage;
+use crate::report::Action;
+use crate::search::Outbox;
+
+use crate::spool::Place;
+
+/// The kinds of steps that the report counts.
+const ACTIONS: [&str; 10] = [
+    "election timeout",
+    "vote",
+    "become leader",
+    "append",
+    "store entries",
+    "commit",
+    "learn of a commit",
+    "change members",
+    "step down",
+    "restart",
+];
+
+/// Counts for the coverage.
+#[derive(Default)]
+pub(super) struct Tally {
+    /// Whether a server has led other voters than the first ones, although no entry shows the change.
+    pub believes_voters: bool,
+    steps: [u64; ACTIONS.len()],
+    judged_steps: u64,
+    /// Seeded bugs that would have changed a step; `None` if the pass does not look for them.
+    exposed: Option<Vec<(SeededBug, Place)>>,
+    /// The suspected bug, with the number of steps that it would have changed.
+    suspect: Option<(SeededBug, u64)>,
+}
+
+impl Tally {
+    pub(super) fn new(looks_for_bugs: bool, suspect: Option<SeededBug>) -> Tally {
+        Tally {
+            exposed: looks_for_bugs.then(Vec::new),
+            suspect: suspect.map(|bug| (bug, 0)),
+            ..Tally::default()
+        }
+    }
+
+    /// Counts a step. `is_judged` is false in the terms whose messages are believed.
+    pub(super) fn count(&mut self, step: Step, is_judged: bool) {
+        let (action, needs_others) = match step {
+            Step::Timeout(_) => (0, false),
+            Step::Deliver(_, Message::RequestVote { .. }) => (1, true),
+            Step::CountVotes => (2, true),
+            Step::Append(_) => (3, true),
+            Step::Deliver(_, Message::Append { prev, last, .. }) => {
+                (if last > prev { 4 } else { 6 }, true)
+            }
+            Step::Commit(_) => (5, true),
+            Step::Learn(_) => (6, false),
+            Step::Change(_) => (7, true),
+            Step::Resign => (8, false),
+            Step::Restart(..) => (9, false),
+            Step::Deliver(..) | Step::Apply | Step::Believe(..) => return,
+        };
+        self.steps[action] += 1;
+        self.judged_steps += u64::from(is_judged && needs_others);
+    }
+
+    /// Notes the seeded bugs with which a step from a state would have another result.
+    pub(super) fn probe(
+        &mut self,
+        kernel: &mut Kernel,
+        around: Surroundings<'_>,
+        place: Place,
+        (state, step): (State, Step),
+    ) {
+        if state.term <= kernel.belief.term {
+            return;
+        }
+        let step = if let Step::Restart(found, _) = step { Step::Restart(found, 0) } else { step };
+        let mut correct = None;
+        for &bug in bugs_of(step) {
+            let is_new = self
+                .exposed
+                .as_ref()
+                .is_some_and(|exposed| exposed.iter().all(|(known, _)| *known != bug));
+            if !is_new && self.suspect.is_none_or(|(suspect, _)| suspect != bug) {
+                continue;
+            }
+            let flawed_step = match (step, bug) {
+                // These bugs lose the last entry that the server has promised.
+                (
+                    Step::Restart(found, _),
+                    SeededBug::AcknowledgesBeforeSync | SeededBug::CountsItselfBeforeSync,
+                ) => {
+                    let log =
+                        kernel.tree.prefix(state.disk.log, state.disk.log.last.saturating_sub(1));
+                    if log == state.disk.log {
+                        continue;
+                    }
+                    Step::Restart(Disk { log, ..found }, 0)
+                }
+                _ => step,
+            };
+            let mut result = |step, bug| {
+                let mut said = Outbox::new();
+                let after = kernel.play(around, &state, step, bug, &mut said).ok()?;
+                Some((after.role, after.term, after.vote, after.log, after.commit, said))
+            };
+            let flawed = result(flawed_step, Some(bug));
+            if flawed.is_some() && flawed != *correct.get_or_insert_with(|| result(step, None)) {
+                self.exposed.iter_mut().for_each(|exposed| exposed.push((bug, place)));
+                self.suspect.iter_mut().for_each(|(_, occasions)| *occasions += 1);
+            }
+        }
+    }
+
+    pub(super) fn usage(&self, survey: &Survey, belief: &Belief) -> Usage {
+        let first =
+            |name| self.exposed.iter().flatten().find(|(bug, _)| Some(*bug) == bug_named(name));
+        let names = models::protocols::raft::Raft.bugs().iter().map(|bug| bug.name);
+        let is_set_up = belief.term == 1 && !survey.begins_late;
+        let notes = [
+            (belief.term > 0 && !is_set_up).then(|| {
+                format!(
+                    "the logs begin in term {0}; votes and entries up to term {0} were believed",
+                    belief.term
+                )
+            }),
+            (belief.entries_term == Term::MAX).then(|| {
+                "only terms, votes and elections were judged; entries and commits were believed"
+                    .to_owned()
+            }),
+            survey
+                .has_prevotes
+                .then(|| "pre-votes change no variable, and were not judged".to_owned()),
+        ];
+        let doubt = "the voters change, and only entries can show that the old voters have agreed; \
+                     give logs with entries, such as write-ahead logs";
+        Usage {
+            actions: ACTIONS
+                .into_iter()
+                .zip(self.steps)
+                .map(|(name, steps)| Action { name, steps })
+                .collect(),
+            judged_steps: self.judged_steps,
+            occasions: self.suspect.map_or(0, |(_, occasions)| occasions),
+            shown: names.filter_map(|name| Some((name, first(name)?.1))).collect(),
+            notes: notes.into_iter().flatten().collect(),
+            doubt: self.believes_voters.then(|| doubt.to_owned()),
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! Reads the NDJSON that etcd-io/raft writes if it is built with the tag `with_tla`.
+//!
+//! The library writes a line when it queues a message, and `Ready` when it hands its state to the application, which
+//! writes the state to the disk afterwards. The reader therefore takes a `Ready` as written only when the next one comes.
+
+use serde::Deserialize;
+
+use super::super::line::{Change, Entry, Envelope, Event, Line, Message, Role, Seen};
+use super::library_messages::{Fields, envelope};
+use crate::error::Error;
+use crate::event_lines::{Name, Number, servers};
+use crate::files::File;
+use crate::logs::{Logs, Mistake};
+use crate::servers::{Names, Server, Servers};
+use crate::spool::Place;
+
+/// Greatest number of lines of a server that wait for its next `Ready`.
+const MOST_HELD: usize = 1000;
+
+#[derive(Deserialize)]
+struct Logged<'a> {
+    #[serde(borrow)]
+    event: Raw<'a>,
+}
+
+#[derive(Deserialize)]
+struct Raw<'a> {
+    name: &'a str,
+    #[serde(borrow)]
+    nid: Name<'a>,
+    #[serde(borrow)]
+    state: Option<RawState<'a>>,
+    role: Option<&'a str>,
+    log: Option<Number>,
+    #[serde(borrow, default)]
+    conf: Vec<Vec<Name<'a>>>,
+    #[serde(borrow)]
+    msg: Option<RawMessage<'a>>,
+    #[serde(borrow)]
+    prop: Option<Properties<'a>>,
+}
+
+#[derive(Deserialize)]
+struct RawState<'a> {
+    term: Option<Number>,
+    #[serde(borrow)]
+    vote: Option<Name<'a>>,
+    commit: Option<Number>,
+}
+
+#[derive(Deserialize)]
+struct RawMessage<'a> {
+    #[serde(rename = "type")]
+    kind: &'a str,
+    #[serde(borrow)]
+    from: Name<'a>,
+    #[serde(borrow)]
+    to: Name<'a>,
+    term: Number,
+    entries: Number,
+    #[serde(rename = "logTerm")]
+    log_term: Number,
+    index: Number,
+    commit: Number,
+    reject: bool,
+}
+
+#[derive(Deserialize)]
+struct Properties<'a> {
+    #[serde(borrow)]
+    cc: Option<RawChange<'a>>,
+}
+
+#[derive(Deserialize)]
+struct RawChange<'a> {
+    #[serde(borrow, default)]
+    changes: Vec<SingleChange<'a>>,
+    #[serde(borrow)]
+    newconf: Option<Vec<Name<'a>>>,
+}
+
+#[derive(Deserialize)]
+struct SingleChange<'a> {
+    #[serde(borrow)]
+    nid: Name<'a>,
+    action: &'a str,
+}
+
+pub(super) fn recognises(_: &[u8], text: &str) -> bool {
+    let is_event = |line: &str| {
+        line.contains("\"nid\"") && (line.contains("\"event\"") || line.contains("\"conf\""))
+    };
+    text.lines().any(|line| is_event(line) && raw(line.trim()).is_ok())
+}
+
+/// Parses an event, with or without the object of the logger around it.
+fn raw(text: &str) -> Result<Raw<'_>, serde_json::Error> {
+    match text.contains("\"event\"") {
+        true => serde_json::from_str::<Logged<'_>>(text).map(|logged| logged.event),
+        false => serde_json::from_str(text),
+    }
+}
+
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    let mut held: Vec<Held> = Vec::new();
+    for file in files {
+        logs.each_line(file, |logs, place, text| {
+            let is_event =
+                text.contains("\"nid\"") || text.starts_with('{') && !text.ends_with('}');
+            if !is_event {
+                return Ok(false);
+            }
+            let raw = raw(text)?;
+            let (server, line) = parse(&raw, &mut logs.names)?;
+            held.resize_with(held.len().max(usize::from(server) + 1), Held::default);
+            Ok(held[usize::from(server)].add(logs, server, raw.name, (place, line))?)
+        })?;
+    }
+    (0..).zip(&mut held).try_for_each(|(server, held)| held.flush(logs, server))
+}
+
+/// Lines of one server whose meaning depends on its next lines.
+#[derive(Default)]
+struct Held {
+    /// The lines from the last `Ready` on, or the line `InitState`.
+    lines: Vec<(Place, Line)>,
+    /// Whether the server has started, and not yet loaded its state.
+    is_loading: bool,
+}
+
+impl Held {
+    /// Adds a line with the event `name`. Returns whether the line says something about the protocol.
+    fn add(
+        &mut self,
+        logs: &mut Logs<'_, Line>,
+        server: Server,
+        name: &str,
+        (place, mut line): (Place, Line),
+    ) -> Result<bool, Error> {
+        match name {
+            // The library writes `InitState` before it loads its term and vote, and becomes a follower after that.
+            "ApplyConfChange" if self.is_loading => return Ok(false),
+            "BecomeFollower" if self.is_loading => {
+                self.lines.clear();
+                logs.skip()?;
+                line.event = Event::Start;
+            }
+            "Ready" if !self.is_loading => {
+                if let Some((_, ready)) = self.lines.first_mut() {
+                    ready.event = Event::Persist { vote: true, log: ready.seen.last };
+                }
+                self.flush(logs, server)?;
+            }
+            _ if name == "InitState" || self.is_loading || self.lines.len() == MOST_HELD => {
+                self.flush(logs, server)?
+            }
+            _ => {}
+        }
+        self.is_loading = name == "InitState" && line.seen.term == Some(0);
+        match self.is_loading || name == "Ready" || !self.lines.is_empty() {
+            true => self.lines.push((place, line)),
+            false => logs.push(server, place, &line)?,
+        }
+        Ok(true)
+    }
+
+    fn flush(&mut self, logs: &mut Logs<'_, Line>, server: Server) -> Result<(), Error> {
+        self.lines.drain(..).try_for_each(|(place, line)| logs.push(server, place, &line))
+    }
+}
+
+fn parse(raw: &Raw<'_>, names: &mut Names) -> Result<(Server, Line), Mistake> {
+    let server = raw.nid.server(names)?;
+    let change = raw.prop.as_ref().and_then(|properties| properties.cc.as_ref());
+    let voters = change.and_then(|change| change.newconf.as_ref()).or(raw.conf.first());
+    let role = raw.role.map(|role| match role {
+        "StateFollower" | "StatePreCandidate" => Ok(Role::Follower),
+        "StateCandidate" => Ok(Role::Candidate),
+        "StateLeader" => Ok(Role::Leader),
+        other => Err(format!("`{other}` is no role of etcd-io/raft")),
+    });
+    let state = raw.state.as_ref();
+    // The library writes this event before it notes the vote.
+    let vote = state.and_then(|state| state.vote).filter(|_| raw.name != "SendRequestVoteResponse");
+    let seen = Seen {
+        term: state.and_then(|state| state.term).map(|term| term.0),
+        vote: vote.map(|vote| vote.or_nobody(true, names)).transpose()?,
+        role: role.transpose()?,
+        commit: state.and_then(|state| state.commit).map(|commit| commit.0),
+        last: raw.log.map(|last| last.0),
+        last_term: None,
+        voters: voters
+            .map(|voters| servers(voters, names))
+            .transpose()?
+            .filter(|voters| !voters.is_empty()),
+    };
+    let mut line =
+        Line::new(if raw.name == "InitState" { Event::Start } else { Event::State }, seen);
+    if let Some(message) = &raw.msg {
+        line.event = message_event(raw.name.starts_with("Send"), message, names)?;
+    } else if let Some(change) = change.filter(|_| raw.name == "ChangeConf") {
+        let [single] = &change.changes[..] else {
+            let problem =
+                "the trace does not show where a joint consensus ends, so it cannot be judged";
+            return Err(problem.to_owned().into());
+        };
+        let changed = Servers::only(single.nid.server(names)?);
+        let (added, removed) = if single.action == "AddNewServer" {
+            (changed, Servers::NONE)
+        } else {
+            (Servers::NONE, changed)
+        };
+        let (index, change) =
+            (seen.last.unwrap_or(0) + 1, Some(Change::By { added, removed, is_joint: false }));
+        line.entries.push(Entry { index, term: seen.term, digest: None, change });
+        line.event = Event::Propose;
+    }
+    Ok((server, line))
+}
+
+fn message_event(
+    is_sent: bool,
+    message: &RawMessage<'_>,
+    names: &mut Names,
+) -> Result<Event, String> {
+    let (from, to) = (message.from.server(names)?, message.to.server(names)?);
+    let fields = Fields {
+        kind: message.kind,
+        term: message.term.0,
+        index: message.index.0,
+        log_term: message.log_term.0,
+        commit: message.commit.0,
+        is_rejected: message.reject,
+        entries: message.entries.0,
+    };
+    let envelope = envelope(if is_sent { to } else { from }, &fields);
+    Ok(match (from == to, is_sent) {
+        // A server answers itself to learn when its disk has written a vote or an entry.
+        (true, _) => Event::State,
+        (false, true) => Event::Send(Envelope {
+            is_queued: !matches!(envelope.message, Message::Append { .. }),
+            ..envelope
+        }),
+        (false, false) => Event::Receive(envelope),
+    })
+}

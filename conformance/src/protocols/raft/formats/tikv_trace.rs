@@ -1,0 +1,136 @@
+//! Reads traces of servers on TiKV's `raft`: a line of JSON for each event, with the state of its server.
+
+use serde::Deserialize;
+
+use super::super::line::{Entry, Event, Line, Role, Seen};
+use super::library_messages::{Fields, envelope};
+use crate::digests::digest;
+use crate::error::Error;
+use crate::event_lines::{Name, Number, number};
+use crate::files::File;
+use crate::logs::{Logs, Mistake};
+use crate::servers::{Names, Server};
+
+#[derive(Deserialize)]
+struct Raw<'a> {
+    name: &'a str,
+    #[serde(borrow)]
+    nid: Name<'a>,
+    #[serde(borrow, default)]
+    state: RawState<'a>,
+    #[serde(borrow)]
+    msg: Option<RawMessage<'a>>,
+    /// For `Apply`: the index, the term and the payload of the entry.
+    index: Option<Number>,
+    eterm: Option<Number>,
+    #[serde(borrow)]
+    value: Option<&'a serde_json::value::RawValue>,
+}
+
+#[derive(Default, Deserialize)]
+struct RawState<'a> {
+    term: Option<Number>,
+    #[serde(borrow)]
+    vote: Option<Name<'a>>,
+    commit: Option<Number>,
+    role: Option<&'a str>,
+    last: Option<Number>,
+    #[serde(rename = "lastTerm")]
+    last_term: Option<Number>,
+}
+
+#[derive(Deserialize)]
+struct RawMessage<'a> {
+    #[serde(rename = "type")]
+    kind: &'a str,
+    #[serde(borrow)]
+    from: Name<'a>,
+    #[serde(borrow)]
+    to: Name<'a>,
+    term: Number,
+    index: Number,
+    #[serde(rename = "logTerm")]
+    log_term: Number,
+    commit: Number,
+    reject: bool,
+    /// The term and the index of each entry.
+    entries: Vec<(Number, Number)>,
+}
+
+pub(super) fn recognises(_: &[u8], text: &str) -> bool {
+    text.lines()
+        .any(|line| line.contains("\"nid\"") && serde_json::from_str::<Raw<'_>>(line).is_ok())
+}
+
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    files.iter().try_for_each(|file| {
+        logs.each_line(file, |logs, place, text| {
+            if !text.starts_with('{') && !text.contains("\"nid\"") {
+                return Ok(false);
+            }
+            let (server, line) = parse(text, &mut logs.names)?;
+            logs.push(server, place, &line)?;
+            Ok(true)
+        })
+    })
+}
+
+fn parse(text: &str, names: &mut Names) -> Result<(Server, Line), Mistake> {
+    let Raw { name, nid, state, msg, index, eterm, value } = serde_json::from_str(text)?;
+    let server = nid.server(names)?;
+    let role = state.role.map(|role| match role {
+        "F" | "P" => Ok(Role::Follower),
+        "C" => Ok(Role::Candidate),
+        "L" => Ok(Role::Leader),
+        other => Err(format!("`{other}` is no role; expected F, P, C or L")),
+    });
+    let seen = Seen {
+        term: number(state.term),
+        vote: state.vote.map(|vote| vote.or_nobody(true, names)).transpose()?,
+        role: role.transpose()?,
+        commit: number(state.commit),
+        last: number(state.last),
+        last_term: number(state.last_term),
+        voters: None,
+    };
+    let mut line = Line::new(Event::State, seen);
+    line.event = match (name, msg) {
+        ("InitState", _) => Event::Start,
+        ("Crash", _) => Event::Crash,
+        ("Ready", _) => Event::Persist { vote: true, log: seen.last },
+        ("Apply", _) => {
+            let index = number(index).ok_or_else(|| "the field `index` is missing".to_owned())?;
+            let digest = value.map(|value| digest(value.get().as_bytes()));
+            line.entries.push(Entry { index, term: number(eterm), digest, change: None });
+            Event::Apply(index)
+        }
+        ("Send" | "Receive", Some(message)) => {
+            let RawMessage { kind, term: Number(term), index: Number(index), entries, .. } =
+                message;
+            let (log_term, commit, is_rejected) =
+                (message.log_term.0, message.commit.0, message.reject);
+            let fields = Fields {
+                kind,
+                term,
+                index,
+                log_term,
+                commit,
+                is_rejected,
+                entries: entries.len() as u64,
+            };
+            let entry = |(term, index): &(Number, Number)| Entry {
+                index: index.0,
+                term: Some(term.0),
+                ..Entry::default()
+            };
+            line.entries.extend(entries.iter().map(entry).filter(|_| kind == "MsgAppend"));
+            match name {
+                "Send" => Event::Send(envelope(message.to.server(names)?, &fields)),
+                _ => Event::Receive(envelope(message.from.server(names)?, &fields)),
+            }
+        }
+        ("Send" | "Receive", None) => return Err("the field `msg` is missing".to_owned().into()),
+        _ => Event::State,
+    };
+    Ok((server, line))
+}

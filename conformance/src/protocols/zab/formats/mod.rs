@@ -1,0 +1,36 @@
+//! The formats of logs of ZAB. Each reader turns its files into the lines of `line.rs`, and judges nothing.
+
+mod own_lines;
+mod transaction_log;
+mod zookeeper_log;
+
+use super::line::Line;
+use crate::event_lines;
+use crate::logs::{Format, Versions};
+
+/// Ties no version to an entry, because ZooKeeper's clients see the versions of single nodes.
+const NO_VERSIONS: Option<Versions> = Some(|_| Ok(Vec::new()));
+
+pub(super) const FORMATS: &[Format<Line>] = &[
+    Format {
+        name: "zookeeper-transactions",
+        unit: "record",
+        recognises: transaction_log::recognises,
+        read: transaction_log::read,
+        versions: NO_VERSIONS,
+    },
+    Format {
+        name: event_lines::FORMAT,
+        unit: "line",
+        recognises: own_lines::recognises,
+        read: own_lines::read,
+        versions: NO_VERSIONS,
+    },
+    Format {
+        name: "zookeeper-log",
+        unit: "line",
+        recognises: zookeeper_log::recognises,
+        read: zookeeper_log::read,
+        versions: NO_VERSIONS,
+    },
+];

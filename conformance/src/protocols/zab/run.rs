@@ -1,0 +1,301 @@
+//! One pass over the logs: takes each server through its lines, and records what it has said.
+
+use models::protocols::zab::single_step::{SeededBug, bug_named};
+use models::registry::Describe;
+
+use super::goal::{Goal, Histories};
+use super::kernel::{Call, Kernel, Step, bugs_of};
+use super::line::{Event, Line, Message, Standing, Zxid};
+use super::proposals::Proposals;
+use super::state::{Led, Network, Role, State};
+use super::survey::Survey;
+use crate::digests::Digests;
+use crate::protocol::{Setup, Stage, Usage};
+use crate::report::Action;
+use crate::search::{self, Flaws};
+use crate::servers::{Names, Server, Servers};
+use crate::spool::Place;
+
+/// The kinds of steps that the report counts.
+const ACTIONS: [&str; 9] = [
+    "propose an epoch",
+    "promise",
+    "synchronise",
+    "establish",
+    "propose",
+    "accept",
+    "commit",
+    "deliver",
+    "restart",
+];
+
+pub(super) type Path = search::Path<State, Step, ()>;
+
+/// The reason why a line is not explained.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Stuck {
+    NotSaid(Server),
+    NoSteps,
+    /// The transaction has another content than in an earlier line.
+    OtherContent(Zxid),
+}
+
+/// The messages, the states and the counts of steps at some moment.
+pub(super) struct Checkpoint(Network, Vec<State>, [u64; ACTIONS.len()]);
+
+/// The state of a pass.
+pub(crate) struct Run<'a> {
+    pub(super) survey: &'a Survey,
+    pub(super) names: &'a Names,
+    pub(super) kernel: Kernel,
+    pub(super) network: Network,
+    pub(super) states: Vec<State>,
+    /// Number of explained lines of each server.
+    pub(super) lines: Vec<u64>,
+    pub(super) flaws: Flaws,
+    suspect: Option<SeededBug>,
+    digests: Digests,
+    steps: [u64; ACTIONS.len()],
+    /// Seeded bugs that would have changed a step; `None` if the pass does not look for them.
+    exposed: Option<Vec<(SeededBug, Place)>>,
+}
+
+impl<'a> Run<'a> {
+    pub(super) fn new(survey: &'a Survey, names: &'a Names, setup: Setup) -> Run<'a> {
+        let servers = names.all().len();
+        Run {
+            survey,
+            names,
+            kernel: Kernel::new(servers as u8, survey.believed),
+            network: Network::default(),
+            states: vec![State::default(); servers],
+            lines: vec![0; servers],
+            flaws: Flaws::default(),
+            suspect: setup.suspect.and_then(bug_named),
+            digests: Digests::default(),
+            steps: [0; ACTIONS.len()],
+            exposed: setup.measures_coverage.then(Vec::new),
+        }
+    }
+
+    pub(super) fn state(&self, server: Server) -> &State {
+        &self.states[usize::from(server)]
+    }
+
+    pub(super) fn histories(&self) -> Histories<'_> {
+        Histories { tree: &self.kernel.tree, network: &self.network }
+    }
+
+    /// Returns the stage of a line. Each epoch has two stages: the second one is for the lines that leave it.
+    pub(super) fn stage(&self, server: Server, line: Option<&Line>) -> Stage {
+        let now = self.state(server).accepted;
+        let epoch = line.map_or(now, |line| line.epoch().max(now));
+        let ends = line.is_some_and(|line| {
+            matches!(line.event, Event::Start | Event::Crash | Event::Election)
+                || line.seen.role == Some(Standing::Looking)
+        });
+        Stage { term: 2 * epoch + u64::from(ends), is_leaving: ends || epoch > now }
+    }
+
+    pub(super) fn proposals(
+        &mut self,
+        me: Server,
+        line: &Line,
+        is_last_resort: bool,
+    ) -> Proposals<'_> {
+        Proposals {
+            kernel: &mut self.kernel,
+            network: &self.network,
+            me,
+            supporters: if let Event::Supported(named) = line.event {
+                named
+            } else {
+                self.names.all()
+            },
+            bug: self.suspect.filter(|_| is_last_resort),
+            restarts_unseen: !self.survey.servers[usize::from(me)].shows_promises,
+        }
+    }
+
+    pub(super) fn goal(&self, me: Server, line: &Line) -> Goal {
+        Goal::of(line, self.state(me).accepted, self.survey.believed)
+    }
+
+    /// Returns the state from which the steps for a line begin.
+    pub(super) fn before(&self, me: Server, line: &Line) -> State {
+        let state = *self.state(me);
+        State {
+            is_down: state.is_down || line.event == Event::Start && self.lines[usize::from(me)] > 0,
+            ..state
+        }
+    }
+
+    pub(super) fn explain(
+        &mut self,
+        me: Server,
+        place: Place,
+        line: &Line,
+        is_last_resort: bool,
+    ) -> Result<(), Stuck> {
+        if let Event::Receive(from, message) = line.event
+            && !self.has_said(from, message)
+        {
+            return Err(Stuck::NotSaid(from));
+        }
+        let (goal, from, mut found) =
+            (self.goal(me, line), Path::at(self.before(me, line)), Vec::new());
+        search::reach(
+            &mut self.proposals(me, line, is_last_resort),
+            &from,
+            (&goal, place),
+            false,
+            &mut found,
+        );
+        let path = found.pop().ok_or(Stuck::NoSteps)?;
+        // A flawed step can give the same identifier to two transactions.
+        for (zxid, digest) in line.digests.iter().filter(|_| self.flaws.and(path.flaws).steps == 0)
+        {
+            if !self.digests.agrees(zxid.epoch, zxid.counter, *digest) {
+                return Err(Stuck::OtherContent(*zxid));
+            }
+        }
+        self.flaws = self.flaws.and(path.flaws);
+        let afters = path.steps.iter().skip(1).map(|(before, _)| *before).chain([path.state]);
+        for ((before, step), after) in path.steps.iter().zip(afters) {
+            self.record(me, place, (before, *step), after);
+        }
+        self.propose_unseen(me, place);
+        self.states[usize::from(me)].is_down = line.event == Event::Crash;
+        self.lines[usize::from(me)] += 1;
+        Ok(())
+    }
+
+    /// Returns whether a server has said a message, or a stronger one. Only the messages of leaders are checked,
+    /// because those of followers count only as far as the followers have said them.
+    fn has_said(&self, from: Server, message: Message) -> bool {
+        let is_in = |zxid: Zxid, most: &dyn Fn(Led) -> u64| {
+            let mut own = self.network.offers(zxid.epoch).filter(|(_, leader, _)| *leader == from);
+            Some(zxid.epoch) <= self.survey.believed
+                || own.any(|(.., led)| {
+                    self.histories()
+                        .index(led.history, zxid)
+                        .is_some_and(|index| index <= most(led))
+                })
+        };
+        self.survey.servers[usize::from(from)].lines == 0
+            || match message {
+                Message::NewEpoch(epoch) => self.network.leaders.contains_key(&(epoch, from)),
+                Message::NewLeader(epoch) => self.network.offer(epoch, from).is_some(),
+                Message::Propose(zxid) => is_in(zxid, &|led| led.history.last),
+                Message::Commit(zxid) => is_in(zxid, &|led| led.delivered),
+                Message::Ack(_) | Message::Other => true,
+            }
+    }
+
+    /// Returns everything that steps change, so that they can be taken back.
+    pub(super) fn checkpoint(&self) -> Checkpoint {
+        Checkpoint(self.network.clone(), self.states.clone(), self.steps)
+    }
+
+    pub(super) fn restore(&mut self, checkpoint: Checkpoint) {
+        Checkpoint(self.network, self.states, self.steps) = checkpoint;
+    }
+
+    /// Takes a step that no line shows. Returns whether it is possible.
+    pub(super) fn take(&mut self, me: Server, place: Place, step: Step) -> bool {
+        let before = *self.state(me);
+        let after =
+            self.kernel.play(Call { me, state: &before, network: &self.network, bug: None }, step);
+        after.map(|after| self.record(me, place, (&before, step), after)).is_ok()
+    }
+
+    /// Lets a leader whose log shows no proposals propose all transactions of its epoch that any log shows. They stay
+    /// in its memory until its own lines show them on its disk.
+    pub(super) fn propose_unseen(&mut self, me: Server, place: Place) {
+        let (state, surveyed) = (self.state(me), &self.survey.servers[usize::from(me)]);
+        let has_none = self.kernel.tree.branch(state.history).term < state.accepted;
+        if state.role == Role::Established
+            && has_none
+            && !surveyed.shows_proposals
+            && !surveyed.shows_promises
+        {
+            self.take(me, place, Step::Propose(self.survey.epoch(state.accepted).counter));
+        }
+    }
+
+    fn record(&mut self, me: Server, place: Place, (before, step): (&State, Step), after: State) {
+        for &bug in bugs_of(step) {
+            let Some(exposed) = self
+                .exposed
+                .as_mut()
+                .filter(|exposed| exposed.iter().all(|(known, _)| *known != bug))
+            else {
+                continue;
+            };
+            // A leader that counts wrongly does not wait for anybody.
+            let counts_wrongly =
+                matches!(bug, SeededBug::QuorumTooSmall | SeededBug::ServesTooEarly);
+            let step = match step {
+                Step::Synchronize { last, .. } if bug != SeededBug::NoTruncation => {
+                    Step::Synchronize { last, is_complete: false }
+                }
+                Step::Establish(_) if counts_wrongly => Step::Establish(Servers::NONE),
+                step => step,
+            };
+            let [correct, flawed] = [None, Some(bug)].map(|bug| {
+                self.kernel.play(Call { me, state: before, network: &self.network, bug }, step)
+            });
+            // Logs in which most steps are hidden can be explained without the bug even if it has struck.
+            let is_visible = self.survey.servers[usize::from(me)].shows_promises
+                || matches!(bug, SeededBug::NoTruncation | SeededBug::CounterNotReset);
+            exposed.extend((is_visible && flawed != correct).then_some((bug, place)));
+        }
+        let action = match step {
+            Step::Lead(_) => Some(0),
+            Step::Promise(..) => Some(1),
+            Step::Synchronize { .. } => Some(2),
+            Step::Establish(_) => Some(3),
+            Step::Propose(_) => Some(4),
+            Step::Accept(_) => Some(5),
+            Step::Commit(_) => Some(6),
+            Step::Deliver(_) => Some(7),
+            Step::Restart => Some(8),
+            Step::CountPromises | Step::Write(_) | Step::Look | Step::Believe(..) => None,
+        };
+        action.inspect(|action| self.steps[*action] += 1);
+        self.network.record(me, before, &after);
+        self.states[usize::from(me)] = after;
+    }
+
+    pub(super) fn usage(&self) -> Usage {
+        let first =
+            |name| self.exposed.iter().flatten().find(|(bug, _)| Some(*bug) == bug_named(name));
+        let bugs = models::protocols::zab::Zab.bugs().iter().map(|bug| bug.name);
+        let missing = self
+            .names
+            .all()
+            .iter()
+            .filter(|server| self.survey.servers[usize::from(*server)].lines == 0)
+            .collect();
+        let believed = self.survey.believed.map(|epoch| {
+            format!("the logs begin in epoch {epoch}, up to which everything was believed")
+        });
+        Usage {
+            actions: ACTIONS
+                .into_iter()
+                .zip(self.steps)
+                .map(|(name, steps)| Action { name, steps })
+                .collect(),
+            judged_steps: self.steps[1..8].iter().sum(),
+            shown: bugs.filter_map(|name| Some((name, first(name)?.1))).collect(),
+            occasions: 0,
+            notes: believed.into_iter().collect(),
+            doubt: (missing != Servers::NONE).then(|| {
+                format!(
+                    "there is no log of {}, whose steps had to be guessed",
+                    self.names.list(missing)
+                )
+            }),
+        }
+    }
+}

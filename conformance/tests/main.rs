@@ -1,0 +1,14 @@
+//! The tests of the crate `conformance`, as one program. `cargo test --test conformance seeded_runs` runs a single
+//! file.
+
+mod judging;
+mod model_runs;
+#[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
+mod mutated_logs;
+mod own_lines;
+mod real_logs;
+#[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
+mod seeded_runs;
+mod slow_test_sample;
+#[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
+mod tikv_cluster;

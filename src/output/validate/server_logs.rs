@@ -1,0 +1,285 @@
+//! The report of `validate --protocol`, as text and as JSON.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use conformance::{Coverage, Refusal, Report, Suspect, Verdict};
+use models::registry::{SCHEMA, compact};
+use serde_json::json;
+
+use super::joined::Joined;
+use super::several::Printed;
+use crate::args::Format;
+use crate::command_context::Context;
+use crate::error::{Exit, Failure};
+use crate::memory;
+use crate::output::formatting::{
+    BAD, BOLD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, table, thousands, width,
+};
+
+/// Greatest number of seeded bugs that the text names after the best ones.
+const MOST_OTHER_SUSPECTS: usize = 3;
+
+/// The verdicts on the logs of the servers of one run.
+pub(crate) struct ServerLogs<'a> {
+    pub(crate) context: &'a Context,
+    pub(crate) protocol: &'static str,
+    /// The files and directories that the user named.
+    pub(crate) paths: &'a [PathBuf],
+    /// One report for each format; empty if reading was stopped.
+    pub(crate) reports: Vec<Report>,
+    /// The violation in the history of the clients, if there is one.
+    pub(crate) joined: Option<Joined>,
+    /// The reason why the work has ended early.
+    pub(crate) stopped: Option<&'static str>,
+    pub(crate) took: Duration,
+}
+
+impl ServerLogs<'_> {
+    /// Returns the whole output. `clients` is the report on the history of the clients.
+    pub(crate) fn text(
+        &self,
+        format: Format,
+        exit: Exit,
+        clients: Option<Printed>,
+    ) -> Result<String, Failure> {
+        let clients = clients.map(Printed::text).transpose()?;
+        if format.is_json() {
+            let verdict = match exit {
+                Exit::Holds => "holds",
+                Exit::Violated => "violated",
+                _ => "unknown",
+            };
+            return crate::output::json::text(&json!({
+                "schema": SCHEMA,
+                "protocol": self.protocol,
+                "verdict": verdict,
+                "stopped": self.stopped,
+                "logs": self.reports,
+                "history": clients.and_then(|text| serde_json::from_str::<serde_json::Value>(&text).ok()),
+                "explanations": self.explanations(),
+                "seconds": self.took.as_secs_f64(),
+                "peak_memory_bytes": memory::peak(),
+            }));
+        }
+        let mut parts: Vec<_> = self.reports.iter().map(|report| self.whole(report)).collect();
+        if self.reports.is_empty() {
+            parts.push(format!(
+                "{OPEN}{}: unknown, {} while reading{OPEN:#}\n",
+                self.name(),
+                self.stopped.unwrap_or_default()
+            ));
+        }
+        parts.extend(clients);
+        let explanations = self
+            .explanations()
+            .into_iter()
+            .map(|sentence| paragraph("  ", &format!("{sentence}."), width()));
+        let explanations: String = explanations.collect();
+        parts.extend(
+            (!explanations.is_empty())
+                .then(|| format!("  {BOLD}What the servers did:{BOLD:#}\n{explanations}")),
+        );
+        Ok(parts.join("\n"))
+    }
+
+    /// Returns the sentences that explain the violation in the history of the clients.
+    pub(super) fn explanations(&self) -> Vec<String> {
+        let all = self
+            .joined
+            .iter()
+            .flat_map(|joined| self.reports.iter().map(|report| joined.sentences(&report.commits)));
+        all.max_by_key(Vec::len).unwrap_or_default()
+    }
+
+    /// Returns a name for the files.
+    pub(crate) fn name(&self) -> String {
+        let name = |path: &PathBuf| {
+            if path.as_os_str() == "-" {
+                "standard input".to_owned()
+            } else {
+                path.display().to_string()
+            }
+        };
+        match self.paths {
+            [first, _, _, _, ..] => format!(
+                "{} and {}",
+                name(first),
+                counted(self.paths.len() as u64 - 1, "other file")
+            ),
+            paths => paths.iter().map(name).collect::<Vec<_>>().join(", "),
+        }
+    }
+
+    /// Returns the verdict on the logs in one format, as a line without colours.
+    pub(crate) fn headline(&self, report: &Report) -> String {
+        let format =
+            if self.reports.len() > 1 { format!(" ({})", report.format) } else { String::new() };
+        let verdict = match (report.verdict, &report.unknown) {
+            (Verdict::Conforms, _) => format!("conforms to {}", self.protocol),
+            (Verdict::Refused, _) => format!("does not conform to {}", self.protocol),
+            (_, reason) => {
+                let is_stopped = report.explained < report.lines;
+                format!(
+                    "unknown, {}",
+                    self.stopped.filter(|_| is_stopped).or(reason.as_deref()).unwrap_or_default()
+                )
+            }
+        };
+        format!("{}{format}: {verdict}", self.name())
+    }
+
+    /// Returns the report on the logs in one format.
+    pub(crate) fn whole(&self, report: &Report) -> String {
+        let style = match report.verdict {
+            Verdict::Conforms => GOOD,
+            Verdict::Refused => BAD,
+            _ => OPEN,
+        };
+        let line = |name: &str, text: &str| paragraph(&format!("  {name:<12}"), text, width());
+        let mut text = format!("{style}{}{style:#}\n\n", self.headline(report));
+        let servers: Vec<_> = report
+            .servers
+            .iter()
+            .filter(|server| server.lines > 0)
+            .map(|server| &*server.name)
+            .collect();
+        let explained = if report.explained == report.lines {
+            "all".to_owned()
+        } else {
+            thousands(report.explained)
+        };
+        let of = if servers.is_empty() { String::new() } else { format!(" of {}", and(&servers)) };
+        text += &line("format", report.format);
+        text += &line(
+            "logs",
+            &format!("{}{of}; {explained} explained", counted(report.lines, report.unit)),
+        );
+        if report.skipped > 0 {
+            let others = counted(report.skipped, &format!("other {}", report.unit));
+            text += &line("skipped", &format!("{others}, about nothing that the model has"));
+        }
+        if report.verdict != Verdict::Refused {
+            coverage(&report.coverage).iter().for_each(|(name, said)| text += &line(name, said));
+        }
+        report.notes.iter().for_each(|note| text += &line("note", note));
+        text += &line(
+            "took",
+            &format!("{}, peak memory {}", seconds(self.took.as_secs_f64()), bytes(memory::peak())),
+        );
+        if let Some(refusal) = &report.refusal {
+            text += &refused(refusal, report.unit);
+            text += "\n";
+            diagnosis(report)
+                .iter()
+                .for_each(|sentence| text += &paragraph("  ", sentence, width()));
+            if let Some(best) = report.suspects.first() {
+                let command = format!(
+                    "{} check {} --bug {}",
+                    self.context.program(),
+                    self.protocol,
+                    best.bug
+                );
+                text += &format!(
+                    "\n  {BOLD}To see what this mistake can lead to:{BOLD:#}\n    {command}\n"
+                );
+            }
+        }
+        text
+    }
+}
+
+fn coverage(coverage: &Coverage) -> Vec<(&'static str, String)> {
+    let (taken, untaken): (Vec<_>, Vec<_>) =
+        coverage.actions.iter().partition(|action| action.steps > 0);
+    let taken: Vec<_> =
+        taken.iter().map(|action| format!("{} {}", action.name, thousands(action.steps))).collect();
+    let untaken: Vec<_> = untaken.iter().map(|action| action.name).collect();
+    let exposed: Vec<_> = coverage.bugs_exposed.iter().map(|exposed| exposed.bug).collect();
+    let all = exposed.len() + coverage.bugs_not_exposed.len() + coverage.bugs_beyond_logs.len();
+    let bugs = format!("{} of the {all} seeded bugs would have changed a step", exposed.len());
+    vec![
+        ("steps", taken.join(", ")),
+        ("never", untaken.join(", ")),
+        (
+            "coverage",
+            if exposed.is_empty() { bugs } else { format!("{bugs}: {}", exposed.join(", ")) },
+        ),
+    ]
+}
+
+fn refused(refusal: &Refusal, unit: &str) -> String {
+    let mut text = format!(
+        "\n  {BOLD}No step of the model explains this {unit}:{BOLD:#}\n    {}\n",
+        refusal.at
+    );
+    text += &paragraph(
+        "    ",
+        &format!("{} {}", conformance::subject(&refusal.server), refusal.label),
+        width(),
+    );
+    text += "\n";
+    text += &paragraph("  ", &format!("Reason: {}.", refusal.reason), width());
+    if !refusal.fields.is_empty() {
+        let head = ["  field", "in the log", "in the model"].map(str::to_owned).to_vec();
+        let rows = refusal
+            .fields
+            .iter()
+            .map(|one| vec![format!("  {}", one.field), compact(&one.seen), compact(&one.model)]);
+        text += &format!("\n{}", table(&[head].into_iter().chain(rows).collect::<Vec<_>>()));
+    }
+    if !refusal.nearest.is_empty() {
+        text += "\n  Nearest steps:\n";
+        refusal.nearest.iter().for_each(|near| {
+            text += &paragraph("    - ", &format!("{}: {}", near.step, near.fault), width())
+        });
+    }
+    text
+}
+
+/// Returns the sentences about the seeded bugs that explain a refused line.
+pub(super) fn diagnosis(report: &Report) -> Vec<String> {
+    let unit = report.unit;
+    let (best, others) =
+        report.suspects.split_at(report.suspects.partition_point(|suspect| suspect.rank == 1));
+    let Some(first) = best.first() else {
+        return vec![format!("No seeded bug of the model explains this {unit}.")];
+    };
+    let files: std::collections::BTreeSet<_> =
+        report.servers.iter().flat_map(|server| &server.files).collect();
+    let at = |place: &conformance::Location| {
+        if files.len() == 1 { format!("{unit} {}", place.line) } else { place.to_string() }
+    };
+    let times = |suspect: &Suspect| {
+        if suspect.flawed_steps == 1 {
+            "once".to_owned()
+        } else {
+            format!("{} times", thousands(suspect.flawed_steps))
+        }
+    };
+    let reach = |suspect: &Suspect| match &suspect.until {
+        None => format!("all {}", counted(report.lines, unit)),
+        Some(until) => format!("the {unit}s before {}", at(until)),
+    };
+    let names: Vec<_> = best.iter().map(|suspect| format!("`{}`", suspect.bug)).collect();
+    let (tie, subject) = if best.len() > 1 {
+        (", which explain it equally well", "Each of these mistakes")
+    } else {
+        ("", "This mistake")
+    };
+    let place = if first.flawed_steps == 1 { "at" } else { "first at" };
+    let mut sentences = vec![format!(
+        "This looks like {}{tie}: {}, {place} {}. {subject} explains {}.",
+        names.join(" or "),
+        times(first),
+        at(&first.first),
+        reach(first)
+    )];
+    sentences.extend(best.iter().map(|suspect| format!("`{}`: {}", suspect.bug, suspect.summary)));
+    let other = |suspect: &Suspect| {
+        format!("`{}` ({}, explains {})", suspect.bug, times(suspect), reach(suspect))
+    };
+    let others: Vec<_> = others.iter().take(MOST_OTHER_SUSPECTS).map(other).collect();
+    sentences.extend((!others.is_empty()).then(|| format!("Less likely: {}.", others.join(", "))));
+    sentences
+}
