@@ -315,7 +315,7 @@ pub struct Unconfirmed {
     /// The number in the `ReadHeartbeat` messages that the leader has sent for this read. Each answer repeats
     /// the number.
     pub context: u8,
-    /// The number of the read, from [`FIRST_READ`] on.
+    /// The number of the read, from `FIRST_READ` on.
     pub read: u8,
     /// The follower that received the read from the client and will answer it; `None` if the leader did.
     pub follower: Option<Name>,
@@ -330,7 +330,7 @@ pub struct Unconfirmed {
 /// A read that waits at the server that received it from the client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Waiting {
-    /// The number of the read, from [`FIRST_READ`] on.
+    /// The number of the read, from `FIRST_READ` on.
     pub read: u8,
     /// Index that the server must have applied before it answers; `None` until the leader has named the
     /// index.
@@ -432,22 +432,22 @@ pub enum Message {
     },
     /// A client's request to execute a command through the log. Only a leader accepts it.
     ClientCommand {
-        /// The number of the command; from [`FIRST_READ`] on, it is a read.
+        /// The number of the command; from `FIRST_READ` on, it is a read.
         command: u8,
     },
     /// A client's request for a read that is not written into the log.
     ClientRead {
-        /// The number of the read, from [`FIRST_READ`] on.
+        /// The number of the read, from `FIRST_READ` on.
         read: u8,
     },
     /// A follower's question to the leader: which index must be applied before this read can be answered?
     ReadIndex {
-        /// The number of the read, from [`FIRST_READ`] on.
+        /// The number of the read, from `FIRST_READ` on.
         read: u8,
     },
     /// The leader's answer to `ReadIndex`.
     ReadIndexReply {
-        /// The number of the read, from [`FIRST_READ`] on.
+        /// The number of the read, from `FIRST_READ` on.
         read: u8,
         /// The index that the follower must have applied before it answers the read.
         index: Index,
