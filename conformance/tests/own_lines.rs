@@ -199,3 +199,13 @@ fn servers_of_zab_deliver_only_what_a_leader_has_proposed() {
     let report = judge("zab", &[ZAB_RUN.replace("4294967297", "4294967298") + ends]);
     assert_eq!(refused_line(&report), Some(12), "{report:?}");
 }
+
+#[test]
+fn a_vote_that_was_only_queued_may_be_lost_in_a_crash_and_given_again() {
+    let trace = etcd_trace(0);
+    let lines: Vec<_> = trace.split_inclusive('\n').collect();
+    let (asked, restart, again) = (&lines[..12], &lines[15..], &lines[9..15]);
+    let restart = restart.concat().replace("\"term\":1", "\"term\":0");
+    let report = judge("raft", &[asked.concat() + &restart + &again.concat()]);
+    assert_eq!(report.verdict, Verdict::Conforms, "{report:?}");
+}

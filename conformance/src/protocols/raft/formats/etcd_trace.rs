@@ -116,15 +116,17 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             Ok(held[usize::from(server)].add(logs, server, raw.name, (place, line))?)
         })?;
     }
-    (0..).zip(&mut held).try_for_each(|(server, held)| held.flush(logs, server))
+    (0..).zip(&mut held).try_for_each(|(server, held)| held.flush(logs, server, held.lines.len()))
 }
 
 /// Lines of one server whose meaning depends on its next lines.
 #[derive(Default)]
 struct Held {
-    /// The lines from the last `Ready` on, or the line `InitState`.
+    /// The lines after the last `Ready` that is known to be written.
     lines: Vec<(Place, Line)>,
-    /// Whether the server has started, and not yet loaded its state.
+    /// Position of the latest `Ready` in `lines`.
+    ready: Option<usize>,
+    /// Whether the last of `lines` is an `InitState` before the server has loaded its state.
     is_loading: bool,
 }
 
@@ -141,31 +143,56 @@ impl Held {
             // The library writes `InitState` before it loads its term and vote, and becomes a follower after that.
             "ApplyConfChange" if self.is_loading => return Ok(false),
             "BecomeFollower" if self.is_loading => {
-                self.lines.clear();
+                self.lines.pop();
                 logs.skip()?;
                 line.event = Event::Start;
             }
-            "Ready" if !self.is_loading => {
-                if let Some((_, ready)) = self.lines.first_mut() {
+            "Ready" => {
+                if let Some(position) = self.ready {
+                    let ready = &mut self.lines[position].1;
                     ready.event = Event::Persist { vote: true, log: ready.seen.last };
+                    self.flush(logs, server, position + 1)?;
                 }
-                self.flush(logs, server)?;
+                self.ready = Some(self.lines.len());
             }
-            _ if name == "InitState" || self.is_loading || self.lines.len() == MOST_HELD => {
-                self.flush(logs, server)?
-            }
+            _ if self.lines.len() >= MOST_HELD => self.flush(logs, server, self.lines.len())?,
             _ => {}
         }
         self.is_loading = name == "InitState" && line.seen.term == Some(0);
-        match self.is_loading || name == "Ready" || !self.lines.is_empty() {
-            true => self.lines.push((place, line)),
-            false => logs.push(server, place, &line)?,
+        if line.event == Event::Start && !self.is_loading {
+            self.drop_unwritten_promises(&line.seen);
+            self.flush(logs, server, self.lines.len())?;
         }
+        self.lines.push((place, line));
         Ok(true)
     }
 
-    fn flush(&mut self, logs: &mut Logs<'_, Line>, server: Server) -> Result<(), Error> {
-        self.lines.drain(..).try_for_each(|(place, line)| logs.push(server, place, &line))
+    /// Takes back the queued promises that the disk lacks at a start: the server has crashed before it could send them.
+    fn drop_unwritten_promises(&mut self, disk: &Seen) {
+        let (Some(kept), Some(last)) = (disk.term, disk.last) else { return };
+        let lacks_vote = |term| kept < term || kept == term && disk.vote == Some(None);
+        for (_, line) in &mut self.lines {
+            let Event::Send(envelope) = line.event else { continue };
+            let is_lost = match envelope.message {
+                Message::RequestVote { term, .. } | Message::Vote { term } => lacks_vote(term),
+                Message::Ack { term, index } => kept < term || last < index,
+                Message::Append { .. } | Message::Term { .. } => false,
+            };
+            if is_lost {
+                line.event = Event::State;
+            }
+        }
+    }
+
+    /// Passes the first `count` lines on, which include the `Ready`.
+    fn flush(
+        &mut self,
+        logs: &mut Logs<'_, Line>,
+        server: Server,
+        count: usize,
+    ) -> Result<(), Error> {
+        self.ready = None;
+        self.lines.drain(..count).try_for_each(|(place, line)| logs.push(server, place, &line))
     }
 }
 
