@@ -209,3 +209,17 @@ fn a_vote_that_was_only_queued_may_be_lost_in_a_crash_and_given_again() {
     let report = judge("raft", &[asked.concat() + &restart + &again.concat()]);
     assert_eq!(report.verdict, Verdict::Conforms, "{report:?}");
 }
+
+#[test]
+fn a_second_leader_and_a_falling_commit_index_are_given_as_reasons() {
+    for (line, reason) in [
+        (r#"{"event":"lead","node":"c","term":1}"#, "a is the leader of term 1 already"),
+        (
+            r#"{"event":"state","node":"a","state":{"commit_index":0}}"#,
+            "the commit index of a goes back from 1",
+        ),
+    ] {
+        let refusal = judge("raft", &[format!("{RUN}{line}")]).refusal.expect(line);
+        assert_eq!((refusal.at.line, &*refusal.reason), (14, reason));
+    }
+}

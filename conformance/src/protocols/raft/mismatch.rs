@@ -134,11 +134,34 @@ fn reason(run: &Run<'_>, me: Server, line: &Line, goal: &Goal) -> String {
                 state.term
             )
         }
-        _ if goal.says.is_some_and(|(_, message)| message.kind() != Kinds::NONE) => {
-            format!("no steps of the model let {name} send this message")
-        }
-        _ => format!("no steps of the model lead {name} from its previous line to this one"),
+        _ => reason_in_steps(run, me, goal).filter(|_| !is_start).unwrap_or_else(|| {
+            match goal.says {
+                Some((_, message)) if message.kind() != Kinds::NONE => {
+                    format!("no steps of the model let {name} send this message")
+                }
+                _ => {
+                    format!("no steps of the model lead {name} from its previous line to this one")
+                }
+            }
+        }),
     }
+}
+
+/// Returns the reason why a running server cannot get the role or the commit index in a goal.
+fn reason_in_steps(run: &Run<'_>, me: Server, goal: &Goal) -> Option<String> {
+    let (state, seen, name) = (run.state(me), &goal.seen, run.names.subject(me));
+    let term = goal.least_term.max(state.term);
+    let is_elected =
+        seen.role == Some(Role::Leader) && (state.role, state.term) != (Role::Leader, term);
+    let rival = run.network.leaders(term, term).find(|(_, leader, _)| *leader != me);
+    if let Some((_, rival, _)) = rival.filter(|_| is_elected) {
+        return Some(format!("{} is the leader of term {term} already", run.names.subject(rival)));
+    }
+    // A server whose starts are not logged may have restarted, and forgotten its commit index.
+    let is_running = run.survey.servers[usize::from(me)].starts;
+    let goes_back = seen.commit.is_some_and(|commit| commit < state.commit);
+    (is_running && goes_back)
+        .then(|| format!("the commit index of {name} goes back from {}", state.commit))
 }
 
 /// Returns the steps that would bring a server nearest to a goal, each with the reason why it does not explain the

@@ -19,8 +19,9 @@ use handlers::{Call, Handlers, Input};
 pub(super) use network::{Inbox, Led, Network, Promised, Promises};
 pub(super) use state::{Disk, Facts, State, Tree};
 
-/// Number of earlier terms in which a flawed step looks for a message that it counts.
-const STALE_TERMS: usize = 8;
+/// Numbers of earlier terms in which a flawed step looks for a vote, and for an acknowledgement. The second is small,
+/// because coverage tries such a step at each acknowledgement.
+const STALE_TERMS: (usize, usize) = (1000, 8);
 
 /// A step of one server.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -250,13 +251,13 @@ impl Kernel {
         is_stale_counted: bool,
         message: impl Fn(Term) -> Message,
     ) -> SmallVec<[(Server, Message); 8]> {
+        let most = if message(0).kind() == Kinds::VOTE { STALE_TERMS.0 } else { STALE_TERMS.1 };
         let of = |from: Server| {
             let earlier = around
                 .network
                 .promises
                 .terms_before(from, if is_stale_counted { state.term } else { 0 });
-            let mut messages =
-                [state.term].into_iter().chain(earlier.take(STALE_TERMS)).map(&message);
+            let mut messages = [state.term].into_iter().chain(earlier.take(most)).map(&message);
             Some((from, messages.find(|message| self.may_deliver(around, from, *message).is_ok())?))
         };
         self.members(state).all().without(around.me).iter().filter_map(of).collect()
