@@ -147,3 +147,23 @@ fn damaged_logs_end_with_a_verdict_or_an_error() {
     }
     assert!(verdicts > 20 && errors > 20, "{verdicts} verdicts, {errors} errors");
 }
+
+#[test]
+fn a_gap_in_a_write_ahead_log_is_an_error() {
+    // Frames a record with its length, without padding. `crc` is the checksum of all data so far.
+    let mut crc = 0;
+    let mut frame = |kind: u8, data: &[u8]| {
+        crc = crc32c::crc32c_append(crc, data);
+        let checksum =
+            [0, 7, 14, 21, 28].map(|shift| (crc >> shift) as u8 & 0x7f | u8::from(shift < 28) << 7);
+        let record = [&[0x08, kind, 0x10][..], &checksum, &[0x1a, data.len() as u8], data].concat();
+        [&(record.len() as u64).to_le_bytes()[..], &record].concat()
+    };
+    let mut log = write_ahead_logs()[0][..16].to_vec();
+    log.extend(frame(1, &[0x08, 7]));
+    for index in [1, 2, 4] {
+        log.extend(frame(2, &[0x10, 1, 0x18, index]));
+    }
+    let error = try_judge("raft", &[log]).expect_err("a gap").to_string();
+    assert!(error.contains("entry 4 follows entry 2"), "{error}");
+}

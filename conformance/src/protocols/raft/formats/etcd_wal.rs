@@ -24,11 +24,12 @@ const ADD_LEARNER: u64 = 3;
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
     for (id, files) in by_member(files)? {
         let server = named(id, &mut logs.names).map_err(Error::Logs)?;
-        let (mut requests, mut has_begun) = (Requests::default(), false);
+        let (mut requests, mut has_begun, mut end) = (Requests::default(), false, None);
         for file in files {
             let (mut records, start) = (Records::of(file)?, logs.begin(file));
             while let Some(record) = records.next()? {
-                let line = line(record, &mut requests, &mut logs.names);
+                let line = follow(&mut end, &record)
+                    .and_then(|()| line(record, &mut requests, &mut logs.names));
                 let place = crate::spool::Place { line: records.number, ..start };
                 match line.map_err(|problem| Error::at(&file.name, place.line, problem))? {
                     Some(line) if !has_begun => {
@@ -53,6 +54,22 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             }
         }
     }
+    Ok(())
+}
+
+/// Moves `end`, the last index that the records so far cover, past a record. Fails at a gap, as etcd does when it reads
+/// the log: the search would take the missing entries for hidden steps.
+fn follow(end: &mut Option<Index>, record: &Record<'_>) -> Result<(), String> {
+    *end = match (record, *end) {
+        (Record::Entry { index, .. }, Some(end)) if *index > end + 1 => {
+            return Err(format!(
+                "entry {index} follows entry {end} without a snapshot; records or a file are missing"
+            ));
+        }
+        (Record::Entry { index, .. }, _) => Some(*index),
+        (Record::Snapshot { index, .. }, Some(end)) => Some(end.max(*index)),
+        (_, end) => end,
+    };
     Ok(())
 }
 
