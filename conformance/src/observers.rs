@@ -53,6 +53,23 @@ pub(crate) fn excerpt<P: Protocol>(
     }
 }
 
+/// Returns the line before a refused `focus` in the log of its server, and any other `focus` as it is. Other servers
+/// may go on for long after a refusal, and their lines would fill the excerpt.
+fn last_to_show<P: Protocol>(
+    case: &Case<'_, P>,
+    how: (Setup, Order),
+    focus: Option<Place>,
+) -> Result<Option<Place>, Error> {
+    let mut latest = vec![None; case.logs.names.all().len()];
+    let pass =
+        case.pass(how, &mut |_, server, place, _| latest[usize::from(server)] = Some(place))?;
+    let refused = pass
+        .next
+        .iter()
+        .position(|next| next.as_ref().is_some_and(|(place, _)| Some(*place) == focus));
+    Ok(refused.and_then(|server| latest[server]).or(focus))
+}
+
 fn excerpt_in<P: Protocol>(
     case: &Case<'_, P>,
     (setup, order): (Setup, Order),
@@ -61,6 +78,7 @@ fn excerpt_in<P: Protocol>(
     // Finds the lines in a pass of their own, because pictures of the states after all lines would take too long.
     let (mut window, mut before, mut is_complete) = (VecDeque::new(), 0, false);
     let is_sequence = case.logs.is_one_sequence();
+    let end = if is_sequence { focus } else { last_to_show(case, (setup, order), focus)? };
     case.pass((setup, order), &mut |_, _, place, _| {
         if is_complete || is_sequence && focus.is_some_and(|focus| place > focus) {
             return;
@@ -70,7 +88,7 @@ fn excerpt_in<P: Protocol>(
             window.pop_front();
             before += 1;
         }
-        is_complete = focus.map_or(window.len() == EXCERPT, |focus| place == focus);
+        is_complete = end.map_or(window.len() == EXCERPT, |end| place == end);
     })?;
     let mut servers: Vec<Server> = case.logs.names.all().iter().collect();
     servers.sort_by_key(|server| case.logs.names.of(*server));

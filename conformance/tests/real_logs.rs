@@ -167,3 +167,20 @@ fn a_gap_in_a_write_ahead_log_is_an_error() {
     let error = try_judge("raft", &[log]).expect_err("a gap").to_string();
     assert!(error.contains("entry 4 follows entry 2"), "{error}");
 }
+
+#[test]
+fn an_excerpt_ends_with_the_refused_record_and_the_one_before_it() {
+    let (zab, mut options) =
+        (PROTOCOLS.iter().find(|known| known.name() == "zab").expect("ZAB"), Options::default());
+    options.wants_excerpt = true;
+    let found = zab.find(&[data("zookeeper-gap")]).expect("files");
+    let lines =
+        zab.judge(&found, &options).expect("logs").remove(0).excerpt.expect("an excerpt").lines;
+    let last: Vec<_> = lines
+        .iter()
+        .rev()
+        .take(2)
+        .map(|line| (&*line.server, line.at.line, line.is_refused))
+        .collect();
+    assert_eq!(last, [("2", 152, true), ("2", 151, false)]);
+}

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use quorate_browser::{Browser, run_program, with_browser};
+use quorate_browser::{Browser, Explorer, run_program, with_browser};
 use serde_json::Value;
 
 use crate::{assert_no_errors, count, step};
@@ -139,5 +139,22 @@ fn a_report_on_logs_of_servers_opens_at_the_refused_line() {
         assert_eq!(count(browser, ".next").await, 0, "a real run has no other steps");
         browser.key(fantoccini::key::Key::Home).await;
         assert_no_errors(browser, "file:", None).await;
+    });
+}
+
+#[test]
+fn the_explorer_ties_a_stale_read_to_the_logs_of_servers() {
+    with_browser(async |browser| {
+        let explorer =
+            Explorer::start(&["--protocol", "raft", "conformance/data/etcd-cut-off-member"]);
+        browser.goto(explorer.address()).await;
+        browser
+            .until(
+                "document.querySelector('.verdict')?.textContent.includes('was already committed')",
+            )
+            .await;
+        browser.keys("k").await;
+        assert_eq!(step(browser).await, "199");
+        assert_no_errors(browser, explorer.address(), None).await;
     });
 }
