@@ -53,6 +53,7 @@ static DIFFERENT: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
             "in TIME; TIME in all, peak memory MEMORY",
         ),
         (r"(?m)^  took        \d+\.\d+ s$", "  took        TIME"),
+        (r"\b\d+\.\d+ s, peak memory [\d.]+ [KMG]iB", "TIME, peak memory MEMORY"),
         (r"\b\d+\.\d+e-\d+\b", "TINY"),
         (r"(?m) +$", ""),
         (r"\bquorate \d+\.\d+\.\d+", "quorate VERSION"),
