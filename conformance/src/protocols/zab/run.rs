@@ -54,6 +54,9 @@ pub(crate) struct Run<'a> {
     pub(super) lines: Vec<u64>,
     pub(super) flaws: Flaws,
     suspect: Option<SeededBug>,
+    /// For each server whose last step was a synchronisation: its state if the step had the suspected bug, and the line
+    /// of the step. Kept as long as no line tells the two states apart; an acknowledgement, for example, does not.
+    flawed_states: Vec<Option<(State, Place)>>,
     digests: Digests,
     steps: [u64; ACTIONS.len()],
     /// Seeded bugs that would have changed a step; `None` if the pass does not look for them.
@@ -72,6 +75,7 @@ impl<'a> Run<'a> {
             lines: vec![0; servers],
             flaws: Flaws::default(),
             suspect: setup.suspect.and_then(bug_named),
+            flawed_states: vec![None; servers],
             digests: Digests::default(),
             steps: [0; ACTIONS.len()],
             exposed: setup.measures_coverage.then(Vec::new),
@@ -142,16 +146,8 @@ impl<'a> Run<'a> {
         {
             return Err(Stuck::NotSaid(from));
         }
-        let (goal, from, mut found) =
-            (self.goal(me, line), Path::at(self.before(me, line)), Vec::new());
-        search::reach(
-            &mut self.proposals(me, line, is_last_resort),
-            &from,
-            (&goal, place),
-            false,
-            &mut found,
-        );
-        let path = found.pop().ok_or(Stuck::NoSteps)?;
+        let goal = self.goal(me, line);
+        let path = self.path_to(me, (&goal, place), line, is_last_resort).ok_or(Stuck::NoSteps)?;
         // A flawed step can give the same identifier to two transactions.
         for (zxid, digest) in line.digests.iter().filter(|_| self.flaws.and(path.flaws).steps == 0)
         {
@@ -160,6 +156,7 @@ impl<'a> Run<'a> {
             }
         }
         self.flaws = self.flaws.and(path.flaws);
+        self.flawed_states[usize::from(me)] = self.flawed_state(me, (&goal, place), &path);
         let afters = path.steps.iter().skip(1).map(|(before, _)| *before).chain([path.state]);
         for ((before, step), after) in path.steps.iter().zip(afters) {
             self.record(me, place, (before, *step), after);
@@ -168,6 +165,54 @@ impl<'a> Run<'a> {
         self.states[usize::from(me)].is_down = line.event == Event::Crash;
         self.lines[usize::from(me)] += 1;
         Ok(())
+    }
+
+    /// Finds steps to the goal of a line. As a last resort, a restart may show that the last synchronisation was flawed.
+    fn path_to(
+        &mut self,
+        me: Server,
+        goal: (&Goal, Place),
+        line: &Line,
+        is_last_resort: bool,
+    ) -> Option<Path> {
+        let before = self.before(me, line);
+        let flawed =
+            self.flawed_states[usize::from(me)].filter(|_| is_last_resort && before.is_down);
+        let flawed = flawed.map(|(state, place)| Path {
+            flaws: Flaws { steps: 1, first: Some(place) },
+            ..Path::at(State { is_down: true, ..state })
+        });
+        [Path::at(before)].into_iter().chain(flawed).find_map(|from| {
+            let mut found = Vec::new();
+            search::reach(
+                &mut self.proposals(me, line, is_last_resort),
+                &from,
+                goal,
+                false,
+                &mut found,
+            );
+            found.pop()
+        })
+    }
+
+    /// Returns the element of [`Run::flawed_states`] after `path` has explained a line.
+    fn flawed_state(
+        &mut self,
+        me: Server,
+        (goal, place): (&Goal, Place),
+        path: &Path,
+    ) -> Option<(State, Place)> {
+        let bug = Some(self.suspect?);
+        let flawed = match path.steps.last() {
+            None | Some((_, Step::Restart)) => self.flawed_states[usize::from(me)],
+            Some(&(ref state, Step::Synchronize { last, .. })) => {
+                let call = Call { me, state, network: &self.network, bug };
+                let flawed = self.kernel.play(call, Step::Synchronize { last, is_complete: false });
+                flawed.ok().zip(Some(place))
+            }
+            Some(_) => None,
+        };
+        flawed.filter(|(state, _)| goal.is_met(self.histories(), state))
     }
 
     /// Returns whether a server has said a message, or a stronger one. Only the messages of leaders are checked,
