@@ -1,12 +1,13 @@
 //! Reads the NDJSON that etcd-io/raft writes if it is built with the tag `with_tla`.
 //!
 //! The library writes a line when it queues a message, and `Ready` when it hands its state to the application, which
-//! writes the state to the disk afterwards. The reader therefore takes a `Ready` as written only when the next one comes.
+//! writes the state to the disk afterwards. The reader therefore takes a `Ready` as written only when the next one
+//! comes.
 
 use serde::Deserialize;
 
 use super::super::line::{Change, Entry, Envelope, Event, Line, Message, Role, Seen};
-use super::library_messages::{Fields, envelope};
+use super::library_messages::{self, Fields, envelope};
 use crate::error::Error;
 use crate::event_lines::{Name, Number, servers};
 use crate::files::File;
@@ -48,22 +49,8 @@ struct RawState<'a> {
     commit: Option<Number>,
 }
 
-#[derive(Deserialize)]
-struct RawMessage<'a> {
-    #[serde(rename = "type")]
-    kind: &'a str,
-    #[serde(borrow)]
-    from: Name<'a>,
-    #[serde(borrow)]
-    to: Name<'a>,
-    term: Number,
-    entries: Number,
-    #[serde(rename = "logTerm")]
-    log_term: Number,
-    index: Number,
-    commit: Number,
-    reject: bool,
-}
+/// A message with the number of its entries.
+type RawMessage<'a> = library_messages::RawMessage<'a, Number>;
 
 #[derive(Deserialize)]
 struct Properties<'a> {

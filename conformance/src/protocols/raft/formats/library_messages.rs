@@ -1,8 +1,29 @@
 //! The messages of etcd-io/raft, and of TiKV's `raft`, which is a port of it.
 
+use serde::Deserialize;
+
 use super::super::line::{Detail, Envelope, Message};
+use crate::event_lines::{Name, Number};
 use crate::log_tree::{Index, Term};
 use crate::servers::Server;
+
+/// A message in the JSON of a trace. The libraries write its entries in different forms.
+#[derive(Deserialize)]
+pub(super) struct RawMessage<'a, Entries> {
+    #[serde(rename = "type")]
+    pub kind: &'a str,
+    #[serde(borrow)]
+    pub from: Name<'a>,
+    #[serde(borrow)]
+    pub to: Name<'a>,
+    pub term: Number,
+    pub index: Number,
+    #[serde(rename = "logTerm")]
+    pub log_term: Number,
+    pub commit: Number,
+    pub reject: bool,
+    pub entries: Entries,
+}
 
 /// The fields that all messages of the libraries have.
 pub(super) struct Fields<'a> {

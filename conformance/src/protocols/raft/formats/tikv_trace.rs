@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use super::super::line::{Entry, Event, Line, Role, Seen};
-use super::library_messages::{Fields, envelope};
+use super::library_messages::{self, Fields, envelope};
 use crate::digests::digest;
 use crate::error::Error;
 use crate::event_lines::{Name, Number, number};
@@ -39,23 +39,8 @@ struct RawState<'a> {
     last_term: Option<Number>,
 }
 
-#[derive(Deserialize)]
-struct RawMessage<'a> {
-    #[serde(rename = "type")]
-    kind: &'a str,
-    #[serde(borrow)]
-    from: Name<'a>,
-    #[serde(borrow)]
-    to: Name<'a>,
-    term: Number,
-    index: Number,
-    #[serde(rename = "logTerm")]
-    log_term: Number,
-    commit: Number,
-    reject: bool,
-    /// The term and the index of each entry.
-    entries: Vec<(Number, Number)>,
-}
+/// A message with the term and the index of each of its entries.
+type RawMessage<'a> = library_messages::RawMessage<'a, Vec<(Number, Number)>>;
 
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {
     text.lines()
