@@ -15,44 +15,80 @@ pub struct Difference {
     pub model: Value,
 }
 
-/// Returns the fields of `seen` that have another value in `model`. Fields that only one side has are not compared,
-/// and the name of a variant matches this variant with any content.
-pub fn differences(seen: &Value, model: &Value) -> Vec<Difference> {
-    let mut found = Vec::new();
-    compare("", seen, model, &mut found);
-    found
+/// Result of [`compare`]. Names of nested fields are joined by dots.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Comparison {
+    /// Fields that have another value in the model.
+    pub differences: Vec<Difference>,
+    /// Names of the fields that have the same value in the model.
+    pub equal: Vec<String>,
+    /// Names of the fields that only the model has.
+    pub left_out: Vec<String>,
+    /// Names of the fields that only the real server has.
+    pub unknown: Vec<String>,
 }
 
-fn compare(path: &str, seen: &Value, model: &Value, found: &mut Vec<Difference>) {
-    let below =
-        |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
-    match (seen, model) {
-        (Value::Object(fields), Value::Object(known)) if !are_other_variants(seen, model) => {
-            for (name, value) in fields {
-                if let Some(expected) = known.get(name) {
-                    compare(&below(name), value, expected, found);
+/// Returns the fields of `seen` that have another value in `model`; see [`compare`].
+pub fn differences(seen: &Value, model: &Value) -> Vec<Difference> {
+    compare(seen, model).differences
+}
+
+/// Compares the fields that both values have. The name of a variant matches this variant with any content. As some
+/// languages write them so, `null` matches an empty list, and `1.0` matches `1`.
+pub fn compare(seen: &Value, model: &Value) -> Comparison {
+    let mut comparison = Comparison::default();
+    comparison.add("", seen, model);
+    comparison
+}
+
+impl Comparison {
+    fn add(&mut self, path: &str, seen: &Value, model: &Value) {
+        let below =
+            |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
+        let is_equal = match (seen, model) {
+            (Value::Object(fields), Value::Object(known)) if !are_other_variants(seen, model) => {
+                for (name, value) in fields {
+                    match known.get(name) {
+                        Some(expected) => self.add(&below(name), value, expected),
+                        None => self.unknown.push(below(name)),
+                    }
                 }
+                let missing = known.keys().filter(|name| !fields.contains_key(*name));
+                return self.left_out.extend(missing.map(|name| below(name)));
             }
-        }
-        (Value::Array(items), Value::Array(known)) if items.len() == known.len() => {
-            for (index, (item, expected)) in items.iter().zip(known).enumerate() {
-                compare(&below(&index.to_string()), item, expected, found);
+            (Value::Array(items), Value::Array(known)) if items.len() == known.len() => {
+                for (index, (item, expected)) in items.iter().zip(known).enumerate() {
+                    self.add(&below(&index.to_string()), item, expected);
+                }
+                true
             }
+            (Value::String(name), Value::Object(_)) if variant(model) == Some(name) => {
+                self.left_out.push(below(name));
+                true
+            }
+            (Value::Object(_), Value::String(name)) => variant(seen) == Some(name),
+            (Value::Null, Value::Array(known)) => known.is_empty(),
+            (Value::Number(one), Value::Number(other)) if one.is_f64() => {
+                one.as_f64() == other.as_f64()
+            }
+            _ => seen == model,
+        };
+        let field = path.to_owned();
+        match is_equal {
+            true => self.equal.push(field),
+            false => self.differences.push(Difference {
+                field,
+                seen: seen.clone(),
+                model: model.clone(),
+            }),
         }
-        (Value::String(name), _) if variant(model) == Some(name) => {}
-        _ if seen == model => {}
-        _ => found.push(Difference {
-            field: path.to_owned(),
-            seen: seen.clone(),
-            model: model.clone(),
-        }),
     }
 }
 
-/// Returns the name of a variant with fields, whose JSON is an object with one object in it.
+/// Returns the name of a variant with content, whose JSON is an object with one field.
 fn variant(value: &Value) -> Option<&String> {
-    let fields = value.as_object().filter(|fields| fields.len() == 1)?;
-    fields.iter().next().filter(|(_, content)| content.is_object()).map(|(name, _)| name)
+    value.as_object().filter(|fields| fields.len() == 1)?.keys().next()
 }
 
 fn are_other_variants(one: &Value, other: &Value) -> bool {
@@ -82,5 +118,20 @@ mod tests {
         );
         assert_eq!(differing(json!({"role": {"leader": {}}, "log": []})), ["role", "log"]);
         assert_eq!(differing(json!({"log": [{"term": 2}]})), ["log.0.term"]);
+    }
+
+    #[test]
+    fn values_match_however_a_language_writes_them() {
+        let model =
+            json!({"term": 2, "log": [], "role": "follower", "phase": {"voted": 1}, "applied": 0});
+        let seen =
+            json!({"term": 2.0, "log": null, "role": {"follower": {}}, "phase": "voted", "own": 1});
+        let found = compare(&seen, &model);
+        assert_eq!(found.differences, []);
+        assert_eq!(found.equal, ["term", "log", "role", "phase"]);
+        assert_eq!(found.left_out, ["phase.voted", "applied"]);
+        assert_eq!(found.unknown, ["own"]);
+        let other = json!({"term": 2.5, "role": {"leader": {}}, "phase": {"aborted": 1}});
+        assert_eq!(differences(&other, &model).len(), 3);
     }
 }
