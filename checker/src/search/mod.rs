@@ -18,6 +18,8 @@ mod offer_cache;
 mod options;
 mod path;
 mod path_to_state;
+mod question_graph;
+mod question_search;
 mod random_walk;
 mod recomputed_states;
 mod report;
@@ -48,6 +50,8 @@ pub use actor_models::{ActorReport, Declared, search_actors};
 pub use interned::SharedActor;
 pub use options::{Engine, Limits, Options};
 pub use path::{Trail, follow};
+pub use question_graph::{Edge, Follow, GraphError, GraphWork, Question, QuestionGraph};
+pub use question_search::with_question_graph;
 pub use report::{Cut, PropertyReport, PropertyVerdict, Report, Verdict};
 pub use watch::{Progress, Watch};
 

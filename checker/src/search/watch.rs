@@ -82,7 +82,7 @@ impl Watch {
     }
 
     /// Returns the reason why the search was asked to stop, if it was.
-    pub(super) fn stopped(&self) -> Option<Cut> {
+    pub fn stopped(&self) -> Option<Cut> {
         match self.cut.load(Relaxed) {
             0 => None,
             code => Some(CUTS[usize::from(code) - 1]),

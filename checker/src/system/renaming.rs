@@ -90,6 +90,28 @@ impl<T: Serialize + ?Sized> Serialize for Unordered<'_, T> {
     }
 }
 
+/// Maximum number of interchangeable actors. Six have 720 renamings; more renamings cost more than they save.
+pub(crate) const MOST_INTERCHANGEABLE: usize = 6;
+
+/// Returns all permutations of some actors, each as a list of the new indices of all `slots` actors. The
+/// first one changes nothing.
+pub(crate) fn renamings(actors: &[usize], slots: usize) -> Vec<Vec<usize>> {
+    let mut orders: Vec<Vec<usize>> = vec![Vec::new()];
+    for _ in actors {
+        let longer = |order: &Vec<usize>| {
+            let free = actors.iter().filter(|actor| !order.contains(actor));
+            free.map(|actor| [&**order, &[*actor]].concat()).collect::<Vec<_>>()
+        };
+        orders = orders.iter().flat_map(longer).collect();
+    }
+    let renaming = |order: &Vec<usize>| {
+        let mut names: Vec<usize> = (0..slots).collect();
+        actors.iter().zip(order).for_each(|(actor, name)| names[*actor] = *name);
+        names
+    };
+    orders.iter().map(renaming).collect()
+}
+
 /// Serializes a value to bytes, with the actor of index `i` renamed to `by[i]`. The bytes are those of the
 /// renamed value, which is never built. Two values of one type, each with its own renaming, therefore have
 /// the same bytes exactly if the renamed values serialize alike. The bytes of one value are never a prefix of

@@ -35,6 +35,7 @@ mod memo;
 mod obsolete_message_check;
 mod possible_moves;
 mod property_bitsets;
+mod question_edges;
 mod quorate_actor_system;
 mod reachable_components;
 mod retrace;
@@ -74,6 +75,7 @@ use super::untyped_values::{Opaque, Part};
 use super::visited::{self, Key, Offer, Offers, RowSet, Seen, Visited, key_of, place, sum};
 
 pub(super) use self::actor_system_interface::Machine;
+pub(super) use self::question_edges::{Ask, GraphBuilder};
 pub(super) use self::quorate_actor_system::SystemMachine;
 pub(super) use self::stateright_actor_system::ActorModelMachine;
 pub use self::stateright_actor_system::SharedActor;

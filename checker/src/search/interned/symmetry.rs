@@ -21,9 +21,7 @@ use rustc_hash::FxHashMap;
 use super::actor_system_interface::{Discipline, Machine, Number, Parts, Piece, Shape};
 use super::property_bitsets::Set;
 use crate::fingerprint::{Fingerprint, fingerprint};
-
-/// Maximum number of interchangeable actors. Six have 720 renamings; more renamings cost more than they save.
-const MOST_ACTORS: usize = 6;
+use crate::system::renaming::{MOST_INTERCHANGEABLE, renamings};
 
 /// Renamings of interchangeable actors, and data to verify that these actors really are interchangeable. Shared by all
 /// threads.
@@ -53,7 +51,7 @@ impl Symmetry {
         );
         // In a round (an input and all messages that follow from it), messages are delivered in the order of
         // sending. This order depends on the indices of the actors, and a renaming would change it.
-        if shape.rounds || !(2..=MOST_ACTORS).contains(&actors.len()) {
+        if shape.rounds || !(2..=MOST_INTERCHANGEABLE).contains(&actors.len()) {
             return None;
         }
         let initial: Vec<_> =
@@ -131,25 +129,6 @@ pub(super) fn at_place(message: Fingerprint, place: usize) -> Fingerprint {
     if place == 0 { message } else { fingerprint(&(message, place)) }
 }
 
-/// Returns all permutations of some actors, each as a list of the new indices of all `slots` actors. The
-/// first one changes nothing.
-fn renamings(actors: &[usize], slots: usize) -> Vec<Vec<usize>> {
-    let mut orders: Vec<Vec<usize>> = vec![Vec::new()];
-    for _ in actors {
-        let longer = |order: &Vec<usize>| {
-            let free = actors.iter().filter(|actor| !order.contains(actor));
-            free.map(|actor| [&**order, &[*actor]].concat()).collect::<Vec<_>>()
-        };
-        orders = orders.iter().flat_map(longer).collect();
-    }
-    let renaming = |order: &Vec<usize>| {
-        let mut names: Vec<usize> = (0..slots).collect();
-        actors.iter().zip(order).for_each(|(actor, name)| names[*actor] = *name);
-        names
-    };
-    orders.iter().map(renaming).collect()
-}
-
 /// Kind of component (a part of a state) that a number refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -211,24 +190,5 @@ impl Images {
             hashes.resize(begin + self.order, UNKNOWN);
         }
         hashes[begin..][..self.order].copy_from_slice(images);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn renamings_begin_with_the_identity_and_permute_only_the_given_actors() {
-        let all = renamings(&[0, 2, 3], 5);
-        assert_eq!(all.len(), 6);
-        assert_eq!(all[0], [0, 1, 2, 3, 4]);
-        for (index, renaming) in all.iter().enumerate() {
-            assert_eq!((renaming[1], renaming[4]), (1, 4));
-            assert!(!all[..index].contains(renaming));
-            let mut names = renaming.clone();
-            names.sort_unstable();
-            assert_eq!(names, [0, 1, 2, 3, 4]);
-        }
     }
 }

@@ -146,3 +146,17 @@ fn the_order_of_a_list_matters_unless_it_is_marked_unordered() {
 fn marking_a_value_that_is_no_list_as_unordered_panics() {
     renamed(&Unordered(&Some(vec![1u8])), &SAME);
 }
+
+#[test]
+fn renamings_begin_with_the_identity_and_permute_only_the_given_actors() {
+    let all = renamings(&[0, 2, 3], 5);
+    assert_eq!(all.len(), 6);
+    assert_eq!(all[0], [0, 1, 2, 3, 4]);
+    for (index, renaming) in all.iter().enumerate() {
+        assert_eq!((renaming[1], renaming[4]), (1, 4));
+        assert!(!all[..index].contains(renaming));
+        let mut names = renaming.clone();
+        names.sort_unstable();
+        assert_eq!(names, [0, 1, 2, 3, 4]);
+    }
+}
