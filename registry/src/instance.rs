@@ -13,6 +13,7 @@ use super::judgement::Judgement;
 use super::protocol_description::{Bug, Excerpt, PropertyInfo};
 use super::replay::{ReplayError, Replayed, replay};
 use super::saved_counterexample::{Explained, SCHEMA, SavedCounterexample, SavedStep};
+use super::stepper::Stepper;
 use super::untyped_system::{UntypedSystem, view};
 use super::view::{EventView, StateView, WitnessView};
 use super::violation_explanation::witness;
@@ -122,6 +123,11 @@ pub trait Instance: Send + Sync {
     /// type of instance cannot name actors.
     fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
         let _ = (property, actions);
+        None
+    }
+    /// Returns the interface that executes the instance one handler at a time; `None` if this type of instance has no
+    /// actors.
+    fn stepper(&self) -> Option<&dyn Stepper> {
         None
     }
     /// Counts the distinct states by a simple, slow search that stores whole states and no fingerprints. Tests
@@ -266,6 +272,10 @@ impl Instance for AnyInstance {
         // counterexample is still reported.
         checker::search::guarded(|| witness(&*self.system, property, actions))
             .unwrap_or_else(|error| Some(WitnessView::failed(&error.to_string())))
+    }
+
+    fn stepper(&self) -> Option<&dyn Stepper> {
+        Some(self.system.stepper())
     }
 
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {

@@ -21,6 +21,7 @@ mod replay;
 mod request;
 mod saved_counterexample;
 mod seeded_bugs_macro;
+mod stepper;
 mod system_from_request;
 mod typed_system;
 mod untyped_system;
@@ -43,6 +44,7 @@ pub use protocol_description::{
 pub use replay::{ReplayError, Replayed};
 pub use request::{Request, RequestError};
 pub use saved_counterexample::{Explained, SCHEMA, SavedBound, SavedCounterexample, SavedStep};
+pub use stepper::{SingleEvent, Stepped, SteppedState, Stepper};
 pub use system_from_request::system;
 pub use view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView,

@@ -1,14 +1,16 @@
 //! Implements [`UntypedSystem`] for the systems of every protocol. The code in this file is compiled again for
 //! each protocol, and the code that uses the trait only once.
 
+mod single_steps;
+
 use std::any::Any;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use checker::fingerprint::{Fingerprint, fingerprint};
 use checker::search::{Path, Report};
 use checker::system::{
-    Course, Envelope, Environment, Event, Names, Place, Protocol, Sent, Subject, System,
-    SystemState, Transition,
+    Course, Envelope, Environment, Event, Names, Place, Protocol, QuestionKeys, Sent, Subject,
+    System, SystemState, Transition,
 };
 use checker::{Options, SearchError, Watch};
 use stateright::Model;
@@ -16,6 +18,7 @@ use stateright::actor::{Actor, Id};
 
 use super::coverage::{Covered, Declared, DeclaredTimer, variant};
 use super::protocol_description::{Describe, PropertyInfo};
+use super::stepper::Stepper;
 use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
 use super::view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView, json,
@@ -25,6 +28,7 @@ use super::view::{
 pub(super) struct TypedSystem<D: Describe> {
     description: &'static D,
     system: Arc<System<D::Protocol>>,
+    question_keys: OnceLock<QuestionKeys>,
 }
 
 type ActorOf<D> = <<D as Describe>::Protocol as Protocol>::Actor;
@@ -39,7 +43,12 @@ fn downcast<T: 'static>(value: &Arc<dyn Any + Send + Sync>) -> &T {
 
 impl<D: Describe> TypedSystem<D> {
     pub(super) fn new(description: &'static D, system: System<D::Protocol>) -> Self {
-        TypedSystem { description, system: Arc::new(system) }
+        TypedSystem { description, system: Arc::new(system), question_keys: OnceLock::new() }
+    }
+
+    fn question_keys(&self) -> &QuestionKeys {
+        let new = || QuestionKeys::new(&self.protocol().interchangeable(), self.system.actors());
+        self.question_keys.get_or_init(new)
     }
 
     fn protocol(&self) -> &D::Protocol {
@@ -52,6 +61,19 @@ impl<D: Describe> TypedSystem<D> {
             // Clients are not actors. The index after that of the last actor stands for all clients.
             true => "client".to_owned(),
             false => self.description.name_within(self.protocol(), index),
+        }
+    }
+
+    fn actor(&self, state: &StateOf<D>, index: usize) -> ActorView {
+        let local = &state.locals[index];
+        let running = local.running.as_ref();
+        ActorView {
+            name: self.name(Id::from(index)),
+            crashed: running.is_none(),
+            state: json(&running.map(|running| &running.state)),
+            timers: json(&running.map(|running| &running.timers)),
+            storage: json(&local.storage),
+            fields: running.map_or(Vec::new(), |running| self.description.fields(&running.state)),
         }
     }
 
@@ -271,19 +293,8 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
 
     fn show(&self, state: &AnyState) -> StateView {
         let typed = downcast::<StateOf<D>>(&state.0);
-        let actors = typed.locals.iter().enumerate().map(|(index, local)| {
-            let running = local.running.as_ref();
-            ActorView {
-                name: self.name(Id::from(index)),
-                crashed: running.is_none(),
-                state: json(&running.map(|running| &running.state)),
-                timers: json(&running.map(|running| &running.timers)),
-                storage: json(&local.storage),
-                fields: running.map_or(Vec::new(), |r| self.description.fields(&r.state)),
-            }
-        });
         StateView {
-            actors: actors.collect(),
+            actors: (0..typed.locals.len()).map(|index| self.actor(typed, index)).collect(),
             network: self.network(state),
             history: json(&*typed.aux),
             spent: json(&typed.spent),
@@ -337,6 +348,10 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
         let mut report = checker::search_system(&self.system, options, watch)?;
         let kinds = self.kinds(std::mem::take(&mut report.coverage));
         Ok((report.map(any_path::<D>, any_event::<D>), kinds))
+    }
+
+    fn stepper(&self) -> &dyn Stepper {
+        self
     }
 
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {

@@ -11,6 +11,7 @@ use checker::{Options, SearchError, Watch};
 
 use super::coverage::{Covered, Declared};
 use super::protocol_description::PropertyInfo;
+use super::stepper::Stepper;
 use super::view::{EventView, MessageView, SentView, StateView, Vanished, WitnessView};
 
 /// State of a system, with its type hidden. Only the system that the state belongs to can read it.
@@ -90,6 +91,8 @@ pub(super) trait UntypedSystem: Send + Sync {
         options: &Options,
         watch: &Watch,
     ) -> Result<(Report<AnyState, AnyEvent>, Vec<Covered>), SearchError>;
+    /// Returns the interface that executes the system one handler at a time.
+    fn stepper(&self) -> &dyn Stepper;
     /// Counts the distinct states by plain exploration; see [`Instance::oracle`](super::Instance::oracle).
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration>;
 
