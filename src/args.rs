@@ -3,6 +3,7 @@
 
 #[cfg(feature = "bench")]
 mod bench;
+mod drive;
 #[cfg(feature = "explore")]
 mod explore;
 mod history_conventions;
@@ -24,6 +25,7 @@ use crate::missing_features;
 
 #[cfg(feature = "bench")]
 pub(crate) use bench::{BenchArgs, JudgeArgs, WorkloadArgs};
+pub(crate) use drive::{AdapterArgs, DriveArgs};
 #[cfg(feature = "explore")]
 pub(crate) use explore::ExploreArgs;
 pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
@@ -65,6 +67,8 @@ pub(crate) enum Verb {
     Measure(MeasureArgs),
     /// Execute a saved counterexample again, step by step
     Replay(ReplayArgs),
+    /// Run your own servers through the schedules of a model, and show the first step in which they differ
+    Drive(DriveArgs),
     /// Look at checks, counterexamples and recordings in the browser
     #[cfg(feature = "explore")]
     Explore(ExploreArgs),
@@ -237,7 +241,7 @@ pub(crate) struct MeasureArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ReplayArgs {
-    /// A file that `check --save` wrote, or the JSON report of a check
+    /// A file that `check --save` or `drive --save` wrote, or the JSON report of one of these commands
     pub(crate) file: PathBuf,
     /// Write the counterexample to this file, as a page for a browser
     #[arg(long, value_name = "FILE")]
@@ -245,6 +249,8 @@ pub(crate) struct ReplayArgs {
     /// Print text for people, or JSON for programs
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: Format,
+    #[command(flatten, next_help_heading = "For a file of `drive`")]
+    pub(crate) adapter: AdapterArgs,
 }
 
 #[derive(Debug, Default, Args)]
@@ -442,6 +448,7 @@ pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
 /// Returns the file that `--junit` names in the raw arguments. Errors in the arguments are reported in this
 /// file, too, so its name must be known before the arguments are parsed.
 pub(crate) fn requested_junit(command: &[OsString]) -> Option<PathBuf> {
+    let command = without_adapter(command);
     let joined = command.iter().find_map(|arg| arg.to_str()?.strip_prefix("--junit="));
     let apart = command.windows(2).find(|pair| pair[0] == "--junit").map(|pair| &pair[1]);
     joined.map(PathBuf::from).or_else(|| apart.map(PathBuf::from))
@@ -450,9 +457,15 @@ pub(crate) fn requested_junit(command: &[OsString]) -> Option<PathBuf> {
 /// Returns the output format that the raw arguments name. Errors in the arguments are printed in this format,
 /// so the format must be known before the arguments are parsed.
 pub(crate) fn requested_format(command: &[OsString]) -> Format {
+    let command = without_adapter(command);
     let json = command.windows(2).any(|pair| pair[0] == "--format" && pair[1] == "json")
         || command.iter().any(|arg| arg == "--format=json");
     if json { Format::Json } else { Format::Human }
+}
+
+/// Returns the raw arguments before `--`. The arguments behind it belong to an adapter.
+fn without_adapter(command: &[OsString]) -> &[OsString] {
+    command.split(|word| word == "--").next().unwrap_or(command)
 }
 
 #[cfg(test)]

@@ -78,7 +78,10 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
 /// Returns the exit code after the verdict was printed, and reports the files that could not be written. If
 /// there is such a file, the exit code is that of a failure, whatever the verdict. `written` has the result
 /// for each file, or `None` if the user did not ask for the file.
-fn exit(verdict: Verdict, written: [Option<Result<(), Failure>>; 3]) -> Exit {
+pub(crate) fn exit<const N: usize>(
+    verdict: Verdict,
+    written: [Option<Result<(), Failure>>; N],
+) -> Exit {
     let failed: Vec<Failure> = written.into_iter().flatten().filter_map(Result::err).collect();
     failed.iter().for_each(output::diagnose);
     if failed.is_empty() { verdict.into() } else { Exit::Failed }

@@ -19,8 +19,8 @@ use crate::explore;
 use crate::record;
 use crate::suite::Suite;
 use crate::{
-    args, check, compare, completions, generate, junit, list, manual, measure, missing_features,
-    output, panics, replay, validate,
+    args, check, compare, completions, drive, generate, junit, list, manual, measure,
+    missing_features, output, panics, replay, validate,
 };
 
 /// Runs the command line with the protocols in `registry`: reads the arguments of the process, prints the
@@ -86,6 +86,7 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Verb::Compare(args) => compare::run(context, &args),
         Verb::Measure(args) => measure::run(context, &args),
         Verb::Replay(args) => replay::run(context, &args),
+        Verb::Drive(args) => drive::run(context, &args),
         #[cfg(feature = "explore")]
         Verb::Explore(args) => explore::run(context, &args),
         #[cfg(feature = "record")]

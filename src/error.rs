@@ -51,6 +51,8 @@ pub(crate) enum Kind {
     /// A cluster cannot be recorded.
     #[cfg(feature = "record")]
     Cluster,
+    /// An adapter cannot be started, has ended, hangs, or gives an answer of the wrong form.
+    Adapter,
     /// The model panicked, is not deterministic, or cannot be explored, for example because it has no initial
     /// state.
     Model,
@@ -69,6 +71,7 @@ impl Kind {
             Kind::File => "file",
             #[cfg(feature = "record")]
             Kind::Cluster => "cluster",
+            Kind::Adapter => "adapter",
             Kind::Model => "model",
             Kind::NotConfirmed => "not-confirmed",
             Kind::Internal => "internal",

@@ -5,10 +5,11 @@ use std::fs::{self, File};
 use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 
+use driver::SavedFailure;
 use models::registry::{SCHEMA, SavedCounterexample};
 use serde::Deserialize;
-use serde_json::Value;
 use serde_json::value::RawValue;
+use serde_json::{Value, from_str};
 
 use crate::error::{Failure, Kind};
 
@@ -24,6 +25,14 @@ pub(crate) enum ResultFile {
     Witness,
     /// Recording that `generate` made. If it is lost, `generate` can make it again.
     GeneratedRecording,
+    /// Steps after which servers differ from a model.
+    Difference,
+    /// Rules that `drive` suggests.
+    Rules,
+    /// Test that `drive` exports.
+    Test,
+    /// Questions to an adapter, and its answers.
+    Transcript,
 }
 
 impl ResultFile {
@@ -36,6 +45,10 @@ impl ResultFile {
             ResultFile::Witness => "\"orders\"",
             // Recordings of real clusters have times in nanoseconds instead.
             ResultFile::GeneratedRecording => "\"clock\":\"order\"",
+            ResultFile::Difference => "\"driven\"",
+            ResultFile::Rules => driver::SUGGESTED,
+            ResultFile::Test => driver::EXPORTED,
+            ResultFile::Transcript => "→ {\"do\":\"begin\"",
         }
     }
 }
@@ -157,15 +170,35 @@ fn temporary_file(path: &Path) -> Result<tempfile::NamedTempFile, Failure> {
     })
 }
 
-fn unwritable(path: &Path, reason: impl std::fmt::Display) -> Failure {
+pub(crate) fn unwritable(path: &Path, reason: impl std::fmt::Display) -> Failure {
     Failure::new(Kind::File, format!("{}: cannot be written: {reason}", path.display()))
         .hint("name another file, in a directory that exists")
 }
 
+/// A saved path.
+pub(crate) enum Saved {
+    /// A path of a model, from `check`.
+    Counterexample(SavedCounterexample),
+    /// Steps after which servers differ from a model, from `drive`.
+    Difference(SavedFailure),
+}
+
+/// Reads a file that `check` or `drive` has saved, or a complete report of one of them in JSON.
+pub(crate) fn read_saved(path: &Path) -> Result<Saved, Failure> {
+    read_text(path).and_then(|text| parse(&text)).map_err(|failure| failure.in_file(path))
+}
+
 /// Reads a counterexample from a file of `check --save`, or from a complete report of `check --format json`.
+#[cfg(feature = "explore")]
 pub(crate) fn read_counterexample(path: &Path) -> Result<SavedCounterexample, Failure> {
-    let text = read_text(path).map_err(|failure| failure.in_file(path))?;
-    parse(&text).map_err(|failure| failure.in_file(path))
+    match read_saved(path)? {
+        Saved::Counterexample(saved) => Ok(saved),
+        Saved::Difference(_) => {
+            Err(Failure::new(Kind::File, "was saved by `drive`, and is no counterexample")
+                .in_file(path)
+                .hint("`replay FILE -- COMMAND` runs its steps against an adapter"))
+        }
+    }
 }
 
 fn read_text(path: &Path) -> Result<String, Failure> {
@@ -201,6 +234,9 @@ struct Outline<'a> {
     #[serde(borrow, default, deserialize_with = "present")]
     counterexample: Option<&'a RawValue>,
     verdict: Option<String>,
+    driven: Option<bool>,
+    #[serde(borrow, default, deserialize_with = "present")]
+    failure: Option<&'a RawValue>,
 }
 
 /// Reads a field that is present, even if its value is `null`. By default, serde treats `null` like an absent
@@ -212,12 +248,12 @@ where
     <&RawValue>::deserialize(deserializer).map(Some)
 }
 
-fn parse(text: &str) -> Result<SavedCounterexample, Failure> {
+fn parse(text: &str) -> Result<Saved, Failure> {
     if text.trim_start().starts_with('[') {
         return Err(Failure::new(Kind::File, "is not a counterexample: it is a list")
             .hint("expected a file that `check --save` wrote"));
     }
-    let outline: Outline<'_> = serde_json::from_str(text).map_err(|error| invalid_json(&error))?;
+    let outline: Outline<'_> = from_str(text).map_err(|error| invalid_json(&error))?;
     match outline.schema {
         Some(version) if version == SCHEMA => {}
         Some(version) => {
@@ -230,27 +266,35 @@ fn parse(text: &str) -> Result<SavedCounterexample, Failure> {
                 .hint("expected a file that `check --save` wrote"));
         }
     }
-    match outline.counterexample {
-        None => serde_json::from_str(text).map_err(|error| invalid_json(&error)),
-        Some(inner) if inner.get() == "null" => {
+    // Parses the whole text again, and not only the part with the path, so that errors have the line and column of the
+    // file.
+    let saved = match (outline.counterexample, outline.failure) {
+        (Some(inner), _) | (_, Some(inner)) if inner.get() == "null" => {
             let verdict = outline.verdict.unwrap_or_else(|| "unknown".to_owned());
-            Err(Failure::new(
-                Kind::File,
-                format!("is a report without a counterexample; its verdict is `{verdict}`"),
-            ))
+            let message =
+                format!("is a report without a counterexample; its verdict is `{verdict}`");
+            return Err(Failure::new(Kind::File, message));
         }
-        // Parses the whole text again, and not only the part with the counterexample, so that errors have the
-        // line and column of the file.
-        Some(_) => serde_json::from_str(text)
-            .map(|report: Report| report.counterexample)
-            .map_err(|error| invalid_json(&error)),
-    }
+        (Some(_), _) => {
+            from_str(text).map(|report: Report| Saved::Counterexample(report.counterexample))
+        }
+        (_, Some(_)) => from_str(text).map(|report: DriveReport| Saved::Difference(report.failure)),
+        _ if outline.driven.is_some() => from_str(text).map(Saved::Difference),
+        _ => from_str(text).map(Saved::Counterexample),
+    };
+    saved.map_err(|error| invalid_json(&error))
 }
 
 /// A report of `check`, of which only the counterexample is read.
 #[derive(Deserialize)]
 struct Report {
     counterexample: SavedCounterexample,
+}
+
+/// A report of `drive`, of which only the steps to the difference are read.
+#[derive(Deserialize)]
+struct DriveReport {
+    failure: SavedFailure,
 }
 
 fn invalid_json(error: &serde_json::Error) -> Failure {

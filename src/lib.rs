@@ -25,6 +25,7 @@ mod command_context;
 mod command_dispatch;
 mod compare;
 mod completions;
+mod drive;
 mod error;
 #[cfg(feature = "explore")]
 mod explore;

@@ -124,6 +124,13 @@ pub(crate) fn conforming<T>(work: impl FnOnce() -> T) -> T {
     })
 }
 
+/// Drives servers with `work`, and shows the elapsed time meanwhile.
+pub(crate) fn driving<T>(work: impl FnOnce() -> T) -> T {
+    with_spinner(work, |elapsed| {
+        format!("driving the servers for {} s; Ctrl-C ends it early", elapsed.as_secs())
+    })
+}
+
 /// Simulates a protocol with `work`, and shows the elapsed time meanwhile.
 pub(crate) fn measuring<T>(work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {

@@ -5,17 +5,27 @@ use models::registry::{
     Instance, ReplayError, Replayed, Request, SavedCounterexample, find, missing_bound,
 };
 
-use crate::args::ReplayArgs;
+use crate::args::{AdapterArgs, ReplayArgs};
 use crate::command_context::Context;
 use crate::error::{self, Exit, Failure};
-use crate::files::ResultFile;
-use crate::{files, html_report, output};
+use crate::files::{ResultFile, Saved};
+use crate::{drive, files, html_report, output};
 
 pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     if let Some(path) = &args.report {
         files::check_writable(path, ResultFile::Page)?;
     }
-    let saved = files::read_counterexample(&args.file)?;
+    let saved = match files::read_saved(&args.file)? {
+        Saved::Difference(saved) => return drive::replay(context, args, &saved),
+        Saved::Counterexample(saved) => saved,
+    };
+    let AdapterArgs { command, export, transcript, .. } = &args.adapter;
+    if !command.is_empty() || export.is_some() || transcript.is_some() {
+        let message = "is a counterexample of a model, for which no adapter is needed";
+        return Err(Failure::new(error::Kind::Usage, message)
+            .in_file(&args.file)
+            .hint("a command, --export and --transcript are for files that `drive --save` wrote"));
+    }
     let (instance, replayed) =
         execute(context, &saved).map_err(|failure| failure.in_file(&args.file))?;
 

@@ -12,13 +12,14 @@ use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by the names of their folders. `src` is the command
 /// line. A new crate needs an entry here.
-const MAY_KNOW: [(&str, &[&str]); 14] = [
+const MAY_KNOW: [(&str, &[&str]); 15] = [
     (
         "src",
         &[
             "bench",
             "bench/comparisons",
             "conformance",
+            "driver",
             "explorer",
             "recorder",
             "models",
@@ -39,6 +40,8 @@ const MAY_KNOW: [(&str, &[&str]); 14] = [
     ("explorer", &["models", "registry", "checker", "histories", "traces"]),
     // `conformance` depends on `checker` only in its tests.
     ("conformance", &["models", "checker", "traces"]),
+    // `driver` depends on `models` only in its tests.
+    ("driver", &["conformance", "models", "registry", "checker"]),
     ("models", &["registry", "checker", "histories", "traces"]),
     ("registry", &["checker"]),
     ("checker", &["histories", "traces"]),
@@ -52,24 +55,26 @@ const MAY_KNOW: [(&str, &[&str]); 14] = [
 ];
 
 /// Crates that may depend on stateright. `src` does, because the library exports stateright to its users.
-const KNOW_STATERIGHT: [&str; 8] = [
+const KNOW_STATERIGHT: [&str; 9] = [
     "bench",
     "bench/comparisons",
     "bench/stateright",
     "checker",
     "checker/tests",
+    "driver",
     "models",
     "registry",
     "src",
 ];
 
 /// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 11] = [
+const SILENT: [&str; 12] = [
     "bench",
     "bench/comparisons",
     "bench/stateright",
     "checker",
     "conformance",
+    "driver",
     "explorer",
     "histories",
     "models",

@@ -53,6 +53,7 @@ macro_rules! printed {
 
 printed! {
     readme_prints_what_it_shows: "README.md",
+    check_your_implementation_prints_what_it_shows: "docs/check-your-implementation.md",
     check_your_system_prints_what_it_shows: "docs/check-your-system.md",
     first_protocol_prints_what_it_shows: "docs/first-protocol.md",
     json_prints_what_it_shows: "docs/json.md",

@@ -7,6 +7,7 @@ mod bench;
 mod check_scope_all;
 mod common;
 mod documents;
+mod drive;
 mod examples;
 mod explore;
 mod exported_regression_tests;

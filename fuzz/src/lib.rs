@@ -74,3 +74,39 @@ pub fn server_logs(bytes: &[u8]) {
         }
     }
 }
+
+/// Drives servers whose answers are the lines of the bytes. Lines that are rules are allowed. If the bytes are a saved
+/// difference, replays it.
+#[cfg(feature = "all")]
+pub fn adapter_answers(bytes: &[u8]) {
+    use driver::{Adapter, Fault, Rule, SavedFailure};
+    use models::registry::{Request, find};
+    use serde_json::{Value, json};
+
+    struct Lines<'a>(std::str::Lines<'a>);
+    impl Adapter for Lines<'_> {
+        fn ask(&mut self, _: &Value) -> Result<Value, Fault> {
+            Ok(self.0.find_map(|line| serde_json::from_str(line).ok()).unwrap_or(json!({})))
+        }
+
+        fn reset(&mut self) {}
+    }
+    let (text, watch) = (String::from_utf8_lossy(bytes), checker::Watch::new());
+    let instance =
+        |name: &str, request: &Request| find(models::PROTOCOLS, name).ok()?.instance(request).ok();
+    let mut adapter = Lines(text.lines());
+    if let Ok(saved) = serde_json::from_str::<SavedFailure>(&text) {
+        let Some(model) = instance(&saved.protocol, &saved.request()) else { return };
+        let _ = driver::replay(&*model, &mut adapter, (&saved.steps, &saved.allowed), &watch);
+        return;
+    }
+    let request = Request { scope: Some("lost-entries".to_owned()), ..Request::default() };
+    let mut options = driver::Options::default();
+    options.allowed.0 = text.lines().filter_map(|line| Rule::parse(line).ok()?).collect();
+    options.suggest = true;
+    let model = instance("raft", &request).expect("a scope");
+    if let Ok(report) = driver::drive(&*model, &mut adapter, &options, &watch) {
+        let rules = report.suggestions.text(&options.allowed);
+        assert!(rules.lines().all(|line| Rule::parse(line).is_ok()), "{rules}");
+    }
+}

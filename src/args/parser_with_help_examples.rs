@@ -67,7 +67,14 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
             let name = measured.map_or("PROTOCOL", |protocol| protocol.name());
             vec![name.to_owned(), format!("{name} --runs 100 --report measured.html")]
         }
-        "replay" => vec!["counterexample.json".to_owned()],
+        "replay" => {
+            ["counterexample.json", "difference.json -- ./my-adapter"].map(str::to_owned).to_vec()
+        }
+        "drive" => vec![
+            format!("{name} --bug {bug}"),
+            format!("{name} --save difference.json -- ./my-adapter"),
+            format!("{name} --allow allowed.txt --walks 10min -- python3 adapter.py"),
+        ],
         "explore" => vec![
             String::new(),
             format!("{name} --bug {bug}"),
@@ -104,22 +111,32 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
     for line in lines {
         text += format!("\n  {program} {verb} {line}").trim_end();
     }
-    if verb == "check" || verb == "replay" {
-        text = format!("{text}\n\n{EXIT_CODES}");
-    }
     #[cfg(feature = "record")]
     if verb == "record" {
         text = format!("{}\n\n{text}", record::systems());
     }
-    if verb == "validate" {
-        text += "\n\nExit codes: 0 linearizable, 1 not linearizable, 2 wrong usage or input, 3 unknown.";
+    match exit_codes(verb) {
+        Some(codes) => format!("{text}\n\n{codes}"),
+        None => text,
     }
-    if verb == "replay" {
-        text += "\n`replay` exits with 1 if the steps violate the property of a counterexample, \
-                 with 0 if they reach the `sometimes` property of an example, and with 2 if they \
-                 show neither.";
-    }
-    text
+}
+
+/// Returns the meaning of the exit codes of a verb that gives a verdict.
+fn exit_codes(verb: &str) -> Option<String> {
+    Some(match verb {
+        "check" => EXIT_CODES.to_owned(),
+        "replay" => format!(
+            "{EXIT_CODES}\n`replay` exits with 1 if the steps violate the property of a counterexample, with 0 if \
+             they reach the `sometimes` property of an example, and with 2 if they show neither. For a file of \
+             `drive`, the exit codes are those of `drive`."
+        ),
+        "drive" => "Exit codes: 0 the same as the model, 1 different, 2 wrong usage or a broken adapter, 3 a \
+                    question was not reached, or nothing was compared for a kind of event."
+            .to_owned(),
+        "validate" => "Exit codes: 0 linearizable, 1 not linearizable, 2 wrong usage or input, 3 unknown."
+            .to_owned(),
+        _ => return None,
+    })
 }
 
 /// Returns the list of the suite's comparisons for the help of `bench`, and an empty text for other verbs.

@@ -63,33 +63,38 @@ const NARROWEST: usize = 16;
 const GAP: &str = "  ";
 
 pub(crate) fn show(shown: &ShownPath<'_>, width: usize) -> String {
-    let rows = rows(shown);
-    let names: Vec<&str> = shown.path.initial.actors.iter().map(|a| a.name.as_str()).collect();
-    let mut text = match Columns::fit(&rows, &names, width) {
-        Some(columns) => columns.draw(&names, &rows),
-        None => without_columns(&names, &rows, width),
-    };
-    text += "\n";
-    text += &conclusion(shown, width);
-    text
+    steps_as_table(shown.path, shown.prefix_steps, width) + "\n" + &conclusion(shown, width)
 }
 
-fn rows(shown: &ShownPath<'_>) -> Vec<Row> {
-    let path = shown.path;
+/// Draws a path, whose first `prefix_steps` steps belong to the scope's script.
+pub(super) fn steps_as_table(
+    path: &Path<StateView, EventView>,
+    prefix_steps: usize,
+    width: usize,
+) -> String {
+    let rows = rows(path, prefix_steps);
+    let names: Vec<&str> = path.initial.actors.iter().map(|a| a.name.as_str()).collect();
+    match Columns::fit(&rows, &names, width) {
+        Some(columns) => columns.draw(&names, &rows),
+        None => without_columns(&names, &rows, width),
+    }
+}
+
+fn rows(path: &Path<StateView, EventView>, prefix_steps: usize) -> Vec<Row> {
     let start = path.initial.actors.iter().map(|actor| changes(None, actor)).collect();
     let mut rows = vec![Row {
         number: "0".to_owned(),
         event: vec!["at the beginning".to_owned()],
         cells: start,
-        scripted: shown.prefix_steps > 0,
+        scripted: prefix_steps > 0,
     }];
     let mut before = &path.initial;
     // For each actor, the last state in which it was running. After a restart, the table shows how the actor
     // differs from this state.
     let mut memory: Vec<&ActorView> = path.initial.actors.iter().collect();
     for (index, (event, after)) in path.steps.iter().enumerate() {
-        let scripted = index < shown.prefix_steps;
-        let number = step_number(index, shown.prefix_steps);
+        let scripted = index < prefix_steps;
+        let number = step_number(index, prefix_steps);
         let actors = before.actors.iter().zip(&after.actors).zip(&mut memory);
         let cells = actors.map(|((before, after), memory)| {
             let has_restarted = before.crashed && !after.crashed && !memory.crashed;

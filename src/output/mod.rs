@@ -7,6 +7,7 @@ pub(crate) mod check_scope_all;
 pub(crate) mod compare;
 pub(crate) mod contradiction_explanation;
 pub(crate) mod counterexample;
+pub(crate) mod drive;
 pub(crate) mod formatting;
 pub(crate) mod json;
 pub(crate) mod junit;

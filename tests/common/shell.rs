@@ -52,6 +52,10 @@ static DIFFERENT: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
             r"\bin \d+\.\d+ s; \d+\.\d+ s in all, peak memory [\d.]+ [KMG]iB",
             "in TIME; TIME in all, peak memory MEMORY",
         ),
+        (
+            r"\d+\.\d+ s, \d+\.\d+ s of it in the adapter, [\d.]+ [KMG]iB",
+            "TIME, TIME of it in the adapter, MEMORY",
+        ),
         (r"(?m)^  took        \d+\.\d+ s$", "  took        TIME"),
         (r"\b\d+\.\d+ s, peak memory [\d.]+ [KMG]iB", "TIME, peak memory MEMORY"),
         (r"\b\d+\.\d+e-\d+\b", "TINY"),

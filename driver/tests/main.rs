@@ -1,0 +1,7 @@
+//! The tests of `driver`, in which models play the servers. `tests/drive.rs` of the program runs real adapters.
+
+mod changed_answers;
+mod every_transition;
+mod servers;
+mod slow_test_sample;
+mod whole_registry;

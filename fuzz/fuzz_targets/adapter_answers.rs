@@ -1,0 +1,5 @@
+//! Fuzzes the readers of `drive`. The checks are in the library of this crate.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| quorate_fuzz::adapter_answers(bytes));
