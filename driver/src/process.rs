@@ -4,7 +4,7 @@
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
-use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel, sync_channel};
 use std::time::{Duration, Instant};
 
 use checker::Watch;
@@ -58,10 +58,12 @@ impl<'a> Process<'a> {
         let mut child = command.spawn().map_err(|error| {
             Fault::NotStarted(program.to_string_lossy().into_owned(), error.to_string())
         })?;
-        let pipes = child.stdin.take().zip(child.stdout.take()).expect("both streams are piped");
-        let ((questions, asked), (answered, answers)) = (channel(), channel());
-        // Talks on another thread, because both writing and reading can block forever.
-        std::thread::spawn(move || talk(pipes, &asked, &answered));
+        let (input, output) =
+            child.stdin.take().zip(child.stdout.take()).expect("both streams are piped");
+        let ((questions, asked), (answered, answers)) = (channel(), sync_channel(0));
+        // Writes and reads on other threads, because both can block forever.
+        std::thread::spawn(move || write_questions(input, &asked));
+        std::thread::spawn(move || read_answers(output, &answered));
         self.running = Some(Running { child, questions, answers, is_waiting: false });
         Ok(())
     }
@@ -73,7 +75,7 @@ impl Adapter for Process<'_> {
         let running = self.running.as_mut().ok_or(Fault::Stopped)?;
         let began = Instant::now();
         running.is_waiting = true;
-        // Ignores an error: the thread has ended then, which the next line notices.
+        // Ignores an error: the process has closed its input then, and its last words can say more.
         let _ = running.questions.send(format!("{question}\n"));
         loop {
             match running.answers.recv_timeout(LOOK_EVERY.min(self.patience)) {
@@ -99,7 +101,7 @@ impl Adapter for Process<'_> {
         let Some(Running { mut child, questions, is_waiting, .. }) = self.running.take() else {
             return;
         };
-        // Ends the thread, which closes the standard input of the adapter.
+        // Ends the writing thread, which closes the standard input of the adapter.
         drop(questions);
         if !is_waiting {
             wait_briefly(&mut child);
@@ -120,26 +122,19 @@ impl Drop for Process<'_> {
     }
 }
 
-/// Writes each question and reads its answer, until the process closes its output or no more questions come.
-fn talk(
-    (mut input, output): (ChildStdin, ChildStdout),
-    questions: &Receiver<String>,
-    answers: &Sender<Result<Value, Fault>>,
-) {
-    let mut output = BufReader::new(output);
-    for question in questions {
-        // Ignores an error, because the last words of a process that has ended can say more.
-        let _ = input.write_all(question.as_bytes());
-        let mut line = Vec::new();
-        while line.trim_ascii().is_empty() {
-            line.clear();
-            if !matches!((&mut output).take(MOST_BYTES).read_until(b'\n', &mut line), Ok(1..)) {
-                return;
-            }
-        }
-        if answers.send(parse(&line, output.buffer())).is_err() {
+/// Writes questions until no more come, or the process has closed its input.
+fn write_questions(mut input: ChildStdin, questions: &Receiver<String>) {
+    let _ = questions.iter().try_for_each(|question| input.write_all(question.as_bytes()));
+}
+
+/// Reads answers until the process has closed its output, or nobody waits for answers any more.
+fn read_answers(output: ChildStdout, answers: &SyncSender<Result<Value, Fault>>) {
+    let (mut output, mut line) = (BufReader::new(output), Vec::new());
+    while matches!((&mut output).take(MOST_BYTES).read_until(b'\n', &mut line), Ok(1..)) {
+        if !line.trim_ascii().is_empty() && answers.send(parse(&line, output.buffer())).is_err() {
             return;
         }
+        line.clear();
     }
 }
 
@@ -155,7 +150,9 @@ fn parse(line: &[u8], rest: &[u8]) -> Result<Value, Fault> {
     let answer = serde_json::from_slice(text).map_err(|error| {
         Fault::NotJson(error.to_string().replace("line 1 column", "column"), shown(text))
     })?;
-    match rest.trim_ascii().is_empty() {
+    // Accepts `{}` ahead of time, as `yes {}` prints it: an empty answer cannot be taken for that of another question.
+    let rest = rest.trim_ascii();
+    match rest.is_empty() || text == b"{}" && b"{}".starts_with(&rest[..rest.len().min(2)]) {
         true => Ok(answer),
         false => Err(Fault::TwoLines(shown(text), shown(rest))),
     }

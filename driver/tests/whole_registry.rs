@@ -44,6 +44,9 @@ fn every_model_does_the_same_as_itself_in_all_questions() {
 /// Seeded bugs that no question shows in the bug's scope, because they change only what a property computes from a
 /// state.
 const IN_PROPERTIES: [&str; 2] = ["no-deduplication", "snapshot-without-sessions"];
+/// Seeded bugs that react to an event which the model ignores, so that only a thorough run finds them.
+const IN_IGNORED_EVENTS: [&str; 3] =
+    ["campaigns-before-applying", "changes-before-own-entry", "reads-before-own-entry"];
 
 #[test]
 fn seeded_bugs_are_found_and_their_failures_are_minimal_and_can_be_replayed() {
@@ -58,8 +61,7 @@ fn seeded_bugs_are_found_and_their_failures_are_minimal_and_can_be_replayed() {
         part(bugs.filter(|(_, bug)| is_cheap(bug.scope)), 8, |(name, bug)| (*name, bug.name))
     {
         let mut options = Options::default();
-        options.thorough =
-            ["campaigns-before-applying", "reads-before-own-entry"].contains(&bug.name);
+        options.thorough = IN_IGNORED_EVENTS.contains(&bug.name);
         let failure =
             drive_bug(protocol, bug.scope, bug.name, &options).and_then(|report| report.failure);
         let failure = failure.unwrap_or_else(|| panic!("{protocol} {}", bug.name));
