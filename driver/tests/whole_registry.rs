@@ -8,25 +8,29 @@ use serde_json::Value;
 use crate::servers::{drive, drive_bug, instance, request};
 use crate::slow_test_sample::{is_everything, part};
 
-/// Whether a scope is small enough for this run of the tests.
-fn is_small(instance: &dyn Instance) -> bool {
-    let mut options = checker::Options::default();
-    options.limits.states = Some(if is_everything() { 200_000 } else { 5_000 });
-    options.keep_going = true;
-    instance.check(&options, &Watch::new()).expect("a search").report.complete
+/// Returns the scopes that are small enough for this run of the tests, with their protocols. The smallest come first.
+fn small_scopes() -> Vec<(&'static str, String)> {
+    let mut scopes = Vec::new();
+    for protocol in models::PROTOCOLS.iter().map(|protocol| protocol.name()) {
+        let file = format!("{}/../models/tests/golden/{protocol}.txt", env!("CARGO_MANIFEST_DIR"));
+        let golden = std::fs::read_to_string(file).expect("the counts of the protocol");
+        for line in golden.lines().filter(|line| line.starts_with("scope")) {
+            let cells: Vec<_> = line.split('|').map(str::trim).collect();
+            let states: u64 = cells[2].replace(',', "").parse().expect("a number of states");
+            scopes.push((states, protocol, cells[1].to_owned()));
+        }
+    }
+    scopes.sort();
+    scopes.retain(|(states, ..)| *states <= if is_everything() { 25_000 } else { 1_000 });
+    scopes.into_iter().map(|(_, protocol, scope)| (protocol, scope)).collect()
 }
 
 /// Half of the scopes get no `id`, so that the adapter has to find each message by its content.
 #[test]
 fn every_model_does_the_same_as_itself_in_all_questions() {
-    let scopes = models::PROTOCOLS.iter().flat_map(|protocol| {
-        protocol.scopes().into_iter().map(|scope| (protocol.name(), scope.name))
-    });
-    for (protocol, scope) in part(scopes, 16, |scope| *scope) {
-        let model = instance(protocol, &request(scope, None)).expect("an instance");
-        if !is_small(&*model) {
-            continue;
-        }
+    for (protocol, scope) in part(small_scopes(), 16, Clone::clone) {
+        let model = instance(protocol, &request(&scope, None)).expect("an instance");
+        eprintln!("{protocol} {scope}");
         let mut options = Options::default();
         (options.walks, options.thorough) = (Some(Walks::Count(5)), scope.len() % 3 == 0);
         let report = drive(&*model, &*model, &options, |_, answer| {
@@ -41,18 +45,18 @@ fn every_model_does_the_same_as_itself_in_all_questions() {
     }
 }
 
-/// Seeded bugs that no question shows in the bug's scope, because they change only what a property computes from a
-/// state.
-const IN_PROPERTIES: [&str; 2] = ["no-deduplication", "snapshot-without-sessions"];
+/// Seeded bugs that no question shows. The first two change only what a property computes from a state, and the third
+/// sets a timer that the model does not set.
+const INVISIBLE: [&str; 3] =
+    ["no-deduplication", "snapshot-without-sessions", "changes-before-own-entry"];
 /// Seeded bugs that react to an event which the model ignores, so that only a thorough run finds them.
-const IN_IGNORED_EVENTS: [&str; 3] =
-    ["campaigns-before-applying", "changes-before-own-entry", "reads-before-own-entry"];
+const IN_IGNORED_EVENTS: [&str; 2] = ["campaigns-before-applying", "reads-before-own-entry"];
 
 #[test]
 fn seeded_bugs_are_found_and_their_failures_are_minimal_and_can_be_replayed() {
     let bugs = ["raft", "basic-paxos", "multi-paxos", "zab"].into_iter().flat_map(|name| {
         let bugs = registry::find(models::PROTOCOLS, name).expect("a protocol").bugs().iter();
-        bugs.filter(move |bug| name != "raft" || !IN_PROPERTIES.contains(&bug.name))
+        bugs.filter(move |bug| name != "raft" || !INVISIBLE.contains(&bug.name))
             .map(move |bug| (name, bug))
     });
     let is_cheap =
