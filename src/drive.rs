@@ -47,7 +47,10 @@ pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> 
         run.replay = Some(replay_command(context, path, &args.adapter));
     }
     let text = report.suggestions.text(&options.allowed);
-    let suggested = args.suggest.as_deref().map(|path| files::write_text(path, &text));
+    // Keeps earlier suggestions if the run was stopped before it had any.
+    let is_of_use = report.cut.is_none() || report.suggestions.count() > 0;
+    let suggested =
+        args.suggest.as_deref().filter(|_| is_of_use).map(|path| files::write_text(path, &text));
     run.suggested = args.suggest.as_deref().filter(|_| matches!(suggested, Some(Ok(()))));
     run.seed = args.walks.map(|_| args.seed);
     let exported = export(&report, &args.adapter);
@@ -202,6 +205,9 @@ fn replay_command(context: &Context, path: &Path, args: &AdapterArgs) -> String 
 fn print(run: &DriveRun<'_>, format: Format) -> Result<(), Failure> {
     if let Some(error) = &run.report.broken {
         output::note(&format!("the suggested rules are incomplete, because {error}"));
+    }
+    if run.suggested.is_some() && run.report.cut.is_some() {
+        output::note("the suggested rules are incomplete, because the run was stopped");
     }
     match format {
         Format::Human => output::print(&output::drive::report(run)),

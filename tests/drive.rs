@@ -134,8 +134,11 @@ fn an_adapter_that_hangs_is_ended_with_its_children() {
 fn limits_end_the_exploration_of_a_large_scope() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     for (option, limit) in [("time-limit", "200ms"), ("memory-limit", "1MB")] {
-        let (code, report) =
-            drive(&format!("--scope large --{option} {limit} -- cat"), folder.path());
+        let (code, report) = drive(
+            &format!("--scope large --{option} {limit} --suggest rules.txt -- cat"),
+            folder.path(),
+        );
         assert_eq!((code, &report["limit_reached"]), (3, &option.into()));
+        assert!(!folder.path().join("rules.txt").exists());
     }
 }
