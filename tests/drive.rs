@@ -61,7 +61,7 @@ fn each_mistake_of_the_python_example_is_found_saved_replayed_and_exported() {
         ("counts-old-votes", "small", 4, "has `role` = \"leader\", but the model has"),
         ("truncates-always", "small", 6, "has `log` = [], but the model has [{"),
         ("obeys-old-leader", "small", 5, "but the model"),
-        ("ignores-term-of-replies", "small", 6, "has `current_term` = 1, but the model has 2"),
+        ("ignores-term-of-replies", "small", 7, "has `current_term` = 1, but the model has 2"),
         ("compares-length-only", "figure-8", 14, "has `voted_for` = "),
     ];
     let cheap = mistakes.into_iter().filter(|mistake| mistake.1 == "small" || is_everything());
