@@ -49,9 +49,9 @@ pub struct Options {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Walks {
-    /// This number of walks.
+    /// Number of walks to drive.
     Count(u64),
-    /// As many walks as begin within this time.
+    /// Time after which no further walk begins.
     Time(Duration),
 }
 
@@ -99,7 +99,7 @@ struct Driver<'d, 'a, 'f> {
     index: FxHashMap<Fingerprint, usize>,
     /// Keys of the questions that were asked, also of those that the graph does not have.
     asked: FxHashSet<Fingerprint>,
-    /// Whether a path has ended early at each question of the graph.
+    /// For each question of the graph, whether a path has ended early at it. Later covers go around these questions.
     avoided: Vec<bool>,
     /// Whether a path of the current cover has ended early.
     has_ended_early: bool,

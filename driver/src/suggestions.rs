@@ -16,9 +16,9 @@ pub struct Suggestions(BTreeMap<Rule, Suggestion>);
 struct Suggestion {
     /// Number of differences that the rule would allow.
     times: u64,
-    /// One of these differences, as two lines of a comment.
+    /// One difference that the rule would allow, as two lines of a comment.
     example: String,
-    /// Whether each of these differences came behind one in a field, on the same path.
+    /// Whether every difference that the rule would allow came after a differing field, on the same path.
     may_follow: bool,
 }
 
