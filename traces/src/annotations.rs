@@ -13,6 +13,9 @@ pub struct Annotations {
     pub doubt: Option<Doubt>,
     /// For each operation, the line of its return, or 0. Empty if calls and returns share their lines.
     return_lines: Vec<u32>,
+    /// For each position in the order of calls and returns, the field `time` of its line, if it has a valid one. Empty
+    /// unless [`Dialect::keeps_times`](crate::Dialect::keeps_times) is set. No verdict depends on these times.
+    pub times: Vec<Option<u64>>,
 }
 
 impl Annotations {
@@ -36,6 +39,7 @@ impl Annotations {
             notices: self.notices.clone(),
             doubt: self.doubt.clone(),
             return_lines: lines.copied().collect(),
+            times: Vec::new(),
         }
     }
 

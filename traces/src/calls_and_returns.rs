@@ -127,7 +127,7 @@ impl Events {
     fn time(
         &mut self,
         event: &Event<'_>,
-        builder: &HistoryBuilder<'_>,
+        builder: &mut HistoryBuilder<'_>,
     ) -> Result<u64, ProblemAtLine> {
         let position = self.count;
         self.count += 1;
@@ -137,6 +137,10 @@ impl Events {
             Some(clock) => clock == Clock::Nanoseconds,
             None => builder.header_values.clock.is_some(),
         };
+        if !is_timed && builder.dialect.keeps_times {
+            let time = event.time.and_then(|time| moment("time", time).ok());
+            builder.history.annotations.times.push(time);
+        }
         match event.time {
             _ if !is_timed => Ok(position),
             Some(time) => moment("time", time),

@@ -39,6 +39,36 @@ impl FaultPeriod<'_> {
         nodes(self.detail).contains(&node)
     }
 
+    /// Says who was cut off from whom, if the detail is what Jepsen calls a grudge: for each node, the nodes whose
+    /// messages it drops. `{"n1" #{"n2" "n3"}, "n2" #{"n1"}, "n3" #{"n1"}}` becomes `n1 cut off from n2 n3`.
+    #[must_use]
+    pub fn cuts(&self) -> Option<String> {
+        let mut groups: Vec<(Vec<&str>, Vec<&str>)> = Vec::new();
+        for (node, dropped) in grudge(self.detail?) {
+            match groups.iter_mut().find(|(_, known)| *known == dropped) {
+                Some((nodes, _)) => nodes.push(node),
+                None => groups.push((vec![node], dropped)),
+            }
+        }
+        groups.sort_by_key(|(nodes, _)| nodes.len());
+        let drops = |one: &&str, other: &&str| {
+            groups.iter().any(|(nodes, dropped)| nodes.contains(one) && dropped.contains(other))
+        };
+        let (mut told, mut cuts): (Vec<&str>, _) = (Vec::new(), Vec::new());
+        for (nodes, dropped) in &groups {
+            let (mutual, one_way): (Vec<&str>, Vec<&str>) =
+                dropped.iter().partition(|other| nodes.iter().all(|node| drops(other, node)));
+            let mutual = mutual.into_iter().filter(|other| !told.contains(other)).collect();
+            for (words, others) in [("cut off from", mutual), ("deaf to", one_way)] {
+                if !others.is_empty() {
+                    cuts.push(format!("{} {words} {}", nodes.join(" "), others.join(" ")));
+                }
+            }
+            told.extend(nodes);
+        }
+        (!cuts.is_empty()).then(|| cuts.join("; "))
+    }
+
     /// Whether a repair with this name and detail ends the fault, at least for some of its nodes. Recordings
     /// contain repairs as if they were faults.
     fn ends_with(&self, name: &str, detail: Option<&str>) -> bool {
@@ -95,6 +125,27 @@ fn nodes(detail: Option<&str>) -> Vec<&str> {
         !before.trim_end_matches(['"', ' ']).ends_with(':')
     };
     words().filter(is_name).collect()
+}
+
+/// Finds the names that are followed by a plain list of names, and returns them with their lists, all sorted. Returns
+/// nothing for other details, such as `[:killed ["n1"]]`: a grudge lists nodes that have lists, or says `isolated`.
+fn grudge(detail: &str) -> Vec<(&str, Vec<&str>)> {
+    let words = |text| {
+        let is_between = |c: char| !c.is_alphanumeric() && !"-_.".contains(c);
+        str::split(text, is_between).filter(|word| !word.is_empty())
+    };
+    let lists = detail.split([']', '}', ')']).filter_map(|part| {
+        let (before, list) = part.rsplit_once(['[', '{', '('])?;
+        let node = words(before.rsplit(['[', '{', '(']).next()?).next_back()?;
+        let mut list: Vec<&str> = words(list).collect();
+        list.sort_unstable();
+        Some((node, list))
+    });
+    let mut lists: Vec<_> = lists.collect();
+    lists.sort_unstable();
+    let has_list = |name: &&str| lists.iter().any(|(node, _)| node == name);
+    let is_grudge = lists.iter().flat_map(|(_, list)| list).any(has_list);
+    if is_grudge || detail.contains("isolated") { lists } else { Vec::new() }
 }
 
 impl History {

@@ -40,6 +40,9 @@ pub struct Dialect {
     pub put_returns: Option<PutReturns>,
     /// Functions that numbers stand for in Porcupine's operations. If absent, 0 is get, 1 is put and 2 is append.
     pub operation_numbers: Option<OperationNumbers>,
+    /// Whether to keep the field `time` for display in files that are judged by the order of their lines; see
+    /// [`Annotations::times`](crate::Annotations::times).
+    pub keeps_times: bool,
 }
 
 /// Meaning of the answer to a write.

@@ -1,6 +1,6 @@
 //! Tests that faults get their ends from the recording, whatever name the repair has.
 
-use traces::{Clock, Options, Source, read};
+use traces::{Clock, FaultPeriod, Options, Source, read};
 
 /// Reads faults from lines `name, detail, second`. Returns their names and spans in seconds.
 fn spans(lines: &[(&str, &str, u64)]) -> Vec<String> {
@@ -56,4 +56,30 @@ fn repeated_lines_do_not_end_a_fault_twice() {
         ("start", "nil", 8),
     ];
     assert_eq!(spans(&lines), ["start 1-5", "start 2-5", "start 8-?"]);
+}
+
+#[test]
+fn a_grudge_says_who_was_cut_off_from_whom() {
+    let cuts =
+        |detail| FaultPeriod { name: "start", detail: Some(detail), from: 0, to: None }.cuts();
+    for (detail, expected) in [
+        (r#"[:isolated {"n3" #{"n1"}, "n1" #{"n3" "n2"}, "n2" #{"n1"}}]"#, "n1 cut off from n2 n3"),
+        (
+            "Cut off [:n3 #[:n4 :n1], :n2 #[:n4 :n1], :n4 #[:n3 :n2], :n1 #[:n3 :n2]]",
+            "n1 n4 cut off from n2 n3",
+        ),
+        (r#"["isolated",{"n1":["n2"],"n2":["n1"],"n3":[]}]"#, "n1 cut off from n2"),
+        (r#"[:isolated {"n1" #{"n2"}}]"#, "n1 deaf to n2"),
+        (
+            "{:a #{:b}, :b #{:a :c}, :c #{:b :d}, :d #{:c}}",
+            "a cut off from b; b cut off from c; c cut off from d",
+        ),
+    ] {
+        assert_eq!(cuts(detail).as_deref(), Some(expected), "{detail}");
+    }
+    for other in
+        ["n1", r#"[:killed ["n1"]]"#, r#"{"n1" :killed}"#, r#"[["n1"],["n2"]]"#, "]}[{", ""]
+    {
+        assert_eq!(cuts(other), None, "{other}");
+    }
 }
