@@ -11,6 +11,7 @@ mod handwritten_recordings;
 mod internal_modules;
 mod linearizability;
 mod metamorphic;
+mod object_states;
 mod old_rust_names;
 mod previous_values_and_versions;
 mod slow_test_sample;

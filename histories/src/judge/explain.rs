@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use traces::History;
 
 use super::first_violation;
-use super::short_reason::{Describe, Narrator, Sources, is_of_register};
+use super::short_reason::{Describe, Narrator, ShortReason, Sources, is_of_register};
 use super::{Answer, Decision, Judge, JudgeOptions, has_failed};
 use crate::linearize::{Contradiction, Core, Engine};
 
@@ -54,6 +54,21 @@ impl Decision {
         if is_large(history, core) {
             self.reason =
                 Narrator { history, describe }.reason(core, first, &contradiction.suspects);
+        }
+    }
+
+    /// Returns the reason for a violation in one sentence, whatever the size of its core. `None` without a violation,
+    /// and if no operations show it.
+    pub fn summary(&self, history: &History, describe: Describe) -> Option<ShortReason> {
+        match &self.judgement.answer {
+            _ if self.reason.is_some() => self.reason.clone(),
+            Answer::NotLinearizable(core) if !is_large(history, core) => {
+                ShortReason::of_few(history, (&core.operations, core.is_minimal), describe)
+            }
+            Answer::NotLinearizable(Core { operations, .. }) | Answer::Broken(operations) => {
+                ShortReason::naming(history, operations, describe)
+            }
+            _ => None,
         }
     }
 

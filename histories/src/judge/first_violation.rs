@@ -33,17 +33,8 @@ pub(super) fn find(
     let mut is_violated = |last: (u64, u32)| {
         let limits =
             Limits { time: Some(time.checked_sub(began.elapsed())?), ..options.limits.clone() };
-        let called = places.iter().filter(|&&place| of(place).call <= last.0);
         cut.operations.clear();
-        cut.operations.extend(called.map(|&place| match (of(place).end(), place) <= last {
-            true => *of(place),
-            false => Operation {
-                outcome: Outcome::Pending,
-                result: Value::Nil,
-                version: None,
-                ..*of(place)
-            },
-        }));
+        cut.operations.extend(cut_after(history, &places, last).map(|(_, operation)| operation));
         let options = JudgeOptions { level: Level::Linearizable, limits: &limits, ..*options };
         match object.decide(&cut, &options).ok()?.judgement.answer {
             Answer::NotLinearizable(_) => Some(true),
@@ -65,4 +56,19 @@ pub(super) fn find(
         }
     }
     Some(returns[high].1)
+}
+
+/// Returns the operations at `places` as they were right after a return, each with its index. `last` has the time of
+/// this return, and the index of its operation.
+pub(super) fn cut_after<'a>(
+    history: &'a History,
+    places: &'a [u32],
+    last: (u64, u32),
+) -> impl Iterator<Item = (u32, Operation)> + 'a {
+    let all = places.iter().map(|&place| (place, history.operations[place as usize]));
+    all.filter(move |(_, one)| one.call <= last.0).map(move |(place, one)| {
+        let pending =
+            Operation { outcome: Outcome::Pending, result: Value::Nil, version: None, ..one };
+        (place, if (one.end(), place) <= last { one } else { pending })
+    })
 }

@@ -7,6 +7,7 @@ mod choose_object;
 mod explain;
 mod first_violation;
 mod initial_values;
+mod object_states;
 mod restore_ignored_operations;
 mod short_reason;
 mod translate;
@@ -25,6 +26,7 @@ use crate::linearize::{
 
 pub use choose_object::{Refusal, decide_as, fitting, judge_as};
 pub use initial_values::FirstValues;
+pub use object_states::{KeyStates, StateChange, StateWords, states_of_key};
 use restore_ignored_operations::with_silent_operations;
 pub use short_reason::{Describe, Row, ShortReason};
 pub use translate::{Misuse, Numbers, Translated, Wrong};
@@ -56,6 +58,20 @@ pub trait Recorded: Object + Sized + 'static {
     /// Creates the object for a recording, and translates the recorded operations into operations of this
     /// object. The object can also contain facts about the recording, such as the initial value.
     fn translate(history: &History) -> Result<Translated<Self>, Misuse>;
+
+    /// Like [`translate`](Recorded::translate), and leaves the numbers that stand for values in `numbers`, so that
+    /// [`describe_state`](Recorded::describe_state) can name the values.
+    fn translate_with(
+        history: &History,
+        _numbers: &mut Numbers,
+    ) -> Result<Translated<Self>, Misuse> {
+        Self::translate(history)
+    }
+
+    /// Describes a state in a few words, for the explorer. `None` if the object has no words for its states.
+    fn describe_state(_state: &Self::State, _words: &StateWords<'_>) -> Option<String> {
+        None
+    }
 }
 
 /// A [`Recorded`] object behind an interface without type parameters, so that one list can have all objects.
@@ -89,6 +105,12 @@ pub trait Judge: Sync {
     /// Judges the levels below linearizability within `options.weaker_time`, for [`Judgement::weaker`].
     fn weaker(&self, _: &History, _options: &JudgeOptions<'_>) -> Vec<(Level, Weaker)> {
         Vec::new()
+    }
+
+    /// Executes the operations on one key in an order that explains them, and describes the state before and after
+    /// each. `orders` are those of [`Answer::Linearizable`]. Returns `None` if the object has no words for its states.
+    fn states(&self, _: &History, _orders: &[Vec<u32>]) -> Option<KeyStates> {
+        None
     }
 }
 
@@ -253,6 +275,10 @@ impl<T: Recorded> Judge for Of<T> {
         let left = || options.weaker_time.saturating_sub(began.elapsed());
         let levels = |recorded: &Numbered<'_>| weaker_levels::weaker(recorded, left(), options);
         numbered::<T, _>(history, levels).unwrap_or_default()
+    }
+
+    fn states(&self, history: &History, orders: &[Vec<u32>]) -> Option<KeyStates> {
+        object_states::execute::<T>(history, orders)
     }
 }
 

@@ -1,4 +1,5 @@
-//! Explains a violation in one sentence, if its core has too many operations to be read one by one.
+//! Explains a violation in one sentence. If a core has too many operations to be read one by one, this is the only
+//! explanation.
 //!
 //! Cores are large if clients write the same few values again and again, because every earlier write of a value
 //! belongs to the proof that a read of it is impossible. The sentence counts these writes instead of listing them.
@@ -31,6 +32,53 @@ pub struct Row {
     pub operations: Vec<u32>,
     /// Description of the operations, such as `60 operations that wrote 0`. `None` for a single operation.
     pub summary: Option<String>,
+    /// Words by which a sentence names a single operation, with its line. `None` for several operations.
+    pub name: Option<String>,
+}
+
+impl ShortReason {
+    /// Says in one sentence which operation of a small group cannot be ordered, and why. `places` are operations that
+    /// contradict each other. `is_minimal_core` says that they are not linearizable, but are so without any one of them.
+    pub(super) fn of_few(
+        history: &History,
+        (places, is_minimal_core): (&[u32], bool),
+        describe: Describe,
+    ) -> Option<ShortReason> {
+        let narrator = Narrator { history, describe };
+        let last = narrator.latest(places).or(places.last().copied())?;
+        let others: Vec<u32> = places.iter().copied().filter(|&place| place != last).collect();
+        let sources = Sources::among(history, last, |place| others.contains(&place));
+        let sources = sources.filter(|sources| is_minimal_core || sources.late.is_empty());
+        let (cause, mut rows) = match (sources, narrator.unwritten_value(last)) {
+            (_, Some(cause)) => (cause, Vec::new()),
+            (Some(sources), _) => (narrator.missing_value(last, &sources), narrator.rows(sources)),
+            _ => return ShortReason::naming(history, &[&others[..], &[last]].concat(), describe),
+        };
+        rows.extend(narrator.row(vec![last], ""));
+        Some(ShortReason { sentence: format!("{cause}."), rows, first_unexplained: None })
+    }
+
+    /// Says only that the last of these operations contradicts the others, of which it names the last two.
+    pub fn naming(history: &History, places: &[u32], describe: Describe) -> Option<ShortReason> {
+        const MOST_NAMED: usize = 2;
+        let narrator = Narrator { history, describe };
+        let (&last, others) = places.split_last()?;
+        let (unnamed, named) = others.split_at(others.len().saturating_sub(MOST_NAMED));
+        let mut names: Vec<String> = named.iter().map(|&place| narrator.name(place)).collect();
+        names.extend((!unnamed.is_empty()).then(|| format!("{} more", unnamed.len())));
+        let cause = match names.split_last() {
+            None => "is impossible".to_owned(),
+            Some((only, [])) => format!("contradicts {only}"),
+            Some((last, most)) => format!("contradicts {} and {last}", most.join(", ")),
+        };
+        let singles = named.iter().chain([&last]).map(|&place| narrator.row(vec![place], ""));
+        let rows = [narrator.row(unnamed.to_vec(), "before them")].into_iter().chain(singles);
+        Some(ShortReason {
+            sentence: format!("{} {cause}.", narrator.name(last)),
+            rows: rows.flatten().collect(),
+            first_unexplained: None,
+        })
+    }
 }
 
 /// The operations on a register that decide whether one of them, the reader, can have found its value.
@@ -49,6 +97,11 @@ pub(super) struct Sources {
 impl Sources {
     /// Returns `None` if the operation `reader` has found no value of a register, or nothing came before it.
     pub(super) fn of(history: &History, reader: u32) -> Option<Sources> {
+        Sources::among(history, reader, |_| true)
+    }
+
+    /// Like [`Sources::of`], but `other` and the rivals are operations that `may_name` allows.
+    fn among(history: &History, reader: u32, may_name: impl Fn(u32) -> bool) -> Option<Sources> {
         let own = &history.operations[reader as usize];
         let value = found_by(history, own).filter(|_| has_result(own))?;
         let others = || {
@@ -60,7 +113,7 @@ impl Sources {
         if !others().all(|(one, _)| is_of_register(one)) {
             return None;
         }
-        let before = others().filter(|(one, _)| one.end() < own.call);
+        let before = others().filter(|&(one, place)| one.end() < own.call && may_name(place));
         let differing = before.filter(|(one, _)| left_by(history, one).is_some_and(|v| v != value));
         let (last, other) = differing.max_by_key(|(one, _)| one.call)?;
         let mut sources = Sources { value, other, early: vec![], late: vec![], rivals: vec![] };
@@ -74,7 +127,7 @@ impl Sources {
                 Some(_)
                     if !is_early && has_result(one) && found_by(history, one) == Some(value) =>
                 {
-                    sources.rivals.push(place);
+                    sources.rivals.extend(may_name(place).then_some(place));
                 }
                 _ => {}
             }
@@ -118,13 +171,8 @@ impl Narrator<'_> {
         first_unexplained: Option<u32>,
         suspects: &[u32],
     ) -> Option<ShortReason> {
-        let latest = |places: &[u32]| {
-            let returned =
-                places.iter().copied().filter(|&p| self.of(p).outcome != Outcome::Pending);
-            returned.max_by_key(|&place| self.of(place).end())
-        };
-        let suspect = latest(suspects).filter(|_| !core.is_minimal);
-        let last = first_unexplained.or(suspect).or_else(|| latest(&core.operations))?;
+        let suspect = self.latest(suspects).filter(|_| !core.is_minimal);
+        let last = first_unexplained.or(suspect).or_else(|| self.latest(&core.operations))?;
         // Without the first unexplained operation, only writes that are all too early prove anything.
         let sources = Sources::of(self.history, last)
             .filter(|sources| first_unexplained.is_some() || sources.late.is_empty());
@@ -144,7 +192,7 @@ impl Narrator<'_> {
                 };
                 (
                     cause,
-                    Vec::from_iter(row(
+                    Vec::from_iter(self.row(
                         others,
                         if core.is_minimal {
                             "that contradict the next one"
@@ -155,9 +203,31 @@ impl Narrator<'_> {
                 )
             }
         };
-        rows.extend(row(vec![last], ""));
+        rows.extend(self.row(vec![last], ""));
         let place = first_unexplained.map_or("There is no order".to_owned(), |_| self.cut(last));
         Some(ShortReason { sentence: format!("{place}: {cause}."), rows, first_unexplained })
+    }
+
+    /// Returns the operation that returned last.
+    fn latest(&self, places: &[u32]) -> Option<u32> {
+        let returned = places.iter().copied().filter(|&p| self.of(p).outcome != Outcome::Pending);
+        returned.max_by_key(|&place| self.of(place).end())
+    }
+
+    /// Says that `reader` has found a value that a register cannot have had by then, if that is so.
+    fn unwritten_value(&self, reader: u32) -> Option<String> {
+        let (history, own) = (self.history, self.of(reader));
+        let value = found_by(history, own).filter(|_| has_result(own))?;
+        let all = history.operations.iter().zip(0_u32..);
+        let mut before = all.filter(|(one, _)| one.key == own.key && one.call <= own.end());
+        let may_supply = |(one, place): (&Operation, u32)| {
+            let writes = !has_failed(one) && written_by(history, one) == Some(value);
+            !is_of_register(one) || (writes && place != reader)
+        };
+        (value != history.conventions.initial && !before.any(may_supply)).then(|| {
+            let (name, value) = (self.name(reader), self.show(value));
+            format!("{name} needs the value {value}, which nobody had written")
+        })
     }
 
     /// Says up to which line there is an order.
@@ -213,10 +283,10 @@ impl Narrator<'_> {
     fn rows(&self, sources: Sources) -> Vec<Row> {
         let value = self.show(sources.value);
         let rows = [
-            row(sources.early, &format!("that wrote {value}")),
-            row(vec![sources.other], ""),
-            row(sources.late, &format!("that write {value} later, or are pending")),
-            row(sources.rivals, &format!("that replaced {value}")),
+            self.row(sources.early, &format!("that wrote {value}")),
+            self.row(vec![sources.other], ""),
+            self.row(sources.late, &format!("that write {value} later, or are pending")),
+            self.row(sources.rivals, &format!("that replaced {value}")),
         ];
         rows.into_iter().flatten().collect()
     }
@@ -247,10 +317,14 @@ impl Narrator<'_> {
             (line, _) => format!("line {line}"),
         }
     }
-}
 
-/// Returns a row for operations of which `role` is true, or `None` if there are none.
-fn row(operations: Vec<u32>, role: &str) -> Option<Row> {
-    let summary = (operations.len() > 1).then(|| format!("{} operations {role}", operations.len()));
-    (!operations.is_empty()).then_some(Row { operations, summary })
+    /// Returns a row for operations of which `role` is true, or `None` if there are none.
+    fn row(&self, operations: Vec<u32>, role: &str) -> Option<Row> {
+        let (summary, name) = match operations[..] {
+            [] => return None,
+            [only] => (None, Some(self.name(only))),
+            _ => (Some(format!("{} operations {role}", operations.len())), None),
+        };
+        Some(Row { operations, summary, name })
+    }
 }

@@ -4,7 +4,8 @@ use crate::linearize::Object;
 use traces::{Function, History, Value};
 
 use crate::judge::{
-    Misuse, Recorded, Translated, has_failed, has_found_nothing, has_result, key, operations,
+    Misuse, Recorded, StateWords, Translated, has_failed, has_found_nothing, has_result, key,
+    operations,
 };
 
 /// The object: one counter for each key.
@@ -56,6 +57,10 @@ impl Recorded for Counter {
         "a number, which can be read, increased and decreased; an initial value of nil counts as 0";
     const FUNCTIONS: &'static [Function] =
         &[Function::Read, Function::Add, Function::Increment, Function::Decrement];
+
+    fn describe_state(state: &i64, _: &StateWords<'_>) -> Option<String> {
+        Some(state.to_string())
+    }
 
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
         let number = |value: Value, absent: i64| match value {

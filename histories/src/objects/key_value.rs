@@ -7,8 +7,8 @@ use traces::{Function, History, Value};
 
 use super::split_appended_texts::words;
 use crate::judge::{
-    Misuse, Numbers, Recorded, Translated, has_failed, has_get_and_set, key, operations,
-    without_expectation,
+    Misuse, Numbers, Recorded, StateWords, Translated, has_failed, has_get_and_set, key,
+    operations, without_expectation,
 };
 
 /// The object: values by key, with get, put, append, delete and compare-and-set.
@@ -170,8 +170,21 @@ impl Recorded for KeyValue {
         &[Function::Read, Function::Write, Function::Append, Function::Delete, Function::Cas];
     const IS_ABSENT_AT_FIRST: bool = true;
 
+    fn describe_state(state: &Stored, words: &StateWords<'_>) -> Option<String> {
+        Some(match state {
+            Stored::Value(number) => words.value(*number),
+            Stored::Text(text) => words.text(text),
+        })
+    }
+
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
-        let mut numbers = Numbers::default();
+        Self::translate_with(history, &mut Numbers::default())
+    }
+
+    fn translate_with(
+        history: &History,
+        numbers: &mut Numbers,
+    ) -> Result<Translated<Self>, Misuse> {
         let initial = numbers.of(history.conventions.initial);
         let mut compares = false;
         let mut written: FxHashSet<u32> = FxHashSet::from_iter([initial]);

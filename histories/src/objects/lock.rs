@@ -3,7 +3,7 @@
 use crate::linearize::Object;
 use traces::{Function, History};
 
-use crate::judge::{Misuse, Recorded, Translated, has_failed, key, operations};
+use crate::judge::{Misuse, Recorded, StateWords, Translated, has_failed, key, operations};
 
 /// The object: one lock for each key.
 #[derive(Clone, Copy, Debug)]
@@ -43,6 +43,10 @@ impl Recorded for Lock {
     const NAME: &'static str = "lock";
     const SUMMARY: &'static str = "held by one process at a time; only this process can release it";
     const FUNCTIONS: &'static [Function] = &[Function::Acquire, Function::Release];
+
+    fn describe_state(state: &Option<u32>, words: &StateWords<'_>) -> Option<String> {
+        Some(state.map_or("free".to_owned(), |holder| format!("held by {}", words.process(holder))))
+    }
 
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
         let (entries, places) = operations(history, Self::FUNCTIONS, |operation| {

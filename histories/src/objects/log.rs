@@ -4,8 +4,8 @@ use crate::linearize::{Edit, Object};
 use traces::{Function, History, Value};
 
 use crate::judge::{
-    Misuse, Numbers, Recorded, Translated, has_failed, has_found_nothing, has_result, key,
-    operations,
+    Misuse, Numbers, Recorded, StateWords, Translated, has_failed, has_found_nothing, has_result,
+    key, operations,
 };
 
 /// The object: one log for each key.
@@ -85,8 +85,18 @@ impl Recorded for Log {
         "entries, which can be appended and read all together; appending may return the index";
     const FUNCTIONS: &'static [Function] = &[Function::Append, Function::Read];
 
+    fn describe_state(state: &Vec<u32>, words: &StateWords<'_>) -> Option<String> {
+        Some(words.list(state.iter(), state.len(), |entry| words.value(*entry)))
+    }
+
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
-        let mut numbers = Numbers::default();
+        Self::translate_with(history, &mut Numbers::default())
+    }
+
+    fn translate_with(
+        history: &History,
+        numbers: &mut Numbers,
+    ) -> Result<Translated<Self>, Misuse> {
         let (entries, places) = operations(history, Self::FUNCTIONS, |operation| {
             if has_failed(operation) {
                 return Ok(None);

@@ -6,7 +6,9 @@ use crate::linearize::{Discipline, Object, Transfer};
 use rustc_hash::FxHashMap;
 use traces::{Function, History, Value};
 
-use crate::judge::{Misuse, Recorded, Translated, has_failed, has_result, key, operations};
+use crate::judge::{
+    Misuse, Recorded, StateWords, Translated, has_failed, has_result, key, operations,
+};
 
 /// The object: one priority queue for each key.
 #[derive(Clone, Copy, Debug)]
@@ -95,6 +97,14 @@ impl Recorded for PriorityQueue {
     const SUMMARY: &'static str =
         "numbers, the least of which is taken first; an empty queue returns nil";
     const FUNCTIONS: &'static [Function] = &[Function::Insert, Function::DeleteMin];
+
+    fn describe_state(state: &BTreeMap<i64, u32>, words: &StateWords<'_>) -> Option<String> {
+        let times = |(element, times): (&i64, &u32)| match times {
+            1 => element.to_string(),
+            _ => format!("{times}×{element}"),
+        };
+        Some(words.list(state.iter(), state.len(), times))
+    }
 
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
         let mut numbers: FxHashMap<i64, u32> = FxHashMap::default();

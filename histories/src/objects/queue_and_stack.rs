@@ -11,7 +11,8 @@ use rustc_hash::FxHashMap;
 use traces::{Function, History, Outcome, Value};
 
 use crate::judge::{
-    Misuse, Numbers, Recorded, Translated, Wrong, has_failed, has_result, key, operations,
+    Misuse, Numbers, Recorded, StateWords, Translated, Wrong, has_failed, has_result, key,
+    operations,
 };
 
 /// A queue for each key: the element that was put first is taken first.
@@ -129,8 +130,18 @@ impl<E: End> Recorded for Sequence<E> {
     const SUMMARY: &'static str = E::SUMMARY;
     const FUNCTIONS: &'static [Function] = E::FUNCTIONS;
 
+    fn describe_state(state: &VecDeque<u32>, words: &StateWords<'_>) -> Option<String> {
+        Some(words.list(state.iter(), state.len(), |element| words.value(*element)))
+    }
+
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
-        let mut numbers = Numbers::default();
+        Self::translate_with(history, &mut Numbers::default())
+    }
+
+    fn translate_with(
+        history: &History,
+        numbers: &mut Numbers,
+    ) -> Result<Translated<Self>, Misuse> {
         let most = most_taken(history);
         let (entries, places) = operations(history, Self::FUNCTIONS, |operation| {
             let key = key(operation);

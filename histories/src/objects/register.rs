@@ -7,7 +7,8 @@ use crate::linearize::{Access, Object};
 use traces::{Function, History};
 
 use crate::judge::{
-    Misuse, Numbers, Recorded, Translated, has_get_and_set, key, operations, without_expectation,
+    Misuse, Numbers, Recorded, StateWords, Translated, has_get_and_set, key, operations,
+    without_expectation,
 };
 
 /// An operation on one key.
@@ -94,8 +95,18 @@ macro_rules! register {
             const SUMMARY: &'static str = $summary;
             const FUNCTIONS: &'static [Function] = $functions;
 
+            fn describe_state(state: &u32, words: &StateWords<'_>) -> Option<String> {
+                Some(words.value(*state))
+            }
+
             fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
-                let mut numbers = Numbers::default();
+                Self::translate_with(history, &mut Numbers::default())
+            }
+
+            fn translate_with(
+                history: &History,
+                numbers: &mut Numbers,
+            ) -> Result<Translated<Self>, Misuse> {
                 let initial = numbers.of(history.conventions.initial);
                 let (entries, places) = operations(history, Self::FUNCTIONS, |operation| {
                     let access = numbers.access(history, operation)?;

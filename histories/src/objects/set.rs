@@ -7,8 +7,8 @@ use rustc_hash::FxHashMap;
 use traces::{Function, History, Value};
 
 use crate::judge::{
-    Misuse, Numbers, Recorded, Translated, Wrong, has_failed, has_found_nothing, has_result, key,
-    operations,
+    Misuse, Numbers, Recorded, StateWords, Translated, Wrong, has_failed, has_found_nothing,
+    has_result, key, operations,
 };
 
 /// The object: one set for each key. If no operation of the recording reads a whole set, the elements are
@@ -118,17 +118,27 @@ impl Recorded for Set {
     const FUNCTIONS: &'static [Function] =
         &[Function::Add, Function::Remove, Function::Contains, Function::Read];
 
+    fn describe_state(state: &BTreeSet<u32>, words: &StateWords<'_>) -> Option<String> {
+        Some(words.list(state.iter(), state.len(), |element| words.value(*element)))
+    }
+
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
+        Self::translate_with(history, &mut Numbers::default())
+    }
+
+    fn translate_with(
+        history: &History,
+        numbers: &mut Numbers,
+    ) -> Result<Translated<Self>, Misuse> {
         let reads = |operation: &traces::Operation| operation.function == Function::Read;
         let is_by_element = !history.operations.iter().any(reads);
-        let mut numbers = Numbers::default();
         let mut parts: FxHashMap<(u32, u32), u32> = FxHashMap::default();
         let (entries, places) = operations(history, Self::FUNCTIONS, |operation| {
             if has_failed(operation) {
                 return Ok(None);
             }
             if operation.function == Function::Read {
-                let action = Action::Read(elements(history, operation, &mut numbers)?);
+                let action = Action::Read(elements(history, operation, numbers)?);
                 return Ok(Some(Call { key: key(operation), action, changed: Some(true) }));
             }
             let changed = answer(history, operation)?;
