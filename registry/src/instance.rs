@@ -211,6 +211,8 @@ pub(super) struct AnyInstance {
     pub(super) known_violation: Option<&'static str>,
     pub(super) questions: Vec<&'static str>,
     pub(super) system: Box<dyn UntypedSystem>,
+    /// Creates the system without the seeded bug; `None` without a bug, or if the scope's script needs the bug.
+    pub(super) without_bug: Box<dyn Fn() -> Option<Box<dyn UntypedSystem>> + Send + Sync>,
 }
 
 impl Instance for AnyInstance {
@@ -335,7 +337,8 @@ impl Instance for AnyInstance {
     fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
         // If the protocol panics while it names the actors, only the explanation is missing, and the
         // counterexample is still reported.
-        checker::search::guarded(|| witness(&*self.system, property, actions))
+        let right = checker::search::guarded(&self.without_bug).ok().flatten();
+        checker::search::guarded(|| witness((&*self.system, right.as_deref()), property, actions))
             .unwrap_or_else(|error| Some(WitnessView::failed(&error.to_string())))
     }
 

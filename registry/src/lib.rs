@@ -9,6 +9,7 @@
 //! trait, so it is compiled once.
 
 mod bounds;
+mod bug_effect;
 mod coverage;
 mod instance;
 mod judgement;
@@ -26,6 +27,7 @@ mod saved_counterexample;
 mod seeded_bugs_macro;
 mod stepper;
 mod system_from_request;
+mod table;
 mod typed_system;
 mod untyped_system;
 mod view;
@@ -38,10 +40,12 @@ pub use bounds::{BoundSet, BoundSetting, BoundSpec, BoundValue, NamedValue};
 pub use coverage::{Covered, never_fired};
 pub use instance::{CheckReport, Instance};
 pub use judgement::Judgement;
-pub use listed_protocol::{Listed, find, missing_bound};
+pub use listed_protocol::{Listed, find, instance_with_property, missing_bound};
 pub use liveness::{GoalView, LassoView, LoopView, is_after_faults};
 pub use nearest_name::nearest;
-pub use networks::{NETWORKS, Network, NetworkError, instance_in_network};
+pub use networks::{
+    NETWORKS, Network, NetworkError, NetworkGroup, group_by_scope, instance_in_network,
+};
 pub use picture::{Ballot, BallotCell, EpochEntry, EpochsOf, LogEntry, LogOf, Picture};
 pub use protocol_description::{
     Bug, Describe, Excerpt, LivenessBug, PropertyInfo, Scope, ScopeInfo, SystemStateOf, Variant,
@@ -51,8 +55,9 @@ pub use request::{Request, RequestError};
 pub use saved_counterexample::{Explained, SCHEMA, SavedBound, SavedCounterexample, SavedStep};
 pub use stepper::{SingleEvent, Stepped, SteppedState, Stepper};
 pub use system_from_request::system;
+pub use table::{Cell, Table, TableRow, TokenRing};
 pub use view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView,
     compact, step_number,
 };
-pub use walk::{Mark, Minimised, Possible, Walk, WalkError};
+pub use walk::{Hindrance, Mark, Minimised, Possible, Walk, WalkError};

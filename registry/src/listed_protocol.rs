@@ -14,6 +14,7 @@ use super::request::{Request, RequestError, resolve, unknown};
 use super::saved_counterexample::SavedCounterexample;
 use super::system_from_request::build;
 use super::typed_system::TypedSystem;
+use super::untyped_system::UntypedSystem;
 
 /// A protocol in the registry, for code that does not know the protocol's types. Every type that implements
 /// [`Describe`] also implements this trait.
@@ -170,7 +171,13 @@ fn any_instance<D: Describe>(
     let scopes = Describe::scopes(description);
     let defined = scopes.iter().find(|defined| defined.name == scope.name);
     let defined = defined.map_or_else(Vec::new, |defined| named_settings(&defined.bounds));
+    let same = scope.clone();
+    let without_bug = move || {
+        let system = bug.and_then(|_| build(description, &same, None).ok())?;
+        Some(Box::new(TypedSystem::new(description, system)) as Box<dyn UntypedSystem>)
+    };
     AnyInstance {
+        without_bug: Box::new(without_bug),
         protocol: D::NAME,
         scope: scope.name,
         changed_bounds: defined.into_iter().filter(|bound| !bounds.contains(bound)).collect(),
@@ -204,6 +211,24 @@ pub fn find(
         .find(|protocol| protocol.name() == name)
         .copied()
         .ok_or_else(|| unknown("protocol", name, registry.iter().map(|protocol| protocol.name())))
+}
+
+/// Creates the instance that a request describes, for a path that shows `property`. If this property is one of the
+/// protocol's [questions](Instance::questions), the instance judges the questions, too.
+///
+/// # Errors
+/// See [`Listed::instance`].
+pub fn instance_with_property(
+    protocol: &'static dyn Listed,
+    request: &Request,
+    property: Option<&str>,
+) -> Result<Box<dyn Instance>, RequestError> {
+    let plain = protocol.instance(request)?;
+    let is_missing = |name: &&str| plain.properties().iter().all(|known| known.name != *name);
+    let questioned = property.filter(is_missing).and_then(|name| {
+        protocol.questioned(request).ok().filter(|instance| instance.questions().contains(&name))
+    });
+    Ok(questioned.unwrap_or(plain))
 }
 
 /// Returns the name of a bound that is missing in a saved counterexample, although the file must have it. A

@@ -1,12 +1,24 @@
-//! Finds the known name that a user has probably misspelled.
+//! Finds the known name that a user has probably misspelled, or has typed only in part.
+
+/// Largest number of wrong characters that count as a slip, which is more likely than a part of another name.
+const SLIP: usize = 2;
 
 /// Returns the known name that is most similar to `name`, for a hint such as "did you mean …?". `None` if all
-/// of them differ from `name` in more than half of the characters.
+/// of them differ from `name` in more than half of the characters, and none contains it as a word.
 pub fn nearest<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    names
-        .into_iter()
-        .map(|known| (strsim::damerau_levenshtein(name, known), known))
+    let names: Vec<&str> = names.into_iter().collect();
+    let closest = names
+        .iter()
+        .map(|known| (strsim::damerau_levenshtein(name, known), *known))
         .filter(|(distance, known)| *distance <= known.len().max(name.len()) / 2)
-        .min()
-        .map(|(_, known)| known)
+        .min();
+    let slip = closest.filter(|(distance, _)| *distance <= SLIP).map(|(_, known)| known);
+    slip.or_else(|| names.iter().copied().find(|known| has_word(known, name)))
+        .or(closest.map(|(_, known)| known))
+}
+
+/// Whether a word of the name `known` begins with `part`. Parts of one or two letters fit too many names to count.
+pub(super) fn has_word(known: &str, part: &str) -> bool {
+    let begins_word = |at: usize| at == 0 || known[..at].ends_with(['-', ' ']);
+    part.len() > 2 && known.match_indices(part).any(|(at, _)| begins_word(at))
 }

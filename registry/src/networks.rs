@@ -13,6 +13,9 @@ use crate::request::{Request, RequestError};
 pub const NETWORKS: [&str; 5] =
     ["full", "one-down", "quorum-loss", "constrained-election", "chained"];
 
+/// Networks in [`NETWORKS`] that are about elections, and mean nothing for a protocol without a leader.
+const ABOUT_ELECTIONS: [&str; 3] = ["quorum-loss", "constrained-election", "chained"];
+
 /// Scopes that are tried in this order for a network if the user names none.
 const SCOPES: [&str; 3] = ["network-3", "network-5", "default"];
 
@@ -38,6 +41,27 @@ pub enum NetworkError {
     /// The network is not defined for this protocol or scope.
     #[error("{0}")]
     Undefined(String),
+}
+
+/// An instance, and the networks that are judged in it, each with the index of its column in a table.
+pub type NetworkGroup = (Box<dyn Instance>, Vec<(usize, Network)>);
+
+/// Groups the columns of a table by their scopes, so that each scope is explored once. Leaves out the networks about
+/// elections for a protocol without a leader.
+pub fn group_by_scope(
+    columns: impl IntoIterator<Item = (usize, (Box<dyn Instance>, Network))>,
+) -> Vec<NetworkGroup> {
+    let mut groups: Vec<NetworkGroup> = Vec::new();
+    for (column, (instance, network)) in columns {
+        if !instance.has_leader() && ABOUT_ELECTIONS.contains(&&*network.name) {
+            continue;
+        }
+        match groups.iter_mut().find(|(known, _)| known.scope() == instance.scope()) {
+            Some((_, networks)) => networks.push((column, network)),
+            None => groups.push((instance, vec![(column, network)])),
+        }
+    }
+    groups
 }
 
 /// Creates the instance of a request, and a network among its actors. If the request names neither a scope nor a bug,

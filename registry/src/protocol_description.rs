@@ -8,6 +8,7 @@ use stateright::actor::Actor;
 use super::bounds::{BoundSet, BoundSetting};
 use super::measure::Experiment;
 use super::picture::Picture;
+use super::table::Table;
 use super::view::{compact, json, top_level_fields};
 
 /// Finite instance of a protocol: a value for each bound, and the events that happen before a search begins.
@@ -253,6 +254,19 @@ pub trait Describe: Send + Sync + 'static {
     fn view(&self, protocol: &Self::Protocol, state: &SystemStateOf<Self>) -> Option<Picture> {
         let _ = (protocol, state);
         None
+    }
+
+    /// Returns a state as a table whose title, columns and legend are in the protocol's own words. The explorer draws
+    /// this table instead of [`Describe::view`].
+    fn table(&self, protocol: &Self::Protocol, state: &SystemStateOf<Self>) -> Option<Table> {
+        let _ = (protocol, state);
+        None
+    }
+
+    /// Returns pairs of a name in [`Describe::fields`] and the words that complete "S1 has forgotten …" if a restart
+    /// loses this field. Other fields are called "its" with their name.
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[]
     }
 }
 

@@ -1,7 +1,7 @@
 //! Requests for an instance of a protocol by names, and the errors for names and values that do not exist.
 
 use super::bounds::{BoundSet, BoundSpec};
-use super::nearest_name::nearest;
+use super::nearest_name::{has_word, nearest};
 use super::protocol_description::{Bug, Describe, Scope};
 
 /// Description of a finite instance of a protocol by names, as a user writes them.
@@ -72,8 +72,12 @@ impl RequestError {
     /// Suggests the name that the user probably meant.
     pub fn hint(&self) -> Option<String> {
         match self {
-            RequestError::Unknown { nearest: Some(nearest), .. } => {
-                Some(format!("did you mean `{nearest}`?"))
+            RequestError::Unknown { name, known, nearest: Some(nearest), .. } => {
+                // Leaves out quoted names, because they can contain commas.
+                let known = known.split(", ").filter(|_| !known.contains('`'));
+                let others = known.filter(|known| known != nearest && has_word(known, name));
+                let names: Vec<_> = [nearest.as_str()].into_iter().chain(others).collect();
+                Some(format!("did you mean {}?", alternatives(&names)))
             }
             RequestError::NoSuchValue { nearest: Some(nearest), .. } => {
                 Some(format!("did you mean `{nearest}`?"))
@@ -146,18 +150,20 @@ fn no_such_value(spec: &BoundSpec, value: String) -> RequestError {
     let names: Vec<_> = spec.values.iter().map(|value| value.name).collect();
     match names.as_slice() {
         [] => RequestError::OutOfRange { name, value, min, max },
-        [names @ .., last] => RequestError::NoSuchValue {
+        names => RequestError::NoSuchValue {
             name,
-            nearest: nearest(&value, spec.values.iter().map(|value| value.name)),
-            known: match names {
-                [] => format!("`{last}`"),
-                names => format!("{} or `{last}`", quoted(names)),
-            },
+            nearest: nearest(&value, names.iter().copied()),
+            known: alternatives(names),
             value,
         },
     }
 }
 
-fn quoted(names: &[&str]) -> String {
-    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+/// Quotes names, and joins them by commas and a last "or".
+fn alternatives(names: &[&str]) -> String {
+    let quoted: Vec<_> = names.iter().map(|name| format!("`{name}`")).collect();
+    match quoted.split_last() {
+        Some((last, most @ [_, ..])) => format!("{} or {last}", most.join(", ")),
+        _ => quoted.concat(),
+    }
 }

@@ -22,6 +22,7 @@ use stateright::actor::{Actor, Id};
 use super::coverage::{Covered, Declared, DeclaredTimer, variant};
 use super::protocol_description::{Describe, PropertyInfo};
 use super::stepper::Stepper;
+use super::table::Table;
 use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
 use super::view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView, json,
@@ -167,6 +168,7 @@ impl<D: Describe> TypedSystem<D> {
             sent: sent.collect(),
             vanished: Vanished { lost: self.messages(&lost), obsolete: self.messages(&obsolete) },
             state: AnyState(Arc::new(state)),
+            undelivered: obsolete.into_iter().map(Event::Deliver).map(any_event::<D>).collect(),
         }
     }
 
@@ -268,6 +270,11 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
         )
     }
 
+    fn reaction(&self, state: &AnyState, event: &AnyEvent) -> Option<(bool, Vec<MessageView>)> {
+        let step = self.system.reaction_to(downcast(&state.0), downcast(&event.0))?;
+        Some((step.is_changed, self.messages(&step.sent)))
+    }
+
     fn satisfies(&self, state: &AnyState, property: usize) -> bool {
         let property = &self.system.described_properties()[property];
         property.is_satisfied(self.protocol(), downcast(&state.0))
@@ -277,13 +284,16 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
         let steps = path.steps.iter();
         let steps = steps.map(|(e, s)| (downcast::<EventOf<D>>(&e.0).actor(), downcast(&s.0)));
         let course = Course::new(self.protocol(), downcast(&path.initial.0), steps);
-        let witness = self.system.described_properties()[property].witness(&course);
+        let property = &self.system.described_properties()[property];
+        let own = self.protocol().witness(property.name, &course);
+        let is_default = own.is_none();
+        let witness = own.unwrap_or_else(|| property.witness(&course));
         let place = |Place { actor, state, what, .. }| PlaceView {
             actor: actor.map(|id| self.name(id)),
             step: state,
             what,
         };
-        WitnessView::new(witness, self.system.prefix().len(), place)
+        WitnessView { is_default, ..WitnessView::new(witness, self.system.prefix().len(), place) }
     }
 
     fn fingerprint(&self, state: &AnyState) -> Fingerprint {
@@ -303,6 +313,15 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
             spent: json(&typed.spent),
             view: self.description.view(self.protocol(), typed),
         }
+    }
+
+    fn table(&self, state: &AnyState) -> Option<Table> {
+        self.description.table(self.protocol(), downcast(&state.0))
+    }
+
+    fn memory_label(&self, field: &str) -> String {
+        let own = self.description.memory_labels().iter().find(|(name, _)| *name == field);
+        own.map_or_else(|| format!("its {field}"), |(_, words)| (*words).to_owned())
     }
 
     fn network(&self, state: &AnyState) -> Vec<MessageView> {

@@ -13,6 +13,7 @@ use checker::{Options, SearchError, Watch};
 use super::coverage::{Covered, Declared};
 use super::protocol_description::PropertyInfo;
 use super::stepper::Stepper;
+use super::table::Table;
 use super::view::{EventView, MessageView, SentView, StateView, Vanished, WitnessView};
 
 /// State of a system, with its type hidden. Only the system that the state belongs to can read it.
@@ -33,6 +34,8 @@ pub(super) struct ExecutedEvent {
     pub(super) event: EventView,
     pub(super) sent: Vec<SentView>,
     pub(super) vanished: Vanished,
+    /// For each message in [`Vanished::obsolete`], the event that would have delivered it.
+    pub(super) undelivered: Vec<AnyEvent>,
 }
 
 /// A system of actors, for code that does not know the protocol's types. States and events that are passed to a
@@ -62,6 +65,9 @@ pub(super) trait UntypedSystem: Send + Sync {
     /// Executes an event of the scope's script in the state that the events before it lead to, where it is
     /// always possible. Messages that the network loses do not count against the bound on losses.
     fn execute_scripted(&self, state: &AnyState, event: &AnyEvent) -> ExecutedEvent;
+    /// Runs the handler of an event, whatever the bounds are, and even if its message is not in flight. Returns whether
+    /// the state of the actor changes, and the messages that it sends; `None` for a round, and if the actor is down.
+    fn reaction(&self, state: &AnyState, event: &AnyEvent) -> Option<(bool, Vec<MessageView>)>;
     /// Whether a state satisfies the condition of a property.
     fn satisfies(&self, state: &AnyState, property: usize) -> bool;
     /// Names the actors that violate or reach a property in the last state of a path. The path has to include
@@ -74,6 +80,10 @@ pub(super) trait UntypedSystem: Send + Sync {
 
     /// Converts a state to names, texts and JSON.
     fn show(&self, state: &AnyState) -> StateView;
+    /// Returns the protocol's table for a state; see [`Describe::table`](super::Describe::table).
+    fn table(&self, state: &AnyState) -> Option<Table>;
+    /// Names the content of a field; see [`Describe::memory_labels`](super::Describe::memory_labels).
+    fn memory_label(&self, field: &str) -> String;
     /// Returns the messages that are in flight in a state.
     fn network(&self, state: &AnyState) -> Vec<MessageView>;
     /// Converts an event to names, texts and JSON. Answers to clients are missing, because only the execution

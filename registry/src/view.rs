@@ -147,6 +147,13 @@ pub struct WitnessView {
     pub sentence: String,
     /// Actors that the sentence names, in order.
     pub places: Vec<PlaceView>,
+    /// Whether the protocol has no sentence of its own for the property, so that `sentence` only names the property.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_default: bool,
+    /// The first step in which the seeded bug makes a visible difference. Its text continues the name of the actor, as
+    /// in "S1 has forgotten its vote". `None` without a bug, or if no step shows a difference.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bug_effect: Option<PlaceView>,
 }
 
 /// Actor that the sentence of a [`WitnessView`] names, with a statement about the actor.

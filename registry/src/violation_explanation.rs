@@ -1,5 +1,6 @@
 //! Explains a counterexample in a sentence that names the actors that violate the property.
 
+use super::bug_effect;
 use super::untyped_system::{AnyState, UntypedSystem};
 use super::view::{EventView, PlaceView, WitnessView, step_number};
 use checker::system::{Kind, Piece, Witness};
@@ -10,7 +11,7 @@ impl WitnessView {
         prefix_steps: usize,
         name: impl Fn(checker::system::Place) -> PlaceView,
     ) -> WitnessView {
-        let mut view = WitnessView { sentence: String::new(), places: Vec::new() };
+        let mut view = WitnessView::saying(String::new());
         for piece in witness.pieces {
             let place = match piece {
                 Piece::Text(text) => {
@@ -34,16 +35,19 @@ impl WitnessView {
     /// Returns the text that is shown in place of the explanation if the protocol panicked while it named the
     /// actors. The text contains the error.
     pub(super) fn failed(error: &str) -> WitnessView {
-        WitnessView {
-            sentence: format!("the actors responsible for this path cannot be named: {error}"),
-            places: Vec::new(),
-        }
+        WitnessView::saying(format!(
+            "the actors responsible for this path cannot be named: {error}"
+        ))
+    }
+
+    fn saying(sentence: String) -> WitnessView {
+        WitnessView { sentence, places: Vec::new(), is_default: false, bug_effect: None }
     }
 }
 
 /// Names the actors that violate or reach a property; see [`Instance::witness`](super::Instance::witness).
 pub(super) fn witness(
-    system: &dyn UntypedSystem,
+    (system, without_bug): (&dyn UntypedSystem, Option<&dyn UntypedSystem>),
     property: &str,
     actions: &[EventView],
 ) -> Option<WitnessView> {
@@ -59,9 +63,9 @@ pub(super) fn witness(
     if let (Some(state), false) = (in_script, shown) {
         path.steps.truncate(state);
     }
-    let mut actions = actions.iter();
+    let mut rest = actions.iter();
     while !is_shown(path.last()) {
-        let Some(action) = actions.next() else {
+        let Some(action) = rest.next() else {
             path.steps.truncate(in_script?);
             break;
         };
@@ -69,5 +73,8 @@ pub(super) fn witness(
         let after = system.next(path.last(), &event)?;
         path.steps.push((event, after));
     }
-    Some(system.witness(&path, index))
+    let taken = &actions[..actions.len() - rest.len()];
+    let bug_effect = without_bug.and_then(|right| bug_effect::find(system, right, taken));
+    let bug_effect = bug_effect.filter(|place| place.step <= path.len());
+    Some(WitnessView { bug_effect, ..system.witness(&path, index) })
 }

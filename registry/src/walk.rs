@@ -7,6 +7,7 @@ use checker::fingerprint::Fingerprint;
 use checker::system::Kind;
 
 use super::liveness::{AfterFaults, LoopView, is_after_faults};
+use super::table::Table;
 use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
 use super::view::{EventView, MessageView, SentView, StateView, Vanished};
 
@@ -44,6 +45,21 @@ pub enum WalkError {
     NotShown(String),
 }
 
+/// Reason why a walk cannot take a step.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum Hindrance {
+    /// The event cannot happen: for example, nobody has sent its message, or its timer is not set.
+    Impossible,
+    /// The event can happen, but leaves its actor as it is. A search skips the event, or has removed its message.
+    NoEffect {
+        /// Messages with which the actor answers, such as a refusal.
+        answers: Vec<MessageView>,
+    },
+    /// The event can happen, but a search skips it: it exceeds a bound, or is a round without an effect.
+    Unexplored,
+}
+
 /// Result of removing unnecessary steps from a path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Minimised {
@@ -76,6 +92,15 @@ pub trait Walk {
     /// does not record them.
     fn vanished(&self) -> Vanished {
         Vanished::default()
+    }
+    /// Says why [`Walk::take`] refuses this event in the current state.
+    fn hindrance(&self, action: &EventView) -> Hindrance {
+        let _ = action;
+        Hindrance::Impossible
+    }
+    /// Returns the current state as the protocol's own table; see [`Describe::table`](super::Describe::table).
+    fn table(&self) -> Option<Table> {
+        None
     }
     /// Returns the number of steps in the scope's script.
     fn script_steps(&self) -> usize;
@@ -113,6 +138,8 @@ pub(super) struct AnyWalk<'a> {
     state: AnyState,
     steps: usize,
     vanished: Vanished,
+    /// Deliveries of the messages that were removed as obsolete, since the walk began or resumed.
+    undelivered: Vec<AnyEvent>,
     /// The steps since the faults have ended; `None` before their end.
     after_faults: Option<AfterFaults>,
 }
@@ -127,6 +154,7 @@ impl<'a> AnyWalk<'a> {
             state,
             steps: 0,
             vanished: Vanished::default(),
+            undelivered: Vec::new(),
             after_faults: None,
         }
     }
@@ -135,6 +163,7 @@ impl<'a> AnyWalk<'a> {
     fn move_to(&mut self, executed: ExecutedEvent) -> (EventView, Vec<SentView>) {
         self.state = executed.state;
         self.vanished = executed.vanished;
+        self.undelivered.extend(executed.undelivered);
         self.steps += 1;
         (executed.event, executed.sent)
     }
@@ -198,6 +227,26 @@ impl Walk for AnyWalk<'_> {
         self.vanished.clone()
     }
 
+    fn hindrance(&self, action: &EventView) -> Hindrance {
+        // A duplicate is a delivery that leaves a copy in flight, so the handler is the same.
+        let kind = action.kind.replace("duplicate", "deliver");
+        let delivery = EventView { kind, ..action.clone() };
+        let mut removed = self.undelivered.iter();
+        let removed = removed.find(|event| self.system.is_shown_by(event, &delivery)).cloned();
+        let event = self.system.find(&self.state, action).or(removed);
+        let Some(event) = event.filter(|_| self.after_faults.is_none()) else {
+            return Hindrance::Impossible;
+        };
+        match self.system.reaction(&self.state, &event) {
+            Some((false, answers)) => Hindrance::NoEffect { answers },
+            _ => Hindrance::Unexplored,
+        }
+    }
+
+    fn table(&self) -> Option<Table> {
+        self.system.table(&self.state)
+    }
+
     fn script_steps(&self) -> usize {
         self.script.len()
     }
@@ -257,6 +306,7 @@ impl Walk for AnyWalk<'_> {
         if is_known {
             (self.steps, self.state) = (mark.steps, mark.state.clone());
             self.vanished = Vanished::default();
+            self.undelivered.clear();
             self.after_faults.clone_from(&mark.after_faults);
         }
         is_known

@@ -240,7 +240,7 @@ impl<P: Protocol> Property<P> {
     fn places(&self, course: &Course<'_, P>) -> Vec<Place> {
         let (protocol, last) = (course.protocol, course.last());
         let shown = self.kind == Kind::Sometimes;
-        let what = if shown { "shows it" } else { "contradicts it" };
+        let what = if shown { self.name } else { "contradicts it" };
         let of_one = |is_so: &dyn Fn(Id, &SystemState<P>) -> bool| -> Vec<Place> {
             let who = last.running().map(|(id, _)| id).filter(|id| is_so(*id, last));
             // Names one example of a `sometimes` property, but all actors that violate an `always`

@@ -215,7 +215,13 @@ impl AfterFaults {
                 .filter(|name| *name != event.actor && is_reached(name))
                 .collect(),
         );
-        Some(ExecutedEvent { state, event, sent, vanished: Vanished::default() })
+        Some(ExecutedEvent {
+            state,
+            event,
+            sent,
+            vanished: Vanished::default(),
+            undelivered: Vec::new(),
+        })
     }
 }
 
