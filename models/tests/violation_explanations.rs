@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use checker::search::PropertyVerdict;
 use checker::system::Kind;
-use checker::{Limits, Options, Watch};
+use checker::{Engine, Limits, Options, Watch};
 use models::registry::{Instance, PropertyInfo};
 
-use crate::common::{instance, slow_test_sample};
+use crate::common::golden_counts::{Golden, Key};
+use crate::common::{check, instance, slow_test_sample};
 
 /// Limit on the states of each search. These are enough to find all properties that a bug violates, and not
 /// only the first one.
@@ -152,6 +153,46 @@ fn every_violation_names_the_responsible_actors() {
             "{name}: properties without a violation; test their explanations, and list them above"
         );
     }
+}
+
+#[test]
+fn every_example_of_raft_totem_and_gossip_has_a_sentence_of_its_own() {
+    for name in ["raft", "totem", "gossip"] {
+        let protocol = models::registry::find(models::PROTOCOLS, name).expect("a protocol");
+        let mut open = protocol.properties();
+        open.retain(|property| property.kind == Kind::Sometimes);
+        let (golden, mut scopes) = (Golden::read(name), protocol.scopes());
+        scopes.sort_by_key(|scope| golden.distinct(&Key::scope(scope.name)));
+        for scope in scopes {
+            let instance = instance(protocol, scope.name, None, &[]);
+            if !instance.properties().iter().any(|property| open.contains(property)) {
+                continue;
+            }
+            let checked = check(&*instance, Engine::Quorate, 2, MOST_STATES);
+            for found in &checked.report.properties {
+                let Some(path) = &found.path else { continue };
+                let actions = path.steps[checked.prefix_steps..].iter().map(|step| step.0.clone());
+                let witness = instance.witness(found.name, &actions.collect::<Vec<_>>());
+                let is_told =
+                    witness.as_ref().is_some_and(|one| !one.is_default && !one.places.is_empty());
+                assert!(is_told, "{name}, {}, {}: {witness:?}", scope.name, found.name);
+                open.retain(|property| property.name != found.name);
+            }
+        }
+        assert!(open.is_empty(), "{name} has no example of {open:?}");
+    }
+}
+
+#[test]
+fn the_entry_of_a_crashed_leader_is_overwritten_by_another_command() {
+    let raft = models::registry::find(models::PROTOCOLS, "raft").expect("raft");
+    let instance = instance(raft, "leader-crash-2", None, &[]);
+    let checked = check(&*instance, Engine::Quorate, 2, MOST_STATES);
+    let lost = checked.report.property("the entry is overwritten").expect("the property");
+    let steps = &lost.path.as_ref().expect("an example").steps[checked.prefix_steps..];
+    let actions: Vec<_> = steps.iter().map(|(event, _)| event.clone()).collect();
+    let sentence = instance.witness(lost.name, &actions).expect("a sentence").sentence;
+    assert!(sentence.contains("committed b@2") && sentence.ends_with("stored a@1"), "{sentence}");
 }
 
 /// Tests an example that the search finds although a state within the script is another example. The sentence has to

@@ -85,7 +85,7 @@ impl Golden {
 
     /// Returns the number of distinct states that the golden counts have for a search, or 0 if they do not contain
     /// the search.
-    fn distinct(&self, key: &Key) -> u64 {
+    pub fn distinct(&self, key: &Key) -> u64 {
         let distinct = self.lines.get(key).and_then(|cells| cells.get(DISTINCT));
         distinct.and_then(|cell| cell.replace(',', "").parse().ok()).unwrap_or_default()
     }

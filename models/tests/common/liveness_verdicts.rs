@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use checker::search::liveness::{Outlook, Starts};
 use checker::{Limits, Options, Watch};
 use models::registry::{
-    GoalView, Instance, Listed, NETWORKS, Network, Request, instance_in_network,
+    GoalView, Instance, Listed, NETWORKS, Network, Request, group_by_scope, instance_in_network,
 };
 
 /// Limit on the states of a search, which ends it if a mistake in the protocol makes it endless.
@@ -59,24 +59,15 @@ pub fn table(protocol: &'static dyn Listed, max_distance: u8, watch: &Watch) -> 
             .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
             .collect();
         let request = Request { scope: variant.scope.map(str::to_owned), set, bug: None };
-        let mut scopes: Vec<(Box<dyn Instance>, Vec<Network>)> = Vec::new();
-        for (index, name) in NETWORKS.into_iter().enumerate() {
-            let defined = instance_in_network(protocol, &request, name).ok();
-            let Some((instance, network)) =
-                defined.filter(|(instance, _)| index < 2 || instance.has_leader())
-            else {
-                continue;
-            };
-            let mut from_any = network.clone();
-            from_any.question.starts = Starts::Any;
+        let defined = NETWORKS.map(|name| instance_in_network(protocol, &request, name).ok());
+        for (instance, columns) in group_by_scope(defined.into_iter().flatten().enumerate()) {
             let is_small = instance.has_leader() && instance.begin().state().actors.len() < 5;
-            let networks = [network].into_iter().chain(is_small.then_some(from_any));
-            match scopes.iter_mut().find(|(known, _)| known.scope() == instance.scope()) {
-                Some((_, known)) => known.extend(networks),
-                None => scopes.push((instance, networks.collect())),
-            }
-        }
-        for (instance, networks) in scopes {
+            let with_starts = |(_, network): (usize, Network)| {
+                let mut from_any = network.clone();
+                from_any.question.starts = Starts::Any;
+                [network].into_iter().chain(is_small.then_some(from_any))
+            };
+            let networks: Vec<_> = columns.into_iter().flat_map(with_starts).collect();
             for (network, goals) in
                 networks.iter().zip(judge(&*instance, &networks, max_distance, watch))
             {

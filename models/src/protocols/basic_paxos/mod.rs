@@ -242,6 +242,10 @@ impl Describe for BasicPaxos {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("minProposal", "its promise"), ("accepted", "the value that it had accepted")]
+    }
+
     fn view(&self, protocol: &Parliament, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
     }

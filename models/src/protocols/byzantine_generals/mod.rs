@@ -41,7 +41,7 @@ mod violation_explanations;
 
 use checker::system::{Course, Environment, Event, Pending, Property, Protocol, Together, Witness};
 
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf};
+use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
 use algorithm::{GeneralActor, general};
 use bugs::SeededBug;
 pub use scopes::{Bounds, Messages};
@@ -178,6 +178,10 @@ impl Describe for ByzantineGenerals {
 
     fn view(&self, protocol: &Army, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
+    }
+
+    fn table(&self, protocol: &Army, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(protocol, state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

@@ -299,6 +299,10 @@ impl Describe for FastPaxos {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("rnd", "its promise"), ("crnd", "the round that it had begun")]
+    }
+
     fn view(&self, protocol: &Agents, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
     }

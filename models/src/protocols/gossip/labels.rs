@@ -1,14 +1,12 @@
 //! Short texts for messages and states, for output in a terminal.
 
-use super::state::{Entries, Message, State, Versions};
+use super::state::{Entries, Message, State, Versions, letter};
 
 /// Describes a message in a few words.
 pub(super) fn message(message: &Message) -> String {
     let text = match message {
         Message::Write { key, value: None } => format!("Delete {key}"),
-        Message::Write { key, value: Some(number) } => {
-            format!("Write {key}={}", char::from(b'a' + number.saturating_sub(1).min(25)))
-        }
+        Message::Write { key, value: Some(number) } => format!("Write {key}={}", letter(*number)),
         Message::Entries { entries } => format!("Entries {}", all(entries)),
         Message::Ask => "Ask".to_owned(),
         Message::Exchange { entries } => format!("Exchange {}", all(entries)),
@@ -40,7 +38,7 @@ pub(super) fn fields(state: &State) -> Vec<(String, String)> {
 }
 
 /// Formats all entries of a database on one line.
-fn all(entries: &Entries) -> String {
+pub(super) fn all(entries: &Entries) -> String {
     entries.iter().map(|(key, entry)| format!("{key}={entry}")).collect::<Vec<_>>().join(", ")
 }
 

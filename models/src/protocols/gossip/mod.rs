@@ -48,6 +48,7 @@
 mod algorithm;
 mod bugs;
 mod config;
+mod example_explanations;
 mod experiments;
 mod ghost_history;
 mod interest;
@@ -70,7 +71,7 @@ use checker::system::{
 
 use crate::protocols::shared::{Name, Servers, check_restarts};
 use crate::registry::measure::Experiment;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf};
+use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
 use bugs::SeededBug;
 use config::Site;
 use ghost_history::History;
@@ -117,6 +118,7 @@ impl Protocol for Cluster {
 
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
         violation_explanations::witness(property, course)
+            .or_else(|| example_explanations::witness(property, course))
     }
 
     fn initial_aux(&self) -> History {
@@ -272,8 +274,16 @@ impl Describe for Gossip {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("has", "its entries"), ("tells", "its rumours")]
+    }
+
     fn view(&self, protocol: &Cluster, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
+    }
+
+    fn table(&self, protocol: &Cluster, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(protocol, state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

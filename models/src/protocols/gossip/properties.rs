@@ -201,7 +201,7 @@ pub(super) fn conflicting_version(one: &State, other: &State) -> Option<Version>
     found.map(|(_, entry)| entry.version)
 }
 
-fn wrote_at_once(one: &State, other: &State) -> bool {
+pub(super) fn wrote_at_once(one: &State, other: &State) -> bool {
     one.entries.iter().any(|(key, entry)| {
         let other = other.entries.get(key).map(|other| other.version);
         other.is_some_and(|other| other.number == entry.version.number && other != entry.version)

@@ -55,17 +55,15 @@ pub struct Entry {
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
-            Some(number) => {
-                write!(
-                    f,
-                    "{}@{}",
-                    char::from(b'a' + number.saturating_sub(1).min(25)),
-                    self.version
-                )
-            }
+            Some(number) => write!(f, "{}@{}", letter(number), self.version),
             None => write!(f, "deleted@{}", self.version),
         }
     }
+}
+
+/// Returns the letter by which people know the value with this number.
+pub(super) fn letter(number: u8) -> char {
+    char::from(b'a' + number.saturating_sub(1).min(25))
 }
 
 /// A database, or a part of one: for each key, its entry.

@@ -103,7 +103,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Variant};
+use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Table, Variant};
 use algorithm::Server;
 use bugs::SeededBug;
 use ghost_history::History;
@@ -241,8 +241,16 @@ impl Describe for MultiPaxos {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("promised", "its promise"), ("accepted", "the values that it had accepted")]
+    }
+
     fn view(&self, _: &Cluster, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(state))
+    }
+
+    fn table(&self, _: &Cluster, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

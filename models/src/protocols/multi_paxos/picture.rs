@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::labels::value;
 use super::state::{Name, Persistent, Role};
-use crate::registry::{LogEntry, LogOf, Picture, SystemStateOf};
+use crate::registry::{Cell, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 fn entries(persistent: &Persistent) -> Vec<LogEntry> {
     let known = persistent.accepted.keys().chain(persistent.chosen.keys());
@@ -25,6 +25,22 @@ fn entries(persistent: &Persistent) -> Vec<LogEntry> {
 }
 
 pub(super) fn picture(state: &SystemStateOf<super::MultiPaxos>) -> Picture {
+    Picture::Logs { servers: rows(state) }
+}
+
+pub(super) fn table(state: &SystemStateOf<super::MultiPaxos>) -> Table {
+    let legend = "the small number of a value is the ballot in which it was accepted; a solid border means chosen";
+    let mut table = Table::new("Instances and their values", "server", legend);
+    for LogOf { name, role, term, entries, votes, .. } in rows(state) {
+        let promises = (!votes.is_empty()).then(|| format!("promises of {}", votes.join(" ")));
+        let role = Cell::text(role).with_remark(promises.unwrap_or_default());
+        let cells = [role, Cell::number(term), Cell::entries(entries)];
+        table.push(name, ["role", "promised", "instances"].into_iter().zip(cells));
+    }
+    table
+}
+
+fn rows(state: &SystemStateOf<super::MultiPaxos>) -> Vec<LogOf> {
     let blank = Persistent::default();
     let servers = state.locals.iter().enumerate().map(|(index, local)| {
         let running = local.running.as_ref().map(|running| &running.state);
@@ -48,5 +64,5 @@ pub(super) fn picture(state: &SystemStateOf<super::MultiPaxos>) -> Picture {
             votes,
         }
     });
-    Picture::Logs { servers: servers.collect() }
+    servers.collect()
 }

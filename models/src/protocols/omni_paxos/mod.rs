@@ -27,7 +27,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Property, Protocol, Step, Witness};
 use stateright::actor::Id;
 
-use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Variant};
+use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Table, Variant};
 use algorithm::Server;
 use bugs::SeededBug;
 use properties::History;
@@ -127,6 +127,10 @@ impl Describe for OmniPaxos {
 
     fn view(&self, _: &Cluster, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(state))
+    }
+
+    fn table(&self, _: &Cluster, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(state))
     }
 
     fn message_kinds(&self) -> &'static [&'static str] {

@@ -68,7 +68,7 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf};
+use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
 use algorithm::Node;
 use bugs::SeededBug;
 use ghost_history::History;
@@ -240,6 +240,10 @@ impl Describe for QuorumRegister {
 
     fn view(&self, protocol: &Register, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
+    }
+
+    fn table(&self, protocol: &Register, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(protocol, state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

@@ -2,7 +2,7 @@
 
 use super::state::{ClientState, Phase, Record, ReplicaStorage, Role, State};
 use super::{QuorumRegister, Register};
-use crate::registry::{Describe, LogEntry, LogOf, Picture, SystemStateOf};
+use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(protocol: &Register, state: &SystemStateOf<QuorumRegister>) -> Picture {
     let servers = state.locals.iter().enumerate().map(|(index, local)| {
@@ -20,6 +20,44 @@ pub(super) fn picture(protocol: &Register, state: &SystemStateOf<QuorumRegister>
         }
     });
     Picture::Logs { servers: servers.collect() }
+}
+
+pub(super) fn table(protocol: &Register, state: &SystemStateOf<QuorumRegister>) -> Table {
+    let legend = "a stamp has a number and the client that wrote it; the highest stamp wins";
+    let mut table = Table::new("Values and their stamps", "node", legend);
+    for (index, local) in state.locals.iter().enumerate() {
+        let running = local.running.as_ref().map(|running| &running.state);
+        let mut cells = vec![("role", Cell::role(&running.map_or("crashed".to_owned(), role)))];
+        match running.map(|state| &state.role) {
+            Some(Role::Client(client)) => cells.push(("value", cell(carried(client)))),
+            _ => {
+                let storage = running.and_then(State::replica).or(local.storage.as_ref());
+                let ReplicaStorage { record, hints } = storage.cloned().unwrap_or_default();
+                let kept = hints.iter().map(|(replica, record)| format!("{record} for {replica}"));
+                let kept = kept.collect::<Vec<_>>().join(", ");
+                cells.push(("value", cell(record)));
+                cells.extend((!kept.is_empty()).then(|| ("hints", Cell::text(kept))));
+            }
+        }
+        table.push(QuorumRegister.name_within(protocol, index), cells);
+    }
+    table
+}
+
+/// Returns the record that a client stores, or the newest one that it has heard of while it asks.
+fn carried(client: &ClientState) -> Record {
+    match client.phase {
+        Phase::Idle => Record::default(),
+        Phase::Asking { newest: record, .. } | Phase::Storing { record, .. } => record,
+    }
+}
+
+fn cell(Record { stamp, value }: Record) -> Cell {
+    if stamp.number == 0 {
+        return Cell::default();
+    }
+    let remark = format!("stamp {}.{}", stamp.number, stamp.writer);
+    Cell::text(value).tinted(stamp.number).with_remark(remark)
 }
 
 fn role(state: &State) -> String {

@@ -11,7 +11,8 @@ use crate::registry::Scope;
 pub(super) fn scopes() -> Vec<Scope<Bounds>> {
     let base = Bounds { terms: 3, resends: 1, downtime: 1, ..Bounds::default() };
     let kept = Bounds { fate: Fate::Sure, ..base.clone() };
-    let open = Bounds { fate: Fate::Open, ..base };
+    // The client sends another command, because an entry that its own command replaces does not look lost.
+    let open = Bounds { fate: Fate::Open, commands: 2, resends: 0, ..base };
     let scope = |name, summary, bounds: &Bounds, stage: Vec<Cue>| {
         let script = [vec![election(S1, &[S2, S3])], stage, vec![Crash(S1)]].concat();
         Scope { name, summary, bounds: bounds.clone(), script }

@@ -80,6 +80,7 @@ mod disk;
 mod disk_scopes;
 mod election_experiment;
 mod entries_after_leader_crash;
+mod example_explanations;
 mod ghost_history;
 mod labels;
 mod leader_contact;
@@ -176,6 +177,7 @@ impl Protocol for Cluster {
 
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
         violation_explanations::witness(property, course)
+            .or_else(|| example_explanations::witness(property, course))
     }
 
     fn initial_aux(&self) -> History {
@@ -448,6 +450,10 @@ impl Describe for Raft {
 
     fn fields(&self, state: &State) -> Vec<(String, String)> {
         labels::fields(state)
+    }
+
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("bound", "its promise not to vote")]
     }
 
     fn view(&self, cluster: &Cluster, state: &SystemStateOf<Self>) -> Option<Picture> {

@@ -65,6 +65,6 @@ fn table(slots: &Table) -> String {
     slots.iter().map(|(slots, owner)| format!("{slots}:{owner}")).collect::<Vec<_>>().join(" ")
 }
 
-fn data(data: &Data) -> String {
+pub(super) fn data(data: &Data) -> String {
     data.writes.iter().map(|number| letter(*number)).collect()
 }

@@ -76,7 +76,7 @@ use checker::system::{
 };
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Variant};
+use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table, Variant};
 use bugs::SeededBug;
 use config::{NodeActor, SharedConfig};
 use ghost_history::History;
@@ -273,8 +273,16 @@ impl Describe for RedisCluster {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("voted in", "its vote")]
+    }
+
     fn view(&self, protocol: &Cluster, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
+    }
+
+    fn table(&self, protocol: &Cluster, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(protocol, state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

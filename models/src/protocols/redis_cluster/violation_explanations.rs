@@ -6,6 +6,7 @@ use stateright::actor::Id;
 
 use super::Cluster;
 use super::ghost_history::Rule;
+use super::labels::letter;
 use super::properties::end_of_run::{Flaw, disagreement, lasting_damage};
 use super::properties::{
     conflicting_owners, forgives_early, is_behind, is_master_or_replica, lost_write, two_winners,
@@ -69,8 +70,8 @@ pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
                 let owner = state.config.slots.get(&Slots(Node::A));
                 owner.is_some_and(|owner| Some(owner.node) == run.protocol.actor.shared.node(id))
             })?;
-            let told =
-                Witness::of(told).say(format!(" told a client that write {number} is done, but "));
+            let text = format!(" told a client that write {} is done, but ", letter(number));
+            let told = Witness::of(told).say(text);
             Some(told.and(serves).say(" serves the slots now and does not have the write"))
         }
         _ => broken_rule_or_end(property, run),

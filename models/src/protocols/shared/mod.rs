@@ -14,6 +14,8 @@ pub mod test_violation_explanation;
 use std::ops::Range;
 use std::time::Duration;
 
+use checker::system::{Course, Place, Protocol};
+
 pub(crate) use actor_names_and_sets::role;
 pub use actor_names_and_sets::{Member, Members, Name, Servers};
 pub use leader_goals::{leader_goals, leader_lasts, leadership};
@@ -30,6 +32,12 @@ pub const ANY_TIME: Range<Duration> = Duration::ZERO..Duration::ZERO;
 pub fn majority(members: u8, is_half_enough: bool) -> usize {
     let half = usize::from(members) / 2;
     if is_half_enough { half.max(1) } else { half + 1 }
+}
+
+/// Finds the step since which a path satisfies the `sometimes` property with this name. `what` describes the step.
+pub fn reached<P: Protocol>(run: &Course<'_, P>, property: &str, what: &str) -> Option<Place> {
+    let property = run.protocol.properties().into_iter().find(|known| known.name == property)?;
+    Some(run.made(what, |state| property.is_satisfied(run.protocol, state)))
 }
 
 /// Checks that the bounds on crashes and restarts fit together.

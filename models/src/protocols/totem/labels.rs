@@ -74,12 +74,11 @@ pub(super) fn names(processors: Processors) -> Vec<String> {
     processors.iter().map(|processor| processor.to_string()).collect()
 }
 
-/// Formats deliveries as one letter for each message, and a bar for each new ring. For example, `ab|c` means
-/// that the ring changed after two messages.
-fn delivered(deliveries: &[Delivery]) -> String {
+/// Lists the messages and the new rings that a processor has reported, as in `a, b, ring 2.P1, c`.
+pub(super) fn delivered(deliveries: &[Delivery]) -> String {
     let all = deliveries.iter().skip(1).map(|delivery| match delivery {
-        Delivery::Message { message, .. } => letter(*message),
-        Delivery::Ring(..) => '|',
+        Delivery::Message { message, .. } => letter(*message).to_string(),
+        Delivery::Ring(ring, _) => format!("ring {ring}"),
     });
-    all.collect()
+    all.collect::<Vec<_>>().join(", ")
 }

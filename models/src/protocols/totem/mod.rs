@@ -51,6 +51,7 @@
 mod algorithm;
 mod bugs;
 mod config;
+mod example_explanations;
 mod ghost_history;
 mod labels;
 mod liveness;
@@ -69,7 +70,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Variant};
+use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table, Variant};
 use bugs::SeededBug;
 use config::{NO_LAST_TOKEN, ProcessorActor};
 use ghost_history::History;
@@ -116,6 +117,7 @@ impl Protocol for Group {
 
     fn witness(&self, property: &str, course: &Course<'_, Group>) -> Option<Witness> {
         violation_explanations::witness(property, course)
+            .or_else(|| example_explanations::witness(property, course))
     }
 
     fn initial_aux(&self) -> History {
@@ -227,6 +229,10 @@ impl Describe for Totem {
 
     fn view(&self, protocol: &Group, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
+    }
+
+    fn table(&self, protocol: &Group, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(protocol, state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

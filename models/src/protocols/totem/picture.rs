@@ -1,11 +1,68 @@
-//! The picture of a state for the explorer: each processor's ring and packets.
+//! The picture of a state for the explorer: the rings with their tokens, and each processor's packets.
 
-use super::labels::{names, phase, text};
-use super::state::{Phase, State};
+use std::collections::BTreeMap;
+
+use stateright::actor::Id;
+
+use super::labels::{delivered, names, phase, text};
+use super::state::{Message, Phase, Processor, RingState, State};
 use super::{Group, Totem};
-use crate::registry::{Describe, LogEntry, LogOf, Picture, SystemStateOf};
+use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table, TokenRing};
 
 pub(super) fn picture(protocol: &Group, state: &SystemStateOf<Totem>) -> Picture {
+    Picture::Logs { servers: rows(protocol, state) }
+}
+
+pub(super) fn table(protocol: &Group, state: &SystemStateOf<Totem>) -> Table {
+    let legend =
+        "the small number of a packet is its place on the ring; a solid border means delivered";
+    let mut table = Table::new("Rings and their tokens", "processor", legend);
+    for (row, local) in rows(protocol, state).into_iter().zip(&state.locals) {
+        let Some(now) = local.running.as_ref().map(|running| &running.state) else {
+            table.push(row.name, [("phase", Cell::text(row.role))]);
+            continue;
+        };
+        let agreed = (!row.votes.is_empty()).then(|| format!("agreed: {}", row.votes.join(" ")));
+        let numbered = |entry: LogEntry| LogEntry { term: Some(entry.index), ..entry };
+        let cells = [
+            ("phase", Cell::text(phase(&now.phase)).with_remark(agreed.unwrap_or_default())),
+            ("ring", Cell::text(now.ring.id).tinted(row.term)),
+            ("packets", Cell::entries(row.entries.into_iter().map(numbered).collect())),
+            ("delivered", Cell::text(delivered(&now.delivered))),
+        ];
+        table.push(row.name, cells);
+    }
+    let rings: BTreeMap<_, _> = state.running().map(|(_, now)| (now.ring.id, &now.ring)).collect();
+    table.rings = rings.into_values().map(|ring| token_ring(state, ring)).collect();
+    table
+}
+
+fn token_ring(state: &SystemStateOf<Totem>, ring: &RingState) -> TokenRing {
+    let mut drawn = TokenRing::new(format!("ring {}", ring.id), names(ring.members));
+    let works = |member: &Processor| {
+        let now = state.state_of(Id::from(member.index()));
+        now.is_some_and(|now| {
+            now.ring.id == ring.id
+                && matches!(now.phase, Phase::Operational | Phase::Recovery { .. })
+        })
+    };
+    drawn.absent =
+        ring.members.iter().filter(|one| !works(one)).map(|one| one.to_string()).collect();
+    let flying = state.network.in_flight();
+    let tokens = flying.iter().filter_map(|envelope| match &envelope.message {
+        Message::Token(token) if token.ring == ring.id => Some((token, envelope.to)),
+        _ => None,
+    });
+    if let Some((token, to)) = tokens.max_by_key(|(token, _)| token.number) {
+        let to = Processor(usize::from(to) as u8).to_string();
+        drawn.token =
+            format!("token {} to {to}, seq {}, aru {}", token.number, token.seq, token.aru);
+        drawn.token_to = Some(to);
+    }
+    drawn
+}
+
+fn rows(protocol: &Group, state: &SystemStateOf<Totem>) -> Vec<LogOf> {
     let servers = state.locals.iter().enumerate().map(|(index, local)| {
         let running = local.running.as_ref().map(|running| &running.state);
         let saved = local.storage.unwrap_or_default();
@@ -22,7 +79,7 @@ pub(super) fn picture(protocol: &Group, state: &SystemStateOf<Totem>) -> Picture
             },
         }
     });
-    Picture::Logs { servers: servers.collect() }
+    servers.collect()
 }
 
 fn role(state: &State) -> String {

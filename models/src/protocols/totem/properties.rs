@@ -205,12 +205,12 @@ fn new_rings(bounds: &Bounds) -> Vec<Property<Group>> {
 }
 
 /// Returns whether a processor has left the first ring, and its present ring has completed recovery.
-fn is_renewed(state: &State) -> bool {
+pub(super) fn is_renewed(state: &State) -> bool {
     state.phase == Phase::Operational && state.ring.id.number > 1
 }
 
 /// Returns the clients' messages that a processor has delivered, each with its ring and its number there.
-fn messages_of(state: &State) -> impl Iterator<Item = (Ring, Seq, u8)> {
+pub(super) fn messages_of(state: &State) -> impl Iterator<Item = (Ring, Seq, u8)> {
     state.delivered.iter().filter_map(|delivery| match *delivery {
         Delivery::Message { ring, seq, message, .. } => Some((ring, seq, message)),
         Delivery::Ring(..) => None,

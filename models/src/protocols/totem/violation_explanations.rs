@@ -19,7 +19,9 @@ pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
     let history = run.aux();
     match property {
         "one token for a ring and a number" => {
-            let place = done(run, history.taken_twice?, |history| history.taken_twice);
+            let place = done(run, (history.taken_twice?, "accepts the token"), |history| {
+                history.taken_twice
+            });
             Some(
                 Witness::of(place).say(
                     " accepts a token with a number that another processor has already accepted",
@@ -27,7 +29,9 @@ pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
             )
         }
         "one order for all members of a ring" => {
-            let place = done(run, history.out_of_order?, |history| history.out_of_order);
+            let place = done(run, (history.out_of_order?, "delivers another message"), |history| {
+                history.out_of_order
+            });
             Some(Witness::of(place).say(" delivers a message under the number of another message"))
         }
         "no message is delivered beyond a gap" => {
@@ -105,11 +109,15 @@ fn early_end(run: &Run<'_>) -> Option<Witness> {
     Some(Witness::of(done).say(text))
 }
 
-/// Finds the step in which the processor `who` violated a property. `what` selects the field of the auxiliary
+/// Finds the step in which the processor `who` did something wrong. `what` selects the field of the auxiliary
 /// history that names this processor from then on.
-fn done(run: &Run<'_>, who: Processor, what: impl Fn(&History) -> Option<Processor>) -> Place {
+fn done(
+    run: &Run<'_>,
+    (who, did): (Processor, &str),
+    what: impl Fn(&History) -> Option<Processor>,
+) -> Place {
     let id = Id::from(who.index());
-    run.since(id, "violates it", |state| what(&state.aux) == Some(who))
+    run.since(id, did, |state| what(&state.aux) == Some(who))
 }
 
 /// Names the processor that has reported a ring or a message twice, or too late.

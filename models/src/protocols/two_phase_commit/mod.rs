@@ -68,7 +68,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::{Optional, check_restarts};
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf};
+use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
 use bugs::SeededBug;
 use config::{Agent, SharedConfig};
 use ghost_history::{ByHand, History};
@@ -256,8 +256,16 @@ impl Describe for TwoPhaseCommit {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("phase", "its decision"), ("status", "its vote")]
+    }
+
     fn view(&self, protocol: &Transaction, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(protocol, state))
+    }
+
+    fn table(&self, protocol: &Transaction, state: &SystemStateOf<Self>) -> Option<Table> {
+        Some(picture::table(protocol, state))
     }
 
     fn validate(&self, bounds: &Bounds) -> Result<(), String> {

@@ -3,9 +3,28 @@
 use super::labels::{outcome, phase, status};
 use super::state::{CoordinatorLog, Disk, ParticipantStorage, Record, State};
 use super::{Transaction, TwoPhaseCommit};
-use crate::registry::{Describe, LogEntry, LogOf, Picture, SystemStateOf};
+use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(protocol: &Transaction, state: &SystemStateOf<TwoPhaseCommit>) -> Picture {
+    Picture::Logs { servers: rows(protocol, state) }
+}
+
+pub(super) fn table(protocol: &Transaction, state: &SystemStateOf<TwoPhaseCommit>) -> Table {
+    let legend = "a solid border means that the record has the outcome";
+    let mut table = Table::new("Decisions and their records", "node", legend);
+    let rows = rows(protocol, state);
+    let has_ballots = rows.iter().any(|row| row.term > 0);
+    for LogOf { name, role, term, entries, votes, .. } in rows {
+        let votes = (!votes.is_empty()).then(|| format!("votes of {}", votes.join(" ")));
+        let mut cells = vec![("phase", Cell::role(&role).with_remark(votes.unwrap_or_default()))];
+        cells.extend(has_ballots.then(|| ("promised", Cell::number(term))));
+        cells.push(("on disk", Cell::entries(entries)));
+        table.push(name, cells);
+    }
+    table
+}
+
+fn rows(protocol: &Transaction, state: &SystemStateOf<TwoPhaseCommit>) -> Vec<LogOf> {
     let servers = state.locals.iter().enumerate().map(|(index, local)| {
         let running = local.running.as_ref().map(|running| &running.state);
         let (role, term, records) = match (running, &local.storage) {
@@ -35,7 +54,7 @@ pub(super) fn picture(protocol: &Transaction, state: &SystemStateOf<TwoPhaseComm
             votes,
         }
     });
-    Picture::Logs { servers: servers.collect() }
+    servers.collect()
 }
 
 /// Text of a log record, and whether the record contains the outcome of the transaction.

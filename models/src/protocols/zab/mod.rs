@@ -281,6 +281,10 @@ impl Describe for Zab {
         labels::fields(state)
     }
 
+    fn memory_labels(&self) -> &'static [(&'static str, &'static str)] {
+        &[("accepted", "the epoch that it had accepted"), ("current", "its current epoch")]
+    }
+
     fn view(&self, _: &Ensemble, state: &SystemStateOf<Self>) -> Option<Picture> {
         Some(picture::picture(state))
     }
