@@ -19,14 +19,17 @@ export function TraceComparison({ left, right, names, at, go }) {
   const pairs = useMemo(() => pairsOf(left, right), [left, right]);
   const parting = firstDifferenceOf(left, right, pairs);
   const news = useMemo(() => newDifferencesOf(left, right, pairs), [left, right, pairs]);
-  const cell = (trace, row) => (row === null ? html`<span class="quiet">–</span>` : html`<span class="number">${trace.number(row)}</span><span>${label(trace.label(row), 240)}</span>`);
+  // A trace without the bug explains its end in the row of the first step that it lacks.
+  const endsAt = (trace, side) => (trace.ending ? pairs.findLastIndex((pair) => pair[side] !== null) + 1 : -1);
+  const ends = [left, right].map(endsAt);
+  const cell = (trace, row, isEnd) => (row === null ? html`<span class="quiet">–</span>${isEnd && html`<span class="ending">${label(trace.ending, 600)}</span>`}` : html`<span class="number">${trace.number(row)}</span><span>${label(trace.label(row), 240)}</span>`);
   return html`<div class="beside" tabindex="0" role="region" aria-label="Two traces side by side">
     <div class="beside-head"><b>${names[0]}</b><b>${names[1]}</b></div>
     <ol>${pairs.map(([one, other], index) => html`<li key=${index} class=${classes('pair', parting.has(index) && 'parting', one === at && 'now')} onClick=${() => one !== null && go(one)}>
       ${parting.has(index) && html`<p class="parts">${icon('branch')} ${parting.get(index)}</p>`}
-      <div class=${classes('of-one', one === null && 'missing')}>${cell(left, one)}</div><div class=${classes('of-one', other === null && 'missing')}>${cell(right, other)}</div>
+      <div class=${classes('of-one', one === null && 'missing')}>${cell(left, one, ends[0] === index)}</div><div class=${classes('of-one', other === null && 'missing')}>${cell(right, other, ends[1] === index)}</div>
       ${news[index] && html`<p class="differences">${label(news[index], 400)}</p>`}</li>`)}</ol>
-    <div class="beside-end">${[left, right].map((trace, side) => html`<p key=${side}>${sentence(trace.sentence)}${trace.ending && html` <span class="quiet">${label(trace.ending, 600)}</span>`}</p>`)}</div>
+    <div class="beside-end">${[left, right].map((trace, side) => html`<p key=${side}>${sentence(trace.sentence)}</p>`)}</div>
     ${parting.size === 0 && html`<p class="quiet">The traces are equal.</p>`}
   </div>`;
 }

@@ -4,13 +4,15 @@
 import { html, classes, useEffect, useLayoutEffect, useRef, useSize, useState } from './preact-helpers.js';
 import { textWidth } from './diagram-layout.js';
 import { NO_KEY, OUTCOMES, endOf } from './history-data.js';
+import { FAULT_LANE, faultLanes, placedFaults } from './history-faults.js';
 import { label, moment, shorten } from './text.js';
 
 const ROW = 40;
 const BAR = 20;
 const AXIS = 26;
-const FAULTS = 22;
 const MOST_BARS = 240;
+// Largest number of marked operations in a crowded row that get a bar of their own. These are the last ones.
+const MOST_MARKED_IN_A_ROW = 40;
 
 /** Returns the width of the column with the names of the processes. */
 function gutterOf(history, width) {
@@ -29,12 +31,12 @@ export function HistoryChart({ history, view, move, select }) {
   const plot = { width: Math.max(1, width - gutter), window: view.window };
   // The chart has no rows until its width is known, so scrolling must wait until then.
   useLayoutEffect(() => {
-    if (view.selected && width > 0) showRow(scroller.current, view.shown.indexOf(view.selected.process));
+    if (view.selected && width > 0) showRow(scroller.current, view.shown.indexOf(view.selected.process), head);
   }, [view.sought, width > 0]);
   useWheel(scroller, gutter, plot, move);
   const first = Math.max(0, Math.floor(top / ROW) - 1);
   const last = Math.min(view.shown.length - 1, Math.ceil((top + height) / ROW) + 1);
-  const head = AXIS + (history.data.faults?.length ? FAULTS : 0);
+  const head = AXIS + faultLanes(history.data.faults) * FAULT_LANE;
   const onKeyDown = (event) => chartKey(event, history, view, select);
   return html`<div class="history-chart" ref=${scroller} onScroll=${() => setTop(scroller.current.scrollTop)} onKeyDown=${onKeyDown} tabindex="0" role="listbox"
       aria-label="Operations per process, over time: left and right along a process, up and down to another" aria-activedescendant="operation-now">
@@ -74,10 +76,11 @@ function chartKey(event, history, { selected, window, shown }, select) {
   select(selected ? ways[event.key](selected) : history.firstAt(window));
 }
 
-function showRow(element, place) {
+function showRow(element, place, head) {
   const y = place * ROW;
+  const end = y + head + ROW * 1.5;
   if (y < element.scrollTop) element.scrollTop = y;
-  else if (y + ROW * 2.5 > element.scrollTop + element.clientHeight) element.scrollTop = y + ROW * 2.5 - element.clientHeight;
+  else if (end > element.scrollTop + element.clientHeight) element.scrollTop = Math.min(y, end - element.clientHeight);
 }
 
 // Handles the mouse wheel: with Ctrl or Cmd it zooms around the pointer, sideways it moves the time,
@@ -126,33 +129,14 @@ function Head({ history, plot, gutter, height }) {
       const fits = x + 4 + textWidth(text, 11) < gutter + plot.width;
       return html`<g key=${time}><path class="grid" d=${`M${x} 14V${height}`} />${fits && html`<text x=${x + 4} y="16">${text}</text>`}</g>`;
     })}
-    ${(history.data.faults ?? []).slice(0, 400).map((fault, index, all) => faultLabel(fault, index, all, plot, gutter))}
+    ${placedFaults(history.data.faults, plot).map((fault) => faultLabel(fault, gutter))}
   </svg>`;
 }
 
-/** Returns the start and end of a fault on the chart. A fault without a known end is drawn 2 pixels wide. */
-export function faultSpan(fault, plot) {
-  const begin = scale(plot, fault.from);
-  const end = fault.to === null || fault.to === undefined ? begin + 2 : Math.max(begin + 2, scale(plot, fault.to));
-  return [Math.max(0, begin), Math.min(plot.width, end)];
-}
-
-/** Returns the position of a fault's label and the width available for it: inside the band, or to the
- * right of a fault without a known end. */
-export function faultRoom(fault, index, all, plot) {
-  const [x0, x1] = faultSpan(fault, plot);
-  if (fault.to !== null && fault.to !== undefined) return [x0, x1 - x0];
-  const next = all[index + 1];
-  return [x1, (next ? Math.min(plot.width, scale(plot, next.from)) : plot.width) - x1];
-}
-
-function faultLabel(fault, index, all, plot, gutter) {
-  const [x0, x1] = faultSpan(fault, plot);
-  if (x1 <= x0) return null;
-  const [x, room] = faultRoom(fault, index, all, plot);
-  const text = shorten(fault.label, 60);
-  return html`<g key=${`fault-${index}`} class="fault"><rect x=${gutter + x0} y=${AXIS - 1} width=${x1 - x0} height=${FAULTS - 4} rx="3" />
-    ${textWidth(text, 11) + 10 < room && html`<text x=${gutter + x + 5} y=${AXIS + 13}>${text}</text>`}</g>`;
+function faultLabel({ index, lane, x0, x1, text }, gutter) {
+  const y = AXIS + lane * FAULT_LANE;
+  return lane >= 0 && html`<g key=${`fault-${index}`} class="fault"><rect x=${gutter + x0} y=${y - 1} width=${x1 - x0} height=${FAULT_LANE - 4} rx="3" />
+    ${text && html`<text x=${gutter + x0 + 5} y=${y + 12}>${text}</text>`}</g>`;
 }
 
 /** Returns the times at which the axis has labels: at most about `most`, at round numbers. */
@@ -175,7 +159,7 @@ function Rows({ history, view, plot, gutter, first, last, select, move }) {
     ${rows.map(([process], index) => html`<span class="process" key=${process} title=${shorten(name(process), 200)} style=${{ top: `${(first + index) * ROW}px`, height: `${ROW}px`, width: `${gutter}px` }}>${label(name(process), 20)}</span>`)}
     <svg class="bars" ...${drag} style=${{ top: `${first * ROW}px`, left: `${gutter}px` }} width=${plot.width} height=${height} aria-hidden="true" focusable="false">
       <path class="grid" d=${rows.map((_, index) => `M0 ${(index + 1) * ROW - 0.5}H${plot.width}`).join('')} />
-      ${(history.data.faults ?? []).slice(0, 400).map((fault, index) => faultBand(fault, index, plot, height))}
+      ${placedFaults(history.data.faults, plot).map(({ index, x0, x1 }) => html`<rect key=${`fault-${index}`} class="fault" x=${x0} y="0" width=${x1 - x0} height=${height} />`)}
       ${rows.map(([process, seen], index) => html`<${BarRow} key=${process} y=${index * ROW} seen=${seen} history=${history} view=${view} plot=${plot} isDense=${isDense} select=${select} />`)}
     </svg>`;
 }
@@ -213,15 +197,12 @@ function useDrag(plot, move) {
   };
 }
 
-function faultBand(fault, index, plot, height) {
-  const [x0, x1] = faultSpan(fault, plot);
-  return x1 > x0 ? html`<rect key=${`fault-${index}`} class="fault" x=${x0} y="0" width=${x1 - x0} height=${height} />` : null;
-}
-
 function BarRow({ y, seen, history, view, plot, isDense, select }) {
   const isShown = (operation) => view.key === null || operation.key === view.key;
   const operations = isDense ? remarkable(history, seen, view) : Array.from(seen, (place) => history.at(place));
-  const callouts = calloutsOf(history, operations, view.numbers, plot).map(({ operation, x, letter, text }) => html`<text key=${`callout-${operation.id}`} class="callout" x=${x} y=${y + 9} onClick=${() => select(operation)}><tspan class="badge-number">${letter}</tspan>${text && ` ${text}`}</text>`);
+  // The marks of an order stand above the bars, where the descriptions would be.
+  const hasPoints = operations.some((operation) => operation.order !== null);
+  const callouts = calloutsOf(history, operations, view.numbers, plot).map(({ operation, x, letter, text }) => html`<text key=${`callout-${operation.id}`} class="callout" x=${x} y=${y + 9} onClick=${() => select(operation)}><tspan class="badge-number">${letter}</tspan>${text && !hasPoints && ` ${text}`}</text>`);
   const bars = operations.map((operation) => html`<${Bar} key=${operation.id} operation=${operation} y=${y} history=${history} view=${view} plot=${plot} isAside=${!isShown(operation)} select=${select} />`);
   if (!isDense) return html`<g>${bars}${callouts}</g>`;
   const paths = merged(history, seen, view.key, plot, y);
@@ -236,10 +217,10 @@ function BarRow({ y, seen, history, view, plot, isDense, select }) {
 function remarkable(history, seen, { selected, key }) {
   if (!seen.length) return [];
   const [first, last] = [seen[0], seen[seen.length - 1]];
-  const known = history.core.filter((one) => key === null || one.key === key).slice(0, 40);
-  if (selected && !known.includes(selected)) known.push(selected);
-  const process = history.process[first];
-  return known.filter((one) => one.process === process && one.place >= first && one.place <= last);
+  const isSeen = (one) => one.process === history.process[first] && one.place >= first && one.place <= last;
+  const known = history.core.filter((one) => isSeen(one) && (key === null || one.key === key)).slice(-MOST_MARKED_IN_A_ROW);
+  if (selected && isSeen(selected) && !known.includes(selected)) known.push(selected);
+  return known.sort((one, other) => one.place - other.place);
 }
 
 // Smallest width of a bar that has room for a letter, in pixels.
@@ -258,7 +239,7 @@ function extentOf(operation, plot) {
  * of the operation where there is room. */
 export function calloutsOf(history, seen, numbers, plot) {
   const narrow = seen.filter((one) => numbers.has(one.id)).map((operation) => ({ operation, extent: extentOf(operation, plot) }))
-    .filter(({ extent: [left, right] }) => right >= left && right - left < ROOM_FOR_LETTER);
+    .filter(({ extent: [left, right] }) => right >= left && right - left < ROOM_FOR_LETTER).slice(-Math.ceil(plot.width / LETTER / 2));
   let free = 2;
   const places = narrow.map(({ extent: [left, right] }, index) => {
     const last = plot.width - (narrow.length - index) * LETTER;
@@ -326,7 +307,7 @@ function Bar({ operation, y, history, view, plot, isAside, select }) {
   const room = visible[1] - visible[0] - (number ? 18 : 0);
   const text = fittingLabel(history, operation, room - 12);
   const point = history.point(operation);
-  const kind = classes('bar', operation.outcome, operation.core && 'core', operation === view.selected && 'now', isAside && 'aside', view.found.has(operation.place) && 'found');
+  const kind = classes('bar', operation.outcome, operation.core && 'core', operation === history.unordered && 'unordered', operation === view.selected && 'now', isAside && 'aside', view.found.has(operation.place) && 'found');
   const x = point === undefined ? 0 : scale(plot, point);
   return html`<g class=${kind} onClick=${() => select(operation)}>
     <path d=${barPath(left, right, y, isPending)} />

@@ -8,6 +8,8 @@
 const MOST_ROWS_AT_FIRST = 8;
 // Number of operations that become visible when a key is selected.
 const FIRST_OF_KEY = 40;
+// Largest number of operations of a core that the page opens on. These are the last ones.
+const MOST_CENTRAL = 40;
 
 /** Name of a key that stands for all operations without a key. No real key has an empty name. If null is
  * selected instead of a key, all operations are shown. */
@@ -41,7 +43,9 @@ export class HistoryData {
     this.rows = rowsOf(this.process, order.length);
     this.lives = order.map((_, process) => this.lifeOf(process));
     this.cores = new Map();
-    this.showCore(data.core);
+    // For each key whose states are loaded, the states with their order.
+    this.states = new Map();
+    this.showCore(data.core, data.explanation);
   }
 
   /** Returns the operation at a place, and creates its object when it is first needed. */
@@ -75,25 +79,56 @@ export class HistoryData {
     for (const { id, label, function: name, recorded } of views) Object.assign(this.byId(id), { label, function: name, recorded });
   }
 
-  /** Marks these operations as the core, which are the ones that contradict each other. */
-  showCore(core) {
+  /** Marks the operations that contradict each other, as `this.core`. If there are too many to be read, marks those
+   * that the explanation names instead; operations that play one role in it share a letter. */
+  showCore(core, explanation) {
     for (const one of this.core ?? []) one.core = false;
+    const known = (ids) => ids.map((id) => this.byId(id)).filter(Boolean);
     this.data.core = core ?? null;
-    this.core = (core?.operations ?? []).map((id) => this.byId(id)).filter(Boolean);
+    this.explanation = explanation ?? null;
+    this.isFolded = Boolean(explanation?.is_folded);
+    this.groups = (explanation?.rows ?? []).map((row, index) => ({ ...row, letter: letterOf(index), operations: known(row.operations) })).filter((row) => row.operations.length > 0);
+    const lettered = this.isFolded ? this.groups.flatMap(({ letter, operations }) => operations.map((one) => [one, letter]))
+      : this.contradicting.map((one, index) => [one, letterOf(index)]);
+    this.core = lettered.map(([one]) => one);
+    this.letters = new Map(lettered.map(([one, letter]) => [one.id, letter]));
     for (const one of this.core) one.core = true;
-    this.ofCore = new Set(this.core.map((one) => one.process));
-    if (core) this.cores.set(this.core[0]?.key, core);
+    this.unordered = this.core.length ? this.groups.at(-1)?.operations.at(-1) ?? this.core.at(-1) : null;
+    // The operations that the page opens on. Of a group, this is the last one, unless it is pending since long ago.
+    const lastOf = ({ operations }) => operations.slice(-1).filter((one) => operations.length === 1 || one.return !== null);
+    this.central = this.isFolded ? this.groups.flatMap(lastOf) : this.core.slice(-MOST_CENTRAL);
+    this.ofCore = new Set(this.central.map((one) => one.process));
+    if (core) this.cores.set(this.core[0]?.key, [core, explanation]);
+  }
+
+  /** The operations of the whole core, as far as the page has them. */
+  get contradicting() {
+    return (this.data.core?.operations ?? []).map((id) => this.byId(id)).filter(Boolean);
   }
 
   /** Stores the verdict of the server for a single key. */
-  takeVerdict({ key: name, verdict, reason, core, orders }) {
+  takeVerdict({ key: name, verdict, reason, core, explanation, orders }) {
     const key = name ?? NO_KEY;
     const of = this.data.keys.find((one) => one.key === key);
     Object.assign(of, { verdict: spaced(verdict), reason });
-    for (const order of orders ?? []) order.forEach((id, rank) => { this.order[this.placeOfId[id]] = rank; });
-    this.pointsOfKey.delete(this.numberOf(key));
+    if (orders && !this.states.has(key)) this.takeOrders(key, orders);
+    if (core) this.showCore(core, explanation);
+  }
+
+  /** Stores the states of a key. Their order replaces the known one, so that the chart agrees with the states. */
+  takeStates(found) {
+    const key = found.key ?? NO_KEY;
+    const changes = found.changes.filter(([id]) => this.placeOfId[id] >= 0);
+    this.states.set(key, { ...found, changes });
+    this.takeOrders(key, [changes.map(([id]) => id)]);
+  }
+
+  takeOrders(key, orders) {
+    const number = this.numberOf(key);
+    this.key.forEach((one, place) => { if (one === number) this.order[place] = -1; });
+    for (const order of orders) order.forEach((id, rank) => { this.order[this.placeOfId[id]] = rank; });
+    this.pointsOfKey.delete(number);
     for (const one of this.made.values()) if (one.key === key) one.order = this.order[one.place] < 0 ? null : this.order[one.place];
-    if (core) this.showCore(core);
   }
 
   /** Returns the number by which the column of keys refers to this key. */
@@ -121,9 +156,8 @@ export class HistoryData {
    * operations. */
   get opening() {
     if (this.core.length) {
-      const from = this.data.core.from ?? Math.min(...this.core.map((one) => one.call));
-      const ends = this.core.map((one) => one.return ?? one.call);
-      const to = this.data.core.to ?? Math.max(...ends);
+      const from = Math.min(...this.central.map((one) => one.call));
+      const to = Math.max(...this.central.map((one) => one.return ?? one.call));
       const pad = Math.max(to - from, (this.last - this.begin) / 1e6, 1e-9) * 0.12;
       return [from - pad, to + pad];
     }
@@ -226,6 +260,12 @@ export class HistoryData {
     if (!this.pointsOfKey.has(key)) this.pointsOfKey.set(key, pointsOf(this, key));
     return this.pointsOfKey.get(key).get(operation.place);
   }
+}
+
+// Returns the letter of an operation of the core, by which the explanation refers to the operation: A, B and
+// so on.
+function letterOf(index) {
+  return index < 26 ? String.fromCharCode(65 + index) : `${String.fromCharCode(65 + (index % 26))}${Math.floor(index / 26)}`;
 }
 
 // Returns the indices of the processes, sorted by name.

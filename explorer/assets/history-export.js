@@ -4,7 +4,7 @@
 import { post, postForText } from './api.js';
 import { NO_KEY, firstIn } from './history-data.js';
 import { drawHistory } from './history-svg-export.js';
-import { plural } from './text.js';
+import { fileNames, plural } from './text.js';
 import { save } from './trace-export.js';
 
 // Largest number of operations in an exported recording.
@@ -14,9 +14,10 @@ const MOST_WRITTEN = 50_000;
 export function historyFormats(history, view, hasServer) {
   const { recorded } = history.data;
   const many = judgedAlone(history, view);
+  const inCore = history.data.core?.operations.length ?? 0;
   return [
     recorded && many !== null && { id: 'jsonl', name: 'JSON lines', what: `${many === history.count ? 'a recording of' : 'a recording of the selected key:'} ${plural(many, 'operation')}, for quorate validate` },
-    recorded && history.core.length > 0 && { id: 'core', name: 'Core', what: `the ${plural(history.core.length, 'operation')} that contradict each other, as a recording` },
+    recorded && inCore > 0 && inCore <= MOST_WRITTEN && { id: 'core', name: 'Core', what: `the ${plural(inCore, 'operation')} that contradict each other, as a recording` },
     { id: 'svg', name: 'SVG', what: 'a picture of the visible part' },
     hasServer && { id: 'html', name: 'HTML', what: 'this page as one file, for a bug report' },
     { id: 'text', name: 'Text', what: 'the verdict with its reason, as plain text' },
@@ -56,14 +57,14 @@ export async function exportHistory(history, view, format) {
   if (format === 'html') save(`${stem}.html`, 'text/html', await reportOf(history, view));
   else if (format === 'text') save(`${stem}.txt`, 'text/plain', reasonOf(history));
   else if (format === 'svg') save(`${stem}.svg`, 'image/svg+xml', drawHistory(history, view, historyTitle(history)));
-  else if (format === 'core') save(`${stem}-core.jsonl`, 'application/jsonl', await recordingOf(history, history.core, []));
+  else if (format === 'core') save(`${stem}-core.jsonl`, 'application/jsonl', await recordingOf(history, history.contradicting, []));
   else save(`${stem}.jsonl`, 'application/jsonl', await recordingOf(history, placesJudgedAlone(history, view).map((place) => history.at(place)), history.data.recorded.faults));
 }
 
 // Returns the page as a report. For a large recording, it contains only as many operations as a report
 // may have.
 async function reportOf(history, view) {
-  let shown = history.original;
+  let shown = { ...history.original, states: [...history.states.values()] };
   if (history.handle) {
     const ids = [...new Set([...history.core.map((one) => one.id), ...writtenPlaces(history, view).map((place) => history.id[place])])];
     const { operations } = await post(`/histories/${encodeURIComponent(history.handle)}/operations`, { ids: ids.slice(0, MOST_WRITTEN) });
@@ -76,19 +77,16 @@ function reasonOf(history) {
   const { core } = history.data;
   const key = history.core[0]?.key ?? NO_KEY;
   const lines = [`${historyTitle(history)}${key === NO_KEY ? '' : `, key ${key}`}`, ''];
-  history.core.forEach((one, index) => lines.push(`  ${letterOf(index)}  ${history.told(one)} (process ${history.data.processes[one.process].name}, line ${one.line})`));
-  if (core) lines.push('', ...[core.sentences].flat().map((sentence) => `  ${sentence}`));
+  const line = (one) => `  ${history.letters.get(one.id)}  ${history.told(one)} (process ${history.data.processes[one.process].name}, line ${one.line})`;
+  if (history.explanation) lines.push(history.explanation.sentence, '');
+  if (history.isFolded) lines.push(...history.groups.map(({ letter, summary, operations }) => (summary ? `  ${letter}  ${summary}` : line(operations[0]))));
+  else history.core.forEach((one) => lines.push(line(one)));
+  if (core && !history.isFolded) lines.push('', ...[core.sentences].flat().map((sentence) => `  ${sentence}`));
   return `${lines.join('\n')}\n`;
 }
 
-/** Returns the letter of an operation of the core, by which the explanation refers to the operation: A, B and
- * so on. */
-export function letterOf(index) {
-  return index < 26 ? String.fromCharCode(65 + index) : `${String.fromCharCode(65 + (index % 26))}${Math.floor(index / 26)}`;
-}
-
 function historyTitle({ data }) {
-  return `${(data.file ?? 'a history').split('/').pop()}: ${data.verdict}`;
+  return `${fileNames(data.file) || 'a history'}: ${data.verdict}`;
 }
 
 async function recordingOf(history, operations, faults) {

@@ -1,17 +1,20 @@
 // The page of a recorded history: the verdict, the chart, and the explanation of a contradiction.
 
-import { html, classes, useEffect, useKeys, useMemo, useRef, useState } from './preact-helpers.js';
+import { html, useEffect, useKeys, useMemo, useRef, useState } from './preact-helpers.js';
 import { get, post } from './api.js';
 import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, toggleTheme } from './dialogs.js';
 import { HistoryChart, zoomed } from './history-chart.js';
 import { HistoryData, NO_KEY, endOf, firstIn } from './history-data.js';
-import { exportHistory, historyFormats, learnWords, letterOf } from './history-export.js';
+import { exportHistory, historyFormats, learnWords } from './history-export.js';
+import { FaultsPanel } from './history-faults.js';
 import { KeysPanel } from './history-key-list.js';
+import { CorePanel, OperationPanel } from './history-panels.js';
 import { placesOf, timeIn } from './history-search.js';
+import { States } from './history-states.js';
+import { HistoryVerdict } from './history-verdict.js';
 import { icon } from './icons.js';
 import { setQuery } from './links.js';
-import { count, fileNames, label, moment, plural, shorten } from './text.js';
-import { verdictIcon } from './trace-slider.js';
+import { count, label, moment, plural, shorten } from './text.js';
 
 /** The page of a history. `data` is its view as JSON. `columns` contains all operations, if the view has only
  * some of them. `look` contains the display settings from the URL. `isLasting` says whether a reload of the
@@ -21,7 +24,7 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
   const [history] = useState(() => new HistoryData(data, columns ?? null));
   const [named] = useState(() => (start === null ? null : history.byId(Number(start)) ?? null));
   const [window, setWindow] = useState(() => (look.window ? within(look.window, history) : named && !named.core ? around(named, history.opening, history) : history.opening));
-  const [selected, setSelectedOnly] = useState(named ?? history.core[0] ?? null);
+  const [selected, setSelectedOnly] = useState(named ?? history.unordered);
   const [key, setKey] = useState(() => (look.isEveryKey ? null : history.keys.includes(look.key) ? look.key : history.keyOf(named ?? history.core[0])));
   const [isAll, setAll] = useState(look.isAll || !history.isCrowded);
   const [sought, setSought] = useState(0);
@@ -34,13 +37,14 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
     setSought((times) => times + 1);
     setQuery({ op: operation.id });
   };
-  const [version, refresh] = useState(0);
-  const worded = useWords(history, query, () => refresh((number) => number + 1));
+  const [, setVersion] = useState(0);
+  const refresh = () => setVersion((number) => number + 1);
+  const [hasStates, setStates] = useState(look.hasStates);
+  const worded = useWords(history, query, refresh);
   const isSearching = worded === 'asked for';
   const found = useMemo(() => placesOf(history, query, isSearching ? [] : worded), [query, worded]);
-  const numbers = useMemo(() => new Map(history.core.map((one, index) => [one.id, letterOf(index)])), [history.core]);
-  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll]);
-  const view = { window, selected, key, numbers, shown, sought, found: useMemo(() => new Set(found), [found]) };
+  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll, history.core]);
+  const view = { window, selected, key, numbers: history.letters, shown, sought, refresh, found: useMemo(() => new Set(found), [found]) };
   const move = (to) => setWindow(within(to, history));
   const select = (operation) => {
     if (!operation) return;
@@ -58,7 +62,7 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
       setNotice({ kind: 'info', text: 'This page contains only part of the recording, and no operation on the chosen key.' });
       return;
     }
-    if (history.cores.has(wanted)) history.showCore(history.cores.get(wanted));
+    if (history.cores.has(wanted)) history.showCore(...history.cores.get(wanted));
     setKey(wanted);
     if (wanted === null) return;
     // Shows all processes. At first, the page may show only the processes of the contradiction, and perhaps
@@ -72,12 +76,12 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
       history.takeVerdict(await post(`/histories/${encodeURIComponent(history.handle ?? data.handle)}/judge`, { key: wanted === NO_KEY ? null : wanted }));
       chooseKey(wanted);
       setNotice(null);
-      refresh(version + 1);
+      refresh();
     } catch (error) {
       setNotice({ kind: 'bad', text: `The key could not be judged: ${error.message}`, hint: error.hint });
     }
   };
-  useLook({ window, key, isAll, query });
+  useLook({ window, key, isAll, query, hasStates });
   const page = { history, window, move, selected, select, setSelected, setKey: chooseKey, isAll, showAll, search, found, isSearching, query, setDialog, hasServer, isLasting };
   const take = async (format) => {
     try {
@@ -94,7 +98,7 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
     <//>
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
     <main class="history-page">
-      <${HistoryVerdict} history=${history} />
+      <${HistoryVerdict} history=${history} select=${select} />
       ${(data.warnings ?? []).length > 0 && html`<${Notice} kind="warning" text=${data.warnings.map((one) => label(textOf(one), 600))} />`}
       <${Tools} page=${page} query=${query} setWanted=${setWanted} window=${window} />
       <div class="split history-split">
@@ -105,7 +109,10 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
         </section>
         <div class="inspector" tabindex="0" role="region" aria-label="Details">
           <${CorePanel} history=${history} view=${view} select=${select} toCore=${() => toCore(page)} />
-          <${OperationPanel} history=${history} operation=${selected} />
+          <${OperationPanel} history=${history} operation=${selected}>
+            ${selected && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
+          <//>
+          <${FaultsPanel} history=${history} window=${window} />
           <${KeysPanel} keys=${history.data.keys} value=${key} setKey=${chooseKey} judge=${hasServer && data.handle ? judge : null} />
         </div>
       </div>
@@ -120,16 +127,16 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
 export function historyLook(query) {
   const window = ['from', 'to'].map((name) => Number(query.get(name)));
   const isWindow = query.has('from') && window.every(Number.isFinite) && window[0] < window[1];
-  return { op: query.get('op'), window: isWindow ? window : null, key: query.get('key'), isEveryKey: query.has('keys'), isAll: query.has('all'), text: query.get('q') ?? '' };
+  return { op: query.get('op'), window: isWindow ? window : null, key: query.get('key'), isEveryKey: query.has('keys'), isAll: query.has('all'), hasStates: query.has('states'), text: query.get('q') ?? '' };
 }
 
 // Writes the display settings into the URL whenever they change, so that a reload keeps them.
-function useLook({ window: [from, to], key, isAll, query }) {
+function useLook({ window: [from, to], key, isAll, query, hasStates }) {
   const isFirst = useRef(true);
   useEffect(() => {
-    if (!isFirst.current) setQuery({ from: Number(from.toPrecision(14)), to: Number(to.toPrecision(14)), key, keys: key === null ? 'all' : null, all: isAll ? 1 : null, q: query || null });
+    if (!isFirst.current) setQuery({ from: Number(from.toPrecision(14)), to: Number(to.toPrecision(14)), key, keys: key === null ? 'all' : null, all: isAll ? 1 : null, q: query || null, states: hasStates ? 1 : null });
     isFirst.current = false;
-  }, [from, to, key, isAll, query]);
+  }, [from, to, key, isAll, query, hasStates]);
 }
 
 // Loads the descriptions of the visible operations. If some descriptions are only on the server, also asks
@@ -206,7 +213,7 @@ function toCore({ history, move, setSelected, setKey, isAll, showAll }) {
   if (!history.core.length) return;
   if (isAll && history.isCrowded) showAll(false);
   setKey(history.keyOf(history.core[0]));
-  setSelected(history.core[0]);
+  setSelected(history.unordered);
   move(history.opening);
 }
 
@@ -254,34 +261,6 @@ function historyKey(key, page) {
   return true;
 }
 
-function HistoryVerdict({ history }) {
-  const { data } = history;
-  const omitted = history.handle ? 0 : data.omitted;
-  const isBad = data.verdict === 'not linearizable' || data.verdict === 'broken';
-  const isGood = data.verdict === 'linearizable' || data.verdict === 'kept';
-  return html`<section class=${classes('verdict', isBad && 'bad', isGood && 'good')}>
-    <h1>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data)}${data.object && html` as a ${label(data.object, 60)}`}</h1>
-    ${data.weaker?.length > 0 && html`<p class="statement">${weaker(data.weaker)}</p>`}
-    <p class="statement">${plural(history.count, 'operation')} of ${plural(data.processes.length, 'process', 'processes')}${data.keys?.length > 1 && `, ${plural(data.keys.length, 'key')}`}${data.engine && html`, judged by ${label(data.engine, 60)}`}${data.reason && html`. ${label(data.reason, 600)}`}${omitted > 0 && `. ${count(omitted)} more operations are missing, because this page contains only part of the recording`}</p>
-  </section>`;
-}
-
-// Describes the verdict in words. If another consistency level than linearizability was judged, says whether
-// the history satisfies this level.
-function told({ verdict, level }) {
-  if (verdict === 'unknown') return 'is not decided';
-  if (verdict === 'kept' || verdict === 'broken') return html`${verdict === 'kept' ? 'keeps' : 'breaks'} <strong>${label(level, 60)}</strong> consistency`;
-  return html`is <strong>${verdict}</strong>`;
-}
-
-function weaker(levels) {
-  const of = (verdict, words) => {
-    const names = levels.filter((one) => one.verdict === verdict).map((one) => one.level);
-    return names.length > 0 ? [`${words} ${names.join(', ')}`] : [];
-  };
-  return `${[...of('kept', 'Weaker consistency levels: keeps'), ...of('broken', 'breaks'), ...of('unknown', 'undecided:')].join('; ')}.`.replace(/^b/, 'Weaker consistency levels: b').replace(/^u/, 'Weaker consistency levels: u');
-}
-
 function Tools({ page, query, setWanted, window }) {
   const { history, move, search, found, select, selected, isSearching } = page;
   const { unit } = history.data.clock ?? {};
@@ -324,8 +303,8 @@ function RowsBar({ page, view }) {
   const doing = view.key === null ? 'are active' : view.key === NO_KEY ? 'use no key' : html`use the key ${label(view.key, 60)}`;
   return html`<div class="rows-bar">
     ${isAll ? html`<span title=${why}>${count(many)} of ${plural(all, 'process', 'processes')} ${doing} in the visible time</span>`
-      : html`<span>only the ${plural(history.ofCore.size, 'process', 'processes')} of the core</span>`}
-    ${isAll ? history.isCrowded && html`<button type="button" class="link-button" onClick=${() => showAll(false)}>show only the processes of the core</button>`
+      : html`<span>only the ${plural(history.ofCore.size, 'process', 'processes')} of the ${history.isFolded ? 'reason' : 'core'}</span>`}
+    ${isAll ? history.isCrowded && html`<button type="button" class="link-button" onClick=${() => showAll(false)}>show only the processes of the ${history.isFolded ? 'reason' : 'core'}</button>`
       : html`<button type="button" class="link-button" onClick=${() => showAll(true)}>show all processes (${count(many)} at this time)</button>`}
   </div>`;
 }
@@ -341,7 +320,7 @@ function Overview({ history, window, move }) {
     <svg viewBox="0 0 1000 30" preserveAspectRatio="none" aria-hidden="true" focusable="false">
       ${(history.data.faults ?? []).slice(0, 200).map((fault, index) => html`<rect key=${index} class="fault" x=${share(fault.from)} y="0" width=${Math.max(1, share(fault.to ?? fault.from) - share(fault.from))} height="30" />`)}
       <path class="density" d=${d} />
-      ${history.core.length > 0 && html`<path class="core-mark" d=${history.core.map((one) => `M${share(one.call)} 0v30`).join('')} />`}
+      ${history.core.length > 0 && html`<path class="core-mark" d=${history.central.map((one) => `M${share(one.call)} 0v30`).join('')} />`}
       <rect class="seen" x=${share(window[0])} y="0.5" width=${Math.max(2, share(window[1]) - share(window[0]))} height="29" />
     </svg>
     <input type="range" min="0" max="1000" step="1" value=${Math.round(share(middle))} aria-label="Time" aria-valuetext=${`${moment(window[0], history.data.clock?.unit, length)} to ${moment(window[1], history.data.clock?.unit, length)}`}
@@ -355,36 +334,4 @@ function density(history) {
   for (const call of history.call) buckets[Math.min(199, Math.floor(((call - begin) / (end - begin)) * 200))] += 1;
   const most = Math.max(1, ...buckets);
   return `M0 30${[...buckets].map((many, index) => `V${(30 - (many / most) * 28).toFixed(1)}H${(index + 1) * 5}`).join('')}V30z`;
-}
-
-function CorePanel({ history, view, select, toCore: go }) {
-  const { core } = history.data;
-  if (!core) return null;
-  const sentences = [core.sentences ?? core.sentence ?? []].flat();
-  return html`<section class="panel core-panel violation" aria-labelledby="core-title">
-    <div class="panel-head"><h2 id="core-title">Why these operations cannot be ordered</h2><span class="quiet">${plural(history.core.length, 'operation')}</span>
-      <button type="button" class="link-button" onClick=${go}>${icon('flag')} show</button></div>
-    ${core.minimal === false && html`<p class="quiet">There was no time to find out whether the contradiction needs all of these operations.</p>`}
-    ${sentences.map((text, index) => html`<p key=${index}>${label(text, 2000)}</p>`)}
-    <ol class="core">${history.core.slice(0, 60).map((operation) => html`<li key=${operation.id} class=${operation === view.selected ? 'now' : ''}>
-      <button type="button" class="plain" onClick=${() => select(operation)}><b>${view.numbers.get(operation.id)}</b><span class="event">${label(history.told(operation), 200)}</span>
-      <span class="quiet">${label(history.data.processes[operation.process]?.name ?? '', 40)}${operation.line ? `, line ${count(operation.line)}` : ''}</span></button></li>`)}</ol>
-  </section>`;
-}
-
-function OperationPanel({ history, operation }) {
-  if (!operation) return html`<section class="panel"><div class="panel-head"><h2>Operation</h2></div><p class="quiet">Click the bar of an operation, or go from one operation to the next with the keys j and k.</p></section>`;
-  const { unit } = history.data.clock ?? {};
-  const span = Math.max(1, Math.min(endOf(operation), history.last) - operation.call);
-  const rows = [
-    ['process', history.data.processes[operation.process]?.name], ['key', operation.key], ['function', operation.function],
-    ['called', moment(operation.call, unit, span)], ['returned', operation.return === null ? 'never' : moment(operation.return, unit, span)],
-    ['outcome', operation.outcome], ['node', operation.node], ['line', operation.line ? count(operation.line) : null],
-    ['place in order', operation.order === null || operation.order === undefined ? null : count(operation.order + 1)],
-  ].filter(([, value]) => value !== null && value !== undefined && value !== '');
-  return html`<section class=${classes('panel', operation.core && 'violation')} aria-labelledby="operation-title">
-    <div class="panel-head"><h2 id="operation-title">Operation</h2>${operation.core && html`<span class="badge bad">${icon('flag')} in the core</span>`}</div>
-    <p class="step-label">${label(history.told(operation), 4000)}</p>
-    <dl class="facts">${rows.map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${label(value, 200)}</dd></div>`)}</dl>
-  </section>`;
 }

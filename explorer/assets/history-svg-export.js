@@ -3,8 +3,9 @@
 
 import { textWidth } from './diagram-layout.js';
 import { append, svgDocument, svgText } from './diagram-svg-export.js';
-import { barPath, calloutsOf, faultRoom, faultSpan, fittingLabel, isDenseIn, merged, scale, seenRows, ticksOf } from './history-chart.js';
+import { barPath, calloutsOf, fittingLabel, isDenseIn, merged, scale, seenRows, ticksOf } from './history-chart.js';
 import { OUTCOMES, endOf } from './history-data.js';
+import { FAULT_LANE, faultLanes, placedFaults } from './history-faults.js';
 import { moment, shorten } from './text.js';
 
 const DRAWN_WIDTH = 1200;
@@ -25,7 +26,7 @@ export function drawHistory(history, view, title) {
   const shown = rows.slice(0, MOST_DRAWN_ROWS);
   const gutter = 24 + Math.max(40, ...shown.map(([process]) => textWidth(processName(history, process), 12, 600)));
   const plot = { width: DRAWN_WIDTH - gutter - 16, window: view.window };
-  const head = 40 + (history.data.faults?.length ? 48 : 26);
+  const head = 66 + faultLanes(history.data.faults) * FAULT_LANE;
   const height = head + shown.length * DRAWN_ROW + (rows.length > shown.length ? 32 : 16);
   const root = svgDocument(DRAWN_WIDTH, height, title, HISTORY_STYLE);
   append(root, 'text', { class: 'title', x: 16, y: 24 }, shorten(title, 120));
@@ -55,14 +56,9 @@ function drawTime(root, history, plot, gutter, head, many) {
     append(root, 'path', { class: 'grid', d: `M${x} 44V${head + many * DRAWN_ROW}` });
     if (x + 4 + textWidth(text, 11) < gutter + plot.width) append(root, 'text', { class: 'tick', x: x + 4, y: 54 }, text);
   }
-  for (const [index, fault] of (history.data.faults ?? []).entries()) {
-    const [x0, x1] = faultSpan(fault, plot);
-    if (x1 <= x0) continue;
-    const [place, room] = faultRoom(fault, index, history.data.faults, plot);
-    append(root, 'rect', { class: 'fault', x: gutter + x0, y: 62, width: x1 - x0, height: head - 62 + many * DRAWN_ROW });
-    const text = shorten(fault.label, 60);
-    if (textWidth(text, 11) + 10 < room) append(root, 'text', { class: 'note', x: gutter + place + 5, y: 76 }, text);
-  }
+  const faults = placedFaults(history.data.faults, plot);
+  for (const { x0, x1 } of faults) append(root, 'rect', { class: 'fault', x: gutter + x0, y: 62, width: x1 - x0, height: head - 62 + many * DRAWN_ROW });
+  for (const { x0, lane, text } of faults) if (text) append(root, 'text', { class: 'note', x: gutter + x0 + 5, y: 76 + lane * FAULT_LANE }, text);
 }
 
 function drawRow(row, seen, history, view, plot, isDense) {

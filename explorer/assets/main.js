@@ -10,6 +10,7 @@ import { HomePage } from './home-page.js';
 import { icon } from './icons.js';
 import { decode, fitsLink, linkOf, readRoute } from './links.js';
 import { MeasurePage, MeasuredReport } from './measure-page.js';
+import { ScopesPage } from './scopes-page.js';
 import { label } from './text.js';
 import { Trace } from './trace-data.js';
 import { TracePage, placeIn } from './trace-page.js';
@@ -79,6 +80,7 @@ async function loadPage(route) {
   }
   if (page === 'graph') return { kind: 'graph', data: await post('/graph', await decode(route.parts[1] ?? '')), start: placeIn(route.query).row };
   if (page === 'measure') return { kind: 'measure', models: await get('/models'), wanted: { protocol: route.parts[1], experiment: route.parts[2], query: route.query } };
+  if (page === 'compare') return { kind: 'scopes', models: await get('/models'), wanted: { protocol: route.parts[1], scopes: route.parts.slice(2) } };
   if (page !== undefined && page !== 'home') throw new Error(`the explorer has no page ${page}`);
   const what = await get('/opened?brief=1');
   if (page === undefined && what.kind === 'trace') return { kind: 'trace', tabs: tabsOf(what.trace, (form) => loadTrace(['trace'], form)), first: placeIn(route.query), address: '#/trace' };
@@ -136,6 +138,7 @@ function App() {
   if (!page) return html`<p class="loading">Loading…</p>`;
   if (page.kind === 'home') return html`<${HomePage} key=${key} wanted=${page.wanted} openTrace=${openTrace} openHistory=${openHistory} />`;
   if (page.kind === 'measure') return html`<${MeasurePage} key=${key} models=${page.models} wanted=${page.wanted} />`;
+  if (page.kind === 'scopes') return html`<${ScopesPage} key=${key} models=${page.models} wanted=${page.wanted} />`;
   if (page.kind === 'graph') return html`<${GraphPage} key=${key} data=${page.data} start=${page.start} place=${placeOf(page.data)} />`;
   if (page.kind === 'history') return html`<${HistoryPage} key=${key} data=${page.data} columns=${page.columns} look=${page.look} isLasting=${page.isLasting} hasServer=${true} place="a recorded history" />`;
   return html`<${TracePage} key=${key} tabs=${page.tabs} first=${page.first} hasServer=${true} />`;
@@ -144,6 +147,7 @@ function App() {
 function titleOf(page) {
   if (page?.kind === 'graph') return `${page.data.protocol}: the state graph – Quorate`;
   if (page?.kind === 'measure') return 'Measure a protocol – Quorate';
+  if (page?.kind === 'scopes') return 'Compare scopes – Quorate';
   if (page?.kind === 'history') return `${page.data.file ?? 'A history'} – Quorate`;
   return 'Quorate';
 }

@@ -70,7 +70,8 @@ export function MeasuredReport({ data }) {
     ${help && html`<${HelpDialog} close=${() => setHelp(false)} />`}`;
 }
 
-function pageKeys(openHelp) {
+/** Returns the handler for the keys of a page that has only the help and the theme. */
+export function pageKeys(openHelp) {
   return (key) => {
     if (key === '?') openHelp();
     else if (key === 't') toggleTheme();

@@ -14,9 +14,9 @@ export function ProtocolView({ view, before }) {
   return show ? html`<${show} view=${view} before=${before?.kind === view.kind ? before : null} />` : null;
 }
 
-// Returns the colour for a term. There are eight colours, which repeat for higher terms, so the number of the
-// term stands beside the colour.
-function tint(number) {
+/** Returns the colour for a term. There are eight colours, which repeat for higher terms, so the number of the
+ * term stands beside the colour. */
+export function tint(number) {
   return `tint-${((Number(number) % 8) + 8) % 8}`;
 }
 
@@ -30,7 +30,9 @@ function isCommitted(entry, place, commit) {
   return entry.committed ?? place <= (commit ?? 0);
 }
 
-function Entries({ entries, old, describe, commit }) {
+/** Shows the entries of a log as boxes, and marks those that differ from `old`. With `isPlain`, their tooltips do not
+ * speak of terms and commits. */
+export function Entries({ entries, old, describe, commit, isPlain }) {
   const first = Math.max(0, entries.length - MOST_ENTRIES);
   if (entries.length === 0 && !old?.length) return html`<span class="quiet">empty</span>`;
   const before = new Map((old ?? []).map((entry, position) => [placeOfEntry(entry, position), describe(entry)]));
@@ -46,8 +48,8 @@ function Entries({ entries, old, describe, commit }) {
       const isNew = Boolean(old) && (was?.text !== text || was?.number !== number);
       const committed = isCommitted(entry, place, commit);
       return html`<li key=${place} class=${classes('entry', tint(entry.term ?? entry.epoch ?? 0), committed && 'committed', isNew && 'new')}
-          title=${`entry ${place}: ${text}${number === '' ? '' : ` of ${number}`}${committed ? ', committed' : ''}`}>
-        <b>${hasGaps && `${place}:`}${label(text, 24)}</b><i>${number}</i></li>`;
+          title=${isPlain ? text : `entry ${place}: ${text}${number === '' ? '' : ` of ${number}`}${committed ? ', committed' : ''}`}>
+        <b>${hasGaps && !(isPlain && number === place) && `${place}:`}${label(text, 24)}</b><i>${number}</i></li>`;
     })}
     ${gone.map((entry, index) => html`<li key=${`gone-${index}`} class="entry gone" title="removed from the log"><b>${label(describe(entry).text, 24)}</b><i>${describe(entry).number}</i></li>`)}
   </ol>`;

@@ -10,9 +10,15 @@ export function shorten(text, most) {
   return `${text.slice(0, end)}…`;
 }
 
-/** Returns the names of files without their folders. */
+/** Returns the names of files without their folders. Jepsen calls every recording `history`, so such a file keeps its
+ * folder, and the name of the test if that folder is a date. */
 export function fileNames(paths) {
-  return (paths ?? '').split(', ').map((path) => path.split('/').filter(Boolean).pop()).filter(Boolean).join(', ');
+  const name = (path) => {
+    const parts = path.split('/').filter((part) => part && part !== '.' && part !== '..');
+    const kept = !/^history\./.test(parts.at(-1)) ? 1 : /^(\d{8}|latest$|current$)/.test(parts.at(-2)) ? 3 : 2;
+    return parts.slice(-kept).join('/');
+  };
+  return (paths ?? '').split(', ').map(name).filter(Boolean).join(', ');
 }
 
 const COUNT = new Intl.NumberFormat('en');

@@ -70,7 +70,9 @@ export class Trace {
     // If the protocol provides a table with a row for each server, the rows have the same order as the lanes.
     const servers = view?.servers?.length === actors.length
       ? view.servers.map((server, lane) => of(lane, (state) => state.view.servers[lane]) ?? server) : null;
-    return { ...old, actors, view: servers ? { ...view, servers } : view, memory };
+    const remembered = (row) => of(this.names.indexOf(row.name), (state) => state.table.rows.find(({ name }) => name === row.name) && inColumns(state.table, row.name, old.table.columns));
+    const table = old.table && { ...old.table, rows: old.table.rows.map((row) => (this.names.includes(row.name) && remembered(row)) || row) };
+    return { ...old, actors, view: servers ? { ...view, servers } : view, table, memory };
   }
 
   /** Returns the last row before the crash of a server that is down in `row`, or null if the server never
@@ -84,7 +86,7 @@ export class Trace {
    * none, or if it would only repeat what the last step shows. */
   get witness() {
     const { witness } = this.data;
-    const isTold = this.isExample && witness?.places.length === 1 && witness.places[0].step === this.violation;
+    const isTold = this.isExample && witness?.is_default && witness.places.length === 1 && witness.places[0].step === this.violation;
     return isTold ? null : witness ?? null;
   }
 
@@ -111,8 +113,7 @@ export class Trace {
 
   /** Explains why the trace ends earlier than the original one; null if it is complete. */
   get ending() {
-    const { broken } = this.data;
-    return broken ? `The trace ends here, because the next step cannot happen without the bug: ${broken.label}.` : null;
+    return this.data.ending ? `Without the bug, ${this.data.ending}` : null;
   }
 
   /** Returns the displayed number of a row: s1, s2, … in the scope's script, then 1, 2, … */
@@ -208,14 +209,22 @@ export class Trace {
 }
 
 // Returns a map from rows to the actors that caused the violation in them, each with the statement about what
-// the actor did.
+// the actor did. The step in which the seeded bug shows is among them.
 function culprits(witness) {
   const rows = new Map();
   for (const { actor, step, what } of witness?.places ?? []) {
     const known = rows.get(step) ?? [];
     if (!known.some((one) => one.actor === actor && one.what === what)) rows.set(step, [...known, { actor, what }]);
   }
+  const effect = witness?.bug_effect;
+  if (effect) rows.set(effect.step, [{ ...effect, isSentence: true }, ...(rows.get(effect.step) ?? [])]);
   return rows;
+}
+
+// Returns the row of an actor in a protocol's table, with its cells in the order of other columns.
+function inColumns(table, actor, columns) {
+  const { cells } = table.rows.find(({ name }) => name === actor);
+  return { name: actor, cells: columns.slice(1).map((column) => cells[table.columns.indexOf(column) - 1]) };
 }
 
 // Returns for each lane the spans of rows in which its server is down. The end is infinite if it never
@@ -334,5 +343,5 @@ function changedTo(trace, row) {
 
 /** Describes in one line what the verdict says about this row. */
 export function culpritsOf(trace, row) {
-  return (trace.culprits.get(row) ?? []).map(({ actor, what }) => [actor, what].filter(Boolean).join(': ')).join('; ');
+  return (trace.culprits.get(row) ?? []).map(({ actor, what, isSentence }) => [actor, what].filter(Boolean).join(isSentence ? ' ' : ': ')).join('; ');
 }

@@ -8,6 +8,7 @@ import { Diagram, usePlaying } from './diagram.js';
 import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, placeOf, toggleTheme } from './dialogs.js';
 import { icon } from './icons.js';
 import { MOST_STEPS, fitsLink, linkOf, readRoute, setQuery } from './links.js';
+import { ProtocolTable } from './protocol-table.js';
 import { ProtocolView } from './protocol-views.js';
 import { ServerCards } from './server-cards.js';
 import { FlightPanel, NextPanel, PropertiesPanel, StepPanel } from './trace-panels.js';
@@ -57,6 +58,8 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
   }, [trace]);
   usePlaying(playing, () => at < trace.rows - 1 && (go(at + 1), true), () => setPlaying(false));
   useKeys((key) => traceKey(key, page));
+  const { table, view: picture } = trace.state(at);
+  const before = at > 0 || look.pin !== null ? trace.before(at, look.pin ?? at - 1) : null;
   const pin = () => setLook({ ...look, pin: look.pin === at ? null : at });
   return html`
     <${TopBar} place=${placeOf(trace.data)} hasServer=${isServed} help=${() => setDialog('help')}>
@@ -74,7 +77,7 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
         </section>
         <div class="inspector" tabindex="0" role="region" aria-label="The state after the step">
           <${StepPanel} trace=${trace} view=${view} go=${go} pin=${pin} />
-          <${ProtocolView} view=${trace.state(at).view} before=${at > 0 || look.pin !== null ? trace.before(at, look.pin ?? at - 1).view : null} />
+          ${table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} />`}
           <${ServerCards} trace=${trace} view=${view} opened=${look.opened} setOpened=${(opened) => setLook({ ...look, opened })} unpin=${() => setLook({ ...look, pin: null })} />
           ${!trace.observed && html`<${NextPanel} next=${next} trace=${trace} go=${go} taken=${at < trace.rows - 1 ? trace.steps[at] : null} select=${() => go(at + 1)} take=${hasServer ? (event) => takeBranch(page, event) : null} />`}
           <${FlightPanel} trace=${trace} view=${view} />

@@ -13,13 +13,15 @@ export function StepPanel({ trace, view, go, pin }) {
   const step = view.at > 0 ? trace.steps[view.at - 1] : null;
   const causes = (step?.causes ?? []).map((cause) => cause + 1);
   const isPinned = view.pin === view.at;
+  const effect = trace.data.witness?.bug_effect;
   return html`<section class=${classes('panel step-panel', view.at === trace.violation && 'violation')} aria-labelledby="step-title">
     <div class="panel-head"><h2 id="step-title">${step ? html`Step ${trace.number(view.at)} <span class="quiet">of ${trace.lastNumber}</span>` : 'The beginning'}</h2>
-      ${step && html`<span class="quiet">${step.action.kind}</span>`}
+      ${step && html`<span class="quiet">${step.action.kind.replace('lasting-', 'after the faults: ')}</span>`}
       <button type="button" class="link-button" aria-pressed=${String(isPinned)} title="Compare other steps with this one (p)" onClick=${pin}>${icon('pin')} ${isPinned ? 'pinned' : 'pin to compare'}</button>
     </div>
     <p class="step-label">${label(trace.label(view.at), 12000)}</p>
     ${view.at === trace.violation && trace.data.property && html`<p class="breaks">${icon(trace.isExample ? 'target' : 'flag')} After this step <strong>${label(trace.data.property)}</strong> ${trace.isExample ? 'is reached' : trace.loop ? 'is missed again in each pass through the loop' : 'is broken'}.</p>`}
+    ${effect?.step === view.at && html`<p class="breaks">${icon('target')} ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
     ${causes.length > 0 && html`<p class="quiet">follows from ${causes.map((row, index) => html`${index > 0 ? ' and ' : ''}<button type="button" class="link-button" onClick=${() => go(row)}>step ${trace.number(row)}</button>`)}</p>`}
     ${step?.sends?.length > 0 && html`<p class="sends"><span class="quiet">sends</span> ${step.sends.slice(0, 8).map((id, index) => {
       const message = trace.data.messages[id];

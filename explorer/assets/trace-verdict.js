@@ -9,10 +9,12 @@ import { FORMS, formsOf } from './trace-tabs.js';
 /** Shows the verdict. `page` contains the current position and functions that change it. */
 export function Verdict({ trace, page }) {
   const { data, violation } = trace;
+  const effect = data.witness?.bug_effect;
   const kind = violation === null ? '' : trace.isExample ? 'good' : 'bad';
   return html`<section class=${classes('verdict', kind)}>
     <h1>${trace.witness ? headline(trace, page.go) : sentence(trace.sentence)}</h1>
-    ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}It says: ${label(data.statement, 600)}</p>`}
+    ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
+    ${effect && html`<p class="statement bug-effect">The bug shows in <button type="button" class="place-button" onClick=${() => page.go(effect.step)}>step ${trace.number(effect.step)}</button>: ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
     ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
     ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
     ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
@@ -22,7 +24,7 @@ export function Verdict({ trace, page }) {
 
 // Explains the seeded bug, and shows the lines of the algorithm that it changes.
 function SeededBug({ name, flaw: { summary, seen_in: seenIn, excerpt } }) {
-  return html`<details class="seeded-bug"><summary>The seeded bug <strong>${label(name, 80)}</strong>: ${label(summary, 400)}</summary>
+  return html`<details class="seeded-bug"><summary>The seeded bug <strong>${label(name, 80)}</strong><span class="if-tall">: ${label(summary, 400)}</span></summary>
     ${excerpt && html`<div class="code" tabindex="0" role="group" aria-label="The lines that the bug changes"><p class="quiet">${excerpt.file}, line ${excerpt.line}</p>
       <ol start=${excerpt.first}>${excerpt.text.split('\n').map((line, index) => html`<li key=${index} class=${excerpt.first + index === excerpt.line ? 'changed' : ''}><code>${line || ' '}</code></li>`)}</ol></div>`}
     <p class="quiet">Seen in practice: ${label(seenIn, 400)}.</p></details>`;
@@ -40,7 +42,7 @@ function headline(trace, go) {
   const parts = [];
   let rest = trace.witness.sentence;
   for (const { actor, step } of trace.witness.places) {
-    const name = `${actor} (${step === 0 ? 'at the beginning' : `step ${trace.number(step)}`})`;
+    const name = `${actor} (${step === 0 ? 'before the first step' : `step ${trace.number(step)}`})`;
     const at = actor === null ? -1 : rest.indexOf(name);
     if (at < 0) continue;
     parts.push(sentence(rest.slice(0, at)), html`<button type="button" class="place-button" onClick=${() => go(step)}>${label(name, 200)}</button>`);

@@ -8,9 +8,10 @@ use std::collections::BTreeSet;
 use checker::linearize::{Core, Level};
 use histories::judge::{Answer, Judge, Judgement, ShortReason, Unproved, Weaker};
 use serde::Serialize;
-use traces::{Clock, FaultPeriod, Function, History, JsonLines, Key, Operation, Outcome, Value};
+use traces::{FaultPeriod, Format, Function, History, JsonLines, Key, Operation, Outcome, Value};
 
 use crate::SCHEMA;
+use crate::timeline::Timeline;
 
 /// Largest number of operations in one [`HistoryView`]. From a larger recording, only the operations
 /// around the contradiction are sent.
@@ -195,7 +196,7 @@ impl CoreView {
 /// Unit and origin of the times in a [`HistoryView`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClockView {
-    /// `ns` for nanoseconds; `index` if the recording has only an order of events and no times.
+    /// `ns` for nanoseconds; `index` if the page shows only an order of events and no times.
     pub unit: &'static str,
     /// Value that was subtracted from all times, as decimal digits, because it may exceed the integers
     /// that JavaScript represents exactly.
@@ -209,11 +210,24 @@ pub fn history_view(
     judgement: &Judgement,
     words: &Words,
 ) -> HistoryView {
-    let base = history.zero();
+    view_around(history, object, judgement, words, &[])
+}
+
+/// Builds the view of a judged history. The view of a large recording has the operations in `named`, and those
+/// around the last of them.
+pub(crate) fn view_around(
+    history: &History,
+    object: &dyn Judge,
+    judgement: &Judgement,
+    words: &Words,
+    named: &[u32],
+) -> HistoryView {
+    let timeline = &Timeline::of(history);
     let core_places = contradicting_operations(&judgement.answer);
     let orders = places_in_order(history, &judgement.answer);
-    let chosen = operations_for_page(history, core_places);
-    let operation = |&id: &usize| operation(history, words, base, id, core_places, orders[id]);
+    let chosen = operations_for_page(history, core_places, named);
+    let core = core_places.iter().copied().collect();
+    let operation = |&id: &usize| operation(history, words, timeline, id, &core, orders[id]);
     let (verdict, reason) = verdict(history, &judgement.answer);
     let names: Vec<_> = history.files.iter().map(|span| span.name.as_str()).collect();
     let processes = (0..history.names.processes())
@@ -233,15 +247,9 @@ pub fn history_view(
         processes: processes.collect(),
         omitted: history.operations.len() - chosen.len(),
         operations: chosen.iter().map(operation).collect(),
-        faults: faults(history, base),
-        core: core_view(history, &judgement.answer, words, base),
-        clock: ClockView {
-            unit: match history.clock {
-                Clock::Nanoseconds => "ns",
-                Clock::Order => "index",
-            },
-            base: base.to_string(),
-        },
+        faults: faults(history, timeline),
+        core: core_view(history, &judgement.answer, words, timeline),
+        clock: ClockView { unit: timeline.unit(), base: timeline.base.to_string() },
         warnings: (words.warnings)(history),
         recorded: RecordedView {
             header: JsonLines(history).header(object.name()),
@@ -290,7 +298,7 @@ pub(crate) fn core_view(
     history: &History,
     answer: &Answer,
     words: &Words,
-    base: u64,
+    timeline: &Timeline,
 ) -> Option<CoreView> {
     let (operations, sentences, minimal) = match answer {
         Answer::NotLinearizable(core) => {
@@ -308,8 +316,8 @@ pub(crate) fn core_view(
         operations: operations.clone(),
         sentences,
         minimal,
-        from: from.saturating_sub(base),
-        to: to.saturating_sub(base),
+        from: timeline.at(from),
+        to: timeline.at(to),
     })
 }
 
@@ -344,9 +352,9 @@ pub(crate) fn key_name(history: &History, key: Key) -> String {
 pub(crate) fn operation(
     history: &History,
     words: &Words,
-    base: u64,
+    timeline: &Timeline,
     id: usize,
-    core: &[u32],
+    core: &BTreeSet<u32>,
     order: Option<usize>,
 ) -> OperationView {
     let operation = &history.operations[id];
@@ -361,8 +369,8 @@ pub(crate) fn operation(
         key: operation.key.map(|key| key_name(history, key)),
         label: (words.operation)(history, operation),
         function: Function::name(operation.function, &history.names).to_owned(),
-        call: operation.call - base,
-        end: end.map(|at| at.saturating_sub(base)),
+        call: timeline.at(operation.call),
+        end: end.map(|at| timeline.at(at)),
         outcome,
         node: operation.node.map(|node| history.names.text(node).to_owned()),
         line: operation.line,
@@ -390,25 +398,26 @@ pub(crate) fn places_in_order(history: &History, answer: &Answer) -> Vec<Option<
 
 /// Selects the operations that a page receives: all of them if they are at most [`MOST_OPERATIONS`].
 /// Otherwise, these are the operations on the key with the contradiction, and if these are still too many,
-/// the nearest ones around the contradiction.
-fn operations_for_page(history: &History, core: &[u32]) -> Vec<usize> {
+/// the nearest ones around its end.
+fn operations_for_page(history: &History, core: &[u32], named: &[u32]) -> Vec<usize> {
     let mut chosen: Vec<usize> = (0..history.operations.len()).collect();
     if chosen.len() <= MOST_OPERATIONS {
         return chosen;
     }
     let mut middle = 0;
-    if let Some(&first) = core.first() {
-        let key = history.operations[first as usize].key;
+    if let Some(&last) = named.last().or(core.last()) {
+        let key = history.operations[last as usize].key;
         chosen.retain(|&id| history.operations[id].key == key);
-        middle = chosen.partition_point(|&id| id < first as usize);
+        middle = chosen.partition_point(|&id| id < last as usize);
     }
     let from = middle.saturating_sub(MOST_OPERATIONS / 2);
     let from = from.min(chosen.len().saturating_sub(MOST_OPERATIONS));
     let to = chosen.len().min(from + MOST_OPERATIONS);
     // Adds the operations that contradict each other, because the page always shows them. Some of them can be
-    // outside of the selected range.
+    // outside of the selected range. A core that there was no time to shrink can be the whole recording.
     let mut kept: BTreeSet<usize> = chosen[from..to].iter().copied().collect();
-    kept.extend(core.iter().map(|&id| id as usize));
+    let core = if core.len() <= MOST_OPERATIONS { core } else { &[] };
+    kept.extend(core.iter().chain(named).map(|&id| id as usize));
     kept.into_iter().collect()
 }
 
@@ -457,12 +466,30 @@ fn extent(history: &History, places: &[u32]) -> (u64, u64) {
 }
 
 /// Converts the faults to intervals of time, which the page draws as bands.
-fn faults(history: &History, base: u64) -> Vec<FaultView> {
-    let fault_periods = history.fault_periods().into_iter();
-    let view = |fault: FaultPeriod<'_>| FaultView {
-        label: fault.detail.map_or(fault.name.to_owned(), |to| format!("{} {to}", fault.name)),
-        from: fault.from.saturating_sub(base),
-        to: fault.to.map(|to| to.saturating_sub(base)),
+fn faults(history: &History, timeline: &Timeline) -> Vec<FaultView> {
+    let mut periods: Vec<FaultPeriod<'_>> = Vec::new();
+    for fault in history.fault_periods() {
+        // Jepsen writes a line when the nemesis begins, and one with the affected nodes when it is done.
+        let is_begun = |last: &&mut FaultPeriod<'_>| {
+            let is_vague =
+                last.detail.is_none() || (last.cuts().is_none() && fault.cuts().is_some());
+            history.format != Format::JsonLines
+                && (last.name, last.to) == (fault.name, fault.to)
+                && is_vague
+        };
+        match periods.last_mut().filter(is_begun) {
+            Some(last) if fault.detail.is_some() => last.detail = fault.detail,
+            _ => periods.push(fault),
+        }
+    }
+    let view = |fault: FaultPeriod<'_>| {
+        let plain =
+            || fault.detail.map_or(fault.name.to_owned(), |to| format!("{} {to}", fault.name));
+        FaultView {
+            label: fault.cuts().unwrap_or_else(plain),
+            from: timeline.at(fault.from),
+            to: fault.to.map(|to| timeline.at(to)),
+        }
     };
-    fault_periods.map(view).collect()
+    periods.into_iter().map(view).collect()
 }

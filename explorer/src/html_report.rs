@@ -6,15 +6,25 @@
 use serde::Serialize;
 
 use crate::assets::asset;
-use crate::{HistoryView, MeasuredView, Problem, Trace};
+use crate::{HistoryPage, HistoryView, MeasuredView, Problem, Trace};
 
 /// The data that a report shows. The page selects its view by `kind`.
 #[derive(Serialize)]
 #[serde(rename_all = "lowercase", tag = "kind")]
 enum Content<'a> {
-    Trace { trace: &'a Trace },
-    History { history: &'a HistoryView },
-    Measured { measured: &'a MeasuredView },
+    Trace {
+        trace: &'a Trace,
+    },
+    History {
+        history: &'a HistoryView,
+    },
+    #[serde(rename = "history")]
+    HistoryPage {
+        history: &'a HistoryPage,
+    },
+    Measured {
+        measured: &'a MeasuredView,
+    },
 }
 
 /// Builds a report that shows a trace.
@@ -31,6 +41,14 @@ pub fn report_on_trace(trace: &Trace) -> Result<String, Problem> {
 /// The page that is compiled into the program is incomplete, which is a mistake in the program.
 pub fn report_on_history(history: &HistoryView) -> Result<String, Problem> {
     page(&Content::History { history })
+}
+
+/// Builds a report that shows a history with its explanation and its states.
+///
+/// # Errors
+/// The page that is compiled into the program is incomplete, which is a mistake in the program.
+pub fn report_on_history_page(history: &HistoryPage) -> Result<String, Problem> {
+    page(&Content::HistoryPage { history })
 }
 
 /// Builds a report that shows a measurement.

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use registry::{
-    EventView, Instance, Listed, PropertyInfo, Request, SavedBound, SavedCounterexample, find,
+    EventView, Instance, Listed, PropertyInfo, Request, RequestError, SavedBound,
+    SavedCounterexample, find, instance_with_property,
 };
 use serde::{Deserialize, Serialize};
 
@@ -37,10 +38,30 @@ impl Subject {
     /// # Errors
     /// A name does not exist, or a bound has a value that is not allowed.
     pub fn instance(&self, registry: Registry) -> Result<Box<dyn Instance>, Problem> {
+        self.instance_with(registry, None)
+    }
+
+    /// Builds the instance for a path that shows `property`, which may be one of the protocol's questions.
+    pub(crate) fn instance_with(
+        &self,
+        registry: Registry,
+        property: Option<&str>,
+    ) -> Result<Box<dyn Instance>, Problem> {
+        self.build(registry, |protocol, request| {
+            instance_with_property(protocol, request, property)
+        })
+    }
+
+    /// Builds the instance with a function that chooses its properties.
+    pub(crate) fn build(
+        &self,
+        registry: Registry,
+        create: impl Fn(&'static dyn Listed, &Request) -> Result<Box<dyn Instance>, RequestError>,
+    ) -> Result<Box<dyn Instance>, Problem> {
         let set = self.set.iter().map(|(name, value)| (name.clone(), value.to_string()));
         let request =
             Request { scope: self.scope.clone(), set: set.collect(), bug: self.bug.clone() };
-        let instance = || find(registry, &self.protocol)?.instance(&request);
+        let instance = || create(find(registry, &self.protocol)?, &request);
         // Panics are caught, because the script of a scope may panic with bounds that it was not
         // written for.
         let built = checker::search::guarded(instance)

@@ -13,6 +13,7 @@ mod export;
 #[cfg(feature = "server")]
 mod graph;
 mod history;
+mod history_page;
 mod html_report;
 mod instance_description;
 mod measured;
@@ -23,6 +24,7 @@ mod recording_in_parts;
 mod saved_counterexample;
 #[cfg(feature = "server")]
 mod server;
+mod timeline;
 pub mod trace;
 mod view_helpers;
 
@@ -31,8 +33,10 @@ pub use history::{
     ClockView, CoreView, FaultView, HistoryView, KeyView, OperationView, Process, RecordedView,
     Words, history_view,
 };
+pub use history_page::{Explanation, ExplanationRow, HistoryPage, StatesView};
 pub use html_report::{
-    MOST_STEPS_WITH_EVENTS, report_on_history, report_on_measured, report_on_trace,
+    MOST_STEPS_WITH_EVENTS, report_on_history, report_on_history_page, report_on_measured,
+    report_on_trace,
 };
 pub use instance_description::{Action, Registry, Subject};
 pub use measured::{

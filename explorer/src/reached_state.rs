@@ -122,12 +122,39 @@ fn explored(instance: &dyn Instance, path: &[Action]) -> ReachedState {
         schema: SCHEMA,
         step: walk.steps(),
         prefix_steps,
-        state: state_json(&walk.state(), network),
+        state: state_json(&walk.state(), walk.table(), network),
         fingerprint: hex(walk.fingerprint()),
         properties: verdicts.collect(),
         next: describe_events(&properties, &satisfied, walk.possible()),
         error,
     }
+}
+
+/// Says why a path cannot be executed to its end; `None` if it can. The sentence continues "Without the bug, ".
+#[cfg(feature = "server")]
+pub(crate) fn why_path_ends(
+    instance: &dyn Instance,
+    path: &[Action],
+) -> Result<Option<String>, Problem> {
+    use registry::Hindrance;
+    let explain = || {
+        let mut walk = instance.begin();
+        let refused = path.iter().find(|action| walk.take(action).is_err())?;
+        let (label, ends) = (&refused.label, "The trace ends here, because a search skips steps");
+        Some(match walk.hindrance(refused) {
+            Hindrance::NoEffect { answers } if answers.is_empty() => {
+                format!("{label}, but nothing changes. {ends} that change nothing.")
+            }
+            Hindrance::NoEffect { answers } => {
+                let labels: Vec<_> = answers.iter().map(|answer| &*answer.label).collect();
+                let labels = labels.join(" and ");
+                format!("{label}, but only answers {labels}. {ends} that change nothing.")
+            }
+            Hindrance::Impossible => format!("the next step cannot happen: {label}."),
+            _ => format!("\"{label}\" changes nothing, or exceeds a bound. {ends} of this kind."),
+        })
+    };
+    catch_panics(|| Ok(explain()))
 }
 
 fn impossible_step(error: WalkError, prefix_steps: usize) -> ImpossibleStep {

@@ -1,7 +1,7 @@
 //! A judged recording that the server holds as a whole. The page loads times, clients and keys of all
 //! operations as columns of numbers, and requests the texts of only those operations that it displays.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use histories::judge::{Answer, Judge, JudgeOptions, Judgement};
 use serde::Serialize;
@@ -12,16 +12,20 @@ use crate::history::{
     contradicting_operations, core_view, key_name, keys_in_order, operation, places_in_order,
     verdict,
 };
-use crate::{CoreView, OperationView, Problem, SCHEMA, Words};
+use crate::history_page::places_of_key;
+use crate::timeline::Timeline;
+use crate::{CoreView, Explanation, OperationView, Problem, SCHEMA, StatesView, Words};
 
 /// A judged recording, with everything that is needed to answer a page's requests.
 pub struct Recording {
     history: History,
     object: &'static dyn Judge,
     words: Words,
-    base: u64,
+    timeline: Timeline,
+    /// The reason for the violation in the whole recording, if the caller has provided it.
+    pub(crate) explanation: Option<Explanation>,
     /// Indices of the operations that contradict each other.
-    core: Vec<u32>,
+    core: BTreeSet<u32>,
     /// Position of each operation in the linearization of its key, if one was found.
     orders: Vec<Option<usize>>,
 }
@@ -35,6 +39,7 @@ pub(crate) struct JudgedKey {
     reason: Option<String>,
     /// The operations that contradict each other, if the verdict is negative.
     core: Option<CoreView>,
+    explanation: Option<Explanation>,
     /// Linearizations of the operations, if the verdict is positive. There are several if the judge has
     /// divided the operations into parts that are independent of each other.
     orders: Option<Vec<Vec<u32>>>,
@@ -51,9 +56,16 @@ impl Recording {
         judgement: &Judgement,
         words: Words,
     ) -> Recording {
-        let core = contradicting_operations(&judgement.answer).to_vec();
-        let (base, orders) = (history.zero(), places_in_order(&history, &judgement.answer));
-        Recording { history, object, words, base, core, orders }
+        let core = contradicting_operations(&judgement.answer).iter().copied().collect();
+        let orders = places_in_order(&history, &judgement.answer);
+        let timeline = Timeline::of(&history);
+        Recording { history, object, words, timeline, explanation: None, core, orders }
+    }
+
+    /// Adds the reason for the violation, which the page shows in its first line.
+    #[must_use]
+    pub fn explained_by(self, explanation: Option<Explanation>) -> Recording {
+        Recording { explanation, ..self }
     }
 
     /// Encodes all operations, in the order of their calls, so compactly that a page can load millions.
@@ -70,7 +82,7 @@ impl Recording {
         for (_, place) in places {
             let one = &all[place as usize];
             let [call, end, id, process, key, node, line, order, outcome] = &mut columns;
-            call.extend_from_slice(&((one.call - self.base) as f64).to_le_bytes());
+            call.extend_from_slice(&(self.timeline.at(one.call) as f64).to_le_bytes());
             end.extend_from_slice(&self.end(one).to_le_bytes());
             id.extend_from_slice(&place.to_le_bytes());
             process.extend_from_slice(&one.process.to_le_bytes());
@@ -100,7 +112,7 @@ impl Recording {
     fn end(&self, operation: &Operation) -> f64 {
         match operation.outcome {
             Outcome::Pending => f64::INFINITY,
-            _ => operation.end().saturating_sub(self.base) as f64,
+            _ => self.timeline.at(operation.end()) as f64,
         }
     }
 
@@ -116,7 +128,7 @@ impl Recording {
             return Err(Problem::Unknown { what: "operation", name, nearest: None });
         }
         let view = |&id: &usize| {
-            operation(&self.history, &self.words, self.base, id, &self.core, self.orders[id])
+            operation(&self.history, &self.words, &self.timeline, id, &self.core, self.orders[id])
         };
         Ok(ids.iter().map(view).collect())
     }
@@ -131,6 +143,32 @@ impl Recording {
         all.filter(|place| told(place).to_lowercase().contains(&wanted)).collect()
     }
 
+    /// Finds the key with this name. `None` stands for operations without a key.
+    fn key_named(&self, name: Option<&str>) -> Result<Option<Key>, Problem> {
+        let has_name =
+            |key: &Option<Key>| key.map(|key| key_name(&self.history, key)).as_deref() == name;
+        let has_none = self.history.operations.iter().any(|one| one.key.is_none());
+        let keys = keys_in_order(&self.history).into_iter().map(Some);
+        keys.chain(has_none.then_some(None)).find(has_name).ok_or_else(|| {
+            let name = name.unwrap_or("no key").to_owned();
+            Problem::Unknown { what: "key", name, nearest: None }
+        })
+    }
+
+    /// Finds the states of the object before and after the operations of one key.
+    pub(crate) fn states(
+        &self,
+        key: Option<&str>,
+        options: &JudgeOptions<'_>,
+    ) -> Result<StatesView, Problem> {
+        let all = (self.key_named(key)?, |_| true);
+        StatesView::of(&self.history, self.object, all, options).ok_or_else(|| {
+            let message = "no order of this key's operations was found within the limits, or the \
+                           object cannot describe its states";
+            Problem::TooMuch(message.to_owned())
+        })
+    }
+
     /// Judges the operations of one key without the other keys. `None` stands for operations without a
     /// key.
     pub(crate) fn judge(
@@ -138,20 +176,12 @@ impl Recording {
         key: Option<&str>,
         options: &JudgeOptions<'_>,
     ) -> Result<JudgedKey, Problem> {
-        let name = |key: Key| key_name(&self.history, key);
-        let mut keys = keys_in_order(&self.history).into_iter().map(Some).chain([None]);
-        let wanted = keys.find(|known| known.map(name).as_deref() == key);
-        let operations = self.history.operations.iter().zip(0u32..);
-        let places: Vec<u32> =
-            operations.filter(|(one, _)| Some(one.key) == wanted).map(|(_, place)| place).collect();
-        if places.is_empty() {
-            let name = key.unwrap_or("no key").to_owned();
-            return Err(Problem::Unknown { what: "key", name, nearest: None });
-        }
+        let places = places_of_key(&self.history, self.key_named(key)?);
         let part = self.history.part(&places);
         let decided = self.object.decide(&part, options);
         let mut decision = decided.map_err(|misuse| Problem::Malformed(misuse.problem))?;
         decision.explain(self.object, &part, options, self.words.operation);
+        let mut explanation = Explanation::of(&part, &decision, &self.words);
         let judgement = decision.judgement;
         let (verdict, reason) = verdict(&part, &judgement.answer);
         // The judge saw only the operations of this key, and numbered them from 0. Its indices are translated
@@ -162,14 +192,17 @@ impl Recording {
             Answer::NotLinearizable(core) => vec![&mut core.operations],
             _ => Vec::new(),
         };
-        named.into_iter().flatten().for_each(|id| *id = places[*id as usize]);
-        let core = core_view(&self.history, &answer, &self.words, self.base);
+        let rows = explanation.iter_mut().flat_map(|explanation| &mut explanation.rows);
+        let named = named.into_iter().chain(rows.map(|row| &mut row.operations));
+        named.flatten().for_each(|id| *id = places[*id as usize]);
+        let core = core_view(&self.history, &answer, &self.words, &self.timeline);
         let core = core.map(|core| core.with_reason(decision.reason.as_ref()));
         let orders = match answer {
             Answer::Linearizable(orders) => Some(orders),
             _ => None,
         };
-        Ok(JudgedKey { schema: SCHEMA, key: key.map(str::to_owned), verdict, reason, core, orders })
+        let key = key.map(str::to_owned);
+        Ok(JudgedKey { schema: SCHEMA, key, verdict, reason, core, explanation, orders })
     }
 }
 

@@ -29,7 +29,7 @@ pub fn saved_trace(
         let message = format!("the `bounds` of the counterexample lack `{bound}`");
         return Err(Problem::Malformed(message));
     }
-    let instance = Subject::of_saved(saved).instance(registry)?;
+    let instance = Subject::of_saved(saved).instance_with(registry, Some(&saved.property))?;
     let (expected, found) = (instance.begin().script_steps(), saved.prefix_steps);
     if expected != found || saved.steps.len() < expected {
         return Err(Problem::Malformed(format!(

@@ -100,3 +100,48 @@ fn the_epochs_view_of_zab_shows_the_stable_storage_of_crashed_servers() {
     }
     assert!(transactions > 0, "some history is not empty");
 }
+
+#[test]
+fn the_table_of_a_protocol_has_a_whole_row_for_each_actor_in_every_state() {
+    let mut protocols = std::collections::BTreeSet::new();
+    for found in FOUND.iter() {
+        let (mut walk, mut actions) = (found.instance.begin(), found.actions().into_iter());
+        while let Some(table) = walk.table() {
+            protocols.insert(found.instance.protocol());
+            let actors = walk.state().actors;
+            assert_eq!(table.rows.len(), actors.len(), "{}", found.bug);
+            for (row, actor) in table.rows.iter().zip(actors) {
+                assert_eq!((&row.name, row.cells.len() + 1), (&actor.name, table.columns.len()));
+                assert_eq!(row.cells[0].text == "crashed", actor.crashed, "{}", found.bug);
+            }
+            if walk.script().is_none() {
+                let Some(action) = actions.next() else { break };
+                walk.take(&action).expect("the path that was found");
+            }
+        }
+    }
+    assert_eq!(protocols.len(), 8, "{protocols:?}");
+}
+
+#[test]
+fn the_bug_shows_in_a_step_before_which_all_fields_are_right() {
+    let mut shown = 0;
+    for found in FOUND.iter() {
+        let Some(effect) = found.trace().witness.and_then(|witness| witness.bug_effect) else {
+            continue;
+        };
+        shown += 1;
+        let right = explorer::Subject { bug: None, ..found.subject.clone() };
+        let right = right.instance(models::PROTOCOLS).expect("the instance without the bug");
+        let mut walk = right.begin();
+        for (action, state) in &found.path.steps[..effect.step - 1] {
+            if walk.script().is_none() {
+                walk.take(action).unwrap_or_else(|error| panic!("{}: {error}", found.bug));
+            }
+            for (due, now) in walk.state().actors.iter().zip(&state.actors) {
+                assert_eq!(due.fields, now.fields, "{}", found.bug);
+            }
+        }
+    }
+    assert!(shown * 10 >= FOUND.len() * 8, "{shown} of {} bugs show in a step", FOUND.len());
+}

@@ -41,7 +41,7 @@ pub(super) fn text(registry: Registry, trace: &Trace) -> Result<String, Problem>
             "a path that ends in a loop can be exported as JSON, but not as a test".to_owned(),
         ));
     }
-    let instance = trace.subject.instance(registry)?;
+    let instance = trace.subject.instance_with(registry, Some(name))?;
     let kind = property(&*instance, name)?.kind;
     let mut actions: Vec<_> = trace.actions().collect();
     let shown_after = trace.violation.unwrap_or(-1) + 1 - trace.prefix_steps as isize;
@@ -63,6 +63,8 @@ pub(super) fn text(registry: Registry, trace: &Trace) -> Result<String, Problem>
     if kind == Kind::Always {
         text += &comparison_constants(right, actions.len());
     }
+    let constructor = if instance.questions().is_empty() { "instance" } else { "questioned" };
+    let body = body.replace("CONSTRUCTOR", constructor);
     let function = format!("{} {name}", trace.subject.protocol);
     Ok(text + &body.replace("FUNCTION", &slug(&function).replace('-', "_")))
 }

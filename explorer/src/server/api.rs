@@ -26,10 +26,11 @@ use crate::assets::asset;
 use crate::export::file_name as export_name;
 use crate::graph::graph;
 use crate::html_report::{SentReport, report_on};
+use crate::reached_state::why_path_ends;
 use crate::trace::TraceRequest;
 use crate::{
-    Action, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, Problem, SCHEMA, Subject,
-    Trace, explore, export, minimised, report_on_trace, trace,
+    Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, Problem,
+    SCHEMA, Subject, Trace, explore, export, minimised, report_on_trace, trace,
 };
 
 /// Time limit for minimising a path, which removes the steps that its property does not need.
@@ -206,7 +207,7 @@ async fn saved_trace(
     let saved: SavedCounterexample = parse_json(body)?;
     on_own_thread(move || {
         let whole = crate::saved_trace(all.config.registry, &saved, false)?;
-        let instance = whole.subject.instance(all.config.registry)?;
+        let instance = whole.subject.instance_with(all.config.registry, whole.property)?;
         let mut trace = whole;
         if options.minimised != 0 {
             let actions: Vec<_> = trace.actions().collect();
@@ -246,7 +247,7 @@ struct PathRequest {
 
 impl PathRequest {
     fn instance(&self, all: &Shared) -> Result<Arc<dyn Instance>, Problem> {
-        Ok(Arc::from(self.subject.instance(all.config.registry)?))
+        Ok(Arc::from(self.subject.instance_with(all.config.registry, self.property.as_deref())?))
     }
 
     /// Combines `instance` with the path of this request, and passes both to `work`.
@@ -280,6 +281,8 @@ struct FollowedPath {
     trace: Trace,
     /// The impossible step at which the path was cut off; `None` if all steps are possible.
     broken: Option<ImpossibleStep>,
+    /// Says in a sentence why the path ends before this step, which may be possible and have no effect.
+    ending: Option<String>,
 }
 
 async fn follow(
@@ -291,16 +294,17 @@ async fn follow(
     let mut request: PathRequest = parse_json(body)?;
     on_own_thread(move || {
         let instance = request.instance(&all)?;
-        let mut broken = None;
+        let (mut broken, mut ending) = (None, None);
         if how.as_far != 0 {
             let reached = explore(&*instance, &request.path)?;
+            ending = why_path_ends(&*instance, &request.path)?;
             request.path.truncate(reached.step - reached.prefix_steps);
             broken = reached.error;
         }
         let mut trace =
             request.with(&all, &*instance, |wanted| trace_or_minimised(wanted, &options))?;
         all.traces.store(instance, &mut trace);
-        if how.as_far != 0 { json(&FollowedPath { trace, broken }) } else { json(&trace) }
+        if how.as_far != 0 { json(&FollowedPath { trace, broken, ending }) } else { json(&trace) }
     })
     .await
 }
@@ -380,7 +384,14 @@ struct OpenedView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     trace: Option<&'a Trace>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    history: Option<&'a HistoryView>,
+    history: Option<OpenedHistory<'a>>,
+}
+
+#[derive(Serialize)]
+struct OpenedHistory<'a> {
+    #[serde(flatten)]
+    view: &'a HistoryView,
+    explanation: Option<Explanation>,
 }
 
 #[derive(Deserialize)]
@@ -417,11 +428,12 @@ async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> An
             Opened::History(history) => {
                 view.kind = "history";
                 view.name = Some(&history.file);
-                view.history = Some(history);
-                if how.brief != 0 && history.omitted > 0 && history.handle.is_some() {
-                    brief = history.brief();
-                    view.history = Some(&brief);
-                }
+                let held = history.handle.as_ref().and_then(|one| all.recordings.find(one).ok());
+                brief = (how.brief != 0 && history.omitted > 0 && held.is_some())
+                    .then(|| history.brief());
+                let explanation = held.and_then(|recording| recording.explanation.clone());
+                let history = brief.as_ref().unwrap_or(history);
+                view.history = Some(OpenedHistory { view: history, explanation });
             }
         }
         json(&view)

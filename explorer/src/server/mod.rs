@@ -139,7 +139,7 @@ impl Server {
         let runs = Runs::new(config.registry, config.memory);
         let traces = StoredTraces::default();
         if let Opened::Trace(trace) = &mut config.opened
-            && let Ok(instance) = trace.subject.instance(config.registry)
+            && let Ok(instance) = trace.subject.instance_with(config.registry, trace.property)
         {
             traces.store(Arc::from(instance), trace);
         }

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread, parse_json};
-use crate::{HistoryView, OperationView, Problem, Recording, SCHEMA, history_view};
+use crate::{HistoryPage, OperationView, Problem, Recording, SCHEMA, StatesView};
 
 /// Time limit for judging an uploaded recording, or a single key.
 const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
@@ -31,6 +31,7 @@ pub(super) fn router() -> Router<Arc<Shared>> {
         .route("/histories/{handle}/operations", post(operations))
         .route("/histories/{handle}/find", get(find))
         .route("/histories/{handle}/judge", post(judge_key))
+        .route("/histories/{handle}/states", post(states))
 }
 
 #[derive(Deserialize)]
@@ -49,7 +50,7 @@ async fn upload(
     on_own_thread(move || json(&judged(&all, &recording, &bytes)?)).await
 }
 
-fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<HistoryView, Problem> {
+fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<HistoryPage, Problem> {
     let format = recording.format.as_deref().filter(|name| !name.is_empty());
     let format = format
         .map(|name| {
@@ -60,8 +61,10 @@ fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<Histo
     let options = traces::Options { format, ..traces::Options::default() };
     let name = recording.name.as_deref().unwrap_or("the recording");
     let malformed = |error: traces::Error| Problem::Malformed(error.to_string());
-    let mut history =
-        traces::read([traces::Source::bytes(name, bytes)], &options).map_err(malformed)?;
+    let mut dialect = traces::Dialect::default();
+    dialect.keeps_times = true;
+    let sources = [traces::Source::bytes(name, bytes)];
+    let mut history = traces::read_with(sources, &options, &dialect).map_err(malformed)?;
     if history.operations.is_empty() {
         let format = history.format.name();
         let message =
@@ -70,8 +73,7 @@ fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<Histo
     }
     let objects = all.config.objects;
     let named = recording.object.as_deref().filter(|name| !name.is_empty());
-    let limits = Limits { time: Some(JUDGING_TIME_LIMIT), memory: all.config.memory, steps: None };
-    let attention = Attention::default();
+    let (limits, attention) = (limits(all), Attention::default());
     let options = options_within(&limits, &attention);
     let judged = decide_as(objects, named, &mut history, &options);
     let (object, mut decision) = judged.map_err(|refusal| match refusal {
@@ -90,11 +92,14 @@ fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<Histo
     let words = all.config.words;
     decision.explain(object, &history, &options, words.operation);
     decision.judge_weaker(object, &history, &options);
-    let judgement = &decision.judgement;
-    let mut view = history_view(&history, object, judgement, &words);
-    view.core = view.core.map(|core| core.with_reason(decision.reason.as_ref()));
-    let handle = all.recordings.store(Recording::new(history, object, judgement, words));
-    Ok(HistoryView { handle: Some(handle), ..view })
+    let mut page = HistoryPage::new(&history, object, &decision, &words);
+    let recording = Recording::new(history, object, &decision.judgement, words);
+    page.view.handle = Some(all.recordings.store(recording));
+    Ok(page)
+}
+
+fn limits(all: &Shared) -> Limits {
+    Limits { time: Some(JUDGING_TIME_LIMIT), memory: all.config.memory, steps: None }
 }
 
 fn options_within<'a>(limits: &'a Limits, attention: &'a Attention) -> JudgeOptions<'a> {
@@ -177,10 +182,26 @@ async fn judge_key(
     let recording = all.recordings.find(&handle)?;
     let KeyToJudge { key } = parse_json(body)?;
     on_own_thread(move || {
-        let limits =
-            Limits { time: Some(JUDGING_TIME_LIMIT), memory: all.config.memory, steps: None };
-        let attention = Attention::default();
+        let (limits, attention) = (limits(&all), Attention::default());
         json(&recording.judge(key.as_deref(), &options_within(&limits, &attention))?)
+    })
+    .await
+}
+
+#[derive(Serialize)]
+struct FoundStates {
+    schema: u32,
+    #[serde(flatten)]
+    states: StatesView,
+}
+
+async fn states(State(all): SharedState, Path(handle): Path<String>, body: RequestBody) -> Answer {
+    let recording = all.recordings.find(&handle)?;
+    let KeyToJudge { key } = parse_json(body)?;
+    on_own_thread(move || {
+        let (limits, attention) = (limits(&all), Attention::default());
+        let states = recording.states(key.as_deref(), &options_within(&limits, &attention))?;
+        json(&FoundStates { schema: SCHEMA, states })
     })
     .await
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use checker::search::PropertyVerdict;
 use checker::{Engine, Limits, Options, Watch};
-use registry::{CheckReport, Instance, SavedBound};
+use registry::{CheckReport, Instance, Listed, SavedBound};
 use serde::{Deserialize, Serialize};
 
 use crate::instance_description::property;
@@ -41,6 +41,9 @@ pub(crate) struct CheckRequest {
     threads: Option<usize>,
     #[serde(default)]
     keep_going: bool,
+    /// Whether the check also answers the protocol's questions, as `compare` does.
+    #[serde(default)]
+    questions: bool,
     #[serde(default)]
     max_states: Option<u64>,
     #[serde(default)]
@@ -80,6 +83,8 @@ pub(crate) struct Run {
     pub(crate) subject: Subject,
     pub(crate) instance: Arc<dyn Instance>,
     options: Options,
+    /// Whether the check was asked to answer the protocol's questions.
+    questions: bool,
     watch: Arc<Watch>,
     began: Instant,
     began_ms: u64,
@@ -116,9 +121,12 @@ impl Runs {
     /// Starts a check on a thread of its own, unless [`MOST_RUNNING`] checks are running.
     pub(crate) fn start(&self, request: CheckRequest) -> Result<Arc<Run>, Problem> {
         let options = request.options(self.memory)?;
-        let CheckRequest { protocol, scope, set, bug, .. } = request;
+        let CheckRequest { protocol, scope, set, bug, questions, .. } = request;
         let wanted = Subject { protocol, scope, set, bug };
-        let instance: Arc<dyn Instance> = Arc::from(wanted.instance(self.registry)?);
+        let instance: Arc<dyn Instance> = Arc::from(match questions {
+            true => wanted.build(self.registry, Listed::questioned)?,
+            false => wanted.instance(self.registry)?,
+        });
         let mut runs = locked(&self.runs);
         let (number, runs) = &mut *runs;
         if runs.iter().filter(|run| run.is_running()).count() >= MOST_RUNNING {
@@ -132,6 +140,7 @@ impl Runs {
             subject: Subject::of(self.registry, &*instance),
             instance,
             options,
+            questions,
             watch: Arc::new(Watch::new()),
             began: Instant::now(),
             began_ms: now.as_millis() as u64,
@@ -241,6 +250,7 @@ impl Run {
             bounds: Bounds(self.instance.bounds()),
             engine: self.options.engine.name(),
             threads: self.options.threads,
+            questions: self.questions,
             status,
             began_ms: self.began_ms,
             seconds: progress.seconds,
@@ -263,6 +273,7 @@ impl Run {
                 name: info.name,
                 kind: info.kind.name(),
                 statement: info.statement,
+                question: self.instance.questions().contains(&info.name),
                 verdict: found.map(|property| PropertyVerdict::name(property.verdict)),
                 steps: path.map(|path| path.len() - prefix),
                 trace: path.is_some(),
@@ -319,6 +330,7 @@ pub(crate) struct RunView {
     bounds: Bounds,
     engine: &'static str,
     threads: usize,
+    questions: bool,
     /// `running`, `finished`, or `failed` if the check ended with an error and has no verdict.
     status: &'static str,
     /// Start of the check, in milliseconds since 1970.
@@ -340,6 +352,8 @@ struct PropertyView {
     name: &'static str,
     kind: &'static str,
     statement: &'static str,
+    /// Whether the property is only a question, so that neither verdict counts as a violation.
+    question: bool,
     verdict: Option<&'static str>,
     steps: Option<usize>,
     /// Whether the check has a path to show: a violation of this property, or an example of it.

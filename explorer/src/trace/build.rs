@@ -166,7 +166,7 @@ impl Builder {
         let view = walk.state();
         let actors: Vec<_> = view.actors.iter().map(|actor| actor.name.clone()).collect();
         let mut traffic = Traffic::new(actors.clone());
-        let mut initial = state(&view, traffic.begin(&view.network));
+        let mut initial = state(&view, walk.table(), traffic.begin(&view.network));
         let mut votes = Votes::default();
         votes.remember(&mut initial);
         let properties = instance.properties();
@@ -209,7 +209,8 @@ impl Builder {
         let lane = self.traffic.lane(&action.actor);
         let before = self.current.clone();
         let causes = self.causes(index, lane, &effects);
-        let patch = advance(&mut self.current, &view, effects.network, &mut self.votes);
+        let patch =
+            advance(&mut self.current, (&view, walk.table()), effects.network, &mut self.votes);
         if (index + 1).is_multiple_of(KEYFRAME) {
             self.keyframes.insert(index + 1, self.current.clone());
         }

@@ -43,7 +43,7 @@ pub struct ObservedLine {
 pub fn observed(run: ObservedRun) -> Trace {
     let names: Vec<_> = run.initial.actors.iter().map(|actor| actor.name.clone()).collect();
     let (mut traffic, mut votes) = (Traffic::new(names.clone()), Votes::default());
-    let mut initial = state(&run.initial, traffic.begin(&sent_before(&run.lines)));
+    let mut initial = state(&run.initial, None, traffic.begin(&sent_before(&run.lines)));
     let (mut current, mut steps, mut keyframes) = (initial.clone(), Vec::new(), BTreeMap::new());
     let mut latest = vec![None; names.len() + 1];
     for (index, ObservedLine { event, sent, after }) in run.lines.into_iter().enumerate() {
@@ -53,7 +53,7 @@ pub fn observed(run: ObservedRun) -> Trace {
         let sending =
             effects.consumes.and_then(|id| usize::try_from(traffic.messages[id].sent).ok());
         let before = current.clone();
-        let patch = advance(&mut current, &after, effects.network, &mut votes);
+        let patch = advance(&mut current, (&after, None), effects.network, &mut votes);
         if (index + 1).is_multiple_of(KEYFRAME) {
             keyframes.insert(index + 1, current.clone());
         }

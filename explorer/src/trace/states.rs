@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use json_patch::jsonptr::PointerBuf;
 use json_patch::{AddOperation, Patch, PatchOperation, RemoveOperation};
-use registry::{ActorView, PropertyInfo, StateView};
+use registry::{ActorView, PropertyInfo, StateView, Table};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -51,13 +51,14 @@ fn actor(actor: &ActorView) -> Value {
 }
 
 /// Converts a state to JSON for the page. `network` contains the messages in flight, already as JSON.
-pub(crate) fn state(view: &StateView, network: Vec<Value>) -> Value {
+pub(crate) fn state(view: &StateView, table: Option<Table>, network: Vec<Value>) -> Value {
     json!({
         "actors": view.actors.iter().map(actor).collect::<Vec<_>>(),
         "network": network,
         "history": view.history,
         "spent": view.spent,
         "view": view.view,
+        "table": table,
     })
 }
 
@@ -99,12 +100,12 @@ impl Votes {
 /// would only compare positions, and could not follow a message that moves to another position.
 pub(super) fn advance(
     current: &mut Value,
-    after: &StateView,
+    (after, table): (&StateView, Option<Table>),
     changes: NetworkChanges,
     votes: &mut Votes,
 ) -> Patch {
     let network = current["network"].take();
-    let mut next = state(after, Vec::new());
+    let mut next = state(after, table, Vec::new());
     votes.remember(&mut next);
     current["network"] = json!([]);
     let mut patch = json_patch::diff(current, &next);
