@@ -116,6 +116,9 @@ impl Format {
 pub(crate) struct ListArgs {
     /// Show only this protocol, in detail
     pub(crate) protocol: Option<String>,
+    /// Show only the seeded bugs of the protocol, a line for each
+    #[arg(long, requires = "protocol")]
+    pub(crate) bugs: bool,
     /// Print text for people, or JSON for programs
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: Format,
@@ -170,7 +173,7 @@ pub(crate) struct CheckArgs {
     /// Seed for the engines that walk at random [default: 0]
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,
-    /// If no property is violated, show a path to a state in which this `sometimes` property is true
+    /// Show a path that reaches this `sometimes` property or question of `compare`, or violates this `always` property
     #[arg(long, value_name = "PROPERTY")]
     pub(crate) example: Option<String>,
     /// Write the counterexample, or the path of --example, to this file; `replay` can execute it again

@@ -13,8 +13,8 @@ use checker::search::Path;
 use checker::system::Kind as PropertyKind;
 use checker::{Engine, Limits, Options, Verdict};
 use models::registry::{
-    CheckReport, EventView, Instance, Listed, Network, Request, RequestError, SavedCounterexample,
-    StateView, find, nearest,
+    CheckReport, EventView, Instance, Listed, Network, PropertyInfo, Request, RequestError,
+    SavedCounterexample, StateView, find, instance_with_property, nearest,
 };
 
 use crate::args::CheckArgs;
@@ -23,6 +23,7 @@ use crate::error::{Exit, Failure, Kind};
 use crate::files::ResultFile;
 use crate::output::check_result_data::{CheckRun, NetworkRun};
 use crate::output::formatting::shell_word;
+use crate::output::next_steps::SavedPath;
 use crate::{files, html_report, interrupt, junit, memory, missing_features, output, progress};
 
 pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
@@ -37,12 +38,12 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
         }
         found => found?,
     };
-    let request =
-        Request { scope: args.scope.clone(), set: args.set.clone(), bug: args.bug.clone() };
+    let request = request(args);
     match (liveness::network_name(protocol, args)?, scope_all::wants_all_scopes(protocol, args)) {
         (None, true) => scope_all::run(context, args, &options, protocol),
         (None, false) => {
-            check_one(context, (args, options), protocol, (&*protocol.instance(&request)?, None))
+            let instance = instance_with_property(protocol, &request, args.example.as_deref())?;
+            check_one(context, (args, options), protocol, (&*instance, None))
         }
         (Some(_), true) => Err(Failure::new(
             Kind::Usage,
@@ -58,14 +59,24 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
     }
 }
 
+fn request(args: &CheckArgs) -> Request {
+    Request { scope: args.scope.clone(), set: args.set.clone(), bug: args.bug.clone() }
+}
+
 /// Checks one instance. If it is safe and there is a network, also judges its liveness.
 fn check_one(
     context: &Context,
-    (args, options): (&CheckArgs, Options),
-    protocol: &dyn Listed,
+    (args, mut options): (&CheckArgs, Options),
+    protocol: &'static dyn Listed,
     (instance, network): (&dyn Instance, Option<Network>),
 ) -> Result<Exit, Failure> {
-    let example = args.example.as_deref().map(|name| find_example(instance, name)).transpose()?;
+    let example =
+        args.example.as_deref().map(|name| find_example(protocol, (instance, args), name));
+    let example = example.transpose()?;
+    // Goes on after a violation that is expected, or that is not the one which the user wants to see.
+    let is_expected = instance.known_violation().is_some();
+    options.keep_going |=
+        example.is_some_and(|one| is_expected || one.kind == PropertyKind::Always);
     check_output_files(args)?;
     // Tells the user if a random walk may never end because the user set no limit. The default memory limit
     // is ignored here, because random walks hardly ever reach it.
@@ -92,8 +103,9 @@ fn check_one(
         .as_ref()
         .and_then(NetworkRun::lasso)
         .map(|lasso| (lasso.repeats.goal.name, &lasso.path));
-    let shown =
-        lasso.or(checked.report.counterexample()).or_else(|| path_to_example(&checked, example?));
+    let violation = lasso.or(checked.report.counterexample());
+    let example = example.filter(|_| options.keep_going || violation.is_none());
+    let shown = example.and_then(|example| path_to_example(&checked, example)).or(violation);
     let saved = shown.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
     let stored = save_counterexample(args, saved.as_ref().map(|saved| (instance, saved)));
     let reported = write_page(context, args, saved.as_ref());
@@ -109,14 +121,14 @@ fn check_one(
         peak_memory: memory::peak(),
         shown,
         saved: saved.as_ref(),
-        replay: replay_commands(context, args, stored.is_ok()),
+        replay: Some(saved_path(context, args, stored.is_ok())),
     };
     let text = match &judged {
         _ if args.format.is_json() => output::json::check(&run)?,
         Some(judged) => output::liveness::text::report(&run, judged),
         None => output::check::report(&run),
     };
-    output::print(&text)?;
+    output::print_report(&text, args.format)?;
     let told = args.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
     Ok(exit(run.verdict(), [Some(stored), Some(reported), told]))
 }
@@ -202,33 +214,47 @@ fn unknown_engine(name: &str) -> Failure {
     .into()
 }
 
-/// Finds the `sometimes` property for `--example`, and returns its name.
-fn find_example(instance: &dyn Instance, name: &str) -> Result<&'static str, Failure> {
-    let properties = instance.properties();
-    let sometimes = properties.iter().filter(|property| property.kind == PropertyKind::Sometimes);
-    let names = || sometimes.clone().map(|property| property.name);
-    let quoted = || names().map(|name| format!("`{name}`")).collect::<Vec<_>>();
-    let found = names().find(|known| *known == name);
-    found.ok_or_else(|| {
-        let unknown = RequestError::Unknown {
-            what: "`sometimes` property",
-            name: name.to_owned(),
-            known: format!("{} in this scope", quoted().join(", ")),
-            nearest: nearest(name, names()).map(str::to_owned),
-        };
-        unknown.into()
+/// Finds the property or question for `--example`.
+fn find_example(
+    protocol: &'static dyn Listed,
+    (instance, args): (&dyn Instance, &CheckArgs),
+    name: &str,
+) -> Result<PropertyInfo, Failure> {
+    if let Some(found) = instance.properties().into_iter().find(|property| property.name == name) {
+        return Ok(found);
+    }
+    let properties =
+        |request| protocol.questioned(&request).map_or(Vec::new(), |one| one.properties());
+    let mut sometimes = properties(request(args));
+    sometimes.retain(|property| property.kind == PropertyKind::Sometimes);
+    let quoted: Vec<_> = sometimes.iter().map(|property| format!("`{}`", property.name)).collect();
+    let failure = Failure::from(RequestError::Unknown {
+        what: "`sometimes` property",
+        name: name.to_owned(),
+        known: format!("{} in this scope", quoted.join(", ")),
+        nearest: nearest(name, sometimes.iter().map(|property| property.name)).map(str::to_owned),
+    });
+    let has_it = |scope: &&str| {
+        let request = Request { scope: Some((*scope).to_owned()), ..Request::default() };
+        properties(request).iter().any(|property| property.name == name)
+    };
+    Err(match protocol.scopes().iter().map(|scope| scope.name).find(has_it) {
+        Some(scope) => failure.hint(format!("the scope `{scope}` has this property")),
+        None => failure,
     })
 }
 
-/// Returns the path that reaches a `sometimes` property. Prints a note if the search has not reached it.
-fn path_to_example<'a>(
-    checked: &'a CheckReport,
-    name: &'static str,
-) -> Option<(&'static str, &'a Path<StateView, EventView>)> {
+/// Returns the path that reaches a `sometimes` property, or violates an `always` property. Prints a note if the search
+/// has found none.
+fn path_to_example(
+    checked: &CheckReport,
+    PropertyInfo { name, kind, .. }: PropertyInfo,
+) -> Option<(&'static str, &Path<StateView, EventView>)> {
     let path = checked.report.property(name)?.path.as_ref();
     if path.is_none() {
+        let wanted = kind == PropertyKind::Sometimes;
         output::note(&format!(
-            "the search reached no state in which `{name}` is true, so there is no example of it"
+            "the search reached no state in which `{name}` is {wanted}, so there is no example of it"
         ));
     }
     Some((name, path?))
@@ -275,17 +301,13 @@ fn write_page(
     }
 }
 
-/// Returns the commands with which the user can execute the counterexample again: `replay` with the saved
-/// file. If no file was saved, another command comes first, which repeats this check with `--save`.
-fn replay_commands(context: &Context, args: &CheckArgs, stored: bool) -> Vec<String> {
+/// Says where the path of this check is saved. `stored` says whether the file of `--save` could be written.
+fn saved_path(context: &Context, args: &CheckArgs, stored: bool) -> SavedPath {
     let program = context.program();
-    if let (Some(path), true) = (&args.save, stored) {
-        return vec![format!("{program} replay {}", shell_word(&path.to_string_lossy()))];
-    }
-    const FILE: &str = "counterexample.json";
-    let mut again = vec![program.clone()];
-    again.extend(without_output_options(context.command.iter().skip(1)));
-    vec![format!("{} --save {FILE}", again.join(" ")), format!("{program} replay {FILE}")]
+    let arguments = without_output_options(context.command.iter().skip(1)).join(" ");
+    let file = args.save.as_ref().filter(|_| stored);
+    let file = file.map(|path| shell_word(&path.to_string_lossy()));
+    SavedPath { check: format!("{program} {arguments}"), program, file }
 }
 
 /// Options that only affect where and how the result is written. Each of them has a value.

@@ -42,11 +42,14 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
             break;
         }
     }
+    let set: String =
+        args.set.iter().map(|(name, value)| format!(" --set {name}={value}")).collect();
+    let check = format!("{} check {}{set}", context.program(), protocol.name());
     let text = match args.format.is_json() {
         true => output::compare::json(protocol, &compared)?,
-        false => output::compare::table(protocol, &compared),
+        false => output::compare::table(protocol, &compared, &check),
     };
-    output::print(&text)?;
+    output::print_report(&text, args.format)?;
     Ok(exit(&compared, args.scopes.len()))
 }
 

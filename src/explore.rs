@@ -1,8 +1,6 @@
 //! `explore`: serves the explorer, a web page that shows checks, counterexamples and recordings, to browsers on
 //! this machine until Ctrl-C.
 
-use std::fs::File;
-use std::io::Read;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
@@ -12,7 +10,7 @@ use models::registry::{Request, find, nearest};
 use crate::args::ExploreArgs;
 use crate::command_context::Context;
 use crate::error::{Exit, Failure, Kind};
-use crate::{files, html_report, interrupt, memory, output, validate};
+use crate::{file_kinds, files, html_report, interrupt, memory, output, validate};
 
 /// Default port. A fixed number keeps links working after a restart of the server.
 const PORT: u16 = 4747;
@@ -88,7 +86,7 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
         });
     }
     no_protocol(args, "the command names a file")?;
-    if is_counterexample(path)? {
+    if file_kinds::is_saved(path) {
         Ok((counterexample(context, path)?, None))
     } else {
         history(context, args, path)
@@ -112,24 +110,6 @@ fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened,
         bug: args.bug.clone(),
     })?;
     Ok(Opened::Protocol(Subject::of(context.registry, &*instance)))
-}
-
-/// Number of bytes at the beginning of a file by which [`is_counterexample`] recognises it.
-const HEAD: u64 = 4096;
-
-/// Whether a file is a counterexample or the report of a check, and not a recording. Counterexamples and
-/// reports name their protocol near the beginning, and recordings do not. A directory is always a recording.
-fn is_counterexample(path: &Path) -> Result<bool, Failure> {
-    if path.is_dir() {
-        return Ok(false);
-    }
-    let mut head = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(HEAD).read_to_end(&mut head));
-    read.map_err(|error| {
-        Failure::new(Kind::File, format!("{}: cannot be read: {error}", path.display()))
-    })?;
-    let head = String::from_utf8_lossy(&head);
-    Ok(head.trim_start().starts_with('{') && head.contains("\"protocol\""))
 }
 
 fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {

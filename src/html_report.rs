@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use explorer::{HistoryView, MOST_STEPS_WITH_EVENTS, Words};
+use explorer::{HistoryPage, MOST_STEPS_WITH_EVENTS, Words};
 use models::registry::SavedCounterexample;
 
 use crate::command_context::Registry;
@@ -29,13 +29,13 @@ pub(crate) fn write_counterexample(
 }
 
 /// Returns the content of a page about a recording. `files` are the files that the user named.
-pub(crate) fn recording_view(files: &[PathBuf], validated: &Validated<'_>) -> HistoryView {
-    let Validated { history, object, judgement, reason, .. } = *validated;
+pub(crate) fn recording_view(files: &[PathBuf], validated: &Validated<'_>) -> HistoryPage {
+    let Validated { history, object, decision, .. } = *validated;
     let names: Vec<String> = files.iter().map(|path| title(path)).collect();
-    let mut view = explorer::history_view(history, object, judgement, &WORDS);
-    view.core = view.core.map(|core| core.with_reason(reason));
-    view.warnings.extend(validated.notes().into_iter().chain(validated.undone()));
-    HistoryView { file: names.join(", "), ..view }
+    let mut page = HistoryPage::new(history, object, decision, &WORDS);
+    page.view.warnings.extend(validated.notes().into_iter().chain(validated.undone()));
+    page.view.file = names.join(", ");
+    page
 }
 
 /// Returns the name of a recording for the title of its page: the path as the user named it. For a
@@ -47,5 +47,9 @@ fn title(path: &Path) -> String {
     // Paths such as `.` say nothing in a title, so they are replaced by the full path.
     let is_nameless = path.file_name().is_none();
     let whole = is_nameless.then(|| std::fs::canonicalize(path).ok()).flatten();
-    whole.as_deref().unwrap_or(path).display().to_string()
+    // Jepsen calls every recording `history`, so only the folder tells them apart.
+    let folder = || Some(PathBuf::from(std::env::current_dir().ok()?.file_name()?).join(path));
+    let is_bare =
+        path.parent() == Some(Path::new("")) && path.to_string_lossy().starts_with("history.");
+    whole.or_else(|| is_bare.then(folder)?).as_deref().unwrap_or(path).display().to_string()
 }

@@ -29,6 +29,7 @@ mod drive;
 mod error;
 #[cfg(feature = "explore")]
 mod explore;
+mod file_kinds;
 mod files;
 mod generate;
 mod html_report;

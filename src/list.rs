@@ -12,9 +12,10 @@ pub(crate) fn run(context: &Context, args: &ListArgs) -> Result<Exit, Failure> {
     let listed = one.as_ref().map_or(context.registry, std::slice::from_ref);
     let text = match (args.format.is_json(), one) {
         (true, _) => output::json::list(listed, context.objects)?,
+        (false, Some(protocol)) if args.bugs => output::list::only_bugs(context, protocol),
         (false, Some(protocol)) => output::list::detail(context, protocol),
         (false, None) => output::list::overview(context),
     };
-    output::print(&text)?;
+    output::print_report(&text, args.format)?;
     Ok(Exit::Holds)
 }

@@ -2,20 +2,24 @@
 
 use checker::system::Kind;
 use models::registry::{
-    Instance, LassoView, ReplayError, Replayed, Request, SavedCounterexample, find, missing_bound,
+    Instance, LassoView, ReplayError, Replayed, Request, SavedCounterexample, find,
+    instance_with_property, missing_bound,
 };
 
 use crate::args::{AdapterArgs, ReplayArgs};
 use crate::command_context::Context;
 use crate::error::{self, Exit, Failure};
 use crate::files::{ResultFile, Saved};
-use crate::{drive, files, html_report, output};
+use crate::output::formatting::shell_word;
+use crate::{drive, file_kinds, files, html_report, output};
 
 pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     if let Some(path) = &args.report {
         files::check_writable(path, ResultFile::Page)?;
     }
-    let saved = match files::read_saved(&args.file)? {
+    let program = context.program();
+    let advised = |failure| file_kinds::with_advice_on_recording(failure, &args.file, &program);
+    let saved = match files::read_saved(&args.file).map_err(advised)? {
         Saved::Difference(saved) => return drive::replay(context, args, &saved),
         Saved::Counterexample(saved) => saved,
     };
@@ -41,14 +45,16 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
     if let Some(path) = &args.report {
         html_report::write_counterexample(path, context.registry, &executed)?;
     }
+    let file = shell_word(&args.file.to_string_lossy());
+    let next = output::next_steps::in_browser(&program, &file, args.report.is_some());
     let text = match &lasso {
         _ if args.format.is_json() => {
             output::json::replay(&args.file, &*instance, (&replayed, repeats), &executed)?
         }
-        Some(lasso) => output::liveness::text::replay_report(&*instance, lasso),
-        None => output::check::replay_report(&*instance, &replayed),
+        Some(lasso) => output::liveness::text::replay_report(&*instance, lasso) + &next,
+        None => output::check::replay_report(&*instance, &replayed) + &next,
     };
-    output::print(&text)?;
+    output::print_report(&text, args.format)?;
     // An example that was confirmed is no violation: a `sometimes` property should be reached. Nor is a loop
     // with a way out.
     Ok(match replayed.property.kind {
@@ -69,11 +75,9 @@ fn execute(context: &Context, saved: &SavedCounterexample) -> Result<Executed, F
             .hint("expected every bound of the protocol, as `check --save` writes them"));
     }
     let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
-    let instance = protocol.instance(&Request {
-        scope: Some(saved.scope.clone()),
-        set: set.collect(),
-        bug: saved.bug.clone(),
-    })?;
+    let request =
+        Request { scope: Some(saved.scope.clone()), set: set.collect(), bug: saved.bug.clone() };
+    let instance = instance_with_property(protocol, &request, Some(&saved.property))?;
     let refused = |error| unconfirmed(&*instance, &error);
     let is_goal = instance.goals().iter().any(|goal| goal.name == saved.property);
     let lasso = is_goal.then(|| instance.replay_loop(saved)).transpose().map_err(refused)?;

@@ -24,7 +24,7 @@ use crate::args::ValidateArgs;
 use crate::command_context::Context;
 use crate::error::{Exit, Failure, Kind};
 use crate::files::ResultFile;
-use crate::{files, interrupt, junit, output};
+use crate::{file_kinds, files, interrupt, junit, output};
 pub(crate) use plan::Plan;
 use reading::Read;
 use telling::{Outcome, Verdicts};
@@ -36,6 +36,11 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
         (&plan.report, ResultFile::Page),
         (&plan.junit, ResultFile::Junit),
     ])?;
+    if args.protocol.is_none() {
+        plan.paths
+            .iter()
+            .try_for_each(|path| file_kinds::refuse_counterexample(path, &context.program()))?;
+    }
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     let advised = |failure: Failure| match servers::advice(&plan.paths) {
         Some(advice) if failure.kind == Kind::File => failure.hint(advice),
@@ -94,6 +99,9 @@ fn judge_one(plan: &Plan<'_>, files: &RecordingFiles, is_brief: bool) -> Result<
 pub(crate) fn open(
     plan: &Plan<'_>,
 ) -> Result<(explorer::HistoryView, explorer::Recording), Failure> {
+    let mut plan = plan.clone();
+    plan.dialect.keeps_times = true;
+    let plan = &plan;
     let found = finding::find(plan)?;
     let files = finding::only(&found, "only one recording can be opened")?;
     let history = match reading::read(plan, files)? {
@@ -102,8 +110,9 @@ pub(crate) fn open(
         Read::Stopped(reason) => return Err(Failure::new(Kind::File, plan.why_stopped(reason))),
     };
     let reasoned = reasoning::explain(plan, judging::judge(plan, history)?, true);
-    let view = telling::page(plan, files, &reasoned);
+    let page = telling::page(plan, files, &reasoned);
     let judging::Judged { history, object, decision, .. } = reasoned.judged;
     let words = crate::html_report::WORDS;
-    Ok((view, explorer::Recording::new(history, object, &decision.judgement, words)))
+    let recording = explorer::Recording::new(history, object, &decision.judgement, words);
+    Ok((page.view, recording.explained_by(page.explanation)))
 }

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use clap::Args;
 
-use super::{Format, ValidateArgs, parse_bound, parse_size, recorded_formats};
+use super::{ClockArg, Format, ValidateArgs, parse_bound, parse_size, recorded_formats};
 
 /// Time for the work after the verdict on a recording. Longer than in `validate`, because people look at a page
-/// for a while, and cannot ask for more time there.
+/// for a while.
 const EXPLAIN_TIME: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
@@ -36,6 +36,12 @@ pub(crate) struct ExploreArgs {
     /// The format of a recording [default: recognised from the content]
     #[arg(long, value_name = "FORMAT", value_parser = recorded_formats())]
     pub(crate) input_format: Option<String>,
+    /// Order the events of a recording by their lines or by their times, as in `validate` [default: order]
+    #[arg(long, value_name = "WHAT", value_enum)]
+    pub(crate) clock: Option<ClockArg>,
+    /// Time for all work after the verdict on a recording, such as finding the reason [default: 5s]
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub(crate) explain_time: Option<Duration>,
     /// Listen on this port, or on any free port for 0 [default: 4747, or any free port if 4747 is in use]
     #[arg(long, value_name = "PORT")]
     pub(crate) port: Option<u16>,
@@ -55,8 +61,9 @@ impl ExploreArgs {
             files: vec![path],
             object: self.object.clone(),
             input_format: self.input_format.clone(),
+            clock: self.clock,
             memory_limit: self.memory_limit,
-            explain_time: Some(EXPLAIN_TIME),
+            explain_time: Some(self.explain_time.unwrap_or(EXPLAIN_TIME)),
             ..ValidateArgs::default()
         }
     }

@@ -27,7 +27,8 @@ pub(crate) fn parse(
 pub(crate) fn command(registry: Registry, suite: &Suite, typed: &[OsString]) -> Command {
     let program = program(typed);
     let about = |verb: &str| examples(verb, &program, registry, suite) + &lines(verb, suite);
-    let mut parser = Cli::command().bin_name(program.clone());
+    let mut parser =
+        Cli::command().bin_name(program.clone()).before_help(first_examples(&program, registry));
     let shown = parser.get_subcommands().filter(|verb| !verb.is_hide_set());
     let verbs: Vec<String> = shown.map(|verb| verb.get_name().to_owned()).collect();
     for verb in verbs {
@@ -47,16 +48,55 @@ pub(crate) fn command(registry: Registry, suite: &Suite, typed: &[OsString]) -> 
     parser
 }
 
-fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> String {
+/// Returns the three examples with which the help of the program begins.
+fn first_examples(program: &str, registry: Registry) -> String {
+    let (name, bug) = first_protocol_and_bug(registry);
+    let second = if missing_features::is_built("explore") { "explore" } else { "check" };
+    let bug = bug.map_or_else(String::new, |bug| format!(" --bug {bug}"));
+    format!(
+        "Examples:\n  {program} check {name}\n  {program} {second} {name}{bug}\n  {program} validate history.jsonl"
+    )
+}
+
+/// Returns the names of the protocol and of the seeded bug that examples use.
+fn first_protocol_and_bug(registry: Registry) -> (&'static str, Option<&'static str>) {
     let protocol = registry.first();
-    let name = protocol.map_or("PROTOCOL", |protocol| protocol.name());
-    let bug = protocol.and_then(|protocol| protocol.bugs().first()).map_or("BUG", |bug| bug.name);
-    let bound = protocol.and_then(|protocol| protocol.bounds().first());
+    let bug = protocol.and_then(|protocol| protocol.bugs().first());
+    (protocol.map_or("PROTOCOL", |protocol| protocol.name()), bug.map(|bug| bug.name))
+}
+
+/// Returns the arguments of examples for `compare`: the first two scopes of the first protocol that has two.
+fn compare_examples(registry: Registry) -> Vec<String> {
+    let two_scopes = registry.iter().find_map(|protocol| match &protocol.scopes()[..] {
+        [one, other, ..] => Some(format!("{} {} {}", protocol.name(), one.name, other.name)),
+        _ => None,
+    });
+    let scopes = two_scopes.unwrap_or_else(|| "PROTOCOL SCOPE OTHER-SCOPE".to_owned());
+    vec![scopes.clone(), format!("{scopes} --time-limit 10s --format json")]
+}
+
+fn bench_examples(protocol: &str, suite: &Suite) -> Vec<String> {
+    let quick = (!suite.lines.is_empty()).then(|| "--quick".to_owned());
+    let protocol = format!("--protocol {protocol} --threads 1");
+    let histories = (!suite.judges.is_empty()).then(|| "--histories logs/".to_owned());
+    [Some(String::new()), quick, Some(protocol), histories].into_iter().flatten().collect()
+}
+
+fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> String {
+    let (name, bug) = first_protocol_and_bug(registry);
+    let bug = bug.unwrap_or("BUG");
+    let bound = registry.first().and_then(|protocol| protocol.bounds().first());
     let set = bound.map_or("BOUND=2".to_owned(), |spec| {
         format!("{}={}", spec.name, spec.name_of(spec.max).unwrap_or("2"))
     });
     let lines = match verb {
-        "list" => vec![String::new(), name.to_owned(), "--format json".to_owned()],
+        "list" => vec![
+            String::new(),
+            name.to_owned(),
+            format!("{name} --bugs"),
+            "--format json".to_owned(),
+        ],
+        "compare" => compare_examples(registry),
         "check" => vec![
             name.to_owned(),
             format!("{name} --set {set} --time-limit 60s"),
@@ -100,12 +140,8 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
             format!("fish > ~/.config/fish/completions/{program}.fish"),
         ],
         "manual" => vec!["| man -l -".to_owned(), "/usr/local/share/man/man1".to_owned()],
-        _ => {
-            let quick = (!suite.lines.is_empty()).then(|| "--quick".to_owned());
-            let protocol = format!("--protocol {name} --threads 1");
-            let histories = (!suite.judges.is_empty()).then(|| "--histories logs/".to_owned());
-            [Some(String::new()), quick, Some(protocol), histories].into_iter().flatten().collect()
-        }
+        "bench" => bench_examples(name, suite),
+        _ => Vec::new(),
     };
     let mut text = "Examples:".to_owned();
     for line in lines {
@@ -157,5 +193,29 @@ mod tests {
     #[test]
     fn the_definition_of_the_arguments_is_valid() {
         Cli::command().debug_assert();
+    }
+
+    #[test]
+    fn the_parser_accepts_every_example_of_every_help() {
+        let program = ["quorate".into()];
+        let mut parser = command(models::PROTOCOLS, &Suite::NONE, &program);
+        let mut helps = vec![(String::new(), parser.render_help().to_string())];
+        let verbs = parser.get_subcommands_mut().filter(|verb| !verb.is_hide_set());
+        for verb in verbs.filter(|verb| verb.get_name() != "help") {
+            helps.push((verb.get_name().to_owned(), verb.render_long_help().to_string()));
+        }
+        assert!(helps[0].1.starts_with("Examples:"));
+        for (verb, help) in helps {
+            let (_, examples) = help.split_once("Examples:\n").expect("every help has examples");
+            let examples = examples.split("\n\n").next().unwrap_or_default();
+            for example in examples.lines() {
+                assert!(example.starts_with(&format!("  quorate {verb}")), "{verb}: {example}");
+                let words =
+                    example.split_whitespace().take_while(|word| !["|", ">"].contains(word));
+                let words: Vec<OsString> = words.map(OsString::from).collect();
+                let parsed = parse(models::PROTOCOLS, &Suite::NONE, &words);
+                assert!(parsed.is_ok(), "{example}: {parsed:?}");
+            }
+        }
     }
 }

@@ -2,7 +2,9 @@
 
 use checker::search::Cut;
 use checker::{Options, Verdict};
-use models::registry::{Instance, Listed, NETWORKS, Network, NetworkError, Request, Variant};
+use models::registry::{
+    Listed, NETWORKS, NetworkError, NetworkGroup, Request, Variant, group_by_scope,
+};
 
 use super::liveness::{instance_and_network, judge};
 use crate::args::CheckArgs;
@@ -15,9 +17,6 @@ use crate::{files, junit, output, progress};
 
 /// Name that stands for all named networks, and for all protocols.
 pub(super) const ALL: &str = "all";
-
-/// An instance, and the networks that are judged in it, each with the index of its column.
-type Group = (Box<dyn Instance>, Vec<(usize, Network)>);
 
 /// Prints the table, and returns the worst verdict in it with the result of writing the file of `--junit`.
 pub(super) fn run(
@@ -63,10 +62,11 @@ pub(super) fn run(
         table.rows.push(TableRow { title, cells });
     }
     table.seconds = context.began.elapsed().as_secs_f64();
-    output::print(&match args.format.is_json() {
+    let text = match args.format.is_json() {
         true => output::liveness::json::table(&table)?,
-        false => output::liveness::table::text(&table, &context.program()),
-    })?;
+        false => output::liveness::table::text(&table, args, &context.program()),
+    };
+    output::print_report(&text, args.format)?;
     Ok((
         table.verdict(),
         args.junit.as_ref().map(|path| junit::write(path, &output::junit::networks(&table))),
@@ -76,8 +76,7 @@ pub(super) fn run(
 /// Returns the title and the request of each row of a protocol. If the user chooses a scope, bounds or a bug, this
 /// choice is the only row.
 fn rows(protocol: &dyn Listed, args: &CheckArgs) -> Vec<(String, Request)> {
-    let chosen =
-        Request { scope: args.scope.clone(), set: args.set.clone(), bug: args.bug.clone() };
+    let chosen = super::request(args);
     if chosen != Request::default() || protocol.variants().is_empty() {
         return vec![(protocol.name().to_owned(), chosen)];
     }
@@ -89,33 +88,27 @@ fn rows(protocol: &dyn Listed, args: &CheckArgs) -> Vec<(String, Request)> {
     protocol.variants().iter().map(row).collect()
 }
 
-/// Groups the networks that are defined for a request by their scopes, so that each scope is explored once. The named
-/// networks with missing links are about elections, and are left out for protocols without a leader.
+/// Groups the networks that are defined for a request by their scopes, so that each scope is explored once.
 fn groups(
     protocol: &'static dyn Listed,
     (request, networks): (&Request, &[&str]),
     args: &CheckArgs,
-) -> Result<Vec<Group>, NetworkError> {
-    let (mut groups, mut refusal): (Vec<Group>, _) = (Vec::new(), None);
+) -> Result<Vec<NetworkGroup>, NetworkError> {
+    let (mut columns, mut refusal) = (Vec::new(), None);
     for (column, name) in networks.iter().enumerate() {
         match instance_and_network(protocol, (request, name), args) {
-            Ok((instance, _)) if !instance.has_leader() && NETWORKS[2..].contains(name) => {}
-            Ok((instance, network)) => {
-                match groups.iter_mut().find(|(known, _)| known.scope() == instance.scope()) {
-                    Some((_, networks)) => networks.push((column, network)),
-                    None => groups.push((instance, vec![(column, network)])),
-                }
-            }
+            Ok(defined) => columns.push((column, defined)),
             Err(error) => refusal = refusal.or(Some(error)),
         }
     }
+    let groups = group_by_scope(columns);
     let undefined = || NetworkError::Undefined(format!("`{}` has no leader", protocol.name()));
     if groups.is_empty() { Err(refusal.unwrap_or_else(undefined)) } else { Ok(groups) }
 }
 
 /// Checks the safety of an instance, and then judges it in its networks. After Ctrl-C, every search ends at once.
 fn judge_group(
-    (instance, networks): Group,
+    (instance, networks): NetworkGroup,
     (context, args, options): (&Context, &CheckArgs, &Options),
     (watches, is_interrupted): (&Watches, &mut bool),
 ) -> Result<Vec<(usize, Cell)>, Failure> {

@@ -8,7 +8,7 @@ use models::registry::{
     self, CheckReport, Covered, Instance, Listed, Request, RequestError, SavedCounterexample,
 };
 
-use super::{check_output_files, exit, replay_commands, save_counterexample, write_page};
+use super::{check_output_files, exit, save_counterexample, saved_path, write_page};
 use crate::args::CheckArgs;
 use crate::command_context::Context;
 use crate::error::{Exit, Failure, Kind};
@@ -73,7 +73,10 @@ pub(super) fn run(
         let peak_memory = memory::peak();
         let one = Explored { instance, checked, saved, total_seconds, peak_memory };
         if is_for_people {
-            output::print(&output::check_scope_all::line(&one.run(args, &options, scopes), names))?;
+            output::print_report(
+                &output::check_scope_all::line(&one.run(args, &options, scopes), names),
+                args.format,
+            )?;
         }
         let goes_on = !one.is_wrong() || args.keep_going;
         let is_interrupted = one.checked.report.cut == Some(Cut::Interrupt);
@@ -84,7 +87,10 @@ pub(super) fn run(
     }
     if is_for_people {
         for (scope, reason) in &impossible {
-            output::print(&output::check_scope_all::impossible(scope, reason, names))?;
+            output::print_report(
+                &output::check_scope_all::impossible(scope, reason, names),
+                args.format,
+            )?;
         }
     }
     finish(context, args, &options, (protocol, &explored, &impossible))
@@ -162,12 +168,12 @@ fn finish(
         true => output::json::scopes(protocol.name(), verdict, &runs, impossible, &never_fired)?,
         false => {
             if let Some(index) = wrong {
-                runs[index].replay = replay_commands(context, args, stored.is_ok());
+                runs[index].replay = Some(saved_path(context, args, stored.is_ok()));
             }
             output::check_scope_all::summary(protocol, verdict, &runs, wrong, &never_fired)
         }
     };
-    output::print(&text)?;
+    output::print_report(&text, args.format)?;
     let junit = |path| junit::write(path, &output::junit::checks(&runs, &never_fired));
     let told = args.junit.as_deref().map(junit);
     Ok(exit(verdict, [Some(stored), Some(reported), told]))
@@ -206,7 +212,7 @@ impl Explored {
             peak_memory: self.peak_memory,
             shown: self.checked.report.counterexample(),
             saved: self.saved.as_ref(),
-            replay: Vec::new(),
+            replay: None,
         }
     }
 }

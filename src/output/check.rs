@@ -8,9 +8,10 @@ use models::registry::{BoundSetting, EventView, Instance, Replayed, StateView};
 use super::check_result_data::CheckRun;
 use super::counterexample::{self, ShownPath};
 use super::formatting::{
-    BAD, BOLD, DIM, GOOD, OPEN, UNBROKEN, and, bytes, counted, paragraph, probability, seconds,
-    table, thousands, width,
+    BAD, DIM, GOOD, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability,
+    seconds, shell_word, thousands, width,
 };
+use super::next_steps;
 use crate::memory;
 
 type Report = PropertyReport<StateView, EventView>;
@@ -39,15 +40,24 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
             let shown = ShownPath::new(run.instance, property, prefix_steps, path);
             text += &counterexample::show(&shown, width());
         }
-        text += &replay_commands(run);
     }
-    text
+    text + &next_commands(run)
 }
 
-/// Tells the user how to execute the shown steps again.
-pub(super) fn replay_commands(run: &CheckRun<'_>) -> String {
-    let commands: String = run.replay.iter().map(|command| format!("  {command}\n")).collect();
-    format!("\n{BOLD}To execute these steps again:{BOLD:#}\n{commands}")
+/// Tells the user how to go on with the shown steps or, if there are none, how to see an example.
+pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
+    let Some(path) = &run.replay else { return String::new() };
+    if run.shown.is_some() {
+        return path.advice(run.args.report.is_some());
+    }
+    let mut properties = run.checked.report.properties.iter();
+    let reached = properties.find(|property| property.verdict == PropertyVerdict::Reached);
+    let reached =
+        reached.filter(|_| run.args.example.is_none() && run.args.liveness.network.is_none());
+    reached.map_or_else(String::new, |property| {
+        let command = format!("{} --example {}", path.check, shell_word(property.name));
+        next_steps::commands("To see how a property is reached", &[command])
+    })
 }
 
 pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> String {
@@ -183,8 +193,8 @@ fn properties(run: &CheckRun<'_>) -> String {
             steps(run, property).map_or_else(String::new, |steps| steps.to_string()),
         ]
     });
-    let text = table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
-    let mut lines = text.lines();
+    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
+    let mut lines = rows.iter().map(|row| row.trim_end());
     let mut styled = format!("{DIM}{}{DIM:#}\n", lines.next().unwrap_or_default());
     for (line, property) in lines.zip(&run.checked.report.properties) {
         styled += &match property.verdict {
@@ -206,8 +216,8 @@ fn coverage(run: &CheckRun<'_>) -> String {
         let subject = covered.subject().unwrap_or_default();
         vec![covered.kind.to_owned(), subject.to_owned(), fired]
     });
-    let text = table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
-    let mut lines = text.lines();
+    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
+    let mut lines = rows.iter().map(|row| row.trim_end());
     let mut styled = format!("{DIM}{}{DIM:#}\n", lines.next().unwrap_or_default());
     for (line, covered) in lines.zip(&run.checked.coverage) {
         styled += &match covered.fired {

@@ -1,13 +1,14 @@
 //! A completed check with everything that its output needs.
 
-use checker::search::Path;
 use checker::search::liveness::Outlook;
+use checker::search::{Path, PropertyReport, PropertyVerdict};
 use checker::{Options, Verdict};
 use models::registry::{
     BoundSetting, CheckReport, EventView, GoalView, Instance, Judgement, LassoView, Network,
     SavedCounterexample, StateView,
 };
 
+use super::next_steps::SavedPath;
 use crate::args::CheckArgs;
 
 /// Name of a scope that cannot be explored with the given bounds or bug, and the reason.
@@ -32,8 +33,8 @@ pub(crate) struct CheckRun<'a> {
     pub(crate) shown: Option<(&'static str, &'a Path<StateView, EventView>)>,
     /// The counterexample or example in `shown`, in the form in which it is saved to a file.
     pub(crate) saved: Option<&'a SavedCounterexample>,
-    /// Commands with which the user can execute the steps in `shown` again, in this order.
-    pub(crate) replay: Vec<String>,
+    /// The file with the steps in `shown`, or the command that saves them; `None` among the reports on all scopes.
+    pub(crate) replay: Option<SavedPath>,
 }
 
 impl CheckRun<'_> {
@@ -42,9 +43,15 @@ impl CheckRun<'_> {
         self.liveness.map_or(self.judgement.verdict, NetworkRun::verdict)
     }
 
-    /// Whether the search never reached this `sometimes` property, and the changed bounds may be the reason.
+    /// Whether the search never reached this `sometimes` property, and that is no violation: the changed bounds may be
+    /// the reason, or the property is only a question.
     pub(crate) fn is_out_of_reach(&self, property: &str) -> bool {
+        let is_denied = |found: &PropertyReport<_, _>| {
+            found.verdict == PropertyVerdict::Violated && found.path.is_none()
+        };
+        let is_question = self.instance.questions().contains(&property);
         self.judgement.not_reached.contains(&property)
+            || (is_question && self.checked.report.property(property).is_some_and(is_denied))
     }
 
     /// Returns the seed if the engine uses random numbers.

@@ -5,8 +5,8 @@ use checker::system::Kind;
 use models::registry::{BoundSetting, CheckReport, Instance, Listed, PropertyInfo};
 use serde::Serialize;
 
-use super::formatting::{BOLD, OPEN, counted, paragraph, table as columns, width};
-use super::json;
+use super::formatting::{BOLD, OPEN, counted, fitted_table, paragraph, shell_word, width};
+use super::{json, next_steps};
 use crate::error::Failure;
 
 /// A scope that was explored, with its result.
@@ -74,7 +74,8 @@ fn differing_bounds(compared: &[ComparedScope]) -> Vec<(&'static str, Vec<BoundS
     values.filter(|(_, values)| values.iter().any(|value| *value != values[0])).collect()
 }
 
-pub(crate) fn table(protocol: &dyn Listed, compared: &[ComparedScope]) -> String {
+/// Returns the table. `check` is the command that checks the protocol with the same changed bounds.
+pub(crate) fn table(protocol: &dyn Listed, compared: &[ComparedScope], check: &str) -> String {
     let (properties, questions) = properties_and_questions(compared);
     let row = |asked: &PropertyInfo| {
         let answers = compared.iter().map(|one| one.answer(asked.name));
@@ -99,9 +100,8 @@ pub(crate) fn table(protocol: &dyn Listed, compared: &[ComparedScope]) -> String
             rows.extend(group);
         }
     }
-    let table = columns(&rows);
-    let (first, rest) = table.split_once('\n').unwrap_or((&table, ""));
-    let mut text = format!("{BOLD}{first}{BOLD:#}\n{rest}\n");
+    let rows = fitted_table(&rows);
+    let mut text = format!("{BOLD}{}{BOLD:#}\n{}\n", rows[0].trim_end(), rows[1..].concat());
     for one in compared.iter().filter(|one| !one.checked.report.complete) {
         let states = counted(one.checked.report.distinct, "state");
         let sentence = format!("{} was explored only in part: {states}.", one.instance.scope());
@@ -118,7 +118,28 @@ pub(crate) fn table(protocol: &dyn Listed, compared: &[ComparedScope]) -> String
          reached. `no` means that the property is never reached within these bounds, and `-` that \
          the scope does not have this property."
     );
-    text + &paragraph("  ", &explained, width())
+    text += &paragraph("  ", &explained, width());
+    text + &how_to_see_a_path(compared, &[questions, properties].concat(), check)
+        .unwrap_or_default()
+}
+
+/// Names the command that shows the path of one answer, if possible of one in which the scopes differ. `check` is the
+/// beginning of the command.
+fn how_to_see_a_path(
+    compared: &[ComparedScope],
+    asked: &[PropertyInfo],
+    check: &str,
+) -> Option<String> {
+    let has_path =
+        |one: &ComparedScope, name| one.answer(name).is_some_and(|known| known.steps.is_some());
+    let cells = asked.iter().flat_map(|asked| compared.iter().map(|one| (one, asked.name)));
+    let (one, name) = cells
+        .filter(|(one, name)| has_path(one, name))
+        .min_by_key(|(_, name)| compared.iter().all(|other| has_path(other, name)))?;
+    let going = if one.instance.is_wrong(&one.checked) { " --keep-going" } else { "" };
+    let command =
+        format!("{check} --scope {}{going} --example {}", one.instance.scope(), shell_word(name));
+    Some(next_steps::commands("To see the steps of an answer that has a number", &[command]))
 }
 
 #[derive(Serialize)]

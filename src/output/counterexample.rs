@@ -5,7 +5,7 @@ use anstyle::Style;
 use checker::search::Path;
 use checker::system::Kind;
 use models::registry::{
-    ActorView, EventView, Instance, PropertyInfo, StateView, WitnessView, step_number,
+    ActorView, EventView, Instance, PlaceView, PropertyInfo, StateView, WitnessView, step_number,
 };
 use textwrap::core::display_width;
 
@@ -19,6 +19,8 @@ pub(crate) struct ShownPath<'a> {
     pub(crate) path: &'a Path<StateView, EventView>,
     /// Sentence that names the actors and steps by which the property was violated or reached.
     pub(crate) witness: Option<String>,
+    /// Sentence that names the step in which the seeded bug first makes a difference.
+    bug_effect: Option<String>,
 }
 
 impl<'a> ShownPath<'a> {
@@ -33,13 +35,20 @@ impl<'a> ShownPath<'a> {
         let witness = instance.witness(property.name, &actions);
         // Whether to leave out the sentence of the witness, which names the actors that violate or reach the
         // property, because the sentence would only repeat the conclusion below the table. This is the case if
-        // the last step alone reaches a `sometimes` property.
+        // the last step alone reaches a `sometimes` property that has no sentence of its own.
         let is_told = |witness: &WitnessView| match &*witness.places {
-            [place] => property.kind == Kind::Sometimes && place.step == path.len(),
+            [place] => {
+                witness.is_default && property.kind == Kind::Sometimes && place.step == path.len()
+            }
             _ => false,
         };
+        let bug_effect = witness.as_ref().and_then(|witness| {
+            let PlaceView { actor, step, what, .. } = witness.bug_effect.as_ref()?;
+            let number = step_number(step.checked_sub(1)?, prefix_steps);
+            Some(format!("The bug shows in step {number}: {} {what}.", actor.as_ref()?))
+        });
         let witness = witness.filter(|witness| !is_told(witness)).map(|witness| witness.sentence);
-        ShownPath { property, prefix_steps, path, witness }
+        ShownPath { property, prefix_steps, path, witness, bug_effect }
     }
 }
 
@@ -338,7 +347,8 @@ fn conclusion(shown: &ShownPath<'_>, width: usize) -> String {
     }
     let statement = statement.trim_end_matches('.');
     let says = paragraph("", &format!("It says: {statement}."), width);
-    format!("{BAD}{}{BAD:#}\n{says}", first.trim_end())
+    let effect = paragraph("", shown.bug_effect.as_deref().unwrap_or_default(), width);
+    format!("{BAD}{}{BAD:#}\n{says}{effect}", first.trim_end())
 }
 
 #[cfg(test)]

@@ -68,10 +68,14 @@ pub(crate) fn and(words: &[&str]) -> String {
     }
 }
 
-/// Returns the maximum width of a line in columns: the value of the variable `COLUMNS`, or else the width of
-/// the terminal.
+/// Returns the maximum width of a line in columns, also for output that goes to no terminal.
 pub(crate) fn width() -> usize {
     const WITHOUT_A_TERMINAL: usize = 120;
+    terminal_width().unwrap_or(WITHOUT_A_TERMINAL)
+}
+
+/// Returns the value of the variable `COLUMNS`, or else the width of the terminal if there is one.
+fn terminal_width() -> Option<usize> {
     const LEAST: usize = 40;
     const MOST: usize = 200;
     let asked = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
@@ -79,7 +83,43 @@ pub(crate) fn width() -> usize {
         let size = std::io::stdout().is_terminal().then(terminal_size::terminal_size).flatten();
         size.map(|(width, _)| usize::from(width.0))
     };
-    asked.or_else(terminal).unwrap_or(WITHOUT_A_TERMINAL).clamp(LEAST, MOST)
+    asked.or_else(terminal).map(|width| width.clamp(LEAST, MOST))
+}
+
+/// Breaks the lines that are longer than the terminal, and indents their rest. Without a terminal, lines stay whole,
+/// so that a program finds a verdict in one line. Commands are left to [`command_lines`].
+pub(crate) fn within_terminal(text: &str) -> String {
+    let Some(width) = terminal_width() else { return text.to_owned() };
+    let fit = |line: &str| {
+        if display_width(line) <= width || line.ends_with(" \\") {
+            return line.to_owned();
+        }
+        let indent = " ".repeat(line.len() - line.trim_start().len() + 2);
+        textwrap::fill(line, wrapping(width).subsequent_indent(&indent).break_words(false))
+    };
+    text.split('\n').map(fit).collect::<Vec<_>>().join("\n")
+}
+
+/// Formats a command, indented by two spaces. A command that is longer than the terminal is broken before options,
+/// with backslashes, so that it can be copied.
+pub(crate) fn command_lines(command: &str) -> String {
+    let width = terminal_width().unwrap_or(usize::MAX);
+    let (mut text, mut line) = (String::new(), " ".to_owned());
+    // The end of the command needs no room for a backslash.
+    let mut rest = command;
+    while !rest.is_empty() {
+        let is_unquoted = |at: &usize| rest[..*at].matches('\'').count().is_multiple_of(2);
+        let options = rest.match_indices(" --").map(|(at, _)| at).find(is_unquoted);
+        let (piece, after) = rest.split_at(options.unwrap_or(rest.len()));
+        let needed = display_width(piece) + if after.is_empty() { 1 } else { 3 };
+        if !line.trim().is_empty() && display_width(&line).saturating_add(needed) > width {
+            text += &format!("{line} \\\n");
+            line = "   ".to_owned();
+        }
+        line += &format!(" {piece}");
+        rest = after.trim_start();
+    }
+    text + &line + "\n"
 }
 
 /// Wraps a paragraph. Its first line begins with `first`, and the others are indented by the same width.
@@ -112,16 +152,52 @@ pub(crate) fn padded(text: &str, width: usize) -> String {
 
 /// Formats rows as a table, indented by two spaces. Each column is as wide as its widest cell.
 pub(crate) fn table(rows: &[Vec<String>]) -> String {
-    let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let width = |column: usize| {
-        rows.iter().filter_map(|row| row.get(column)).map(|cell| display_width(cell)).max()
+    table_rows(rows, usize::MAX).concat()
+}
+
+/// Formats a [`table`] within the [`width`], and returns the lines of each row.
+pub(crate) fn fitted_table(rows: &[Vec<String>]) -> Vec<String> {
+    table_rows(rows, width())
+}
+
+/// Indentation of the later lines of a cell, which would otherwise look like new rows.
+const CONTINUED: &str = "  ";
+
+/// Returns the lines of each row. While the table is too wide, narrows the column that has most room to give, and
+/// wraps its cells between words.
+fn table_rows(rows: &[Vec<String>], width: usize) -> Vec<String> {
+    let columns = 0..rows.iter().map(Vec::len).max().unwrap_or(0);
+    let widest = |measure: fn(&str) -> usize| -> Vec<usize> {
+        let cells = |column: usize| rows.iter().filter_map(move |row| row.get(column));
+        columns.clone().map(|one| cells(one).map(|cell| measure(cell)).max().unwrap_or(0)).collect()
     };
-    let widths: Vec<_> = (0..columns).map(|column| width(column).unwrap_or(0)).collect();
-    let line = |row: &Vec<String>| {
-        let cells: Vec<_> = row.iter().zip(&widths).map(|(cell, w)| padded(cell, *w)).collect();
-        format!("  {}", cells.join("  ")).trim_end().to_owned() + "\n"
+    let mut widths = widest(display_width);
+    let least = widest(|cell| {
+        let later = cell.split(' ').skip(1).map(|word| display_width(word) + CONTINUED.len());
+        later.chain(cell.split(' ').next().map(display_width)).max().unwrap_or(0)
+    });
+    while widths.iter().map(|column| column + 2).sum::<usize>() > width {
+        let roomy = columns.clone().filter(|&one| widths[one] > least[one]);
+        let Some(column) = roomy.max_by_key(|&one| widths[one] - least[one]) else { break };
+        widths[column] -= 1;
+    }
+    let lines = |row: &Vec<String>| {
+        let fit = |(cell, width): (&String, &usize)| match display_width(cell) <= *width {
+            true => vec![cell.clone()],
+            false => {
+                let lines = textwrap::wrap(cell, wrapping(*width).subsequent_indent(CONTINUED));
+                lines.into_iter().map(|line| line.into_owned()).collect()
+            }
+        };
+        let cells: Vec<Vec<String>> = row.iter().zip(&widths).map(fit).collect();
+        let line = |index: usize| {
+            let parts = cells.iter().map(|lines| lines.get(index).map_or("", String::as_str));
+            let parts: Vec<_> = parts.zip(&widths).map(|(part, w)| padded(part, *w)).collect();
+            format!("  {}", parts.join("  ")).trim_end().to_owned() + "\n"
+        };
+        (0..cells.iter().map(Vec::len).max().unwrap_or(1)).map(line).collect()
     };
-    rows.iter().map(line).collect()
+    rows.iter().map(lines).collect()
 }
 
 /// Quotes a word for a shell if it needs quotes.
@@ -155,5 +231,11 @@ mod tests {
     fn columns_with_non_ascii_characters_are_aligned() {
         let rows = [["é", "x"], ["long", "y"]].map(|row| row.map(str::to_owned).to_vec());
         assert_eq!(table(&rows), "  é     x\n  long  y\n");
+    }
+
+    #[test]
+    fn a_wide_table_wraps_the_cells_that_have_several_words() {
+        let rows = [["long-name", "one two three"].map(str::to_owned).to_vec()];
+        assert_eq!(table_rows(&rows, 20), ["  long-name  one two\n               three\n"]);
     }
 }

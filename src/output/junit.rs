@@ -108,6 +108,9 @@ fn status(run: &CheckRun<'_>, property: &PropertyReport<StateView, EventView>) -
         status
     };
     match property.verdict {
+        PropertyVerdict::Violated if run.instance.questions().contains(&property.name) => {
+            skipped("a question, whose answer is no violation")
+        }
         _ if run.is_out_of_reach(property.name) => {
             skipped("not reached: the changed bounds may be the reason")
         }

@@ -2,11 +2,11 @@
 
 use checker::system::Kind;
 use models::judge::Judge;
-use models::registry::Listed;
+use models::registry::{Bug, Listed};
 use traces::Format;
 
 use super::check;
-use super::formatting::{BOLD, DIM, and, counted, paragraph, table, width};
+use super::formatting::{BOLD, DIM, and, counted, fitted_table, paragraph, width};
 use crate::command_context::Context;
 
 pub(crate) fn overview(context: &Context) -> String {
@@ -38,18 +38,18 @@ pub(crate) fn overview(context: &Context) -> String {
         }
     }
     text += &objects(context);
-    text + &format!(
-        "\n`{program} list {}` shows the details of a protocol, `{program} check {}` checks it.\n",
-        first.name(),
-        first.name()
-    )
+    let name = first.name();
+    let next = format!(
+        "`{program} list {name}` shows the details of a protocol, `{program} check {name}` checks it."
+    );
+    text + "\n" + &paragraph("", &next, width())
 }
 
 /// Lists the objects by which recordings can be judged, and the formats of recordings.
 fn objects(context: &Context) -> String {
     let mut text = format!("\n{BOLD}Objects{BOLD:#} {DIM}(validate --object){DIM:#}\n");
     let row = |object: &&dyn Judge| vec![object.name().to_owned(), object.summary().to_owned()];
-    text += &table(&context.objects.iter().map(row).collect::<Vec<_>>());
+    text += &fitted_table(&context.objects.iter().map(row).collect::<Vec<_>>()).concat();
     let formats: Vec<_> = Format::ALL.into_iter().map(Format::name).collect();
     text +=
         &format!("\n{BOLD}Formats of recordings{BOLD:#} {DIM}(validate --input-format){DIM:#}\n");
@@ -66,17 +66,40 @@ pub(crate) fn detail(context: &Context, protocol: &'static dyn Listed) -> String
     text += &properties(protocol);
     text += &bugs(protocol);
     text += &experiments(protocol);
-    text += &format!("\n`{program} check {name}` checks the scope `default`");
+    let mut next = format!("`{program} check {name}` checks the scope `default`");
     if let Some(bug) = protocol.bugs().first() {
-        text += &format!(", `{program} check {name} --bug {}` finds a bug", bug.name);
+        next += &format!(", `{program} check {name} --bug {}` finds a bug", bug.name);
     }
     if !protocol.experiments().is_empty() {
-        text += &format!(
+        next += &format!(
             ", `{program} measure {name}` simulates the protocol many times to estimate how fast it is and what it \
              costs"
         );
     }
-    text + ".\n"
+    text + "\n" + &paragraph("", &(next + "."), width())
+}
+
+/// Lists the seeded bugs of a protocol, each with the property that it breaks.
+pub(crate) fn only_bugs(context: &Context, protocol: &dyn Listed) -> String {
+    let (program, name) = (context.program(), protocol.name());
+    let row =
+        |bug: &Bug, remark: &str| vec![bug.name.to_owned(), format!("{}{remark}", bug.breaks)];
+    let mut rows = vec![vec!["bug".to_owned(), "breaks".to_owned()]];
+    rows.extend(protocol.bugs().iter().map(|bug| row(bug, "")));
+    let of_liveness = protocol.liveness_bugs().iter();
+    rows.extend(of_liveness.map(|one| row(&one.bug, &format!(" (--network {})", one.network))));
+    let Some(first) = rows.get(1) else { return format!("{name} has no seeded bugs.\n") };
+    let next = format!(
+        "`{program} check {name} --bug {}` finds a bug, `{program} list {name}` explains them all.",
+        first[0]
+    );
+    let rows = fitted_table(&rows);
+    format!(
+        "{DIM}{}{DIM:#}\n{}\n{}",
+        rows[0].trim_end(),
+        rows[1..].concat(),
+        paragraph("", &next, width())
+    )
 }
 
 fn heading(title: &str, option: &str) -> String {
@@ -119,7 +142,7 @@ fn bounds(protocol: &dyn Listed) -> String {
     }
     let rest =
         "If a scope does not list a bound, its value is 0, or the first of its named values.";
-    heading("Bounds", " (--set)") + &table(&rows) + &paragraph("  ", rest, width())
+    heading("Bounds", " (--set)") + &fitted_table(&rows).concat() + &paragraph("  ", rest, width())
 }
 
 fn properties(protocol: &'static dyn Listed) -> String {
@@ -170,7 +193,7 @@ fn experiments(protocol: &dyn Listed) -> String {
             };
             vec![parameter.name.to_owned(), values, parameter.summary.to_owned()]
         });
-        text += &table(&rows.collect::<Vec<_>>());
+        text += &fitted_table(&rows.collect::<Vec<_>>()).concat();
         let quantities: Vec<_> = experiment.quantities.iter().map(|one| one.name).collect();
         text += &paragraph("  measures ", &and(&quantities), width());
     }

@@ -15,11 +15,12 @@ pub(crate) mod junit;
 pub(crate) mod list;
 pub(crate) mod liveness;
 pub(crate) mod measure;
+pub(crate) mod next_steps;
 #[cfg(feature = "record")]
 pub(crate) mod record;
 pub(crate) mod validate;
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 use crate::args::Format;
 use crate::error::{Failure, Kind};
@@ -35,6 +36,11 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
         }
         _ => Ok(()),
     }
+}
+
+/// Prints a report on stdout, and breaks the lines of a text that are longer than the terminal.
+pub(crate) fn print_report(text: &str, format: Format) -> Result<(), Failure> {
+    if format.is_json() { print(text) } else { print(&formatting::within_terminal(text)) }
 }
 
 /// Prints a note on stderr.
@@ -71,5 +77,6 @@ pub(crate) fn failure(failure: &Failure, format: Format) {
 
 /// Writes to stderr. An error is ignored, because there is no other place to report it.
 fn to_stderr(text: &str) {
-    let _ = anstream::stderr().lock().write_all(text.as_bytes());
+    let fitted = io::stderr().is_terminal().then(|| formatting::within_terminal(text));
+    let _ = anstream::stderr().lock().write_all(fitted.as_deref().unwrap_or(text).as_bytes());
 }

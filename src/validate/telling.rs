@@ -1,5 +1,7 @@
 //! Tells the results: writes the files that the plan names, and makes the report on one or on several recordings.
 
+use std::time::Duration;
+
 use checker::linearize::Reason;
 use models::judge::Answer;
 use quick_junit::TestCase;
@@ -47,7 +49,11 @@ pub(super) fn one(
     let exit = exit(&reasoned.judged.decision.judgement.answer)?;
     write_witness(plan, &reasoned.judged)?;
     if let Some(path) = &plan.report {
-        files::write_text(path, &explorer::report_on_history(&page(plan, files, reasoned))?)?;
+        let Judged { history, object, .. } = &reasoned.judged;
+        let (mut page, limits) =
+            (page(plan, files, reasoned), plan.limits(history.operations.len(), None));
+        page.add_states(history, *object, &plan.options(&limits, Duration::ZERO));
+        files::write_text(path, &explorer::report_on_history_page(&page)?)?;
     }
     let validated = validated(plan, files, reasoned);
     let case = plan.junit.is_some().then(|| Box::new(output::junit::recording(&validated)));
@@ -59,7 +65,7 @@ pub(super) fn page(
     plan: &Plan<'_>,
     files: &RecordingFiles,
     reasoned: &Reasoned,
-) -> explorer::HistoryView {
+) -> explorer::HistoryPage {
     html_report::recording_view(&plan.paths, &validated(plan, files, reasoned))
 }
 
@@ -72,6 +78,7 @@ fn validated<'a>(
         context: plan.context,
         history: &judged.history,
         object: judged.object,
+        decision: &judged.decision,
         judgement: &judged.decision.judgement,
         reason: judged.decision.reason.as_ref(),
         recorded: judged.recorded,

@@ -20,11 +20,13 @@ pub fn shell(command: &str, directory: &Path) -> Printed {
     let examples = super::example("own_registry").parent().expect("a directory").to_owned();
     let path = std::env::var_os("PATH").unwrap_or_default();
     let path = [programs, examples].into_iter().chain(std::env::split_paths(&path));
+    // A user who cuts out the verdict with `head` gets it in one line, because a pipe has no width.
+    let columns = if command.contains("head -n 1") { "" } else { "100" };
     let output = Command::new("sh")
         .args(["-c", command])
         .current_dir(directory)
         .env("PATH", std::env::join_paths(path).expect("a path"))
-        .env("COLUMNS", "100")
+        .env("COLUMNS", columns)
         .output()
         .expect("a shell");
     Printed {
@@ -37,6 +39,8 @@ pub fn shell(command: &str, directory: &Path) -> Printed {
 /// Patterns for text that differs from run to run, each with its replacement.
 static DIFFERENT: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     let patterns = [
+        // The digits of time and rate decide whether their line is broken.
+        (r"( states/s, .*)\n    ", "$1 "),
         (
             r"\b\d+(\.\d+)? s, [\d,]+ states/s, [\d.]+ [KMG]iB at the peak",
             "TIME, RATE, MEMORY at the peak",

@@ -25,6 +25,8 @@ struct Goal<'a> {
     name: &'a str,
     statement: &'a str,
     outlook: &'a str,
+    /// False if there is no state from which the goal is asked, so that it holds for this reason alone.
+    asked: bool,
     rounds: Option<u32>,
     mean_rounds: Option<f64>,
     reason: Option<String>,
@@ -61,6 +63,7 @@ fn goal(judged: &GoalView) -> Goal<'_> {
         name: goal.name,
         statement: goal.statement,
         outlook,
+        asked: starts > 0 || outlook != "always",
         rounds,
         mean_rounds,
         reason,

@@ -4,19 +4,22 @@ use checker::Verdict;
 use checker::search::liveness::Outlook;
 
 use super::text::headline;
+use crate::args::{CheckArgs, FromArg};
 use crate::output::check_result_data::{Cell, NetworkTable};
-use crate::output::formatting::{BOLD, counted, paragraph, seconds, shell_word, table, width};
+use crate::output::formatting::{
+    BOLD, counted, fitted_table, paragraph, seconds, shell_word, width,
+};
+use crate::output::next_steps;
 
-pub(crate) fn text(networks: &NetworkTable<'_>, program: &str) -> String {
+pub(crate) fn text(networks: &NetworkTable<'_>, args: &CheckArgs, program: &str) -> String {
     let head =
         std::iter::once("").chain(networks.networks.iter().copied()).map(str::to_owned).collect();
     let rows = networks.rows.iter().map(|row| {
         let cells = row.cells.iter().map(|cell| cell.as_ref().map_or("-".to_owned(), word));
         std::iter::once(row.title.clone()).chain(cells).collect()
     });
-    let rows = table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
-    let (head, rows) = rows.split_once('\n').unwrap_or_default();
-    let mut text = format!("{BOLD}{head}{BOLD:#}\n{rows}\n");
+    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
+    let mut text = format!("{BOLD}{}{BOLD:#}\n{}\n", rows[0].trim_end(), rows[1..].concat());
     let legend = "Rounds of timeouts until the protocol has recovered, at most. With `luck`, some order of timeouts fails for \
                   ever, but there is always a way out. With `never`, there is none from some states.";
     text += &paragraph("  ", legend, width());
@@ -41,17 +44,23 @@ pub(crate) fn text(networks: &NetworkTable<'_>, program: &str) -> String {
     let cells = networks.rows.iter().flat_map(|row| row.cells.iter().zip(&networks.networks));
     let mut failed = cells.filter_map(|(cell, network)| Some((cell.as_ref()?, network)));
     if let Some((cell, network)) = failed.find(|(cell, _)| cell.verdict() == Verdict::Violated) {
-        let set: String =
-            cell.set.iter().map(|(name, value)| format!(" --set {name}={value}")).collect();
-        text += &format!("\n{BOLD}To see why one of them fails:{BOLD:#}\n");
-        text += &format!(
-            "  {program} check {} --scope {}{set} --network {}\n",
-            cell.protocol,
-            cell.scope,
-            shell_word(network)
-        );
+        let command = format!("{program} check {}", options(cell, network, args).join(" "));
+        text += &next_steps::commands("To see why one of them fails", &[command]);
     }
     text
+}
+
+/// Returns the arguments of `check` that ask the question of one cell again.
+fn options(cell: &Cell, network: &str, args: &CheckArgs) -> Vec<String> {
+    let mut words = vec![format!("{} --scope {}", cell.protocol, cell.scope)];
+    words.extend(cell.set.iter().map(|(name, value)| format!("--set {name}={value}")));
+    words.extend(args.bug.iter().map(|bug| format!("--bug {bug}")));
+    words.push(format!("--network {}", shell_word(network)));
+    let liveness = &args.liveness;
+    words.extend((liveness.from == Some(FromArg::Any)).then(|| "--from any".to_owned()));
+    words.extend(liveness.surely.then(|| "--surely".to_owned()));
+    words.extend(liveness.max_distance.map(|most| format!("--max-distance {most}")));
+    words
 }
 
 /// Returns the worst verdict of a cell in one or two words.

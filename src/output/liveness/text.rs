@@ -4,11 +4,11 @@ use anstyle::Style;
 use checker::search::liveness::{Outlook, Starts};
 use models::registry::{GoalView, Instance, LassoView};
 
-use crate::output::check::{bounds, replay_commands, scope, subject};
+use crate::output::check::{bounds, next_commands, scope, subject};
 use crate::output::check_result_data::{CheckRun, NetworkRun};
 use crate::output::counterexample::steps_with_notes;
 use crate::output::formatting::{
-    BAD, DIM, GOOD, OPEN, bytes, counted, paragraph, seconds, table, thousands, width,
+    BAD, DIM, GOOD, OPEN, bytes, counted, fitted_table, paragraph, seconds, thousands, width,
 };
 
 pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> String {
@@ -31,10 +31,9 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> String {
             thousands(goal.states),
         ]
     };
-    let rows =
-        table(&std::iter::once(head).chain(judged.goals.iter().map(row)).collect::<Vec<_>>());
-    let (head, rows) = rows.split_once('\n').unwrap_or_default();
-    text += &format!("\n{DIM}{head}{DIM:#}\n{rows}\n");
+    let rows = std::iter::once(head).chain(judged.goals.iter().map(row));
+    let rows = fitted_table(&rows.collect::<Vec<_>>());
+    text += &format!("\n{DIM}{}{DIM:#}\n{}\n", rows[0].trim_end(), rows[1..].concat());
     let safety = &run.checked.report;
     text += &format!(
         "  {} for safety, {} for liveness, {} at the peak\n\n",
@@ -46,7 +45,7 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> String {
         text += &paragraph("  ", &sentence, width());
     }
     if let Some(lasso) = judged.lasso() {
-        text += &format!("\n{}{}", show(lasso, width()), replay_commands(run));
+        text += &format!("\n{}{}", show(lasso, width()), next_commands(run));
     }
     text
 }

@@ -8,6 +8,7 @@ use super::remarks::{Warning, warnings};
 use super::validated::Validated;
 use super::violation;
 use crate::memory;
+use crate::output::contradiction_explanation::describe;
 use crate::output::formatting::{
     BAD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, thousands, width,
 };
@@ -163,6 +164,10 @@ fn whole(validated: &Validated<'_>) -> String {
         text += &paragraph("  warning     ", &said, width());
     }
     text += &paragraph("  undone      ", &validated.undone().unwrap_or_default(), width());
+    if validated.reason.is_none() {
+        let summary = validated.decision.summary(history, describe);
+        text.extend(summary.as_ref().map(violation::sentence));
+    }
     match &judgement.answer {
         Answer::NotLinearizable(core) => {
             text += &match validated.reason {

@@ -1,6 +1,6 @@
 //! A recording that was judged, with everything that its reports need.
 
-use models::judge::{Answer, Judge, Judgement, ShortReason};
+use models::judge::{Answer, Decision, Judge, Judgement, ShortReason};
 use traces::History;
 
 use super::remarks::Remarks;
@@ -12,6 +12,8 @@ pub(crate) struct Validated<'a> {
     pub(crate) context: &'a Context,
     pub(crate) history: &'a History,
     pub(crate) object: &'static dyn Judge,
+    /// The verdict with its explanation, of which the next two fields are parts.
+    pub(crate) decision: &'a Decision,
     pub(crate) judgement: &'a Judgement,
     /// The reason for a violation whose core is too large to be read.
     pub(crate) reason: Option<&'a ShortReason>,

@@ -5,26 +5,17 @@ use models::judge::{Row, ShortReason};
 use traces::{History, Operation};
 
 use crate::output::contradiction_explanation::{MOST_EXPLAINED, describe, explain, label};
-use crate::output::formatting::{BOLD, DIM, and, counted, paragraph, width};
-
-/// Largest number of operations that a report of one line names besides the last one.
-const MOST_IN_A_LINE: usize = 2;
+use crate::output::formatting::{BOLD, DIM, counted, paragraph, width};
 
 /// Names the last operations that contradict each other, as the end of a line with the verdict.
 pub(super) fn in_one_line(history: &History, places: &[u32]) -> String {
-    let name = |&place: &u32| {
-        let operation = describe(history, &history.operations[place as usize]);
-        let line = recorded_place(history, place);
-        format!("`{operation}` ({})", line.strip_prefix(", ").unwrap_or("before the recording"))
-    };
-    let Some((last, others)) = places.split_last() else { return String::new() };
-    let (unnamed, named) = others.split_at(others.len().saturating_sub(MOST_IN_A_LINE));
-    let mut names: Vec<String> = named.iter().map(name).collect();
-    names.extend((!unnamed.is_empty()).then(|| format!("{} more", unnamed.len())));
-    match &names.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        [] => format!(". {} is impossible.", name(last)),
-        names => format!(". {} contradicts {}.", name(last), and(names)),
-    }
+    let reason = ShortReason::naming(history, places, describe);
+    reason.map_or_else(String::new, |reason| format!(". {}", reason.sentence))
+}
+
+/// Shows the sentence of a reason as a paragraph of its own.
+pub(super) fn sentence(reason: &ShortReason) -> String {
+    format!("\n{BOLD}{}{BOLD:#}\n", paragraph("", &reason.sentence, width()).trim_end())
 }
 
 /// Shows the reason for a violation in one sentence, and the operations that it names.
@@ -34,7 +25,7 @@ pub(super) fn short_reason(history: &History, reason: &ShortReason) -> String {
         let all = || row.operations.iter().map(of);
         (all().map(|one| one.call).min().unwrap_or(0), all().map(Operation::end).max().unwrap_or(0))
     };
-    let mut text = format!("\n{BOLD}{}{BOLD:#}\n", paragraph("", &reason.sentence, width()));
+    let mut text = sentence(reason) + "\n";
     let extents: Vec<_> = reason.rows.iter().map(extent).collect();
     for (row, bar) in reason.rows.iter().zip(bars(&extents)) {
         let (Some(&first), Some(&last)) =

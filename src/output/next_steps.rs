@@ -1,0 +1,54 @@
+//! Names the commands with which a user can go on after a report.
+
+use super::formatting::{BOLD, command_lines};
+use crate::missing_features;
+
+/// A path in a file, or the command that would save it.
+pub(crate) struct SavedPath {
+    /// Name of this program.
+    pub(crate) program: String,
+    /// The check as the user typed it, without the options that say where results go.
+    pub(crate) check: String,
+    /// The file that has the path, quoted for a shell; `None` if the path was not saved.
+    pub(crate) file: Option<String>,
+}
+
+/// Name of the file in the commands that are suggested.
+const FILE: &str = "counterexample.json";
+
+impl SavedPath {
+    fn file(&self) -> &str {
+        self.file.as_deref().unwrap_or(FILE)
+    }
+
+    /// Returns the commands that execute the path again: `replay`, after a check with `--save` if there is no file.
+    pub(crate) fn replay(&self) -> Vec<String> {
+        let save = self.file.is_none().then(|| format!("{} --save {FILE}", self.check));
+        save.into_iter().chain([format!("{} replay {}", self.program, self.file())]).collect()
+    }
+
+    /// Says how to execute the path again, and how to look at it. `has_page` says that a page is already written.
+    pub(crate) fn advice(&self, has_page: bool) -> String {
+        commands("To execute these steps again", &self.replay())
+            + &in_browser(&self.program, self.file(), has_page)
+    }
+}
+
+/// Says how to look at a saved path in a browser, and how to write it as a page unless `has_page`.
+pub(crate) fn in_browser(program: &str, file: &str, has_page: bool) -> String {
+    let explore =
+        missing_features::is_built("explore").then(|| format!("{program} explore {file}"));
+    let page = (!has_page).then(|| format!("{program} replay {file} --report page.html"));
+    let title = match (&explore, &page) {
+        (None, None) => return String::new(),
+        (Some(_), Some(_)) => "To look at them in a browser, or to write a page for others",
+        _ => "To look at them in a browser",
+    };
+    commands(title, &Vec::from_iter(explore.into_iter().chain(page)))
+}
+
+/// Shows commands below a heading that says what they are for.
+pub(crate) fn commands(title: &str, commands: &[String]) -> String {
+    let lines: String = commands.iter().map(|command| command_lines(command)).collect();
+    format!("\n{BOLD}{title}:{BOLD:#}\n{lines}")
+}
