@@ -114,7 +114,7 @@ fn minimising_a_trace_keeps_the_selected_step() {
         browser.until(&is_form("without the bug")).await;
         assert!(!browser.text(".place").await.contains("votes-twice"));
         let why = browser.text(".verdict").await;
-        assert!(why.contains("the next step cannot happen without the bug"), "{why}");
+        assert!(why.contains("but only answers VoteReply(term 2, refused)"), "{why}");
         // The page now shows the path in the model without the bug. A branch that begins here also has no
         // bug, and its label must say so.
         browser.click("#row-1").await;

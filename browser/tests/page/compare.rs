@@ -4,7 +4,7 @@ use fantoccini::key::Key;
 use quorate_browser::{Browser, Explorer, with_browser};
 
 use crate::readability::assert_readable;
-use crate::{LOOKS, VERDICT, assert_no_errors, count, in_all_looks, on_trace, set_look};
+use crate::{LOOKS, SCREENS, VERDICT, assert_no_errors, count, in_looks, on_trace, set_look};
 
 /// Selects another trace to be shown beside the current one.
 async fn compare(browser: &Browser, with: &str) {
@@ -21,7 +21,7 @@ async fn compare(browser: &Browser, with: &str) {
 
 #[test]
 fn a_trace_is_compared_with_the_same_path_without_the_bug() {
-    in_all_looks(&crate::SEEDED, async |browser| {
+    in_looks(&SCREENS, &crate::SEEDED, async |browser| {
         compare(browser, "0 right").await;
         // With the bug, the vote is not saved, so the states differ after the first step.
         let parting = browser.text(".pair.parting").await;
@@ -32,12 +32,15 @@ fn a_trace_is_compared_with_the_same_path_without_the_bug() {
         );
         // The page marks a second place where the traces differ. From there on, their events differ, too.
         assert_eq!(count(browser, ".pair.parting").await, 2);
-        // Without the bug, S1 remembers its vote after the restart, so the next step of the trace is
-        // impossible.
+        // Without the bug, S1 remembers its vote after the restart, so it refuses the next request.
         let missing = "[...document.querySelectorAll('.pair')].findIndex((one) => one.querySelector('.missing'))";
         assert_eq!(browser.js(missing).await, 7);
         let end = browser.text(".beside-end").await;
-        assert!(end.contains(VERDICT) && end.contains("cannot happen without the bug"), "{end}");
+        assert!(end.contains(VERDICT), "{end}");
+        let ending = browser.text(".pair .ending").await;
+        let refusal = "Without the bug, S1 receives RequestVote(term 1, last 0@0) from S3, but only answers \
+                       VoteReply(term 1, refused).";
+        assert!(ending.starts_with(refusal), "{ending}");
         assert_readable(browser, "two traces").await;
         browser.until("location.hash.includes('beside=0.right')").await;
         browser.client().refresh().await.expect("it loads again");

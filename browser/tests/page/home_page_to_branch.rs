@@ -23,11 +23,8 @@ fn a_seeded_bug_is_found_and_its_trace_explored() {
 
 /// Starts a check with the form, and waits for its end.
 async fn start_run(browser: &Browser, bug: &str) {
-    browser.until("document.querySelector('select[name=bug]') !== null").await;
-    browser.click("input[value=raft]").await;
-    let wait = browser.client().wait();
-    let select = wait.for_element(fantoccini::Locator::Css("select[name=bug]")).await;
-    select.expect("bugs to choose from").select_by_value(bug).await.expect("the bug is there");
+    crate::choose(browser, "protocol", "raft").await;
+    crate::choose(browser, "bug", bug).await;
     browser.click("form button[type=submit]").await;
     browser.until("document.querySelector('.run[data-status=finished]') !== null").await;
     assert!(browser.text(".run h3").await.contains(bug));

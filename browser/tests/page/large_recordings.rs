@@ -170,11 +170,12 @@ fn a_search_wraps_around_and_ignores_missing_texts() {
             browser.key(Key::Enter).await;
             assert_eq!(browser.js(now).await, first, "{text}");
         }
-        search(browser, ".history-bar input", "n2").await;
+        search(browser, ".history-bar input", "write 10").await;
         browser.until("/^[1-9]/.test(document.querySelector('.matches').textContent)").await;
         let many = browser
             .js("Number(/(\\d+) match/.exec(document.querySelector('.matches').textContent)[1])")
             .await;
+        assert!(many.as_u64() > Some(1), "{many}");
         browser.key(Key::Enter).await;
         let at = browser.js(now).await;
         for _ in 0..many.as_u64().expect("a number") {

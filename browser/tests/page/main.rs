@@ -7,13 +7,16 @@ mod compare;
 mod diagram;
 mod difficult_data;
 mod exports;
+mod first_page;
 mod history;
 mod home_page_to_branch;
 mod large_recordings;
 mod links;
 mod loops;
 mod measure;
+mod pictures;
 mod readability;
+mod reasons;
 mod report;
 mod screenshots;
 mod trace_page;
@@ -31,6 +34,16 @@ const VERDICT: &str = "S1 (step 4) and S3 (step 8) were both elected in term 1."
 /// Width, height and theme of the windows in which a test looks at the page.
 const LOOKS: [(u32, u32, &str); 4] =
     [(1280, 800, "light"), (1280, 800, "dark"), (390, 844, "light"), (390, 844, "dark")];
+
+/// Windows of a laptop, of the same at 200 % zoom, and of a phone, each in both themes.
+const SCREENS: [(u32, u32, &str); 6] = [
+    (1280, 800, "light"),
+    (1280, 800, "dark"),
+    (640, 400, "light"),
+    (640, 400, "dark"),
+    (390, 844, "light"),
+    (390, 844, "dark"),
+];
 
 /// Sets the size and theme of the browser window.
 async fn set_look(browser: &Browser, (width, height, theme): (u32, u32, &str)) {
@@ -67,8 +80,13 @@ fn on_trace(check: &[&str], test: impl AsyncFnOnce(&Browser, &Explorer)) {
 
 /// Finds a counterexample with this command, and runs the test on its page in each of [`LOOKS`].
 fn in_all_looks(check: &[&str], test: impl AsyncFn(&Browser)) {
+    in_looks(&LOOKS, check, test);
+}
+
+/// Finds a counterexample with this command, and runs the test on its page in each of these windows.
+fn in_looks(looks: &[(u32, u32, &str)], check: &[&str], test: impl AsyncFn(&Browser)) {
     on_trace(check, async |browser, explorer| {
-        for look in LOOKS {
+        for &look in looks {
             set_look(browser, look).await;
             open_trace(browser, explorer).await;
             test(browser).await;
@@ -85,6 +103,31 @@ async fn step(browser: &Browser) -> String {
 /// Counts the elements that a CSS selector finds.
 async fn count(browser: &Browser, selector: &str) -> usize {
     browser.client().find_all(Locator::Css(selector)).await.expect("a selector").len()
+}
+
+/// Returns the texts of the elements that a CSS selector finds.
+async fn texts(browser: &Browser, selector: &str) -> Vec<String> {
+    let all = format!("[...document.querySelectorAll('{selector}')]");
+    let texts = browser.js(&format!("{all}.map((one) => one.textContent.trim())")).await;
+    serde_json::from_value(texts).expect("texts")
+}
+
+/// Returns a JavaScript expression: whether the element that a CSS selector finds is wholly in the window.
+fn in_view(selector: &str) -> String {
+    let edges = format!("document.querySelector('{selector}').getBoundingClientRect()");
+    format!("{edges}.top >= 0 && {edges}.bottom <= innerHeight")
+}
+
+async fn is_in_view(browser: &Browser, selector: &str) -> bool {
+    browser.js(&in_view(selector)).await == true
+}
+
+/// Waits for the menu with this name, and chooses a value in it.
+async fn choose(browser: &Browser, name: &str, value: &str) {
+    let menu = format!("select[name={name}]");
+    browser.until(&format!("document.querySelector('{menu} [value={value}]') !== null")).await;
+    let menu = browser.client().find(Locator::Css(&menu)).await.expect("the menu");
+    menu.select_by_value(value).await.expect("the value is there");
 }
 
 /// Asserts that the console has no errors except those that contain `expected`, and that the page has

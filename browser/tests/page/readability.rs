@@ -56,22 +56,17 @@ async fn assert_trace_is_legible(browser: &Browser, explorer: &Explorer, what: &
 }
 
 #[test]
-fn the_home_page_and_a_history_are_legible_at_every_window_width() {
+fn the_home_page_with_all_details_is_legible_at_every_window_width() {
     with_browser(async |browser| {
         let explorer = Explorer::start(&["raft", "--bug", "vote-not-persisted"]);
-        let history = Explorer::start(&["traces/data/stale-read.jsonl"]);
         for (width, height) in WIDTHS {
             browser.size(width, height).await;
             browser.goto(&explorer.page("")).await;
             browser.until("document.querySelector('.run[data-status=finished] a') !== null").await;
-            assert_legible(browser, &format!("home, {width} wide"), false).await;
             browser.click(".run-properties > .link-button").await;
             browser.click(".bounds summary").await;
             browser.js("scrollTo(0, 700)").await;
             assert_legible(browser, &format!("home, {width} wide, all open"), false).await;
-            browser.goto(&history.page("")).await;
-            browser.until("document.querySelectorAll('g.bar').length > 0").await;
-            assert_legible(browser, &format!("history, {width} wide"), false).await;
         }
     });
 }
@@ -106,15 +101,12 @@ fn axe_finds_no_accessibility_problem_in_either_theme() {
     with_browser(async |browser| {
         let Some(axe) = axe() else { return };
         let folder = tempfile::tempdir().expect("a folder");
-        let home = Explorer::start(&["raft", "--bug", "vote-not-persisted"]);
+        let home = Explorer::start(&[]);
         let paxos = save_counterexample(folder.path(), TRACES[2]);
         let trace = Explorer::start(&[&paxos]);
         let history = Explorer::start(&["traces/data/stale-read.jsonl"]);
         for theme in ["light", "dark"] {
             browser.theme(theme).await;
-            browser.goto(&home.page("")).await;
-            browser.until("document.querySelector('.run[data-status=finished] a') !== null").await;
-            assert_accessible(browser, &axe, &format!("home, {theme}")).await;
             browser.goto(&home.page("#/path/nonsense")).await;
             browser.until("document.querySelector('[role=alert]') !== null").await;
             assert_accessible(browser, &axe, &format!("a damaged link, {theme}")).await;

@@ -2,17 +2,23 @@
 //! crash has lost.
 
 use crate::readability::assert_readable;
-use crate::{VERDICT, count, in_all_looks, step};
+use crate::{SCREENS, VERDICT, count, in_all_looks, in_looks, step};
 
 #[test]
 fn the_headline_names_the_responsible_steps_and_links_to_them() {
-    in_all_looks(&crate::SEEDED, async |browser| {
+    in_looks(&SCREENS, &crate::SEEDED, async |browser| {
         assert_eq!(browser.text("h1").await, VERDICT);
         let statement = browser.text(".verdict .statement").await;
         assert!(statement.starts_with("election safety is broken after step 8."), "{statement}");
+        let height =
+            browser.js("document.querySelector('.verdict').offsetHeight / innerHeight").await;
+        assert!(height.as_f64() < Some(0.33), "the head takes {height} of the window");
+        browser.click(".bug-effect .place-button").await;
+        assert_eq!(step(browser).await, "6");
         assert_eq!(browser.text("#row-4 .culprit").await, "S1: elected in term 1");
+        assert_eq!(browser.text("#row-6 .culprit").await, "S1 has forgotten its vote");
         assert_eq!(browser.text("#row-8 .culprit").await, "S3: elected in term 1");
-        assert_eq!(count(browser, "path.culprit").await, 2, "both have a ring in their lanes");
+        assert_eq!(count(browser, "path.culprit").await, 3, "each has a ring in its lane");
         browser.click("h1 .place-button").await;
         assert_eq!(step(browser).await, "4");
         assert_readable(browser, "a verdict").await;

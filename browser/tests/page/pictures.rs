@@ -1,0 +1,65 @@
+//! Tests that each protocol is drawn in its own words.
+
+use quorate_browser::{Explorer, with_browser};
+
+use crate::readability::{assert_legible, assert_readable};
+use crate::{SCREENS, assert_no_errors, count, open_trace, save_counterexample, set_look, texts};
+
+/// For each protocol with a table of its own: a seeded bug, the title of the table, and its columns.
+const TABLES: [(&str, &str, &str, &str); 8] = [
+    ("totem", "counts-itself", "Rings and their tokens", "processor phase ring packets delivered"),
+    (
+        "redis-cluster",
+        "takes-over",
+        "Slots and their owners",
+        "node role epoch slots a slots b slots c",
+    ),
+    ("gossip", "no-tombstones", "Versions of the entries", "site is key x key y"),
+    ("quorum-register", "asks-too-few", "Values and their stamps", "node role value"),
+    ("two-phase-commit", "vote-not-logged", "Decisions and their records", "node phase on disk"),
+    ("byzantine-generals", "round-missing", "Orders and decisions", "general is decides was told"),
+    ("multi-paxos", "skips-gaps", "Instances and their values", "server role promised instances"),
+    (
+        "omni-paxos",
+        "elects-alone",
+        "Ballots and elected leaders",
+        "server role ballot elected promised heard",
+    ),
+];
+
+#[test]
+fn each_protocol_names_its_table_its_columns_and_its_legend() {
+    with_browser(async |browser| {
+        for (index, (protocol, bug, title, columns)) in TABLES.into_iter().enumerate() {
+            let folder = tempfile::tempdir().expect("a folder");
+            let file = save_counterexample(folder.path(), &["check", protocol, "--bug", bug]);
+            let explorer = Explorer::start(&[&file]);
+            open_trace(browser, &explorer).await;
+            assert_eq!(browser.text(".protocol-view h2").await, title);
+            assert_eq!(texts(browser, ".protocol-view thead th").await.join(" "), columns);
+            let legend = browser.text(".protocol-view .panel-head .quiet").await;
+            assert!(!legend.contains("term") && !legend.contains("committed"), "{legend}");
+            if protocol == "totem" {
+                assert_eq!(texts(browser, ".ring .member").await, ["P1", "P2", "P3"]);
+                assert_eq!(count(browser, ".ring circle.token").await, 1);
+            }
+            for (place, look) in SCREENS.into_iter().enumerate() {
+                set_look(browser, look).await;
+                browser.js("document.querySelector('.protocol-view').scrollIntoView()").await;
+                browser
+                    .js("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
+                    .await;
+                // All tables share their markup, so axe sees each in one window, and the ring in all.
+                match index == 0 || place == index % SCREENS.len() {
+                    true => assert_readable(browser, protocol).await,
+                    false => {
+                        assert_legible(browser, &format!("{protocol} in {look:?}"), false).await
+                    }
+                }
+            }
+            assert_no_errors(browser, explorer.address(), None).await;
+            // Leaves the page, which would report the end of its server as an error.
+            browser.goto("about:blank").await;
+        }
+    });
+}
