@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::error::{Failure, Kind};
+use crate::files::without_byte_order_mark;
 use crate::output::formatting::shell_word;
 
 /// Number of bytes at the beginning of a file in which a counterexample names its protocol and scope.
@@ -24,7 +25,7 @@ pub(crate) fn is_saved(path: &Path) -> bool {
     let head = String::from_utf8_lossy(&head);
     let is_field =
         |name: &str| head.split(name).skip(1).any(|rest| rest.trim_start().starts_with(':'));
-    head.trim_start().starts_with('{')
+    without_byte_order_mark(&head).trim_start().starts_with('{')
         && is_field("\"protocol\"")
         && is_field("\"scope\"")
         && !is_recording(path)

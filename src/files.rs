@@ -185,7 +185,13 @@ pub(crate) enum Saved {
 
 /// Reads a file that `check` or `drive` has saved, or a complete report of one of them in JSON.
 pub(crate) fn read_saved(path: &Path) -> Result<Saved, Failure> {
-    read_text(path).and_then(|text| parse(&text)).map_err(|failure| failure.in_file(path))
+    let saved = read_text(path).and_then(|text| parse(without_byte_order_mark(&text)));
+    saved.map_err(|failure| failure.in_file(path))
+}
+
+/// Removes the mark with which editors on Windows begin a file.
+pub(crate) fn without_byte_order_mark(text: &str) -> &str {
+    text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
 /// Reads a counterexample from a file of `check --save`, or from a complete report of `check --format json`.

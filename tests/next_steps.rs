@@ -90,6 +90,19 @@ fn wrong_names_and_files_get_advice() {
 }
 
 #[test]
+fn a_counterexample_with_a_byte_order_mark_is_recognised_and_replayed() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let run = |line: &str| shell(folder.path(), line);
+    run("quorate check raft --bug votes-twice --save found.json");
+    let saved = std::fs::read_to_string(folder.path().join("found.json")).expect("a file");
+    std::fs::write(folder.path().join("marked.json"), format!("\u{feff}{saved}")).expect("a copy");
+    let (_, advice) = run("quorate validate marked.json");
+    assert!(advice.contains("this is a counterexample: quorate replay marked.json"), "{advice}");
+    let (code, replayed) = run("quorate replay marked.json");
+    assert!(code == Some(1) && replayed.contains("confirmed"), "{replayed}");
+}
+
+#[test]
 fn no_line_of_list_and_check_is_longer_than_the_terminal() {
     let mut commands = vec!["list".to_owned(), "check omni-paxos --network chained".to_owned()];
     for protocol in models::PROTOCOLS {
