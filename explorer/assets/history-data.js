@@ -94,7 +94,7 @@ export class HistoryData {
     this.letters = new Map(lettered.map(([one, letter]) => [one.id, letter]));
     for (const one of this.core) one.core = true;
     this.unordered = this.core.length ? this.groups.at(-1)?.operations.at(-1) ?? this.core.at(-1) : null;
-    // The operations that the page opens on. Of a group, this is the last one, unless it is pending since long ago.
+    // The operations that the page opens on. From a group, this is the last one, unless it has long been pending.
     const lastOf = ({ operations }) => operations.slice(-1).filter((one) => operations.length === 1 || one.return !== null);
     this.central = this.isFolded ? this.groups.flatMap(lastOf) : this.core.slice(-MOST_CENTRAL);
     this.ofCore = new Set(this.central.map((one) => one.process));
