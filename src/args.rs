@@ -11,6 +11,7 @@ mod liveness;
 mod parser_with_help_examples;
 #[cfg(feature = "record")]
 mod record;
+mod scale;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -35,6 +36,7 @@ pub(crate) use liveness::{FromArg, LivenessArgs};
 pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
 pub(crate) use record::{RecordArgs, all_demonstrations, object_names};
+pub(crate) use scale::ScaleArgs;
 
 /// The parsed command line: one verb with its arguments.
 #[derive(Debug, Parser)]
@@ -189,6 +191,8 @@ pub(crate) struct CheckArgs {
     /// Print text for people, or JSON for programs
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: Format,
+    #[command(flatten, next_help_heading = "Large searches")]
+    pub(crate) scale: ScaleArgs,
     #[command(flatten, next_help_heading = "Liveness")]
     pub(crate) liveness: LivenessArgs,
 }

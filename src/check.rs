@@ -2,6 +2,9 @@
 
 mod liveness;
 mod network_table;
+#[cfg(feature = "processes")]
+mod processes;
+mod scale;
 mod scope_all;
 
 pub(crate) use self::scope_all::{ALL_SCOPES, DEFAULT_TIME_LIMIT};
@@ -28,6 +31,9 @@ use crate::{files, html_report, interrupt, junit, memory, missing_features, outp
 
 pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let options = options(args)?;
+    if let Some(failure) = scale::conflict(args, options.engine, false) {
+        return Err(failure);
+    }
     let table = |protocols| {
         let (verdict, written) = network_table::run(context, args, &options, protocols)?;
         Ok(exit(verdict, [written]))
@@ -40,7 +46,10 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
     };
     let request = request(args);
     match (liveness::network_name(protocol, args)?, scope_all::wants_all_scopes(protocol, args)) {
-        (None, true) => scope_all::run(context, args, &options, protocol),
+        (None, true) => match scale::conflict(args, options.engine, true) {
+            Some(failure) => Err(failure),
+            None => scope_all::run(context, args, &options, protocol),
+        },
         (None, false) => {
             let instance = instance_with_property(protocol, &request, args.example.as_deref())?;
             check_one(context, (args, options), protocol, (&*instance, None))
@@ -78,20 +87,24 @@ fn check_one(
     options.keep_going |=
         example.is_some_and(|one| is_expected || one.kind == PropertyKind::Always);
     check_output_files(args)?;
-    // Tells the user if a random walk may never end because the user set no limit. The default memory limit
-    // is ignored here, because random walks hardly ever reach it.
-    let asked = Limits { memory: args.memory_limit, ..options.limits.clone() };
-    if options.engine.is_random() && asked == Limits::default() {
-        output::note(
-            "random walks end only at a violation or a limit, and no limit is set: Ctrl-C stops them",
-        );
-    }
+    note_endless_walks(args, &options);
 
     let (watch, began) = (interrupt::watch()?, Instant::now());
-    let checked =
-        progress::searching(&watch, &options.limits, || instance.check(&options, &watch))?;
-
+    let (checked, scaled) = match args.scale.given_option() {
+        Some(_) => scale::check(context, (args, &options), instance, &watch)?,
+        None => (
+            progress::searching(&watch, &options.limits, || instance.check(&options, &watch))?,
+            None,
+        ),
+    };
     let judgement = instance.judge(&checked);
+    if scaled.as_ref().is_some_and(|scaled| !scaled.is_first) {
+        output::note(&format!(
+            "the verdict is `{}`; process 1 has the report",
+            judgement.verdict.name()
+        ));
+        return Ok(judgement.verdict.into());
+    }
     let judged = match network.filter(|_| judgement.verdict == Verdict::Holds) {
         Some(network) => {
             liveness::judge(instance, vec![network], args, (&options, &watch, began))?.pop()
@@ -118,7 +131,8 @@ fn check_one(
         judgement,
         liveness: judged.as_ref(),
         total_seconds: context.began.elapsed().as_secs_f64(),
-        peak_memory: memory::peak(),
+        peak_memory: memory::peak() + scaled.as_ref().map_or(0, |scaled| scaled.peak_of_others),
+        scale: scaled.as_ref().map(|scaled| &scaled.facts),
         shown,
         saved: saved.as_ref(),
         replay: Some(saved_path(context, args, stored.is_ok())),
@@ -131,6 +145,17 @@ fn check_one(
     output::print_report(&text, args.format)?;
     let told = args.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
     Ok(exit(run.verdict(), [Some(stored), Some(reported), told]))
+}
+
+/// Tells the user if a random walk may never end because the user set no limit. The default memory limit is ignored
+/// here, because random walks hardly ever reach it.
+fn note_endless_walks(args: &CheckArgs, options: &Options) {
+    let asked = Limits { memory: args.memory_limit, ..options.limits.clone() };
+    if options.engine.is_random() && asked == Limits::default() {
+        output::note(
+            "random walks end only at a violation or a limit, and no limit is set: Ctrl-C stops them",
+        );
+    }
 }
 
 /// Returns the exit code after the verdict was printed, and reports the files that could not be written. If
@@ -159,10 +184,11 @@ fn options(args: &CheckArgs) -> Result<Options, Failure> {
     if let Some(failure) = conflicting_options(args, engine) {
         return Err(failure);
     }
-    let default = Options::default();
+    let (default, processes) = (Options::default(), args.scale.local_processes());
+    let threads = args.threads.unwrap_or((default.threads / processes).max(1));
     Ok(Options {
         engine,
-        threads: if engine.is_sequential() { 1 } else { args.threads.unwrap_or(default.threads) },
+        threads: if engine.is_sequential() { 1 } else { threads },
         keep_going: args.keep_going,
         exact: args.exact,
         symmetry: !args.no_symmetry,
@@ -172,7 +198,7 @@ fn options(args: &CheckArgs) -> Result<Options, Failure> {
             states: args.max_states,
             depth: args.max_depth,
             time: args.time_limit,
-            memory: memory::limit(args.memory_limit),
+            memory: memory::limit(args.memory_limit).map(|all| all / processes as u64),
         },
         ..default
     })

@@ -51,6 +51,9 @@ pub(crate) enum Kind {
     /// A cluster cannot be recorded.
     #[cfg(feature = "record")]
     Cluster,
+    /// The processes of a search cannot be started, or do not find each other.
+    #[cfg(feature = "processes")]
+    Processes,
     /// An adapter cannot be started, has ended, hangs, or gives an answer of the wrong form.
     Adapter,
     /// The model panicked, is not deterministic, or cannot be explored, for example because it has no initial
@@ -71,6 +74,8 @@ impl Kind {
             Kind::File => "file",
             #[cfg(feature = "record")]
             Kind::Cluster => "cluster",
+            #[cfg(feature = "processes")]
+            Kind::Processes => "processes",
             Kind::Adapter => "adapter",
             Kind::Model => "model",
             Kind::NotConfirmed => "not-confirmed",

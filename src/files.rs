@@ -207,7 +207,7 @@ pub(crate) fn read_counterexample(path: &Path) -> Result<SavedCounterexample, Fa
     }
 }
 
-fn read_text(path: &Path) -> Result<String, Failure> {
+pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
     let unreadable = |error: std::io::Error| {
         Failure::new(Kind::File, format!("cannot be read: {error}"))
             .hint("expected a file that `check --save` wrote")

@@ -15,7 +15,8 @@
 //! `examples/own_registry.rs` is a small example of such a crate.
 //!
 //! The verbs `bench`, `explore` and `record` are features with the same names, and enabled by default.
-//! Disabling `record` saves a good part of the dependencies.
+//! Disabling `record` saves a good part of the dependencies. The feature `processes` adds searches in several
+//! processes to `check`.
 
 mod args;
 #[cfg(feature = "bench")]

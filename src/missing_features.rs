@@ -49,7 +49,8 @@ fn refuse(verbs: &[(&str, &str, bool)], command: &[OsString]) -> Result<(), Fail
     }
 }
 
-fn failure(what: &str, feature: &str) -> Failure {
+/// Returns the error for a part of the program that needs a feature.
+pub(crate) fn failure(what: &str, feature: &str) -> Failure {
     let message =
         format!("{what} is not in this program: it was built without the feature `{feature}`");
     let hint = format!("build it with `--features {feature}`, or without `--no-default-features`");
@@ -81,12 +82,17 @@ mod tests {
         }
     }
 
-    /// Stands for the tests in `tests/main.rs`, which are compiled only with the features `bench`, `explore`
-    /// and `record`. In other builds, the test runner lists this test as ignored, and so shows that they are
+    /// Stands for the tests in `tests/main.rs`, which are compiled only with the features `bench`, `explore`,
+    /// `processes` and `record`. In other builds, the test runner lists this test as ignored, and so shows that they are
     /// missing.
-    #[cfg(not(all(feature = "bench", feature = "explore", feature = "record")))]
+    #[cfg(not(all(
+        feature = "bench",
+        feature = "explore",
+        feature = "processes",
+        feature = "record"
+    )))]
     #[test]
-    #[ignore = "the tests of the command line need the features bench, explore and record"]
+    #[ignore = "the tests of the command line need the features bench, explore, processes and record"]
     fn tests_of_the_command_line_need_more_features() {}
 
     /// Checks that the engines of stateright are missing in a build without the feature `bench`.

@@ -9,6 +9,10 @@ static LAST_PANIC: Mutex<Option<String>> = Mutex::new(None);
 /// model, and `main` catches all others; both report them as errors.
 pub(crate) fn remember() {
     std::panic::set_hook(Box::new(|info| {
+        // Ignores timely's threads, which report the end of a connection by a panic.
+        if std::thread::current().name().is_some_and(|name| name.starts_with("timely:")) {
+            return;
+        }
         let payload = info.payload();
         let text = payload.downcast_ref::<&str>().copied();
         let text = text.or_else(|| payload.downcast_ref::<String>().map(String::as_str));

@@ -57,6 +57,7 @@ printed! {
     check_your_system_prints_what_it_shows: "docs/check-your-system.md",
     first_protocol_prints_what_it_shows: "docs/first-protocol.md",
     json_prints_what_it_shows: "docs/json.md",
+    large_searches_print_what_they_show: "docs/large-searches.md",
     liveness_prints_what_it_shows: "docs/liveness.md",
     partial_connectivity_prints_what_it_shows: "docs/partial-connectivity.md",
     server_logs_print_what_they_show: "docs/server-logs.md",
@@ -318,6 +319,7 @@ fn every_json_field_is_in_the_reference() {
     for command in [
         &["check", "raft", "--bug", "votes-twice", "--coverage"][..],
         &["check", "raftt"],
+        &["check", "raft", "--max-depth", "1", "--disk", "saved"],
         &["measure", "gossip", "--published", "--runs", "3"],
         &["list"],
         &["validate", &recording],

@@ -17,6 +17,7 @@ mod help_and_completions;
 mod interrupts_and_pipes;
 mod json;
 mod junit;
+mod large_searches;
 mod limits;
 mod measure;
 mod next_steps;

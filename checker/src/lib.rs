@@ -9,9 +9,9 @@
 //! A user of stateright begins with [`Quorate`]: `model.quorate().spawn()` is a
 //! [`stateright::Checker`].
 //!
-//! This crate reads no files and knows no protocol by name. The only thing that it prints is a remark on
-//! stderr, when an assertion of [`Checking`] passes without a complete search. From the operating system, a
-//! search needs only threads, the time, and its own memory.
+//! This crate knows no protocol by name. The only thing that it prints is a remark on stderr, when an assertion of
+//! [`Checking`] passes without a complete search. From the operating system, a search needs only threads, the time,
+//! and its own memory. Only [`search::scale`] uses files.
 
 pub mod fingerprint;
 mod function_per_property;

@@ -4,14 +4,17 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
+use crate::common::at_scale::{Place, WAYS, search_in};
 use crate::common::{
-    Random, assert_engines_agree_on_system, exhaustive, explore_if_small, slow_test_sample,
+    Random, assert_engines_agree_on_system, compare, compare_coverage, exhaustive,
+    explore_if_small, slow_test_sample,
 };
+use checker::search::scale::{ScaleError, search_system_at_scale};
 use checker::system::{
     Cause, Condition, Envelope, Environment, Event, NetworkKind, Pending, Property, Protocol, Step,
     System, SystemState, Together, Transition,
 };
-use checker::{Options, SearchError, Verdict, Watch, search_system};
+use checker::{Limits, Options, SearchError, Verdict, Watch, search_system};
 use stateright::Model;
 use stateright::actor::{Actor, Id, Out, model_timeout};
 
@@ -390,6 +393,60 @@ fn a_wrong_answer_of_is_obsolete_is_an_error_or_changes_no_result() {
     if slow_test_sample::is_everything() {
         assert_eq!((right, wrong, harmless), (632, 344, 80));
     }
+}
+
+/// Runs each search twice if it has a checkpoint: up to a depth, and then to its end. Half of the systems call messages
+/// obsolete, often wrongly, which only the transitions of both runs and of all processes together can show.
+#[test]
+fn checkpoints_disks_and_processes_agree_with_the_oracle_on_random_systems() {
+    let (mut compared, mut refused) = (0, 0);
+    for seed in slow_test_sample::seeds("random systems at scale", 960, 24) {
+        let scenario =
+            if seed % 2 == 0 { Scenario::random(seed) } else { Scenario::with_random_words(seed) };
+        let new = || Arc::new(System::new(scenario.clone()).expect("a system"));
+        let Some(truth) = explore_if_small(&new(), MOST_STATES) else { continue };
+        let (way, directory) =
+            (WAYS[seed as usize / 2 % WAYS.len()], tempfile::tempdir().expect("a directory"));
+        let whole = Options {
+            keep_going: true,
+            coverage: true,
+            threads: 1 + seed as usize % 3,
+            ..Options::default()
+        };
+        let search = |options: &Options| {
+            let of_process = search_in(way, directory.path(), |scale| {
+                let system = new();
+                search_system_at_scale(&system, options, scale, &Watch::new())
+                    .map(|(report, _)| (system, report))
+            });
+            of_process.into_iter().next().expect("a first process")
+        };
+        if way.1 != Place::Memory {
+            let limits = Limits { depth: Some(truth.depth * 2 / 3), ..Limits::default() };
+            drop(search(&Options { limits, ..whole.clone() }));
+        }
+        let (ordinary, what) = (new(), (seed, way));
+        match (search_system(&ordinary, &whole, &Watch::new()), search(&whole)) {
+            (Ok(expected), Ok((system, report))) if expected.complete => {
+                compare(&report, &truth, &what);
+                compare_coverage(&*system, &report, &what);
+                assert_eq!(system.bounds_reached(), ordinary.bounds_reached(), "{what:?}");
+                compared += 1;
+            }
+            (Ok(expected), Ok((_, report))) => {
+                assert!(!report.complete && report.verdict == expected.verdict, "{what:?}")
+            }
+            (Err(expected), Err(ScaleError::Search(error))) => {
+                assert_eq!(error, expected, "{what:?}");
+                refused += 1;
+            }
+            (expected, found) => panic!("{what:?}: {:?}, but {:?}", expected.err(), found.err()),
+        }
+    }
+    assert!(
+        compared >= 10 && (refused >= 20 || !slow_test_sample::is_everything()),
+        "{compared}, {refused}"
+    );
 }
 
 /// Computes the messages in flight after an event, from those before the event and the messages that

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use checker::search::liveness::{GoalInfo, LivenessQuestion};
+use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::search::{Path, Report};
 use checker::system::Environment;
 use checker::{Options, SearchError, Watch};
@@ -17,7 +18,7 @@ use super::protocol_description::{Bug, Excerpt, PropertyInfo};
 use super::replay::{ReplayError, Replayed, compare_script, replay};
 use super::saved_counterexample::{Explained, SCHEMA, SavedCounterexample, SavedStep};
 use super::stepper::Stepper;
-use super::untyped_system::{UntypedSystem, view};
+use super::untyped_system::{Searched, UntypedSystem, view};
 use super::view::{EventView, StateView, WitnessView};
 use super::violation_explanation::witness;
 use super::walk::{AnyWalk, Minimised, Walk, WalkError, minimise};
@@ -99,6 +100,22 @@ pub trait Instance: Send + Sync {
     /// # Errors
     /// The search cannot begin, or the model panicked; see [`SearchError`].
     fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError>;
+    /// Does the work of [`Instance::check`] with a checkpoint, on disk or in several processes; see
+    /// [`search_system_at_scale`](checker::search::scale::search_system_at_scale).
+    ///
+    /// # Errors
+    /// See [`ScaleError`].
+    fn check_at_scale(
+        &self,
+        options: &Options,
+        scale: &Scale<'_>,
+        watch: &Watch,
+    ) -> Result<(CheckReport, ScaleReport), ScaleError> {
+        let _ = (options, scale, watch);
+        Err(ScaleError::Unsupported(
+            "this protocol can only be checked in the memory of one process".to_owned(),
+        ))
+    }
     /// Executes a saved counterexample of this instance, to confirm it.
     ///
     /// # Errors
@@ -215,6 +232,26 @@ pub(super) struct AnyInstance {
     pub(super) without_bug: Box<dyn Fn() -> Option<Box<dyn UntypedSystem>> + Send + Sync>,
 }
 
+impl AnyInstance {
+    /// Converts the result of a search to the report of a check.
+    fn checked(&self, (report, fired): Searched) -> CheckReport {
+        let system = &*self.system;
+        // Reads the names of the reached bounds before the paths are converted below. The conversion executes
+        // the script again, and would add the bounds that only the script reaches.
+        let bounds_reached = system.bounds_reached();
+        let coverage = match report.engine.is_ours() {
+            true => coverage(&system.declared(), system.environment(), fired),
+            false => Vec::new(),
+        };
+        CheckReport {
+            report: report.map(|path| view(system, &path), |event| system.event(&event)),
+            prefix_steps: system.script().len(),
+            bounds_reached,
+            coverage,
+        }
+    }
+}
+
 impl Instance for AnyInstance {
     fn protocol(&self) -> &'static str {
         self.protocol
@@ -265,21 +302,17 @@ impl Instance for AnyInstance {
     }
 
     fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError> {
-        let system = &*self.system;
-        let (report, fired) = system.search(options, watch)?;
-        // Reads the names of the reached bounds before the paths are converted below. The conversion executes
-        // the script again, and would add the bounds that only the script reaches.
-        let bounds_reached = system.bounds_reached();
-        let coverage = match options.engine.is_ours() {
-            true => coverage(&system.declared(), system.environment(), fired),
-            false => Vec::new(),
-        };
-        Ok(CheckReport {
-            report: report.map(|path| view(system, &path), |event| system.event(&event)),
-            prefix_steps: system.script().len(),
-            bounds_reached,
-            coverage,
-        })
+        Ok(self.checked(self.system.search(options, watch)?))
+    }
+
+    fn check_at_scale(
+        &self,
+        options: &Options,
+        scale: &Scale<'_>,
+        watch: &Watch,
+    ) -> Result<(CheckReport, ScaleReport), ScaleError> {
+        let (searched, facts) = self.system.search_at_scale(options, scale, watch)?;
+        Ok((self.checked(searched), facts))
     }
 
     fn replay(&self, saved: &SavedCounterexample) -> Result<Replayed, ReplayError> {

@@ -10,6 +10,7 @@ use checker::fingerprint::{Fingerprint, fingerprint};
 use checker::search::liveness::{
     self, AtRest, FinalNetwork, Lasting, LivenessQuestion, Order, Verdicts,
 };
+use checker::search::scale::{Scale, ScaleError, ScaleReport, search_system_at_scale};
 use checker::search::{Path, Report};
 use checker::system::{
     Course, Envelope, Environment, Event, Names, Place, Protocol, QuestionKeys, Sent, Subject,
@@ -23,7 +24,7 @@ use super::coverage::{Covered, Declared, DeclaredTimer, variant};
 use super::protocol_description::{Describe, PropertyInfo};
 use super::stepper::Stepper;
 use super::table::Table;
-use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
+use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, Searched, UntypedSystem};
 use super::view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView, json,
 };
@@ -190,6 +191,12 @@ impl<D: Describe> TypedSystem<D> {
             Subject::Actor | Subject::Round(..) => {}
         }
         covered
+    }
+
+    /// Hides the types in the report of a search.
+    fn searched(&self, mut report: Report<StateOf<D>, EventOf<D>>) -> Searched {
+        let kinds = self.kinds(std::mem::take(&mut report.coverage));
+        (report.map(any_path::<D>, any_event::<D>), kinds)
     }
 
     /// Adds up how often each kind of event fired.
@@ -362,14 +369,18 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
         self.kinds(steps.map(|(event, _)| (event, 1)).collect())
     }
 
-    fn search(
+    fn search(&self, options: &Options, watch: &Watch) -> Result<Searched, SearchError> {
+        Ok(self.searched(checker::search_system(&self.system, options, watch)?))
+    }
+
+    fn search_at_scale(
         &self,
         options: &Options,
+        scale: &Scale<'_>,
         watch: &Watch,
-    ) -> Result<(Report<AnyState, AnyEvent>, Vec<Covered>), SearchError> {
-        let mut report = checker::search_system(&self.system, options, watch)?;
-        let kinds = self.kinds(std::mem::take(&mut report.coverage));
-        Ok((report.map(any_path::<D>, any_event::<D>), kinds))
+    ) -> Result<(Searched, ScaleReport), ScaleError> {
+        let (report, facts) = search_system_at_scale(&self.system, options, scale, watch)?;
+        Ok((self.searched(report), facts))
     }
 
     fn stepper(&self) -> &dyn Stepper {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use checker::fingerprint::Fingerprint;
 use checker::search::liveness::{AtRest, FinalNetwork, Lasting, LivenessQuestion, Order, Verdicts};
+use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::search::{Path, Report};
 use checker::system::Environment;
 use checker::{Options, SearchError, Watch};
@@ -97,11 +98,14 @@ pub(super) trait UntypedSystem: Send + Sync {
     /// Returns the kinds of events in the scope's script, each with the number of times that it happens there.
     fn scripted(&self) -> Vec<Covered>;
     /// Explores the system. Returns the report, and how often each kind of event fired.
-    fn search(
+    fn search(&self, options: &Options, watch: &Watch) -> Result<Searched, SearchError>;
+    /// Explores the system like [`UntypedSystem::search`], with a checkpoint, on disk or in several processes.
+    fn search_at_scale(
         &self,
         options: &Options,
+        scale: &Scale<'_>,
         watch: &Watch,
-    ) -> Result<(Report<AnyState, AnyEvent>, Vec<Covered>), SearchError>;
+    ) -> Result<(Searched, ScaleReport), ScaleError>;
     /// Returns the interface that executes the system one handler at a time.
     fn stepper(&self) -> &dyn Stepper;
     /// Counts the distinct states by plain exploration; see [`Instance::oracle`](super::Instance::oracle).
@@ -154,3 +158,6 @@ pub(super) fn view(system: &dyn UntypedSystem, found: &AnyPath) -> Path<StateVie
     }
     Path { initial: system.show(&script.initial), steps }
 }
+
+/// Report of a search, and how often each kind of event fired.
+pub(super) type Searched = (Report<AnyState, AnyEvent>, Vec<Covered>);

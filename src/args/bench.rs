@@ -6,7 +6,7 @@ use std::time::Duration;
 use checker::Engine;
 use clap::Args;
 
-use super::{Format, engine_help, parse_positive, parse_size, parse_threads};
+use super::{Format, engine_help, parse_bound, parse_positive, parse_size, parse_threads};
 
 #[derive(Debug, Args)]
 pub(crate) struct BenchArgs {
@@ -33,10 +33,21 @@ pub(crate) struct BenchArgs {
     /// The scope of the protocol [default: `default`]
     #[arg(long, value_name = "SCOPE")]
     pub(crate) scope: Option<String>,
+    /// Check the protocol in memory, with a checkpoint, on disk with a tenth of the memory (or with --memory-limit),
+    /// and in two processes, and compare these ways
+    #[arg(long, requires = "protocol", conflicts_with = "threads")]
+    pub(crate) scale: bool,
+    /// With --scale, change one bound of the scope; can be repeated
+    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, requires = "scale")]
+    pub(crate) set: Vec<(String, String)>,
+    /// With --scale, explore every state
+    #[arg(long, requires = "scale")]
+    pub(crate) no_symmetry: bool,
     /// Worker threads of each engine [default: one per core]
     #[arg(long, value_name = "N", value_parser = parse_threads)]
     pub(crate) threads: Option<usize>,
-    /// Number of runs of each engine or judge; the results are the medians of these runs [default: 5]
+    /// Number of runs of each engine or judge; the results are the medians of these runs [default: 5, or 3 with
+    /// --scale]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) runs: Option<u32>,
     /// Print text for people, or JSON for programs

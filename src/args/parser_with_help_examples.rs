@@ -101,6 +101,7 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
             name.to_owned(),
             format!("{name} --set {set} --time-limit 60s"),
             format!("{name} --bug {bug} --save counterexample.json"),
+            format!("{name} --disk states --memory-limit 1GiB"),
         ],
         "measure" => {
             let measured = registry.iter().find(|protocol| !protocol.experiments().is_empty());

@@ -4,7 +4,7 @@
 //! Each run is a separate process (`process.rs`). The competitors, which are the engines or the judges, take
 //! turns, so that a disturbance of the machine slows all of them down. The process runs `check`, or one of two
 //! hidden verbs: `workload_process.rs` explores a model, and `judge_process.rs` judges histories. `statistics.rs`
-//! computes medians and ratios, and `output/` prints them.
+//! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one check.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `bench/comparisons/`, which does not
@@ -13,6 +13,7 @@
 pub(crate) mod judge_process;
 mod output;
 mod process;
+mod scale;
 mod statistics;
 mod tasks;
 pub(crate) mod workload_process;
@@ -43,6 +44,9 @@ struct Measured {
 const DEFAULT_RUNS: u32 = 5;
 
 pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> {
+    if let (true, Some(protocol)) = (args.scale, &args.protocol) {
+        return scale::run(context, args, protocol);
+    }
     let tasks = tasks::tasks(context, args)?;
     let runs = args.runs.unwrap_or(if args.quick { 1 } else { DEFAULT_RUNS });
     let interrupted = interrupt::flag()?;

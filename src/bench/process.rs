@@ -140,13 +140,13 @@ fn run_judge(
     })
 }
 
-fn number(report: &Value, field: &str) -> Result<f64, NoMeasurement> {
+pub(super) fn number(report: &Value, field: &str) -> Result<f64, NoMeasurement> {
     let number = report[field].as_f64();
     number.ok_or_else(|| NoMeasurement::Failed(format!("the report has no field `{field}`")))
 }
 
 /// Runs this program with these arguments, and returns the JSON report that it prints.
-fn run_for_report(
+pub(super) fn run_for_report(
     subject: &[String],
     more: &[&str],
     interrupted: &AtomicBool,

@@ -213,6 +213,7 @@ impl Explored {
             shown: self.checked.report.counterexample(),
             saved: self.saved.as_ref(),
             replay: None,
+            scale: None,
         }
     }
 }

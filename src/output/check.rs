@@ -11,7 +11,7 @@ use super::formatting::{
     BAD, DIM, GOOD, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability,
     seconds, shell_word, thousands, width,
 };
-use super::next_steps;
+use super::{check_scale, next_steps};
 use crate::memory;
 
 type Report = PropertyReport<StateView, EventView>;
@@ -150,7 +150,9 @@ pub(super) fn end_reason(run: &CheckRun<'_>) -> String {
     match run.checked.report.cut {
         Some(Cut::Interrupt) => "interrupted".to_owned(),
         Some(limit) => format!("--{limit} was reached"),
-        None => "the search ended".to_owned(),
+        None => check_scale::accident(run)
+            .map_or("the search ended", check_scale::end_reason)
+            .to_owned(),
     }
 }
 
@@ -272,6 +274,7 @@ fn cost(run: &CheckRun<'_>) -> String {
                 probability(report.collision_probability)
             ),
         },
+        check_scale::cost(run),
     ]
     .concat()
 }
@@ -285,7 +288,7 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
             let explored = "Every state that this scope can reach was explored.".to_owned();
             [explored].into_iter().chain(out_of_reach(run)).chain([bounds_reached(run)]).collect()
         }
-        Verdict::Violated if report.cut.is_some() => {
+        Verdict::Violated if report.cut.is_some() || check_scale::accident(run).is_some() => {
             vec![format!(
                 "The violation is certain. After it, the search continued, but ended early ({}), so \
                  other properties may be undecided.",
@@ -428,9 +431,14 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
         );
     }
     sentences.push(match report.cut {
-        None => "Random walks can find a violation, but never show that there is none: choose \
+        None => check_scale::accident(run).map_or_else(
+            || {
+                "Random walks can find a violation, but never show that there is none: choose \
                  another --engine for that."
-            .to_owned(),
+                    .to_owned()
+            },
+            check_scale::advice,
+        ),
         Some(_) if report.engine.is_random() => {
             "Random walks can find a violation, but never show that there is none: choose another \
                  --engine for that."
@@ -444,5 +452,11 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
             format!("Raise --{limit}, or choose a smaller --scope or smaller bounds with --set.")
         }
     });
+    let may_use_disk =
+        report.engine == Engine::Quorate && run.args.scale.disk.is_none() && !run.args.exact;
+    if report.cut == Some(Cut::Memory) && may_use_disk {
+        sentences.push("With `--disk DIR`, the visited states take no memory.".to_owned());
+    }
+    sentences.extend(check_scale::continuation(run));
     sentences
 }

@@ -1,6 +1,7 @@
 //! A completed check with everything that its output needs.
 
 use checker::search::liveness::Outlook;
+use checker::search::scale::ScaleReport;
 use checker::search::{Path, PropertyReport, PropertyVerdict};
 use checker::{Options, Verdict};
 use models::registry::{
@@ -28,6 +29,8 @@ pub(crate) struct CheckRun<'a> {
     pub(crate) liveness: Option<&'a NetworkRun>,
     pub(crate) total_seconds: f64,
     pub(crate) peak_memory: u64,
+    /// Facts about the checkpoint, the disk and the processes; `None` if the check has none of them.
+    pub(crate) scale: Option<&'a ScaleReport>,
     /// Name of a property, and the path to show for it: the counterexample of the first violated property, or
     /// the example that the user asked for.
     pub(crate) shown: Option<(&'static str, &'a Path<StateView, EventView>)>,

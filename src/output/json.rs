@@ -13,6 +13,7 @@ use models::registry::{
 use serde::Serialize;
 
 use super::check_result_data::{CheckRun, ImpossibleScope};
+use super::check_scale::{self, ScaleJson};
 pub(crate) use super::json_text::{Pairs, text};
 use super::liveness::json::{Liveness, liveness};
 use crate::error::Failure;
@@ -57,6 +58,9 @@ struct Check<'a> {
     /// Absent without `--network`, and if the search has not shown that the scope is safe.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness: Option<Liveness<'a>>,
+    /// Absent without a checkpoint, a disk and further processes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scale: Option<ScaleJson<'a>>,
 }
 
 #[derive(Serialize)]
@@ -145,6 +149,7 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         memory_limit_bytes: memory::limit(run.args.memory_limit),
         collision_probability: report.collision_probability,
         exact: report.exact,
+        scale: check_scale::json(run),
         bounds_reached: &run.checked.bounds_reached,
         coverage: run.args.coverage.then_some(&*run.checked.coverage),
         counterexample: explained.clone().filter(|_| is_counterexample),

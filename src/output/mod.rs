@@ -3,6 +3,7 @@
 
 pub(crate) mod check;
 pub(crate) mod check_result_data;
+mod check_scale;
 pub(crate) mod check_scope_all;
 pub(crate) mod compare;
 pub(crate) mod contradiction_explanation;

@@ -64,6 +64,8 @@ static DIFFERENT: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
             r"[\d.]+ s for safety, [\d.]+ s for liveness, [\d.]+ [KMG]iB",
             "TIME for safety, TIME for liveness, MEMORY",
         ),
+        // The numbers of components, and therefore the sizes of compressed rows, depend on the timing of threads.
+        (r"[\d.]+ ([KMG]i)?B on disk, [\d.]+ bytes", "SIZE on disk, BYTES"),
         (r"verdicts in [\d.]+ s", "verdicts in TIME"),
         (r"(?m)^  took        \d+\.\d+ s$", "  took        TIME"),
         (r"\b\d+\.\d+ s, peak memory [\d.]+ [KMG]iB", "TIME, peak memory MEMORY"),

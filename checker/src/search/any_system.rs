@@ -7,8 +7,10 @@ use std::sync::Arc;
 use stateright::{Expectation, Model, Property};
 
 use super::interned::{Machine, SystemMachine};
+use super::report::Report;
 use super::untyped_values::{Complete, Part};
 use crate::function_per_property::function_per_property;
+use crate::path::Path;
 use crate::system::{Event, Protocol, System, SystemState};
 
 /// Interface to an actor system that hides the system's types, so that the engines are compiled only once.
@@ -66,6 +68,19 @@ impl<P: Protocol> AnySystem for System<P> {
     fn is_like(&self, one: &Part, other: &Part) -> bool {
         one.get::<Event<P::Actor>>().is_like(other.get())
     }
+}
+
+/// Restores the types of the states and events in the report on a system of this protocol.
+pub(super) fn typed_report<P: Protocol>(
+    report: Report<Complete, Part>,
+) -> Report<SystemState<P>, Event<P::Actor>> {
+    let event = |part: Part| part.get::<Event<P::Actor>>().clone();
+    let state = |Complete(part): Complete| part.get::<SystemState<P>>().clone();
+    let path = |path: Path<Complete, Part>| Path {
+        initial: state(path.initial),
+        steps: path.steps.into_iter().map(|(taken, after)| (event(taken), state(after))).collect(),
+    };
+    report.map(path, event)
 }
 
 /// An actor system whose types are hidden, as a model of stateright.

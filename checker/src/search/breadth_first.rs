@@ -19,14 +19,15 @@ use super::visited::{Key, Seen, Visited, preferred};
 use super::watch::Watch;
 use super::{Findings, SearchError, guarded, verify};
 
-struct Search<'a, S: Space> {
+/// A breadth-first search, with its visited states and its threads.
+pub(super) struct Search<'a, S: Space> {
     space: &'a S,
     plan: &'a Plan,
     watch: &'a Watch,
-    visited: Seen,
+    pub(super) visited: Seen,
     /// Thread pool that all levels use. If each level started new threads, the operating system might place them
     /// on a processor core that is already busy. `None` for a search on one thread.
-    pool: Option<ThreadPool>,
+    pub(super) pool: Option<ThreadPool>,
 }
 
 /// States at one depth that wait for their expansion.
@@ -152,7 +153,7 @@ fn explore_from<'a, S: Space>(
 }
 
 impl<'a, S: Space> Search<'a, S> {
-    fn new(space: &'a S, visited: Seen, plan: &'a Plan, watch: &'a Watch) -> Self {
+    pub(super) fn new(space: &'a S, visited: Seen, plan: &'a Plan, watch: &'a Watch) -> Self {
         // Creates the thread pool. If the operating system provides no more threads, there is no pool, and the
         // search uses only the current thread.
         let pool = || ThreadPoolBuilder::new().num_threads(plan.threads).build().ok();
@@ -161,13 +162,13 @@ impl<'a, S: Space> Search<'a, S> {
     }
 
     /// Creates the caches and scratch space of each thread.
-    fn workers(&self) -> Result<Vec<Mutex<S::Worker<'a>>>, SearchError> {
+    pub(super) fn workers(&self) -> Result<Vec<Mutex<S::Worker<'a>>>, SearchError> {
         let threads = 0..self.plan.threads.max(1);
         guarded(|| threads.map(|_| Mutex::new(self.space.worker())).collect())
     }
 
     /// Returns the initial states, with the properties that they show.
-    fn begin(&self, worker: &mut S::Worker<'a>) -> Level<S::Chunk> {
+    pub(super) fn begin(&self, worker: &mut S::Worker<'a>) -> Level<S::Chunk> {
         let wanted = self.plan.judged_at(0);
         let limits = &self.plan.limits;
         let mut sink = Sink::new(&self.visited, self.watch, limits, 0, &wanted);
@@ -177,7 +178,7 @@ impl<'a, S: Space> Search<'a, S> {
     }
 
     /// Expands a level on all threads, and returns the next level.
-    fn level(
+    pub(super) fn level(
         &self,
         level: u32,
         frontier: Frontier<S::Chunk>,
@@ -229,14 +230,14 @@ impl<'a, S: Space> Search<'a, S> {
 }
 
 /// States of a level, grouped by the thread that found them.
-struct Frontier<C>(Vec<Vec<C>>);
+pub(super) struct Frontier<C>(pub(super) Vec<Vec<C>>);
 
 impl<C: Chunk> Frontier<C> {
     fn chunks(&self) -> usize {
         self.0.iter().map(Vec::len).sum()
     }
 
-    fn states(&self) -> usize {
+    pub(super) fn states(&self) -> usize {
         self.0.iter().flatten().map(Chunk::len).sum()
     }
 }
@@ -264,7 +265,7 @@ impl<C> Shared<C> {
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -26,6 +26,7 @@ mod random_walk;
 mod recomputed_states;
 mod report;
 mod resident_memory;
+pub mod scale;
 mod size_estimate;
 mod space;
 #[cfg(feature = "stateright-engines")]
@@ -61,7 +62,7 @@ pub use watch::{Progress, Watch};
 pub use crate::path::Path;
 
 pub(crate) use self::actor_models::search_actors_as;
-use self::any_system::{AnyModel, AnySystem};
+use self::any_system::{AnyModel, AnySystem, typed_report};
 use self::finish_condition::Plan;
 use self::interned::{Interned, Machine};
 use self::space::Space;
@@ -284,14 +285,7 @@ pub fn search_system<P: Protocol>(
     options: &Options,
     watch: &Watch,
 ) -> Result<Report<SystemState<P>, Event<P::Actor>>, SearchError> {
-    let report = search_any(Arc::clone(system) as Arc<dyn AnySystem>, options, watch)?;
-    let event = |part: Part| part.get::<Event<P::Actor>>().clone();
-    let state = |Complete(part): Complete| part.get::<SystemState<P>>().clone();
-    let path = |path: Path<Complete, Part>| Path {
-        initial: state(path.initial),
-        steps: path.steps.into_iter().map(|(taken, after)| (event(taken), state(after))).collect(),
-    };
-    Ok(report.map(path, event))
+    search_any(Arc::clone(system) as Arc<dyn AnySystem>, options, watch).map(typed_report::<P>)
 }
 
 /// Explores a system whose types are hidden, so that the engines are compiled once with this crate,

@@ -40,7 +40,8 @@ pub struct Progress {
     pub table_bytes: u64,
 }
 
-const CUTS: [Cut; 5] = [Cut::States, Cut::Depth, Cut::Time, Cut::Memory, Cut::Interrupt];
+/// All reasons to stop. A watch stores the index of its reason, plus one.
+pub(super) const CUTS: [Cut; 5] = [Cut::States, Cut::Depth, Cut::Time, Cut::Memory, Cut::Interrupt];
 
 impl Watch {
     /// Creates a watch whose counters are zero.

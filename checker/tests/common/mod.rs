@@ -2,6 +2,7 @@
 //! report with the oracle, which is a simple and slow search.
 
 pub mod actor_oracle;
+pub mod at_scale;
 pub mod expected_panics;
 pub mod left_out;
 pub mod plain_liveness;

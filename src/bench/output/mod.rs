@@ -113,7 +113,7 @@ fn stateright_remark(program: &str, comparison: &Comparison) -> String {
 }
 
 /// Returns the reason why an engine or a judge was not measured, for the row of the table.
-fn reason(missing: &NoMeasurement) -> String {
+pub(super) fn reason(missing: &NoMeasurement) -> String {
     match missing {
         NoMeasurement::Interrupted => "interrupted".to_owned(),
         NoMeasurement::Failed(error) => format!("no figures: {error}"),
@@ -162,7 +162,7 @@ fn short(time: f64) -> String {
     if time < 1.0 { format!("{:.2} ms", time * 1e3) } else { seconds(time) }
 }
 
-fn spread(spread: Option<Spread>, show: impl Fn(f64) -> String) -> String {
+pub(super) fn spread(spread: Option<Spread>, show: impl Fn(f64) -> String) -> String {
     let Some(Spread { median, least, most }) = spread else { return "-".to_owned() };
     let (median, least, most) = (show(median), show(least), show(most));
     if least == most { median } else { format!("{median} ({least}-{most})") }
@@ -207,7 +207,7 @@ struct EngineJson<'a> {
 }
 
 #[derive(Serialize)]
-struct SpreadJson {
+pub(super) struct SpreadJson {
     median: f64,
     least: f64,
     most: f64,
@@ -273,7 +273,7 @@ fn runs(row: &Row) -> Vec<RunJson> {
     row.runs.iter().map(run).collect()
 }
 
-fn error(missing: &NoMeasurement) -> String {
+pub(super) fn error(missing: &NoMeasurement) -> String {
     match missing {
         NoMeasurement::Failed(error) => error.clone(),
         other => reason(other),

@@ -5,6 +5,8 @@
 //! and not for each system. The search caches the results of the methods by their arguments, so all methods must be
 //! pure functions.
 
+use serde::{Deserialize, Serialize};
+
 use crate::fingerprint::Fingerprint;
 use crate::search::untyped_values::{Opaque, Part};
 use crate::system::Fate;
@@ -25,7 +27,7 @@ pub(in crate::search) enum Discipline {
 }
 
 /// Input to an actor.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(in crate::search) enum Input<E> {
     /// A message is delivered.
     Message(E),
@@ -253,6 +255,17 @@ pub(in crate::search) trait Machine: Sync {
     /// a delivery does not change them.
     fn counters_after_delivery(&self, counters: &Part, of: &Part) -> Option<Part>;
 
+    /// Writes the counters of limited events (such as crashes) as bytes, for a checkpoint.
+    fn counters_to_bytes(&self, counters: &Part) -> Vec<u8> {
+        let _ = counters;
+        unreachable!("a search of this system has no checkpoints")
+    }
+    /// Reads what [`Machine::counters_to_bytes`] has written. Returns `None` for other bytes.
+    fn counters_from_bytes(&self, bytes: &[u8]) -> Option<Part> {
+        let _ = bytes;
+        None
+    }
+
     /// Whether a message closes the connection over which it is sent. Called only for ordered links.
     fn closes(&self, envelope: &Part) -> bool {
         let _ = envelope;
@@ -296,6 +309,10 @@ pub(in crate::search) trait Machine: Sync {
     /// Reports that a bound has excluded some behaviour.
     fn note(&self, bound: &'static str) {
         let _ = bound;
+    }
+    /// Returns the names of all bounds that were reported with [`Machine::note`].
+    fn noted(&self) -> Vec<&'static str> {
+        Vec::new()
     }
     /// Returns the name of the bound on duplicated messages, unless it has been reported as reached already.
     fn unnoted_duplicates(&self) -> Option<&'static str> {

@@ -70,7 +70,7 @@ impl Worker<'_> {
     /// Computes the hashes of a component of a state (such as a local state or a message) under all renamings of
     /// interchangeable actors, unless this thread already has them.
     #[inline]
-    fn ensure(&mut self, kind: Kind, number: Number) {
+    pub(super) fn ensure(&mut self, kind: Kind, number: Number) {
         if !self.images.knows(kind, number) {
             self.learn_images(kind, number);
         }

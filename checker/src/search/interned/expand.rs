@@ -20,7 +20,7 @@ use crate::search::space::{Chunk as _, Sink};
 use crate::search::visited::{self, Key, Offer, Offers, Packing, PrefetchLock, place, share, sum};
 
 /// Number of states that are expanded together, so that their memory accesses overlap.
-const TOGETHER: usize = 64;
+pub(super) const TOGETHER: usize = 64;
 
 impl Worker<'_> {
     /// Computes all successors of the states in `rows`, and passes them to the sink, which finds out which of them are
@@ -267,7 +267,7 @@ impl Worker<'_> {
     }
 
     #[inline]
-    fn offered(&self, step: Move, place: u64) -> Offer {
+    pub(super) fn offered(&self, step: Move, place: u64) -> Offer {
         let acting = match step.kind {
             _ if !self.is_seen => UNSEEN,
             Kind::Round => SEVERAL,
@@ -366,7 +366,7 @@ impl Worker<'_> {
 
     /// Evaluates those properties of a new state that can have another result than in its parent, and reports each
     /// `always` that is violated and each `sometimes` that is satisfied.
-    fn judge_new(
+    pub(super) fn judge_new(
         &mut self,
         row: &[Number],
         state: Offer,

@@ -51,7 +51,7 @@ impl Rows {
     }
 
     /// Appends a range of the rows to `to`, as plain numbers.
-    pub(super) fn read(&self, rows: std::ops::Range<usize>, to: &mut Vec<Number>) {
+    pub(in crate::search) fn read(&self, rows: std::ops::Range<usize>, to: &mut Vec<Number>) {
         let Some(Written { packing, words }) = &self.written else {
             let width = self.numbers.len() / self.count.max(1);
             to.extend_from_slice(&self.numbers[rows.start * width..rows.end * width]);

@@ -38,9 +38,12 @@ impl Generations {
     /// Doubles the array. `copy` transfers the old words into the new array, which is all zeros. Only one
     /// thread at a time may call this.
     pub(super) fn grow(&self, copy: impl FnOnce(&[AtomicU64], &[AtomicU64])) {
-        let before = self.newest();
-        let after = zeros(2 * before.len());
-        copy(before, &after);
+        self.replace(zeros(2 * self.newest().len()), copy);
+    }
+
+    /// Makes `after` the newest array, after `copy` has transferred the old words into it.
+    fn replace(&self, after: Box<[AtomicU64]>, copy: impl FnOnce(&[AtomicU64], &[AtomicU64])) {
+        copy(self.newest(), &after);
         let next = self.newest.load(Relaxed) + 1;
         self.all[next].get_or_init(|| after);
         self.newest.store(next, Release);
@@ -49,21 +52,50 @@ impl Generations {
 
 /// A list of words that grows on demand. Words that were never set are zero.
 #[derive(Default)]
-pub(super) struct GrowingList(Generations);
+pub(super) struct GrowingList {
+    words: Generations,
+    /// Whether the list grows in large steps; see [`GrowingList::save_memory`].
+    leaps: bool,
+}
+
+/// Returns a much longer array of zeros for a large list of this length, or `None` if the list should only double. An
+/// array of 64 MiB or more comes straight from the operating system, and takes memory only where it is written.
+#[cfg(not(all(test, interleavings)))]
+fn leap(length: usize) -> Option<Box<[AtomicU64]>> {
+    let longer = match length.ilog2() {
+        14..23 => 1 << 23,
+        23..27 => 1 << 27,
+        _ => return None,
+    };
+    <[AtomicU64] as zerocopy::FromZeros>::new_box_zeroed_with_elems(longer).ok()
+}
+
+#[cfg(all(test, interleavings))]
+fn leap(_: usize) -> Option<Box<[AtomicU64]>> {
+    None
+}
 
 impl GrowingList {
+    /// Makes the list take address space instead of memory. A list that doubles takes about three times the memory of
+    /// its words, because its old copies stay allocated.
+    pub(super) fn save_memory(&mut self) {
+        self.leaps = true;
+    }
+
     pub(super) fn view(&self) -> ListView<'_> {
         ListView { list: self, known: self.newest() }
     }
 
     fn newest(&self) -> &[AtomicU64] {
-        self.0.newest()
+        self.words.newest()
     }
 
     /// Sets a word. Only one thread at a time may call this, so the caller must hold a lock.
     pub(super) fn set(&self, index: usize, word: u64) {
         while index >= self.newest().len() {
-            self.0.grow(|before, after| {
+            let length = self.newest().len();
+            let longer = if self.leaps { leap(length) } else { None };
+            self.words.replace(longer.unwrap_or_else(|| zeros(2 * length)), |before, after| {
                 after
                     .iter()
                     .zip(before)
@@ -179,6 +211,11 @@ pub(super) struct Spans {
 }
 
 impl Spans {
+    /// See [`GrowingList::save_memory`].
+    pub(super) fn save_memory(&mut self) {
+        self.words.save_memory();
+    }
+
     pub(super) fn add(&self, words: &[u64]) -> Span {
         assert!(
             words.len() < 1 << LENGTH_BITS,

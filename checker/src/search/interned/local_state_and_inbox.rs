@@ -5,6 +5,7 @@
 //! actor's node and the messages sent to it. A state is therefore a row of nodes, and an event costs one
 //! table look-up for each node that it changes.
 
+use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::Interned;
@@ -91,7 +92,7 @@ pub(super) struct Nodes {
 pub(super) type Fates = Table<(Number, Number), Option<Fate>>;
 
 /// A message that was removed as obsolete, and the local states of its receiver and sender at that time.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Dropped {
     pub(super) message: Number,
     /// Local state of the receiver when the message was removed.
@@ -111,6 +112,10 @@ struct Description {
 }
 
 impl Nodes {
+    pub(super) fn len(&self) -> usize {
+        self.contents.len()
+    }
+
     /// Returns the content of the node with this number: the component number of the actor's local state, followed by
     /// those of the messages in flight to the actor.
     #[inline]

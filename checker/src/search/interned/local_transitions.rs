@@ -217,6 +217,7 @@ impl Interned<'_> {
         let after =
             recorded.map_or(number, |after| self.number_of_history(after, Some((number, outcome))));
         self.note_record(Record { before: number, outcome, after });
+        self.note_recipe(Record { before: number, outcome, after });
         after
     }
 

@@ -14,13 +14,16 @@
 
 mod actor_system_interface;
 mod atomic_rounds;
+mod candidate_successors;
 mod canonical_key;
 mod changed_fields;
 mod component_index;
 mod component_table;
 mod debug_text;
+mod definitions;
 mod equal_components;
 mod event_codes;
+mod event_counts;
 mod exact_rows;
 mod expand;
 mod frontier_rows;
@@ -40,6 +43,7 @@ mod question_edges;
 mod quorate_actor_system;
 mod reachable_components;
 mod retrace;
+mod saved_rows;
 mod shared_tables;
 mod stateright_actor_system;
 mod stateright_network;
@@ -57,17 +61,16 @@ use smallvec::SmallVec;
 
 use self::actor_system_interface::{Discipline, Event, Input, Number, Parts, Shape};
 use self::component_table::Table;
-use self::equal_components::Twins;
+use self::equal_components::{Record, Twins};
 use self::event_codes::{Beginning, MOST_SLOTS, is_beginning};
 use self::exact_rows::ExactRows;
-use self::frontier_rows::Rows;
 use self::growing_list::Spans;
 use self::local_state_and_inbox::{IS_BEYOND, Inbox};
 use self::local_transitions::NONE;
 use self::property_bitsets::{Readers, Set};
 use self::shared_tables::Tables;
 use self::symmetry::Symmetry;
-use self::worker::{Kind, Move, Worker};
+use self::worker::{Kind, Move};
 use super::finish_condition::Plan;
 use super::options::{Engine, Options};
 use super::path::Trail;
@@ -76,12 +79,16 @@ use super::untyped_values::{Opaque, Part};
 use super::visited::{self, Key, Offer, Offers, RowSet, Seen, Visited, key_of, place, sum};
 
 pub(super) use self::actor_system_interface::Machine;
+pub(super) use self::definitions::{Definitions, Exported, Translation};
+pub(super) use self::event_counts::EventCounts;
+pub(super) use self::frontier_rows::Rows;
 pub(super) use self::local_states::{Collector, LocalStates};
 pub(super) use self::question_edges::{Ask, GraphBuilder};
 pub(super) use self::quorate_actor_system::SystemMachine;
 pub(super) use self::stateright_actor_system::ActorModelMachine;
 pub use self::stateright_actor_system::SharedActor;
 pub(super) use self::what_properties_read::{Reading, is_tester};
+pub(super) use self::worker::Worker;
 
 /// The state space of an actor system. Each state is a row of numbers, one for each of its components: each actor's
 /// local state with the messages in flight to it, the history, and the counters of limited events.
@@ -128,6 +135,9 @@ pub(in crate::search) struct Interned<'m> {
     may_be_endless: bool,
     /// Collects the local states of all expanded states, if the search runs only to find them.
     collector: Option<Collector<'m>>,
+    /// Steps from one history to the next, in an order in which they can be executed again. `None` unless the
+    /// search exports its [`Definitions`].
+    recipes: Option<boxcar::Vec<Record>>,
 }
 
 impl<'m> Interned<'m> {
@@ -159,6 +169,7 @@ impl<'m> Interned<'m> {
             twins: Twins::default(),
             may_be_endless: !plan.exact && !plan.is_bounded(),
             collector: None,
+            recipes: None,
             shape,
         })
     }
@@ -168,9 +179,21 @@ impl<'m> Interned<'m> {
         Interned { collector: Some(collector), ..self }
     }
 
+    /// Makes a breadth-first search keep what it needs to export its [`Definitions`]. With `by_fingerprints`, the
+    /// search identifies each state by a key, also without symmetry reduction, and its largest tables take
+    /// less memory.
+    pub(super) fn exporting(mut self, by_fingerprints: bool) -> Self {
+        if by_fingerprints {
+            self.arrivals.save_memory();
+            self.tables.nodes.iter_mut().for_each(|nodes| nodes.info.save_memory());
+        }
+        let is_by_rows = self.is_by_rows && !by_fingerprints;
+        Interned { recipes: Some(boxcar::Vec::new()), is_by_rows, ..self }
+    }
+
     /// Number of columns in a row: a node for each actor, one node for the messages to receivers outside the system,
     /// the history, and the counters of limited events.
-    fn width(&self) -> usize {
+    pub(super) fn width(&self) -> usize {
         self.shape.slots + 3
     }
 
@@ -191,6 +214,33 @@ impl<'m> Interned<'m> {
             .collect();
         row.extend([self.number_of_history(parts.history, None), tables.counters(parts.counters)]);
         row
+    }
+
+    /// Converts an initial state into a row, and notes whether the state exceeds a bound on local states.
+    fn encode_initial(&self, worker: &mut Worker<'_>, state: &Opaque) -> Vec<Number> {
+        let row = self.encode(state);
+        if (0..self.shape.slots).any(|slot| worker.facts(slot, row[slot]) & IS_BEYOND != 0) {
+            self.asks_all.store(true, Relaxed);
+        }
+        row
+    }
+
+    /// Stores the components of the initial states, for a search that may restore its first level.
+    pub(super) fn number_initial_states(&self, worker: &mut Worker<'_>) {
+        self.machine.initial().iter().for_each(|state| drop(self.encode_initial(worker, state)));
+    }
+
+    /// Returns the names of the bounds that have prevented an event.
+    pub(super) fn noted_bounds(&self) -> Vec<String> {
+        self.machine.noted().into_iter().map(str::to_owned).collect()
+    }
+
+    /// Reports that a bound has prevented an event in an earlier run or in another process.
+    pub(super) fn note_bound(&self, bound: &str) {
+        if !self.machine.noted().contains(&bound) {
+            // Leaks the name, because reports have static names. A system has only a few bounds.
+            self.machine.note(bound.to_owned().leak());
+        }
     }
 
     /// Rebuilds the whole state that a row stands for.
@@ -271,11 +321,7 @@ impl Space for Interned<'_> {
             if self.shape.has_boundary && !self.machine.is_within(&state) {
                 continue;
             }
-            let row = self.encode(&state);
-            let slots = 0..self.shape.slots;
-            if slots.into_iter().any(|slot| worker.facts(slot, row[slot]) & IS_BEYOND != 0) {
-                self.asks_all.store(true, Relaxed);
-            }
+            let row = self.encode_initial(worker, &state);
             worker.begin(&row, index as u32, sink);
         }
     }

@@ -351,6 +351,18 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
         None
     }
 
+    fn counters_to_bytes(&self, counters: &Part) -> Vec<u8> {
+        let Spent { crashes, restarts, losses, duplicates, commands, timers } = counters.get();
+        [&[*crashes, *restarts, *losses, *duplicates, *commands], &timers[..]].concat()
+    }
+
+    fn counters_from_bytes(&self, bytes: &[u8]) -> Option<Part> {
+        let (&[crashes, restarts, losses, duplicates, commands], timers) =
+            bytes.split_first_chunk()?;
+        let timers = timers.to_vec();
+        Some(Part::new(Spent { crashes, restarts, losses, duplicates, commands, timers }))
+    }
+
     fn fate(&self, envelope: &Part, receiver: &Part) -> Option<Fate> {
         // Keeps a message to a crashed actor, because the actor may restart and then react to the message.
         let Some(receiver) = Self::running(receiver) else { return Some(Fate::Lives) };
@@ -393,6 +405,10 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
 
     fn note(&self, bound: &'static str) {
         self.system.note(bound);
+    }
+
+    fn noted(&self) -> Vec<&'static str> {
+        self.system.bounds_reached()
     }
 
     fn unnoted_duplicates(&self) -> Option<&'static str> {

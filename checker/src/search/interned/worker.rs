@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 
 use super::Interned;
 use super::actor_system_interface::{Machine, Number, Rules};
+use super::equal_components::Record;
 use super::growing_list::ListView;
 use super::local_state_and_inbox::{ABOVE, FACTS, HASH, INFO};
 use super::local_transitions::NONE;
@@ -443,6 +444,9 @@ impl<'s> Worker<'s> {
             false => self.machine.begin_event(&self.space.history(number)),
         };
         let begun = begun.map_or(number, |begun| self.space.number_of_history(begun, None));
+        if begun != number {
+            self.space.note_recipe(Record { before: number, outcome: NONE, after: begun });
+        }
         let shown = match self.space.readers.history {
             0 => 0,
             _ if self.is_scout => 0,

@@ -10,6 +10,7 @@
 //! move its entries within its own memory, beginning with the last one, and needs no memory for a second
 //! copy.
 
+mod candidates;
 mod key_table;
 mod origin;
 mod packed_parent;
@@ -28,6 +29,7 @@ use self::key_table::{Entry, Table};
 use self::origin::REST_BITS;
 use super::resident_memory::resident_bytes;
 
+pub(super) use self::candidates::{Candidate, Candidates, tag};
 pub(super) use self::origin::{MOST_LEVELS, Origin};
 pub(super) use self::packed_parent::Parent;
 pub(super) use self::packing::Packing;
@@ -46,6 +48,14 @@ impl Seen {
     /// their rows and not by keys.
     pub(super) fn contains(&self, key: Key) -> bool {
         matches!(self, Seen::Keys(visited) if visited.contains(key))
+    }
+
+    /// Whether the limit on memory has stopped the growth of the set.
+    pub(super) fn is_full(&self) -> bool {
+        match self {
+            Seen::Keys(visited) => visited.is_full(),
+            Seen::Rows(rows) => rows.is_full(),
+        }
     }
 
     /// Returns the number of visited states.
@@ -264,6 +274,21 @@ impl Visited {
         let entries =
             (table.bucket(place_of_key(key))..table.slots.len()).map_while(|s| table.read(s));
         entries.into_iter().find(|entry| entry.key == wanted).map(|entry| entry.origin)
+    }
+
+    /// Returns for each key the [`tag`] of the state from which its state was first reached.
+    pub(super) fn parent_tags(&self, keys: &[Key]) -> Vec<u32> {
+        let table = self.table.read().unwrap_or_else(PoisonError::into_inner);
+        keys.iter().for_each(|key| table.prefetch(*key));
+        drop(table);
+        let parent = |key: &Key| self.origin(*key).map_or(0, Origin::parent);
+        keys.iter().map(|key| tag(parent(key).into())).collect()
+    }
+
+    /// Inserts the states of a level, each with the tag that [`Visited::parent_tags`] has returned for it.
+    pub(super) fn restore(&self, level: u32, keys: &[Key], parent_tags: &[u32]) {
+        let origin = |tag: &u32| Origin::of_child(level, Key::from(*tag) << u32::BITS);
+        self.insert(keys, &parent_tags.iter().map(origin).collect::<Vec<_>>(), &mut Vec::new());
     }
 
     /// Returns the keys of all states that can be the parent in `origin`, which records how a state was first

@@ -101,6 +101,25 @@ impl Ways {
         (first, first | u64::MAX >> bits)
     }
 
+    /// Returns the division that a table has while it inserts the states of this level.
+    pub(super) fn of_level(level: u32) -> Ways {
+        let mut ways = Ways::default();
+        while !ways.fits(level) {
+            ways = ways.deeper();
+        }
+        ways
+    }
+
+    /// Returns one or two parents. A state that is reached from these parents gets this way (the record of how it
+    /// was first reached).
+    pub(super) fn parents(self, way: u32) -> impl Iterator<Item = Parent> {
+        let hash = u64::from(way >> (self.place_bits() + 1)) << (64 - self.hash_bits());
+        let (least, most) = self.places(way);
+        let has_several = (least, most) == (0, u64::MAX);
+        let places = std::iter::once(least).chain(has_several.then_some(most));
+        places.map(move |place| Parent { hash, place })
+    }
+
     /// Converts a way (how a state was first reached) to this division of its bits. The way was encoded with
     /// `before`, which has fewer bits for the level.
     pub(super) fn rewritten(self, before: Ways, way: u32) -> u32 {

@@ -14,6 +14,7 @@
 
 mod growth;
 mod insertion;
+mod saving;
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, PoisonError};

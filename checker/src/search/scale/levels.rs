@@ -1,0 +1,91 @@
+//! Loop over the levels of a search: restores each level from the checkpoint if possible, and explores it otherwise.
+
+use super::checkpoint::{Checkpoint, SavedLevel};
+use super::halt::Halt;
+use super::settings::ScaleReport;
+use super::storage::{Context, Explored, Storage};
+use crate::search::Cut;
+use crate::search::breadth_first::lock;
+use crate::search::interned::EventCounts;
+use crate::search::space::Shown;
+
+/// A search, with what its complete levels have shown.
+pub(super) struct Levels<'a> {
+    pub(super) context: &'a Context<'a>,
+    pub(super) storage: Box<dyn Storage + 'a>,
+    pub(super) checkpoint: Option<Checkpoint>,
+    /// Random number of this run, which is the same in all processes.
+    pub(super) run: u64,
+    pub(super) shown: Shown,
+    /// Last complete level that has states.
+    pub(super) depth: u32,
+    /// Events that this process has counted in the complete levels.
+    pub(super) events: EventCounts,
+    pub(super) report: ScaleReport,
+}
+
+impl Levels<'_> {
+    /// Goes from level to level until the search has its result. Returns whether all states were explored.
+    pub(super) fn explore(&mut self) -> Result<bool, Halt> {
+        let Context { plan, watch, .. } = *self.context;
+        for level in 0.. {
+            let explored = match self.restore(level)? {
+                Some(explored) => explored,
+                None => self.explore_level(level)?,
+            };
+            self.report.disk_bytes +=
+                explored.files.iter().flatten().map(|block| block.bytes).sum::<u64>();
+            if explored.states == 0 {
+                break;
+            }
+            self.depth = level;
+            watch.set_level(level, explored.own);
+            if plan.finish.is_met(|index| self.shown[index].is_some()) {
+                return Ok(false);
+            }
+            if plan.limits.states.is_some_and(|limit| watch.progress().distinct > limit) {
+                return Err(Halt::of_cut(Cut::States));
+            }
+        }
+        Ok(true)
+    }
+
+    /// Takes over a level from the checkpoint, if all processes have saved it in the same run and undamaged.
+    fn restore(&mut self, level: u32) -> Result<Option<Explored>, Halt> {
+        let context = self.context;
+        let Some(checkpoint) = self.checkpoint.as_mut().filter(|_| !context.is_beyond_depth(level))
+        else {
+            return Ok(None);
+        };
+        let taken = checkpoint.take(context, level, self.storage.paths(level));
+        let run = taken.as_ref().map(|taken| taken.as_ref().map(|(saved, _)| saved.run));
+        let runs = context.exchange.gather(run.map_err(Halt::clone))?;
+        let Some((saved, files)) = taken?.filter(|_| runs.iter().all(|run| *run == runs[0])) else {
+            return Ok(None);
+        };
+        self.storage.restore(level, &saved.explored, files)?;
+        context.watch.add(saved.explored.distinct, saved.explored.generated);
+        saved.bounds.iter().for_each(|bound| context.space.note_bound(bound));
+        self.events.add(&saved.events);
+        self.shown = saved.shown;
+        self.report.restored_levels += u32::from(saved.explored.states > 0);
+        self.report.restored_states += saved.explored.distinct;
+        Ok(Some(saved.explored))
+    }
+
+    fn explore_level(&mut self, level: u32) -> Result<Explored, Halt> {
+        let context = self.context;
+        let explored = self.storage.explore(level, &mut self.shown)?;
+        let mut events = EventCounts::default();
+        context.workers.iter().for_each(|worker| events.add(&lock(worker).take_counts()));
+        self.events.add(&events);
+        let Some(checkpoint) = self.checkpoint.as_mut().filter(|_| !context.is_beyond_depth(level))
+        else {
+            return Ok(explored);
+        };
+        let (shown, bounds) = (self.shown.clone(), context.space.noted_bounds());
+        let saved = SavedLevel { level, run: self.run, explored, shown, bounds, events };
+        context.exchange.gather(checkpoint.add(context, &saved, self.storage.paths(level)))?;
+        Ok(saved.explored)
+    }
+}

@@ -1,0 +1,206 @@
+//! Breadth-first search of an actor system beyond one sitting, beyond memory, and beyond one machine.
+//!
+//! [`search_system_at_scale`] has the same results as [`search_system`](super::search_system). A [`Scale`] gives it a
+//! checkpoint from which it continues, a directory for its visited states, or other processes that share the work.
+//!
+//! `levels` has the loop over the levels. `in_memory` and `in_runs` are the two ways to store states. This is the only
+//! module of the crate that reads and writes files.
+
+mod block_file;
+mod candidate_files;
+mod checkpoint;
+mod conclusion;
+mod exchange;
+mod halt;
+mod identity;
+mod in_memory;
+mod in_runs;
+mod journal;
+mod levels;
+mod row_blocks;
+mod runs;
+mod settings;
+mod storage;
+
+use std::sync::Arc;
+
+pub use self::settings::{Accident, Peers, Scale, ScaleError, ScaleReport};
+
+use self::checkpoint::Checkpoint;
+use self::exchange::Exchange;
+use self::halt::Halt;
+use self::identity::Identity;
+use self::in_memory::InMemory;
+use self::in_runs::InRuns;
+use self::levels::Levels;
+use self::storage::{Context, Storage};
+use super::any_system::{AnyModel, AnySystem, typed_report};
+use super::breadth_first::{Search, lock};
+use super::finish_condition::Plan;
+use super::interned::{EventCounts, Interned, Machine};
+use super::space::Space;
+use super::untyped_values::{Complete, Part};
+use super::{Engine, Findings, Options, Report, SearchError, Watch, guarded, run};
+use crate::system::{Event, Protocol, System, SystemState};
+
+/// Explores an actor system with [`Engine::Quorate`], and keeps its states where `scale` says.
+///
+/// On disk and in several processes, states are distinguished by fingerprints, and a limit on the number of states is
+/// checked only after each level. Each process has its own threads and its own limit on memory. All processes get the
+/// same verdicts, counts and paths, but only the first one gets the coverage.
+///
+/// # Errors
+/// See [`ScaleError`]. A full disk or a lost process is no error: the report is then inconclusive, and
+/// [`ScaleReport::accident`] says why.
+#[expect(clippy::type_complexity, reason = "the report is that of `search_system`")]
+pub fn search_system_at_scale<P: Protocol>(
+    system: &Arc<System<P>>,
+    options: &Options,
+    scale: &Scale<'_>,
+    watch: &Watch,
+) -> Result<(Report<SystemState<P>, Event<P::Actor>>, ScaleReport), ScaleError> {
+    let (report, facts) =
+        search_any(Arc::clone(system) as Arc<dyn AnySystem>, options, scale, watch)?;
+    Ok((typed_report::<P>(report), facts))
+}
+
+/// Explores a system whose types are hidden, so that the search is compiled once, and not with each protocol.
+fn search_any(
+    system: Arc<dyn AnySystem>,
+    options: &Options,
+    scale: &Scale<'_>,
+    watch: &Watch,
+) -> Result<(Report<Complete, Part>, ScaleReport), ScaleError> {
+    let model = Arc::new(AnyModel(system));
+    let unsupported = |reason: &str| ScaleError::Unsupported(reason.to_owned());
+    if options.engine != Engine::Quorate {
+        return Err(unsupported("only the engine `quorate` has checkpoints, disks and processes"));
+    }
+    if options.exact && is_in_runs(scale) {
+        return Err(unsupported("a search on disk or in several processes cannot be exact"));
+    }
+    let mut facts = Err(unsupported(
+        "a system with more than 61 actors or 64 properties cannot use checkpoints, disks or processes",
+    ));
+    let report = run(&model, options, None, watch, |plan| {
+        let explored = match model.0.machine() {
+            Some(machine) => explore(&*machine, (plan, watch), scale).transpose(),
+            None => None,
+        };
+        let (findings, found) = match explored {
+            Some(Ok((findings, found))) => (Some(findings), Ok(found)),
+            Some(Err(error)) => (None, Err(error)),
+            None => (None, facts.clone()),
+        };
+        facts = found;
+        // Ends `run` early if there are no findings. `facts` has the real error then.
+        findings.ok_or(SearchError::NoInitialState)
+    });
+    let mut report = report.map_err(|error| match (error, &facts) {
+        (SearchError::NoInitialState, Err(real)) => real.clone(),
+        (error, _) => error.into(),
+    })?;
+    let facts = facts?;
+    report.cut = report.cut.filter(|_| facts.accident.is_none());
+    Ok((report, facts))
+}
+
+fn is_in_runs(scale: &Scale<'_>) -> bool {
+    scale.disk.is_some() || scale.peers.is_some()
+}
+
+/// Explores a system. Returns `None` if its states cannot be represented as rows of numbers.
+fn explore(
+    machine: &dyn Machine,
+    (plan, watch): (&Plan, &Watch),
+    scale: &Scale<'_>,
+) -> Result<Option<(Findings<Part>, ScaleReport)>, ScaleError> {
+    let Some(space) = guarded(|| Interned::new(machine, plan))? else { return Ok(None) };
+    let space = space.exporting(is_in_runs(scale));
+    let search = Search::new(&space, space.seen(plan), plan, watch);
+    let (workers, exchange) = (search.workers()?, Exchange::new(scale.peers));
+    // Stores the components of the initial states first, so that they have the same numbers in every run.
+    guarded(|| space.number_initial_states(&mut lock(&workers[0])))?;
+    let initial = space.exported();
+    let context = Context {
+        space: &space,
+        plan,
+        watch,
+        workers: &workers,
+        pool: search.pool.as_ref(),
+        exchange: &exchange,
+        checkpoint: scale.checkpoint.as_deref().or(scale.disk.as_deref()),
+        disk: scale.disk.as_deref().or(scale.checkpoint.as_deref()),
+    };
+    let storage: Box<dyn Storage> = match is_in_runs(scale) {
+        true => Box::new(InRuns::new(&context)),
+        false => Box::new(InMemory::new(&context, &search)),
+    };
+    let identity = identity(&context, machine, scale);
+    let run = agree(&context, &identity)?;
+    let levels = Levels {
+        context: &context,
+        storage,
+        checkpoint: open(&context, &identity)?,
+        run,
+        shown: vec![None; plan.expectations.len()],
+        depth: 0,
+        events: EventCounts::default(),
+        report: ScaleReport { processes: exchange.count, ..ScaleReport::default() },
+    };
+    levels.conclude(&initial).map(Some)
+}
+
+/// Returns everything that must be equal for one run to continue another.
+fn identity(context: &Context<'_>, machine: &dyn Machine, scale: &Scale<'_>) -> Identity {
+    let switch = |is: bool| if is { "on" } else { "off" };
+    let properties: Vec<_> = machine.shape().properties.iter().map(|(name, _)| *name).collect();
+    Identity(scale.identity.clone())
+        .with("the version of the checker", env!("CARGO_PKG_VERSION"))
+        .with("the number of processes", context.exchange.count)
+        .with(
+            "the place of the visited states",
+            if is_in_runs(scale) { "the disk" } else { "memory" },
+        )
+        .with("symmetry reduction", switch(context.space.renamings() > 1))
+        .with("counting of events", switch(context.plan.coverage))
+        .with("the list of properties", properties.join(", "))
+}
+
+/// Makes sure that all processes run the same search, and returns a random number that they share.
+fn agree(context: &Context<'_>, identity: &Identity) -> Result<u64, ScaleError> {
+    let number = |limit: Option<u64>| limit.map_or_else(|| "not set".to_owned(), |n| n.to_string());
+    let own = (identity.clone())
+        .with("a checkpoint", if context.checkpoint.is_some() { "set" } else { "not set" })
+        .with("the limit on depth", number(context.plan.limits.depth.map(u64::from)))
+        .with("the limit on states", number(context.plan.limits.states))
+        .with("the end of the search", format!("{:?}", context.plan.finish));
+    let all = context.exchange.gather(Ok((own.clone(), fastrand::u64(..)))).map_err(not_begun)?;
+    for (process, (there, _)) in (1..).zip(&all) {
+        if let Some(difference) = own.difference(there) {
+            return Err(ScaleError::OtherProcess { process, difference });
+        }
+    }
+    Ok(all[0].1)
+}
+
+/// Opens the checkpoint, if the search has one. Fails in all processes if it fails in one.
+fn open(context: &Context<'_>, identity: &Identity) -> Result<Option<Checkpoint>, ScaleError> {
+    let (Some(directory), Some(disk)) = (context.checkpoint, context.disk) else { return Ok(None) };
+    let made = std::fs::create_dir_all(disk).map_err(|error| Halt::of_file(disk, &error));
+    let opened = made.and_then(|()| Checkpoint::open(context, directory, identity));
+    let opened = opened.unwrap_or_else(|halt| Err(not_begun(halt)));
+    let own = opened.as_ref().map(drop).map_err(|error| Halt::Refused(error.to_string()));
+    let agreed = context.exchange.gather(own);
+    let opened = opened?;
+    agreed.map(|_| Some(opened)).map_err(not_begun)
+}
+
+fn not_begun(halt: Halt) -> ScaleError {
+    match halt {
+        Halt::Panicked(message) => SearchError::Panicked { message }.into(),
+        Halt::Accident(accident) => ScaleError::NotBegun(accident.to_string()),
+        Halt::Refused(reason) => ScaleError::NotBegun(reason),
+        Halt::Cut(_) => ScaleError::NotBegun("the search was stopped before it began".to_owned()),
+    }
+}

@@ -1,0 +1,1 @@
+../../../checker/tests/common/at_scale.rs
