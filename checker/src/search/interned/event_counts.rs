@@ -8,10 +8,13 @@ use super::definitions::Translation;
 use super::local_transitions::NONE;
 use super::worker::Worker;
 
-/// How often each input has had an effect in each local state. The second number counts deliveries of which the
-/// network kept a copy, the first one all others. The loss of a message has [`NONE`] in place of a local state.
+/// A local state and an input to it. The loss of a message has [`NONE`] in place of a local state.
+type Counted = (Number, Input<Number>);
+
+/// How often each event has happened. The second number counts deliveries of which the network kept a copy, the first
+/// one all others.
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub(in crate::search) struct EventCounts(Vec<((Number, Input<Number>), [u64; 2])>);
+pub(in crate::search) struct EventCounts(Vec<(Counted, [u64; 2])>);
 
 impl EventCounts {
     pub(in crate::search) fn add(&mut self, other: &EventCounts) {

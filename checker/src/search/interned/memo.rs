@@ -21,13 +21,16 @@ const MOST: Number = (1 << BITS.2) - 2;
 
 const FEWEST: usize = if cfg!(interleavings) { 1 << 2 } else { 1 << 8 };
 
+/// Number of entries up to which a table grows even if it has no room, because a smaller one would forget too often.
+const ALWAYS_ROOM: usize = 1 << 16;
+
 /// Number of times that a thread updates the shared entry counter while a table fills. Each update
 /// invalidates the counter's cache line for all other threads, so updates are batched.
 const COUNTED_OFTEN: usize = 1 << 10;
 
 type Entries = Arc<[AtomicU64]>;
 
-/// A hash table from pairs of numbers to numbers. Entries are never removed.
+/// A hash table from pairs of numbers to numbers. Entries are removed only after [`Memo::limit`].
 pub(super) struct Memo {
     /// The current entries. An older and smaller copy is freed when no thread reads it any more.
     newest: RwLock<Entries>,
@@ -36,6 +39,8 @@ pub(super) struct Memo {
     growing: Mutex<()>,
     large: RwLock<FxHashMap<(Number, Number), Number>>,
     has_large: AtomicBool,
+    /// Number of bytes by which this table and some others may still grow. `None` if there is no such limit.
+    room: Option<Arc<AtomicUsize>>,
 }
 
 impl Default for Memo {
@@ -47,6 +52,7 @@ impl Default for Memo {
             growing: Mutex::new(()),
             large: RwLock::default(),
             has_large: AtomicBool::new(false),
+            room: None,
         }
     }
 }
@@ -81,6 +87,12 @@ fn shift(entries: &[AtomicU64]) -> u32 {
 }
 
 impl Memo {
+    /// Makes the table forget its entries when it is full, instead of growing by more than `room` bytes. Several
+    /// tables can share the same room.
+    pub(super) fn limit(&mut self, room: &Arc<AtomicUsize>) {
+        self.room = Some(Arc::clone(room));
+    }
+
     pub(super) fn view(&self) -> MemoView<'_> {
         let entries = self.newest();
         MemoView { memo: self, shift: shift(&entries), entries, added: 0 }
@@ -110,12 +122,19 @@ impl Memo {
         self.has_large.store(true, Release);
     }
 
-    /// Doubles a table of `length` entries. Does nothing if another thread is doubling the table, or has
-    /// already done so.
+    /// Doubles a table of `length` entries, or empties it if it has no room. Does nothing if another thread is doubling
+    /// the table, or has already done so.
     fn grow(&self, length: usize) {
         let Ok(_growing) = self.growing.try_lock() else { return };
         let before = self.newest();
         if before.len() != length {
+            return;
+        }
+        let take = |left: usize| left.checked_sub(length * size_of::<AtomicU64>());
+        let room = self.room.as_ref().filter(|_| length >= ALWAYS_ROOM);
+        if room.is_some_and(|room| room.fetch_update(Relaxed, Relaxed, take).is_err()) {
+            before.iter().for_each(|entry| entry.store(0, Relaxed));
+            self.used.store(0, Relaxed);
             return;
         }
         let after = empty(2 * length);
@@ -275,6 +294,17 @@ mod tests {
             });
         }
         assert!(plain.iter().all(|((one, two), value)| known.get(*one, *two) == Some(*value)));
+    }
+
+    #[test]
+    fn a_memo_without_room_forgets_entries_and_never_has_a_wrong_one() {
+        let mut memo = Memo::default();
+        memo.limit(&Arc::new(AtomicUsize::new(ALWAYS_ROOM * 8)));
+        let mut known = memo.view();
+        for n in (0..300_000).chain(0..300_000) {
+            assert_eq!(known.get_or(n % 700, n / 700, || n), n);
+        }
+        assert_eq!((known.entries.len(), known.get(0, 0)), (2 * ALWAYS_ROOM, None));
     }
 
     #[test]

@@ -179,16 +179,19 @@ impl<'m> Interned<'m> {
         Interned { collector: Some(collector), ..self }
     }
 
-    /// Makes a breadth-first search keep what it needs to export its [`Definitions`]. With `by_fingerprints`, the
-    /// search identifies each state by a key, also without symmetry reduction, and its largest tables take
-    /// less memory.
-    pub(super) fn exporting(mut self, by_fingerprints: bool) -> Self {
-        if by_fingerprints {
-            self.arrivals.save_memory();
-            self.tables.nodes.iter_mut().for_each(|nodes| nodes.info.save_memory());
-        }
-        let is_by_rows = self.is_by_rows && !by_fingerprints;
-        Interned { recipes: Some(boxcar::Vec::new()), is_by_rows, ..self }
+    /// Makes a breadth-first search keep what it needs to export its [`Definitions`].
+    pub(super) fn exporting(self) -> Self {
+        Interned { recipes: Some(boxcar::Vec::new()), ..self }
+    }
+
+    /// Prepares a search whose visited states are not in a hash table. Each state is identified by a key, also without
+    /// symmetry reduction. The components are then most of the memory, and their caches get only a share of `memory`.
+    pub(super) fn without_visited_table(mut self, memory: Option<u64>) -> Self {
+        self.arrivals.save_memory();
+        self.tables.save_memory(
+            memory.and_then(|all| usize::try_from(all / 5).ok()).unwrap_or(usize::MAX),
+        );
+        Interned { is_by_rows: false, ..self }
     }
 
     /// Number of columns in a row: a node for each actor, one node for the messages to receivers outside the system,

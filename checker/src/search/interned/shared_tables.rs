@@ -1,6 +1,8 @@
 //! Tables that all threads of a search share: the components of states, and what has been computed for
 //! combinations of components.
 
+use std::sync::Arc;
+
 use super::actor_system_interface::{Machine, Number};
 use super::component_table::Table;
 use super::event_codes::Beginning;
@@ -9,6 +11,7 @@ use super::local_state_and_inbox::{Dropped, Fates, Nodes};
 use super::local_transitions::{Bundle, Outcomes};
 use super::memo::Memo;
 use crate::fingerprint::{Fingerprint, fingerprint};
+use crate::search::sync::AtomicUsize;
 use crate::search::untyped_values::{Complete, Part};
 
 /// Hash, sender and receiver of a message.
@@ -109,6 +112,16 @@ impl Tables {
             memos: Memos::default(),
             settled: (0..slots).map(|_| Memo::default()).collect(),
         }
+    }
+
+    /// Makes the tables that grow with the number of nodes (local states with inboxes) take less memory. The memo
+    /// tables among them forget their entries rather than take more than `room` bytes together.
+    pub(super) fn save_memory(&mut self, room: usize) {
+        self.nodes.iter_mut().for_each(|nodes| nodes.info.save_memory());
+        let Memos { received, applied, kept, copies, variants, .. } = &mut self.memos;
+        let (memos, room) =
+            ([received, applied, kept, copies, variants], Arc::new(AtomicUsize::new(room)));
+        memos.into_iter().chain(&mut self.settled).for_each(|memo| memo.limit(&room));
     }
 
     pub(super) fn local(&self, slot: usize, local: Part) -> Number {

@@ -19,15 +19,13 @@ pub(super) struct Block {
     checksum: u32,
 }
 
-/// Size up to which the file of a level also stays in memory, because reading it again would cost more in system
-/// calls than it saves.
-pub(super) const SMALL: u64 = 1 << 16;
+/// Size up to which a file stays in memory, because reading its tiny blocks would take many system calls.
+const SMALL: u64 = 1 << 16;
 
-/// A file of blocks. The content stays in memory until it exceeds a given size.
+/// A file of blocks. The content stays in memory until it exceeds [`SMALL`].
 pub(super) struct BlockFile {
     /// `None` if the content never goes to disk.
     path: Option<PathBuf>,
-    most_in_memory: u64,
     content: RwLock<Content>,
 }
 
@@ -40,10 +38,10 @@ struct Content {
 }
 
 impl BlockFile {
-    /// Creates an empty file. Nothing is written to `path` before the content exceeds `most_in_memory` bytes or
+    /// Creates an empty file. Nothing is written to `path` before the content exceeds [`SMALL`] bytes or
     /// [`BlockFile::complete`] is called.
-    pub(super) fn new(path: Option<PathBuf>, most_in_memory: u64) -> BlockFile {
-        BlockFile { path, most_in_memory, content: RwLock::default() }
+    pub(super) fn new(path: Option<PathBuf>) -> BlockFile {
+        BlockFile { path, content: RwLock::default() }
     }
 
     /// Opens a complete file that consists of these blocks. Returns `None` if it is missing or has another length.
@@ -53,7 +51,7 @@ impl BlockFile {
             return None;
         }
         let content = Content { bytes, memory: Vec::new(), file: Some(Arc::new(file)) };
-        Some(BlockFile { path: Some(path), most_in_memory: 0, content: RwLock::new(content) })
+        Some(BlockFile { path: Some(path), content: RwLock::new(content) })
     }
 
     pub(super) fn append<T: IntoBytes + Immutable>(&self, items: &[T]) -> Result<Block, Halt> {
@@ -86,7 +84,7 @@ impl BlockFile {
     fn write(&self, bytes: &[u8]) -> Result<u64, Halt> {
         let mut content = self.content.write().unwrap_or_else(PoisonError::into_inner);
         let (offset, end) = (content.bytes, content.bytes + bytes.len() as u64);
-        if content.file.is_none() && (self.path.is_none() || end <= self.most_in_memory) {
+        if content.file.is_none() && (self.path.is_none() || end <= SMALL) {
             content.memory.extend_from_slice(bytes);
             content.bytes = end;
             return Ok(offset);

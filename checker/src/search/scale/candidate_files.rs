@@ -15,11 +15,8 @@ use crate::search::UNSUPPORTED;
 use crate::search::breadth_first::lock;
 use crate::search::visited::Candidates;
 
-/// Returns the amount of memory from which the sizes of buffers are derived: the limit on memory, but at most a
-/// gigabyte for each thread, because larger buffers save no time.
-fn memory(context: &Context<'_>) -> u64 {
-    context.plan.limits.memory.unwrap_or(u64::MAX).min((context.workers.len() as u64) << 30)
-}
+/// Number of candidates in a batch above which a larger batch saves no time.
+const LARGEST_BATCH: u64 = 1 << 20;
 
 /// Candidates of one level in one process.
 pub(super) struct CandidateFiles<'a> {
@@ -48,8 +45,7 @@ pub(super) struct Batch {
 
 impl<'a> CandidateFiles<'a> {
     pub(super) fn new(context: &'a Context<'a>) -> Self {
-        let most = memory(context) / 64;
-        let file = |name| BlockFile::new(context.disk.map(|disk| disk.join(name)), most);
+        let file = |name| BlockFile::new(context.disk.map(|disk| disk.join(name)));
         CandidateFiles {
             context,
             rows: file("candidates.rows"),
@@ -63,11 +59,12 @@ impl<'a> CandidateFiles<'a> {
     /// Creates the batch of a thread that helps to expand this number of states. A candidate in a batch takes about
     /// 50 bytes, and all batches together take less than a twentieth of the limit on memory.
     pub(super) fn batch(&self, states: u64) -> Batch {
-        let Context { space, workers, .. } = *self.context;
-        let room = memory(self.context) / (1024 * workers.len() as u64);
-        let full = 1 << (room.min(8 * states) as usize).clamp(1 << 10, Candidates::MOST).ilog2();
+        let Context { space, plan, workers, .. } = *self.context;
+        let room = plan.limits.memory.map_or(u64::MAX, |all| all / (1024 * workers.len() as u64));
+        let full = 1 << room.min(8 * states).clamp(1 << 10, LARGEST_BATCH).ilog2();
         let (candidates, writer) = (Candidates::expecting(full), RowBlocks::new(space.width() + 1));
-        Batch { candidates, full, blocks: Vec::new(), writer, entries: Vec::new() }
+        let entries = Vec::with_capacity(candidates.found.capacity());
+        Batch { candidates, full, blocks: Vec::new(), writer, entries }
     }
 
     /// Stores the latest rows of a batch, and passes the batch on if it is full.

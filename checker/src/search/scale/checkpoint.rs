@@ -39,6 +39,9 @@ pub(super) struct SavedLevel {
 
 pub(super) struct Checkpoint {
     writer: Writer,
+    /// First record of a new journal. Written only with the first level, so that a search that another process
+    /// refuses leaves no record.
+    first: Option<Vec<u8>>,
     /// Levels of earlier runs that have not been restored yet.
     saved: BTreeMap<u32, SavedLevel>,
     exported: Exported,
@@ -93,12 +96,10 @@ impl Checkpoint {
             saved.insert(level.level, level);
         }
         let damaged = std::mem::take(&mut journal.damaged);
-        let mut writer = journal.into_writer()?;
-        if first.is_none() {
-            writer.append(encoded(identity), Vec::new())?;
-        }
+        let (writer, first) = (journal.into_writer()?, first.is_none().then(|| encoded(identity)));
         Ok(Ok(Checkpoint {
             writer,
+            first,
             saved,
             exported: context.space.exported(),
             damaged,
@@ -146,6 +147,7 @@ impl Checkpoint {
         let definitions = context.space.export(&mut self.exported, &workers, true);
         let record = encoded(&(level, definitions));
         self.journal_bytes += COPIES.len() as u64 * record.len() as u64;
+        self.first.take().map_or(Ok(()), |first| self.writer.append(first, Vec::new()))?;
         self.writer.append(record, files)
     }
 

@@ -23,26 +23,28 @@ impl Levels<'_> {
         mut self,
         initial: &Exported,
     ) -> Result<(Findings<Part>, ScaleReport), ScaleError> {
-        let Context { space, watch, exchange, .. } = *self.context;
+        let Context { space, watch, .. } = *self.context;
         let explored = self.explore();
-        let mut exhausted = self.unless_halted(explored)?.unwrap_or(false);
+        let exhausted = self.unless_halted(explored)?.unwrap_or(false);
         let saved = self.checkpoint.as_mut().map_or(Ok(()), |checkpoint| checkpoint.finish());
         let added = self.add_up(saved);
         self.unless_halted(added)?;
-        let (mut trails, mut coverage) = (self.shown.iter().map(|_| None).collect(), Vec::new());
+        let mut evidence = None;
         if !matches!(self.report.accident, Some(Accident::ProcessLost(_))) {
-            let found = exchange.gather(Ok(())).and_then(|_| self.evidence(initial, exhausted));
-            match self.unless_halted(found)? {
-                Some(found) => (exhausted, trails, coverage) = found,
-                None => exhausted = false,
-            }
+            let found = self.evidence(initial, exhausted);
+            evidence = self.unless_halted(found)?;
         }
+        // Reports no depth beyond a violation whose path is lost, because the report says that the levels before its
+        // depth have no violation.
+        let depth = self.first_violation.filter(|_| evidence.is_none()).unwrap_or(self.depth);
+        let no_trails = || (false, self.shown.iter().map(|_| None).collect(), Vec::new());
+        let (exhausted, trails, coverage) = evidence.unwrap_or_else(no_trails);
         let progress = watch.progress();
         let findings = Findings {
             trails,
             distinct: progress.distinct,
             generated: progress.generated,
-            depth: self.depth,
+            depth,
             exhausted: exhausted && watch.stopped().is_none(),
             exact: space.is_exact(),
             renamings: space.renamings(),

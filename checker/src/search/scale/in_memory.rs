@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use super::block_file::{BlockFile, SMALL};
+use super::block_file::BlockFile;
 use super::halt::Halt;
 use super::row_blocks::RowBlocks;
 use super::storage::{Context, Explored, Storage, level_file};
@@ -32,7 +32,7 @@ impl<'a> InMemory<'a> {
     /// Writes the frontier to the file of a level.
     fn save(&self, level: u32) -> Result<Explored, Halt> {
         let (context, visited) = (self.context, &self.search.visited);
-        let file = BlockFile::new(level_file(context.checkpoint, level, "rows"), SMALL);
+        let file = BlockFile::new(level_file(context.checkpoint, level, "rows"));
         let groups = self.frontier.0.iter().flat_map(|own| own.chunks(CHUNKS_IN_BLOCK));
         let groups: Vec<&[Rows]> = groups.collect();
         let written = context.share(groups.len(), |thread, tasks| {

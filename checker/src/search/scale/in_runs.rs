@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use zerocopy::IntoBytes;
 
-use super::block_file::{Block, BlockFile, SMALL};
+use super::block_file::{Block, BlockFile};
 use super::candidate_files::CandidateFiles;
 use super::halt::Halt;
 use super::row_blocks::{RowBlocks, rows_in_block};
@@ -46,7 +46,7 @@ pub(super) struct InRuns<'a> {
 
 impl<'a> InRuns<'a> {
     pub(super) fn new(context: &'a Context<'a>) -> Self {
-        let frontier = (BlockFile::new(None, 0), Vec::new(), 0);
+        let frontier = (BlockFile::new(None), Vec::new(), 0);
         InRuns {
             context,
             runs: Vec::new(),
@@ -277,7 +277,7 @@ impl Storage for InRuns<'_> {
         // Gives other names to the files of a level that is not kept, because a run without the limit on depth may
         // have saved this level.
         let files = self.files(if is_beyond { u32::MAX } else { level });
-        let [rows, heads, tails] = files.map(|path| BlockFile::new(path, SMALL));
+        let [rows, heads, tails] = files.map(|path| BlockFile::new(path));
         let mut run = Run { heads, tails, parts: vec![Default::default(); PARTS] };
         let found = self.find(level, &wanted, &rows, &mut run);
         if found.is_err() || is_beyond {

@@ -1,5 +1,7 @@
 //! Loop over the levels of a search: restores each level from the checkpoint if possible, and explores it otherwise.
 
+use stateright::Expectation;
+
 use super::checkpoint::{Checkpoint, SavedLevel};
 use super::halt::Halt;
 use super::settings::ScaleReport;
@@ -19,6 +21,8 @@ pub(super) struct Levels<'a> {
     pub(super) shown: Shown,
     /// Last complete level that has states.
     pub(super) depth: u32,
+    /// First level with a state that violates an `always` property.
+    pub(super) first_violation: Option<u32>,
     /// Events that this process has counted in the complete levels.
     pub(super) events: EventCounts,
     pub(super) report: ScaleReport,
@@ -39,6 +43,10 @@ impl Levels<'_> {
                 break;
             }
             self.depth = level;
+            let mut properties = plan.expectations.iter().zip(&self.shown);
+            if properties.any(|(kind, shown)| *kind == Expectation::Always && shown.is_some()) {
+                self.first_violation.get_or_insert(level);
+            }
             watch.set_level(level, explored.own);
             if plan.finish.is_met(|index| self.shown[index].is_some()) {
                 return Ok(false);

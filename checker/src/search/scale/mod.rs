@@ -116,7 +116,10 @@ fn explore(
     scale: &Scale<'_>,
 ) -> Result<Option<(Findings<Part>, ScaleReport)>, ScaleError> {
     let Some(space) = guarded(|| Interned::new(machine, plan))? else { return Ok(None) };
-    let space = space.exporting(is_in_runs(scale));
+    let space = match is_in_runs(scale) {
+        true => space.exporting().without_visited_table(plan.limits.memory),
+        false => space.exporting(),
+    };
     let search = Search::new(&space, space.seen(plan), plan, watch);
     let (workers, exchange) = (search.workers()?, Exchange::new(scale.peers));
     // Stores the components of the initial states first, so that they have the same numbers in every run.
@@ -145,6 +148,7 @@ fn explore(
         run,
         shown: vec![None; plan.expectations.len()],
         depth: 0,
+        first_violation: None,
         events: EventCounts::default(),
         report: ScaleReport { processes: exchange.count, ..ScaleReport::default() },
     };

@@ -99,7 +99,7 @@ mod tests {
 
     #[test]
     fn rows_of_any_numbers_are_read_back_unchanged() {
-        let (mut random, file) = (fastrand::Rng::with_seed(2), BlockFile::new(None, 0));
+        let (mut random, file) = (fastrand::Rng::with_seed(2), BlockFile::new(None));
         for _ in 0..300 {
             let (width, bits) = (random.usize(1..9), random.u32(0..=32));
             let mut number = |_| (random.u64(..) & ((1 << bits) - 1)) as u32 * random.u32(..2);

@@ -240,7 +240,7 @@ mod tests {
                         .or_insert(parent);
                 }
             }
-            let file = || BlockFile::new(None, 0);
+            let file = || BlockFile::new(None);
             let mut run =
                 Run { heads: file(), tails: file(), parts: vec![Default::default(); PARTS] };
             let mut kept = vec![Vec::new(); 3];

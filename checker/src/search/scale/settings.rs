@@ -17,7 +17,7 @@ pub struct Scale<'a> {
     pub disk: Option<PathBuf>,
     /// Connections to the other processes of the search. Each of them must call the search with the same arguments.
     pub peers: Option<&'a dyn Peers>,
-    /// Names and values that identify the system and the program, such as `("protocol", "two-phase-commit")`. The
+    /// Names and values that identify the system and the program, such as `("the scope", "small")`. The
     /// search refuses a checkpoint or a process with other values.
     pub identity: Vec<(String, String)>,
 }

@@ -30,7 +30,6 @@ impl Candidate {
 }
 
 /// Latest candidates of one thread. A few repetitions remain among them.
-#[derive(Default)]
 pub(in crate::search) struct Candidates {
     /// Candidates in the order in which they were found.
     pub(in crate::search) found: Vec<Candidate>,
@@ -42,16 +41,15 @@ pub(in crate::search) struct Candidates {
     buckets: Vec<u32>,
 }
 
-/// Number of bits of a bucket that contain an index.
+/// Number of bits of a bucket that contain an index. Repetitions of later candidates are not found.
 const INDEX_BITS: u32 = 23;
 
 impl Candidates {
-    /// Largest number of candidates for which repetitions are found.
-    pub(in crate::search) const MOST: usize = 1 << (INDEX_BITS - 2);
-
     /// Creates an empty list that finds nearly all repetitions among `expected` candidates.
     pub(in crate::search) fn expecting(expected: usize) -> Candidates {
-        Candidates { buckets: vec![0; 2 * expected.next_power_of_two()], ..Candidates::default() }
+        // Leaves room for the candidates beyond `expected`, because a list that grows would take twice the memory.
+        let found = Vec::with_capacity(expected + (1 << 15));
+        Candidates { found, rows: Vec::new(), buckets: vec![0; 2 * expected.next_power_of_two()] }
     }
 
     #[inline]
