@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::common::shell::shell;
 use crate::common::{self, slow_test_sample};
 
-/// A check of 48,594 states in 20 levels.
+/// A check of 48,594 states in 19 levels.
 const SMALL: &str = "check raft --scope small --coverage";
 
 /// The ways to keep states in the directory `saved`.
@@ -48,11 +48,17 @@ fn report(arguments: &str, directory: &Path) -> Value {
     parsed(&run(&format!("{arguments} --format json"), directory).stdout)
 }
 
-/// Returns the fields of a report that do not depend on the way of the search.
+/// Returns the fields of a report that do not depend on the way of the search. The list of reached bounds is complete
+/// only if no limit was reached.
 fn results(report: &Value) -> Value {
     let fields = "verdict properties distinct_states generated_states depth complete limit_reached bounds_reached \
                   coverage counterexample error";
-    fields.split(' ').map(|field| (field.to_owned(), report[field].clone())).collect()
+    let is_certain = |field: &&str| *field != "bounds_reached" || report["limit_reached"].is_null();
+    fields
+        .split(' ')
+        .filter(is_certain)
+        .map(|field| (field.to_owned(), report[field].clone()))
+        .collect()
 }
 
 /// Returns all files in a directory and below it, sorted.
@@ -177,7 +183,7 @@ fn a_checkpoint_of_another_search_is_refused_and_left_as_it_is() {
     let contents = || {
         files(&path.join("saved"))
             .into_iter()
-            .map(|file| std::fs::read(file).ok())
+            .flat_map(|file| std::fs::read(file).expect("a file"))
             .collect::<Vec<_>>()
     };
     let before = contents();
@@ -246,7 +252,7 @@ fn a_full_disk_is_inconclusive_and_the_search_continues_on_a_larger_one() {
     for way in slow_test_sample::part(WAYS, 3, |way| *way) {
         let check = format!("quorate {SMALL} {way} --format json");
         let script = format!(
-            "mkdir -p saved && mount -t tmpfs -o size=200k none saved && {{ {check} > full; echo $?; }} && \
+            "mkdir -p saved && mount -t tmpfs -o size=64k none saved && {{ {check} > full; echo $?; }} && \
              mount -o remount,size=20m saved && {check} > larger"
         );
         let printed =
@@ -325,17 +331,14 @@ fn a_second_search_cannot_use_a_directory_at_the_same_time() {
     assert_refused(&second, "another search is using this directory");
 }
 
-/// The limit makes the buffers so small that the candidates of a level go to disk in many batches.
+/// The limit on memory makes each batch of candidates so small that a level has several.
 #[test]
-fn candidates_that_exceed_their_buffers_go_to_disk() {
+fn a_level_of_several_batches_has_the_right_counts_and_at_most_24_bytes_for_a_state() {
     let (directory, command) = (directory(), "check raft --no-symmetry --max-depth 11 --threads 2");
     let found = report(&format!("{command} --disk saved --memory-limit 160MiB"), directory.path());
     assert_eq!(results(&found), results(&report(command, directory.path())));
-    let largest = files(directory.path()).iter().map(|path| size(path)).max();
-    assert!(
-        largest > Some((160 << 20) / 64 * 8 / 20),
-        "the last level has too few keys: {largest:?}"
-    );
+    let keys = size(&directory.path().join("saved/level-0011.keys")) / 8;
+    assert!(keys > 1 << 17, "{keys} keys fit into the batches of two threads");
     let saved: u64 = files(directory.path()).iter().map(|path| size(path)).sum();
     assert!(saved < 24 * found["explored_states"].as_u64().expect("a count"), "{saved} bytes");
 }
@@ -397,7 +400,7 @@ fn processes_with_different_commands_or_a_wrong_file_of_hosts_are_refused() {
 #[test]
 fn bench_compares_the_four_ways() {
     let command =
-        "bench --scale --protocol raft --scope small --set crashes=0 --memory-limit 1GiB --runs 1";
+        "bench --scale --protocol raft --scope small --set terms=1 --memory-limit 1GiB --runs 1";
     let found = report(command, directory().path());
     let ways = found["ways"].as_array().expect("a list of ways");
     assert_eq!(
@@ -405,7 +408,7 @@ fn bench_compares_the_four_ways() {
         ["memory", "checkpoint", "disk", "processes"]
     );
     let states =
-        &report("check raft --scope small --set crashes=0", directory().path())["distinct_states"];
+        &report("check raft --scope small --set terms=1", directory().path())["distinct_states"];
     for (way, is_on_disk) in ways.iter().zip([false, true, true, false]) {
         assert!(
             way["speed"]["median"].is_number() && way["runs"][0]["distinct_states"] == *states,

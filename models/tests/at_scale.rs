@@ -12,8 +12,8 @@ use crate::common::{FAST, Protocol, instance, slow_test_sample};
 /// A scope with or without a seeded bug.
 type Subject = (Protocol, &'static str, Option<&'static str>);
 
-/// Returns everything in a report that does not depend on the way of the search: verdicts, paths, counts and reached
-/// bounds. With `with_coverage`, also the counts of events.
+/// Returns everything in a report that does not depend on the way of the search: verdicts, paths, counts, and reached
+/// bounds unless a limit was reached. With `with_coverage`, also the counts of events.
 fn results(checked: &CheckReport, with_coverage: bool) -> String {
     let report = &checked.report;
     let properties = report.properties.iter().map(|property| {
@@ -32,10 +32,8 @@ fn results(checked: &CheckReport, with_coverage: bool) -> String {
     let mut fired: Vec<_> = fired.map(|kind| (kind.kind, kind.subject(), kind.fired)).collect();
     fired.sort_unstable();
     let properties: Vec<_> = properties.collect();
-    format!(
-        "{:?} {counts:?} {:?}\n{properties:?}\n{fired:?}",
-        report.verdict, checked.bounds_reached
-    )
+    let bounds = report.cut.is_none().then_some(&checked.bounds_reached);
+    format!("{:?} {counts:?} {:?}\n{properties:?}\n{fired:?}", report.verdict, bounds)
 }
 
 /// Searches in one way, and asserts that every process has the results of an ordinary search. Returns the facts of the
@@ -108,7 +106,7 @@ fn compare_all(most: u64, share: u64) {
 
 #[test]
 fn every_way_finds_the_verdicts_counts_and_paths_of_an_ordinary_search() {
-    compare_all(if slow_test_sample::is_everything() { FAST } else { 20_000 }, 40);
+    compare_all(if slow_test_sample::is_everything() { FAST } else { 20_000 }, 60);
 }
 
 #[test]

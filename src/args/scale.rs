@@ -6,7 +6,7 @@ use clap::Args;
 
 #[derive(Debug, Args)]
 pub(crate) struct ScaleArgs {
-    /// Save each complete level of the search in this directory. The same command continues from there
+    /// Save each complete level of the search in this directory. A later run continues from there
     #[arg(long, value_name = "DIR")]
     pub(crate) checkpoint: Option<PathBuf>,
     /// Keep the visited states in this directory, and not in memory. The directory is also the checkpoint, unless

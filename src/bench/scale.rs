@@ -166,15 +166,17 @@ fn human(command: &str, rows: &[Row; 4]) -> String {
             if way == "disk" { bytes(first.memory_limit_bytes) } else { "-".to_owned() },
             format!("{:.1}", first.disk_bytes as f64 / first.explored_states as f64),
         ],
-        (missing, _) => vec![
-            way.to_owned(),
-            output::reason(missing.as_ref().unwrap_or(&NoMeasurement::Interrupted)),
-        ],
+        _ => vec![way.to_owned(), "-".to_owned()],
     };
     let lines =
         [head.map(str::to_owned).to_vec()].into_iter().chain(WAYS.into_iter().zip(rows).map(cells));
     let mut text = format!("{}: {command}\n\n", counted(rows[0].runs.len() as u64, "round"));
     text += &table(&lines.collect::<Vec<_>>());
+    for (way, missing) in
+        WAYS.into_iter().zip(rows).filter_map(|(way, row)| Some((way, row.missing.as_ref()?)))
+    {
+        text += &paragraph("  ", &format!("{way}: {}", output::reason(missing)), width());
+    }
     let mut counts = rows.iter().flat_map(|row| &row.runs).map(|run| run.distinct_states);
     if counts.next().is_some_and(|first| counts.any(|count| count != first)) {
         text += "  The runs found different numbers of states: at least one of them is wrong.\n";

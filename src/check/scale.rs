@@ -174,7 +174,7 @@ fn failure(error: ScaleError) -> Failure {
     match error {
         ScaleError::Search(error) => error.into(),
         ScaleError::OtherCheckpoint { .. } => Failure::new(Kind::File, message)
-            .hint("nothing was changed there; choose another directory, or delete this one to begin again"),
+            .hint("the checkpoint is unchanged; choose another directory, or delete this one to begin again"),
         ScaleError::OtherProcess { .. } => {
             Failure::new(Kind::Usage, message).hint("start the same program with the same options on each machine")
         }

@@ -452,11 +452,7 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
             format!("Raise --{limit}, or choose a smaller --scope or smaller bounds with --set.")
         }
     });
-    let may_use_disk =
-        report.engine == Engine::Quorate && run.args.scale.disk.is_none() && !run.args.exact;
-    if report.cut == Some(Cut::Memory) && may_use_disk {
-        sentences.push("With `--disk DIR`, the visited states take no memory.".to_owned());
-    }
+    sentences.extend(check_scale::about_memory(run));
     sentences.extend(check_scale::continuation(run));
     sentences
 }

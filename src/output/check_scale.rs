@@ -1,14 +1,18 @@
 //! The parts of a check's report that are about its checkpoint, its disk and its processes.
 
+use checker::Engine;
+use checker::search::Cut;
 use checker::search::scale::Accident;
 use serde::Serialize;
 
 use super::check_result_data::CheckRun;
 use super::formatting::{bytes, counted, paragraph, thousands, width};
 
-/// Returns the lines that say what was restored, saved and sent. Empty for a search without these options.
+/// Returns the lines that say what was restored, saved and sent. Empty for a search without these options, and if a
+/// process was lost with its figures.
 pub(super) fn cost(run: &CheckRun<'_>) -> String {
-    let Some(facts) = run.scale else { return String::new() };
+    let facts = run.scale.filter(|facts| !matches!(facts.accident, Some(Accident::ProcessLost(_))));
+    let Some(facts) = facts else { return String::new() };
     let per_state = |all: u64| all as f64 / run.checked.report.explored.max(1) as f64;
     let mut lines = Vec::new();
     if facts.processes > 1 {
@@ -54,13 +58,25 @@ pub(super) fn advice(accident: &Accident) -> String {
         Accident::DiskFull(_) => " Make room, or move the directory to a larger disk.",
         _ => "",
     };
-    format!(
-        "The search has ended because {}.{remedy}",
-        match accident {
-            Accident::File(reason) => format!("of {reason}"),
-            other => other.to_string(),
+    format!("The search could not go on: {accident}.{remedy}")
+}
+
+/// Says what the disk can do for a search that has reached its limit on memory. `None` for other searches.
+pub(super) fn about_memory(run: &CheckRun<'_>) -> Option<String> {
+    let report = &run.checked.report;
+    let text = match run.args.scale.disk {
+        _ if report.cut != Some(Cut::Memory)
+            || report.engine != Engine::Quorate
+            || run.args.exact =>
+        {
+            return None;
         }
-    )
+        Some(_) => {
+            "The visited states are on disk, but the distinct states of single actors must fit into memory."
+        }
+        None => "A new search with `--disk DIR` keeps the visited states on disk.",
+    };
+    Some(text.to_owned())
 }
 
 /// Says whether a search that has ended early can be continued. `None` for a search without these options.

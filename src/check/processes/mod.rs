@@ -17,7 +17,7 @@ use self::connecting::Member;
 use self::transport::Transport;
 use crate::args::CheckArgs;
 use crate::command_context::Context;
-use crate::error::{Failure, Kind};
+use crate::error::{Exit, Failure, Kind};
 use crate::output;
 
 /// Name of the environment variable by which the first process tells each other one its index.
@@ -125,7 +125,7 @@ fn start_others(
     let others = children.0.iter_mut().zip(2..).map(|(child, number)| address_of(child, number));
     let addresses = [Ok(own)].into_iter().chain(others).collect::<Result<Vec<_>, _>>()?;
     let list: Vec<_> = addresses.iter().map(SocketAddr::to_string).collect();
-    for mut input in children.0.iter_mut().filter_map(|child| child.stdin.take()) {
+    for input in children.0.iter_mut().filter_map(|child| child.stdin.as_mut()) {
         writeln!(input, "{}", list.join(" ")).map_err(not_started)?;
     }
     Ok(addresses)
@@ -146,10 +146,16 @@ fn address_of(child: &mut Child, number: usize) -> Result<SocketAddr, Failure> {
     })
 }
 
-/// Tells the first process the address of this one, and returns the addresses of all processes.
+/// Tells the first process the address of this one, and returns the addresses of all processes. From then on, this
+/// process ends as soon as the first one does, which closes the standard input.
 fn ask_first(own: SocketAddr) -> std::io::Result<Vec<SocketAddr>> {
     writeln!(std::io::stdout(), "{own}")?;
     let mut line = String::new();
     std::io::stdin().read_line(&mut line)?;
+    std::thread::Builder::new().spawn(|| {
+        // Ignores an error, because it also means that the first process is gone.
+        let _ = std::io::stdin().read(&mut [0]);
+        std::process::exit(Exit::Inconclusive.code().into())
+    })?;
     line.trim().split(' ').map(|address| address.parse().map_err(std::io::Error::other)).collect()
 }
