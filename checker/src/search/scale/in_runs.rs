@@ -277,7 +277,7 @@ impl Storage for InRuns<'_> {
         // Gives other names to the files of a level that is not kept, because a run without the limit on depth may
         // have saved this level.
         let files = self.files(if is_beyond { u32::MAX } else { level });
-        let [rows, heads, tails] = files.map(|path| BlockFile::new(path));
+        let [rows, heads, tails] = files.map(BlockFile::new);
         let mut run = Run { heads, tails, parts: vec![Default::default(); PARTS] };
         let found = self.find(level, &wanted, &rows, &mut run);
         if found.is_err() || is_beyond {

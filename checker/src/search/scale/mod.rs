@@ -79,43 +79,35 @@ fn search_any(
     if options.exact && is_in_runs(scale) {
         return Err(unsupported("a search on disk or in several processes cannot be exact"));
     }
-    let mut facts = Err(unsupported(
-        "a system with more than 61 actors or 64 properties cannot use checkpoints, disks or processes",
-    ));
+    let mut facts = Ok(ScaleReport::default());
     let report = run(&model, options, None, watch, |plan| {
-        let explored = match model.0.machine() {
-            Some(machine) => explore(&*machine, (plan, watch), scale).transpose(),
-            None => None,
-        };
-        let (findings, found) = match explored {
-            Some(Ok((findings, found))) => (Some(findings), Ok(found)),
-            Some(Err(error)) => (None, Err(error)),
-            None => (None, facts.clone()),
-        };
-        facts = found;
-        // Ends `run` early if there are no findings. `facts` has the real error then.
-        findings.ok_or(SearchError::NoInitialState)
+        let machine = model.0.machine().ok_or_else(too_large);
+        let explored = machine.and_then(|machine| explore(&*machine, (plan, watch), scale));
+        facts = explored.as_ref().map(|(_, facts)| facts.clone()).map_err(ScaleError::clone);
+        // Ends `run` with any error if there are no findings, because `facts` has the real one.
+        explored.map(|(findings, _)| findings).map_err(|_| SearchError::NoInitialState)
     });
-    let mut report = report.map_err(|error| match (error, &facts) {
-        (SearchError::NoInitialState, Err(real)) => real.clone(),
-        (error, _) => error.into(),
-    })?;
-    let facts = facts?;
+    let (facts, mut report) = (facts?, report?);
     report.cut = report.cut.filter(|_| facts.accident.is_none());
     Ok((report, facts))
+}
+
+/// Returns the error for a system whose states cannot be represented as rows of numbers.
+fn too_large() -> ScaleError {
+    let reason = "a system with more than 61 actors or 64 properties cannot use checkpoints, disks or processes";
+    ScaleError::Unsupported(reason.to_owned())
 }
 
 fn is_in_runs(scale: &Scale<'_>) -> bool {
     scale.disk.is_some() || scale.peers.is_some()
 }
 
-/// Explores a system. Returns `None` if its states cannot be represented as rows of numbers.
 fn explore(
     machine: &dyn Machine,
     (plan, watch): (&Plan, &Watch),
     scale: &Scale<'_>,
-) -> Result<Option<(Findings<Part>, ScaleReport)>, ScaleError> {
-    let Some(space) = guarded(|| Interned::new(machine, plan))? else { return Ok(None) };
+) -> Result<(Findings<Part>, ScaleReport), ScaleError> {
+    let space = guarded(|| Interned::new(machine, plan))?.ok_or_else(too_large)?;
     let space = match is_in_runs(scale) {
         true => space.exporting().without_visited_table(plan.limits.memory),
         false => space.exporting(),
@@ -152,7 +144,7 @@ fn explore(
         events: EventCounts::default(),
         report: ScaleReport { processes: exchange.count, ..ScaleReport::default() },
     };
-    levels.conclude(&initial).map(Some)
+    levels.conclude(&initial)
 }
 
 /// Returns everything that must be equal for one run to continue another.
