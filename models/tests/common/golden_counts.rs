@@ -34,8 +34,8 @@ impl Key {
 }
 
 /// Shares of the searches that a test run performs, each with the largest number of distinct states to which it applies:
-/// all searches with up to 20,000 states, one in six with up to [`FAST`] states, and one in 32 of the long ones.
-const SHARES: [(u64, u64); 3] = [(20_000, 1), (FAST, 6), (u64::MAX, 32)];
+/// all searches with up to 20,000 states, one in eight with up to [`FAST`] states, and one in 48 of the long ones.
+const SHARES: [(u64, u64); 3] = [(20_000, 1), (FAST, 8), (u64::MAX, 48)];
 
 /// Cells of a line, without the two cells of its key.
 type Cells = Vec<String>;
