@@ -4,7 +4,8 @@
 //! Each run is a separate process (`process.rs`). The competitors, which are the engines or the judges, take
 //! turns, so that a disturbance of the machine slows all of them down. The process runs `check`, or one of two
 //! hidden verbs: `workload_process.rs` explores a model, and `judge_process.rs` judges histories. `statistics.rs`
-//! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one check.
+//! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one
+//! check.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `bench/comparisons/`, which does not
