@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use checker::search::scale::{Peers, Scale};
 
-/// Where a search keeps its visited states.
+/// Storage of the visited states of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Place {
     Memory,

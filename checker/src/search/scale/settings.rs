@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::search::SearchError;
 
-/// Where a search keeps its states, and with which other processes it shares them.
+/// Settings of a large search: the directories for its states, and the other processes that share them.
 #[derive(Clone, Default)]
 #[non_exhaustive]
 pub struct Scale<'a> {
