@@ -185,8 +185,7 @@ impl<'a, S: Space> Search<'a, S> {
         workers: &[Mutex<S::Worker<'a>>],
         shown: &mut Shown,
     ) -> Result<Frontier<S::Chunk>, SearchError> {
-        let judged = self.plan.judged_at(level + 1).into_iter().zip(&*shown);
-        let wanted: Vec<bool> = judged.map(|(is, shown)| is && shown.is_none()).collect();
+        let wanted = self.plan.wanted_at(level + 1, shown);
         let (states, chunks) = (frontier.states(), frontier.chunks());
         let frontier = Shared::of(frontier, workers.len());
         let results = Mutex::new(Vec::new());

@@ -70,6 +70,12 @@ impl Plan {
             _ => self.judged(),
         }
     }
+
+    /// Returns for each property whether it is judged in this level, and has no state in `shown` yet.
+    pub(super) fn wanted_at<K>(&self, level: u32, shown: &[Option<K>]) -> Vec<bool> {
+        let judged = self.judged_at(level).into_iter().zip(shown);
+        judged.map(|(is, shown)| is && shown.is_none()).collect()
+    }
 }
 
 /// Condition for the end of a search: some properties are listed by their indices, and one of them, or all of

@@ -272,8 +272,7 @@ impl Storage for InRuns<'_> {
 
     fn explore(&mut self, level: u32, shown: &mut Shown) -> Result<Explored, Halt> {
         let (context, is_beyond) = (self.context, self.context.is_beyond_depth(level));
-        let judged = context.plan.judged_at(level).into_iter().zip(&*shown);
-        let wanted: Vec<bool> = judged.map(|(is, shown)| is && shown.is_none()).collect();
+        let wanted = context.plan.wanted_at(level, shown);
         // Gives other names to the files of a level that is not kept, because a run without the limit on depth may
         // have saved this level.
         let files = self.files(if is_beyond { u32::MAX } else { level });
