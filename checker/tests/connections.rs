@@ -218,5 +218,5 @@ fn a_crash_closes_no_connections_on_an_unordered_network() {
     // can receive the answers to its greetings from before and after the restart.
     let silent = memories(greeting(NetworkKind::Unordered, false));
     assert!(silent.contains("55/11"));
-    assert_eq!(memories(greeting(NetworkKind::Unordered, true)), silent);
+    assert!(System::new(greeting(NetworkKind::Unordered, true)).is_err());
 }

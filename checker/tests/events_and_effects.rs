@@ -355,7 +355,7 @@ fn eventful(network: NetworkKind, bound: u8) -> Small {
         crashes: bound,
         restarts: bound,
         losses: bound,
-        duplicates: bound,
+        duplicates: if network == NetworkKind::Ordered { 0 } else { bound },
         commands: bound,
         timers: vec![("alarms", bound)],
         ..Environment::default()

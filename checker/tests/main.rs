@@ -12,6 +12,7 @@ mod engines;
 mod equal_hashes;
 mod events_and_effects;
 mod eventually;
+mod ignored_parts;
 mod invalid_actor_models;
 mod large_levels;
 mod left_out_parts;

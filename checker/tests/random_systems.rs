@@ -160,6 +160,10 @@ struct Scenario {
 }
 
 impl Scenario {
+    fn is_ordered(&self) -> bool {
+        self.environment.network == NetworkKind::Ordered
+    }
+
     fn random(seed: u64) -> Scenario {
         let mut random = Random::new(seed);
         let actors = 1 + random.below(3);
@@ -214,7 +218,9 @@ impl Protocol for Scenario {
     }
 
     fn environment(&self) -> Environment {
-        self.environment.clone()
+        // Leaves out duplicates on ordered links, because a system refuses them.
+        let duplicates = if self.is_ordered() { 0 } else { self.environment.duplicates };
+        Environment { duplicates, ..self.environment.clone() }
     }
 
     fn properties(&self) -> Vec<Property<Scenario>> {
@@ -254,7 +260,7 @@ impl Protocol for Scenario {
     }
 
     fn close(&self) -> Option<u8> {
-        self.closing
+        self.closing.filter(|_| self.is_ordered() && !self.environment.rounds)
     }
 
     fn closes(&self, message: &u8) -> bool {

@@ -161,6 +161,10 @@ struct Scenario {
 }
 
 impl Scenario {
+    fn is_ordered(&self) -> bool {
+        self.environment.network == NetworkKind::Ordered
+    }
+
     fn random(seed: u64) -> Scenario {
         let mut random = Random::new(seed);
         let phases = 2 + random.below(2);
@@ -226,7 +230,9 @@ impl Protocol for Scenario {
     }
 
     fn environment(&self) -> Environment {
-        self.environment.clone()
+        // Leaves out duplicates on ordered links, because a system refuses them.
+        let duplicates = if self.is_ordered() { 0 } else { self.environment.duplicates };
+        Environment { duplicates, ..self.environment.clone() }
     }
 
     fn properties(&self) -> Vec<Property<Scenario>> {
@@ -294,7 +300,8 @@ impl Protocol for Scenario {
     }
 
     fn close(&self) -> Option<Letter> {
-        self.connects.then_some(Letter { kind: CLOSING, about: None })
+        (self.connects && self.is_ordered() && !self.environment.rounds)
+            .then_some(Letter { kind: CLOSING, about: None })
     }
 
     fn closes(&self, letter: &Letter) -> bool {

@@ -73,11 +73,7 @@ use self::whole_state_search::{WholeSearch, explore_steady};
 use self::whole_states::WholeStates;
 use crate::fingerprint::{Fingerprint, Quick, collision_probability, fingerprint};
 use crate::function_per_property::MOST_PROPERTIES;
-use crate::system::{Event, Protocol, System, SystemState};
-
-/// Beginning of the error message for a protocol whose `is_obsolete` says that a message can have no effect
-/// any more, although a handler still reacts to the message.
-const WRONG: &str = "the protocol contradicts itself";
+use crate::system::{CONTRADICTS_ITSELF, Event, Protocol, System, SystemState};
 
 /// Words in the message of each panic by which an engine, and not the model, reports that a model is too large.
 const UNSUPPORTED: &str = "which the search does not support";
@@ -87,7 +83,7 @@ const UNSUPPORTED: &str = "which the search does not support";
 pub enum SearchError {
     /// The model or one of its properties panicked, or the protocol calls a message obsolete that still has
     /// an effect.
-    #[error("{}{message}", if message.starts_with(WRONG) { "" } else { "the model panicked: " })]
+    #[error("{}{message}", if message.starts_with(CONTRADICTS_ITSELF) { "" } else { "the model panicked: " })]
     Panicked {
         /// Text of the panic, or a description of the protocol's mistake.
         message: String,

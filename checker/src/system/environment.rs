@@ -19,7 +19,7 @@ pub struct Environment {
     /// lost one.
     pub losses: u8,
     /// Highest number of times in a run that the network may deliver a message and keep a copy for another
-    /// delivery.
+    /// delivery. Only an unordered network without rounds does so.
     pub duplicates: u8,
     /// Highest number of commands that clients may issue in a run.
     pub commands: u8,

@@ -113,7 +113,7 @@ impl<A: Actor> Event<A> {
         self.parts().2
     }
 
-    /// Whether two events are of the same kind and concern the same variant of a message or timer,
+    /// Whether two events are of the same kind and concern the same variant of a message or timer, the same command,
     /// or a random choice with the same key. Actors and values may differ.
     pub fn is_like(&self, other: &Event<A>) -> bool {
         let is_same = discriminant(self) == discriminant(other);
@@ -126,6 +126,7 @@ impl<A: Actor> Event<A> {
                     discriminant(one) == discriminant(two)
                 }
                 (Subject::Choice(one, _), Subject::Choice(two, _)) => one == two,
+                (Subject::Command(one), Subject::Command(two)) => one == two,
                 (Subject::Round(one, _), Subject::Round(two, _)) => one.is_like(two),
                 _ => true,
             }
@@ -319,8 +320,7 @@ pub enum Cause<'a, P: Protocol> {
     Restart,
     /// The actor crashed.
     Crash,
-    /// A message arrived. Clients have no index: if a client sent the message, `from` is the number
-    /// of actors.
+    /// A message arrived. If a client sent the message, `from` is [`client_id`](super::client_id).
     Message {
         /// Sender of the message.
         from: Id,
@@ -344,9 +344,18 @@ pub struct Step<'a, P: Protocol> {
     pub before: Option<&'a <P::Actor as Actor>::State>,
     /// Local state after the step; `None` if the actor crashed.
     pub after: Option<&'a <P::Actor as Actor>::State>,
-    /// Messages that the actor sent. Clients have no index: in a message to a client, the receiver
-    /// is the number of actors.
+    /// Messages that the actor sent. In a message to a client, the receiver is [`client_id`](super::client_id).
     pub sent: &'a [Envelope<<P::Actor as Actor>::Msg>],
+}
+
+impl<'a, P: Protocol> Step<'a, P> {
+    /// Returns the message or command to which the actor has reacted; `None` if the step has another cause.
+    pub fn received(&self) -> Option<&'a <P::Actor as Actor>::Msg> {
+        match self.cause {
+            Cause::Message { message, .. } => Some(message),
+            _ => None,
+        }
+    }
 }
 
 impl Environment {

@@ -6,6 +6,7 @@ use super::Protocol;
 use super::bounds_reached::BoundsReached;
 use super::event::Event;
 use super::event_message_observer::Observer;
+use super::ignored_parts::SeenInSteps;
 use super::model::{Run, System, SystemError};
 use super::network::Envelope;
 use super::state::SystemState;
@@ -58,6 +59,7 @@ impl<P: Protocol> System<P> {
             self.prefix = Some(play(&self, self.start(), script, &mut observer)?);
             self.dropped_in_script = observer.obsolete;
             self.reached = BoundsReached::default();
+            self.seen = SeenInSteps::default();
         }
         Ok(self)
     }

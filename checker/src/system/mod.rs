@@ -13,11 +13,15 @@
 //! closing message ([`Protocol::close`]), these links are connections, as over TCP.
 
 mod bounds_reached;
+mod clients;
 mod connection;
+mod contradictions;
 mod environment;
 mod event;
 mod event_message_observer;
 mod events_before_search;
+mod ignored_part_detection;
+mod ignored_parts;
 mod links;
 mod liveness;
 mod messages_in_event;
@@ -44,10 +48,13 @@ use std::hash::Hash;
 use serde::Serialize;
 use stateright::actor::{Actor, Id};
 
+pub use clients::{SendToClient, client_id};
+pub use contradictions::CONTRADICTS_ITSELF;
 pub use environment::{Environment, Spent};
 pub use event::{About, Cause, Ending, Event, EventKind, Names, Step, Subject};
 pub use event_message_observer::Sent;
 pub use events_before_search::Cue;
+pub use ignored_parts::Ignored;
 pub use links::{Links, MOST_LINKED};
 pub use liveness::{FindLeader, Goal, Linked, Liveness, Pace};
 pub use messages_in_event::Transition;
@@ -129,7 +136,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
 
     /// Returns the message by which a client issues its `number`-th command (from 1) to an actor,
     /// if there is such a command. The command counts as issued when an actor reacts to the
-    /// message. Actors that serve no clients ignore the message.
+    /// message. Actors that serve no clients ignore the message. Any actor can answer, with
+    /// [`SendToClient::send_to_client`].
     fn command(&self, number: u8) -> Option<<Self::Actor as Actor>::Msg> {
         let _ = number;
         None
@@ -139,6 +147,7 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// `None` for a timer without a limit of its own.
     fn timer_bound(&self, timer: &<Self::Actor as Actor>::Timer) -> Option<usize> {
         let _ = timer;
+        ignored_parts::HAS_DEFAULT_RUN.set(true);
         None
     }
 
@@ -157,7 +166,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     }
 
     /// Returns the name of the bound that forbids the delivery of this message, if there is one. A
-    /// scope can leave out a kind of message in this way. The bound is reported as reached.
+    /// scope can leave out a kind of message in this way. The bound is reported as reached. On ordered links and
+    /// in rounds, the answer is [ignored](System::ignored).
     fn never_delivered(&self, pending: &Pending<'_, Self>) -> Option<&'static str> {
         let _ = pending;
         None
@@ -185,7 +195,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// The search relies on this answer. If a property gives two verdicts for components that
     /// differ only in names, the search ends with an error, which reveals most mistakes but not
     /// all. Protocols therefore need a test that compares, in small scopes, the state counts of
-    /// searches with and without symmetry reduction.
+    /// searches with and without symmetry reduction. With rounds, or with more than six such actors, the search
+    /// explores all states.
     fn interchangeable(&self) -> Vec<usize> {
         Vec::new()
     }
@@ -197,12 +208,14 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// closing message are lost. Later messages of the peer, and messages that the closing actor sends behind
     /// the closing message, travel over a new connection.
     ///
-    /// With `None` there are no connections, and a crash silently loses the messages in flight.
+    /// With `None` there are no connections, and a crash silently loses the messages in flight. A message is an
+    /// error on an unordered network and with rounds, because it would never arrive there.
     fn close(&self) -> Option<<Self::Actor as Actor>::Msg> {
         None
     }
 
-    /// Whether this message closes the connection over which it is sent; see [`Protocol::close`].
+    /// Whether this message closes the connection over which it is sent. The answer should be true for the message of
+    /// [`Protocol::close`].
     fn closes(&self, message: &<Self::Actor as Actor>::Msg) -> bool {
         let _ = message;
         false

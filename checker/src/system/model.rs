@@ -4,8 +4,10 @@ use stateright::Model;
 use stateright::actor::Actor;
 
 use super::bounds_reached::BoundsReached;
+use super::contradictions::{CONTRADICTS_ITSELF, contradiction};
 use super::event::Event;
 use super::event_message_observer::Observer;
+use super::ignored_parts::SeenInSteps;
 use super::network::{Envelope, NetworkKind};
 use super::property::{Kind, Property};
 use super::state::SystemState;
@@ -28,8 +30,9 @@ pub enum SystemError {
         /// Reason why the event of the line is not possible.
         reason: String,
     },
-    /// The settings of the protocol's [`Environment`] contradict each other, or would lead to too many events.
-    #[error("the protocol's `Environment` has settings that cannot be combined: {0}")]
+    /// The settings of the protocol's [`Environment`] contradict each other or the protocol, or would lead to too many
+    /// events.
+    #[error("{CONTRADICTS_ITSELF}: {0}")]
     Environment(&'static str),
     /// The protocol has more than [`MOST_PROPERTIES`] properties.
     #[error("the protocol has {0} properties, but a system can have at most {MOST_PROPERTIES}")]
@@ -46,6 +49,7 @@ pub struct System<P: Protocol> {
     pub(super) environment: Environment,
     properties: Vec<Property<P>>,
     pub(super) reached: BoundsReached,
+    pub(super) seen: SeenInSteps,
     pub(super) prefix: Option<Run<P>>,
     /// Messages that were removed from the network while the script was executed, which contains the events before
     /// the search. They could never have an effect, or a bound forbids their delivery.
@@ -63,7 +67,7 @@ impl<P: Protocol> System<P> {
             return Err(SystemError::TooManyProperties(properties.len()));
         }
         let (actors, environment) = (protocol.actors(), protocol.environment());
-        if let Some(reason) = contradiction(&environment, actors.len()) {
+        if let Some(reason) = contradiction(&protocol, &environment, actors.len()) {
             return Err(SystemError::Environment(reason));
         }
         Ok(System {
@@ -71,6 +75,7 @@ impl<P: Protocol> System<P> {
             environment,
             properties,
             reached: BoundsReached::default(),
+            seen: SeenInSteps::default(),
             prefix: None,
             dropped_in_script: Vec::new(),
             protocol,
@@ -138,8 +143,20 @@ impl<P: Protocol> System<P> {
         [observer.obsolete, self.dropped_in_script.clone()].concat()
     }
 
-    pub(crate) fn all_actors(&self) -> &[P::Actor] {
-        &self.actors
+    /// Returns the limit on how often a timer may fire: its index in [`Environment::timers`], its name and its value.
+    /// Panics if the protocol names a limit that the environment does not have.
+    pub(crate) fn timer_limit(
+        &self,
+        timer: &<P::Actor as Actor>::Timer,
+    ) -> Option<(usize, &'static str, u8)> {
+        let index = self.protocol.timer_bound(timer)?;
+        let Some((name, limit)) = self.environment.timers.get(index) else {
+            panic!(
+                "{CONTRADICTS_ITSELF}: `Protocol::timer_bound` returns {index} for the timer {timer:?}, but \
+                 `Environment::timers` has no limit with this index"
+            );
+        };
+        Some((index, name, *limit))
     }
 
     pub(crate) fn is_ordered(&self) -> bool {
@@ -207,24 +224,6 @@ impl<P: Protocol> Model for System<P> {
             })
             .collect()
     }
-}
-
-/// Highest number of actors in a system with rounds. A round is one event that delivers messages between an actor
-/// and a set of peers. Each further actor doubles the number of such sets, and the search explores them all.
-const MOST_IN_ROUNDS: usize = 16;
-
-/// Returns the reason why the settings of an environment cannot be combined, or `None` if they can.
-fn contradiction(environment: &Environment, actors: usize) -> Option<&'static str> {
-    let ordered = environment.network == NetworkKind::Ordered;
-    if ordered && !environment.downtime {
-        return Some(
-            "an ordered network needs `downtime: true`, because other actors can notice a crash before the restart",
-        );
-    }
-    if environment.rounds && actors > MOST_IN_ROUNDS {
-        return Some("with `rounds: true`, a system can have at most 16 actors");
-    }
-    None
 }
 
 /// Condition of the `N`-th property, as a function pointer that stateright accepts.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use stateright::actor::{Actor, Id};
 
+use super::clients::client_id;
 use super::environment::Spent;
 use super::event::{Cause, Event, Step};
 use super::event_message_observer::Observer;
@@ -97,8 +98,19 @@ impl<P: Protocol> System<P> {
         id: Id,
         input: &Input<'_, P::Actor>,
     ) -> Option<Reaction<P::Actor>> {
-        let index = usize::from(id);
-        react(self.actors.get(index)?, id, state.locals.get(index)?, input)
+        self.react_in(state.locals.get(usize::from(id))?, id, input)
+    }
+
+    /// Runs the handler of the actor `id` in the state `local`. Returns `None` if the actor does not react.
+    pub(crate) fn react_in(
+        &self,
+        local: &Local<P::Actor>,
+        id: Id,
+        input: &Input<'_, P::Actor>,
+    ) -> Option<Reaction<P::Actor>> {
+        self.note_ignored_in_delivery((id, local), input);
+        react(&self.actors, id, local, input)
+            .inspect(|reaction| self.note_ignored_in_reaction(input, reaction))
     }
 
     /// Updates an actor's local state after a reaction, and sends the messages of the reaction. `None` means
@@ -343,8 +355,7 @@ impl<P: Protocol> System<P> {
                 let running = state.locals.get(usize::from(actor))?.running.as_ref()?;
                 running.timers.binary_search(timer).ok()?;
                 let reaction = self.react(state, actor, &Input::Timeout(timer))?;
-                if let Some(index) = self.protocol.timer_bound(timer) {
-                    let (bound, limit) = self.environment.timers[index];
+                if let Some((index, bound, limit)) = self.timer_limit(timer) {
                     if !self.may(state.spent.timers[index], limit, bound) {
                         return None;
                     }
@@ -363,7 +374,7 @@ impl<P: Protocol> System<P> {
                 if *number != state.spent.commands.saturating_add(1) {
                     return None;
                 }
-                let from = Id::from(self.actors.len());
+                let from = client_id(self.actors.len());
                 let command =
                     Envelope { from, to: actor, message: self.protocol.command(*number)? };
                 let message = &command.message;

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use stateright::actor::{Actor, Command, Id, Out};
 
+use super::clients::receiver;
 use super::network::Envelope;
 use super::state::{Local, Running};
 
@@ -25,9 +26,10 @@ pub(crate) struct Reaction<A: Actor> {
     pub(crate) sent: Vec<Envelope<A::Msg>>,
 }
 
-/// Runs the handler for an input. Returns `None` if the local state stays the same and no message is sent.
+/// Runs the handler of the actor `id` for an input. Returns `None` if the local state stays the same and no message is
+/// sent.
 pub(crate) fn react<A>(
-    actor: &A,
+    actors: &[A],
     id: Id,
     local: &Local<A>,
     input: &Input<'_, A>,
@@ -35,15 +37,15 @@ pub(crate) fn react<A>(
 where
     A: Actor<Msg: Clone, Timer: Ord, State: Eq, Storage: Eq>,
 {
-    let reaction = react_observed(actor, id, local, input, |_| {})?;
+    let reaction = react_observed(actors, id, local, input, |_| {})?;
     let is_idle = reaction.sent.is_empty() && reaction.local == *local;
     (!is_idle).then_some(reaction)
 }
 
 /// Runs the handler for an input, and calls `on_timer` for each timer that the handler sets. Returns `None` only if
-/// the actor is down.
+/// the actor is down or does not exist.
 pub(crate) fn react_observed<A>(
-    actor: &A,
+    actors: &[A],
     id: Id,
     local: &Local<A>,
     input: &Input<'_, A>,
@@ -52,6 +54,7 @@ pub(crate) fn react_observed<A>(
 where
     A: Actor<Msg: Clone, Timer: Ord, State: Eq, Storage: Eq>,
 {
+    let actor = actors.get(usize::from(id))?;
     let mut out = Out::new();
     let mut running = match (input, &local.running) {
         (Input::Start, _) => {
@@ -85,7 +88,9 @@ where
     let mut sent = Vec::new();
     for command in out {
         match command {
-            Command::Send(to, message) => sent.push(Envelope { from: id, to, message }),
+            Command::Send(to, message) => {
+                sent.push(Envelope { from: id, to: receiver(to, actors.len()), message });
+            }
             Command::Save(saved) => storage = Some(saved),
             Command::SetTimer(timer, _) => {
                 on_timer(&timer);

@@ -88,7 +88,7 @@ fn answer<P: Protocol>(
 ) -> Option<Reaction<P::Actor>> {
     let index = usize::from(envelope.to);
     let input = Input::Message(envelope.from, &envelope.message);
-    react(actors.get(index)?, envelope.to, state.locals.get(index)?, &input)
+    react(actors, envelope.to, state.locals.get(index)?, &input)
 }
 
 /// A run without faults, while it is being executed.
@@ -166,7 +166,7 @@ impl<P: Protocol> Calm<'_, P> {
     /// Passes an input to an actor, and delivers all messages that follow from it.
     fn happens(&mut self, id: Id, input: &Input<'_, P::Actor>, cause: Cause<'_, P>) {
         let index = usize::from(id);
-        if let Some(reaction) = react(&self.actors[index], id, &self.state.locals[index], input) {
+        if let Some(reaction) = react(&self.actors, id, &self.state.locals[index], input) {
             self.becomes(id, reaction, cause);
             self.deliver();
         }

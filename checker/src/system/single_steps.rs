@@ -6,6 +6,7 @@ use std::sync::Arc;
 use stateright::actor::{Actor, Id};
 
 use super::Protocol;
+use super::clients::client_id;
 use super::environment::Spent;
 use super::event::Event;
 use super::model::System;
@@ -106,7 +107,8 @@ impl<P: Protocol> System<P> {
                 values.contains(value).then(|| react(Input::Random(key, value)))?
             }
             (Event::Client { number, .. }, _) => {
-                let (client, command) = (self.actors.len().into(), self.protocol.command(*number)?);
+                let (client, command) =
+                    (client_id(self.actors.len()), self.protocol.command(*number)?);
                 self.react(state, actor, &Input::Message(client, &command))
             }
             (Event::Crash(_), _) => Some(self.crashed(actor, local)),

@@ -26,7 +26,7 @@ use super::local_transitions::{LocalTransition, NONE};
 use super::reachable_components::{Forms, Pair, Reachable, Steps};
 use super::symmetry::Kind;
 use super::worker::Worker;
-use crate::search::WRONG;
+use crate::system::CONTRADICTS_ITSELF;
 use crate::system::Fate;
 
 /// Effect of a message on the actor that receives it.
@@ -471,7 +471,7 @@ impl<'w, 's> Verifier<'w, 's> {
             }
         };
         format!(
-            "{WRONG}: a handler reacts to a message that can have no effect any more, according to `is_obsolete`\n  \
+            "{CONTRADICTS_ITSELF}: a handler reacts to a message that can have no effect any more, according to `is_obsolete`\n  \
              message  {}\n  handler  `on_msg` of the receiver {does}\n\
              Probably the handler is wrong, and should ignore this message. `--set purge=0` searches without \
              `is_obsolete`, and can find a property that the mistake violates. Change `is_obsolete` only if you are \

@@ -15,11 +15,11 @@ use super::actor_system_interface::{
 use crate::fingerprint::{Fingerprint, fingerprint};
 use crate::search::untyped_values::{Opaque, Part, opened};
 use crate::system::network::MOST_COPIES;
-use crate::system::reaction::{Input as HandlerInput, Reaction, react};
+use crate::system::reaction::{Input as HandlerInput, Reaction};
 use crate::system::renaming::renamed;
 use crate::system::{
     Cause, Condition, Envelope, Event, Fate, Kind, Local, Network, Pending, Protocol, Running,
-    Spent, Step, System, SystemState,
+    Spent, Step, System, SystemState, client_id,
 };
 
 /// A [`System`] whose states are divided into components: local states, messages, history, and counters of limited
@@ -162,8 +162,9 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
     }
 
     fn react(&self, slot: usize, part: &Part, input: Input<&Part>) -> Option<Effect> {
-        let (actor, id, local) =
-            (&self.system.all_actors()[slot], Id::from(slot), Self::local(part));
+        let local = Self::local(part);
+        let react =
+            |input: HandlerInput<'_, _>| self.system.react_in(local, Id::from(slot), &input);
         let running = local.running.as_ref();
         let clients = self.system.actors();
         let reaction = match input {
@@ -173,20 +174,18 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
             }),
             Input::Message(envelope) => {
                 let envelope = Self::envelope(envelope);
-                react(actor, id, local, &HandlerInput::Message(envelope.from, &envelope.message))
+                react(HandlerInput::Message(envelope.from, &envelope.message))
             }
             Input::Client(number) => {
                 let message = self.system.protocol().command(number)?;
-                react(actor, id, local, &HandlerInput::Message(Id::from(clients), &message))
+                react(HandlerInput::Message(client_id(clients), &message))
             }
-            Input::Timeout(index) => {
-                react(actor, id, local, &HandlerInput::Timeout(&running?.timers[index as usize]))
-            }
+            Input::Timeout(index) => react(HandlerInput::Timeout(&running?.timers[index as usize])),
             Input::Random(choice, index) => {
                 let (key, values) = &running?.choices[choice as usize];
-                react(actor, id, local, &HandlerInput::Random(key, &values[index as usize]))
+                react(HandlerInput::Random(key, &values[index as usize]))
             }
-            Input::Restart => react(actor, id, local, &HandlerInput::Start),
+            Input::Restart => react(HandlerInput::Start),
         };
         match reaction {
             Some(Reaction { local, sent }) => {
@@ -250,7 +249,7 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
             }
             (Input::Client(number), _) => {
                 message = self.system.protocol().command(number).expect("the command exists");
-                Cause::Message { from: Id::from(self.system.actors()), message: &message }
+                Cause::Message { from: client_id(self.system.actors()), message: &message }
             }
             (Input::Timeout(index), Some(running)) => {
                 Cause::Timeout(&running.timers[index as usize])
@@ -301,10 +300,9 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
             return events;
         }
         for (index, timer) in (0..).zip(&running.timers) {
-            let spent = match self.system.protocol().timer_bound(timer) {
+            let spent = match self.system.timer_limit(timer) {
                 None => Ok(None),
-                Some(of) => {
-                    let (bound, limit) = environment.timers[of];
+                Some((of, bound, limit)) => {
                     let mut after = spent.clone();
                     let is_spent = after.timers[of] >= limit;
                     after.timers[of] = after.timers[of].saturating_add(1);

@@ -7,7 +7,7 @@ use stateright::actor::{Actor, Id};
 use crate::search::untyped_values::Part;
 use crate::system::reaction::{Input, Reaction, react_observed};
 use crate::system::{
-    Envelope, Goal, Linked, Links, Liveness, Local, Pace, Protocol, Renumbering, System,
+    Envelope, Goal, Linked, Links, Liveness, Local, Pace, Protocol, Renumbering, System, client_id,
 };
 
 /// Result of a handler.
@@ -86,8 +86,8 @@ impl<'s, P: Protocol> Typed<'s, P> {
             (Id::from(slot), local.get::<Local<P::Actor>>(), Vec::new());
         let on_timer =
             |timer: &<P::Actor as Actor>::Timer| restarted.push(Part::new(timer.clone()));
-        let reaction = input
-            .and_then(|input| react_observed(&self.actors[slot], id, before, &input, on_timer));
+        let reaction =
+            input.and_then(|input| react_observed(&self.actors, id, before, &input, on_timer));
         let Reaction { local: Local { mut running, .. }, mut sent } =
             reaction.unwrap_or_else(|| Reaction { local: before.clone(), sent: Vec::new() });
         if let Some(running) = &mut running {
@@ -146,7 +146,7 @@ impl<P: Protocol> Actors for Typed<'_, P> {
 
     fn ends(&self, envelope: &Part) -> (usize, usize, bool) {
         let Envelope { from, to, message } = envelope.get::<EnvelopeOf<P>>();
-        let closes = self.system.has_connections() && self.system.protocol().closes(message);
+        let closes = self.system.is_ordered() && self.system.protocol().closes(message);
         ((*from).into(), (*to).into(), closes)
     }
 
@@ -157,7 +157,7 @@ impl<P: Protocol> Actors for Typed<'_, P> {
 
     fn command(&self, goal: usize, to: usize) -> Option<Part> {
         let message = self.goals.get(goal)?.command()?.clone();
-        Some(Part::new(Envelope { from: self.actors.len().into(), to: to.into(), message }))
+        Some(Part::new(Envelope { from: client_id(self.actors.len()), to: to.into(), message }))
     }
 
     fn expire(&self, locals: &[Part], links: Links, timers: &[(usize, Part)]) -> Vec<bool> {
