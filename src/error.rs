@@ -139,6 +139,7 @@ fn squeeze(text: &str) -> String {
 impl From<RequestError> for Failure {
     fn from(error: RequestError) -> Failure {
         let kind = match &error {
+            error if error.is_contradiction() => Kind::Model,
             RequestError::Unknown { .. } => Kind::UnknownName,
             RequestError::OutOfRange { .. }
             | RequestError::NoSuchValue { .. }

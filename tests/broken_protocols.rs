@@ -1,6 +1,6 @@
 //! Checks how mistakes in a protocol are reported. A panic is an error with its place in the code, and never a
 //! verdict. This holds for a panic of the model, and for one in the program itself. A handler that never does anything
-//! makes the verdict on all scopes inconclusive.
+//! makes the verdict on all scopes inconclusive. A part that the search would ignore is an error, or is named.
 //!
 //! This test is a program that runs itself. If the variable `QUORATE_TEST_PROTOCOL` is set, it is a command line
 //! with the broken protocol.
@@ -8,7 +8,7 @@
 use std::borrow::Cow;
 use std::process::{Command, ExitCode};
 
-use quorate::checker::system::{Condition, Environment, Property, Protocol};
+use quorate::checker::system::{Condition, Environment, Ignored, Property, Protocol};
 use quorate::models::registry::{Bug, Describe, Scope};
 use quorate::stateright::actor::{Actor, Id, Out};
 
@@ -41,13 +41,50 @@ fn main() -> ExitCode {
     assert_eq!(all["never_fired"], never);
     let (text, _) = output(&["--scope", "all"]);
     assert!(text.contains("no scope: message Greeting never did anything"), "{text}");
+    ignored_parts_are_reported();
     ExitCode::SUCCESS
+}
+
+fn ignored_parts_are_reported() {
+    for scope in ["default", "all"] {
+        let error = &run(&["--bug", "closes", "--scope", scope], 2)["error"];
+        let message = error["message"].as_str().expect("a message");
+        assert_eq!(error["kind"], "model");
+        assert!(
+            message.contains("the protocol contradicts itself: `Protocol::close`"),
+            "{message}"
+        );
+        assert!(!message.contains("bounds"), "{message}");
+    }
+
+    let sentence = Ignored::Commands.sentence();
+    assert_eq!(run(&["--set", "commands=1"], 0)["ignored"], serde_json::json!([sentence]));
+    assert_eq!(run(&[], 0).get("ignored"), None);
+    for command in [
+        "check broken --set commands=1",
+        "check broken --set commands=1 --scope all",
+        "compare broken default default --set commands=1",
+    ] {
+        let (text, _) = output_of(&command.split(' ').collect::<Vec<_>>());
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(text.contains(sentence), "{command}: {text}");
+    }
+
+    let (text, _) = output(&["--bug", "misspelt"]);
+    assert!(
+        text.contains("`misspelt` should break `anything` in this scope, but breaks nothing"),
+        "{text}"
+    );
 }
 
 /// Checks the broken protocol with these arguments. Returns what is printed, and the exit code.
 fn output(arguments: &[&str]) -> (String, Option<i32>) {
+    output_of(&[&["check", "broken"], arguments].concat())
+}
+
+/// Runs any command. Returns what is printed, and the exit code.
+fn output_of(arguments: &[&str]) -> (String, Option<i32>) {
     let output = Command::new(std::env::current_exe().expect("this program"))
-        .args(["check", "broken"])
         .args(arguments)
         .env(AS_COMMAND, "1")
         .output()
@@ -65,10 +102,10 @@ fn run(arguments: &[&str], exit_code: i32) -> serde_json::Value {
 struct Broken;
 
 quorate::models::bounds! {
-    /// Bounds of the protocol, which have no effect.
+    /// Bounds of the protocol.
     pub struct Bounds {
-        /// a bound that has no effect
-        nothing: 0..=1 = 0,
+        /// commands of clients, although the protocol has none
+        commands: 0..=1 = 0,
     }
 }
 
@@ -88,12 +125,12 @@ impl Describe for Broken {
         const fn bug(name: &'static str) -> Bug {
             Bug { name, breaks: "anything", scope: "default", summary: "", seen_in: "" }
         }
-        const { &[bug("in-the-handler"), bug("at-the-beginning")] }
+        const { &[bug("in-the-handler"), bug("at-the-beginning"), bug("closes"), bug("misspelt")] }
     }
 
-    fn protocol(&self, _: &Bounds, bug: Option<&'static str>) -> Sender {
+    fn protocol(&self, bounds: &Bounds, bug: Option<&'static str>) -> Sender {
         assert!(bug != Some("at-the-beginning"), "the beginning is broken");
-        Sender { panics: bug.is_some() }
+        Sender { bug, commands: bounds.commands }
     }
 
     fn message_kinds(&self) -> &'static [&'static str] {
@@ -101,8 +138,10 @@ impl Describe for Broken {
     }
 }
 
+#[derive(Clone)]
 struct Sender {
-    panics: bool,
+    bug: Option<&'static str>,
+    commands: u8,
 }
 
 impl Actor for Sender {
@@ -117,7 +156,7 @@ impl Actor for Sender {
     }
 
     fn on_msg(&self, _: Id, _: &mut Cow<()>, _: Id, (): (), _: &mut Out<Self>) {
-        assert!(!self.panics, "the handler is broken");
+        assert!(self.bug != Some("in-the-handler"), "the handler is broken");
     }
 }
 
@@ -126,11 +165,15 @@ impl Protocol for Sender {
     type Aux = ();
 
     fn actors(&self) -> Vec<Sender> {
-        vec![Sender { panics: self.panics }]
+        vec![self.clone()]
     }
 
     fn environment(&self) -> Environment {
-        Environment::default()
+        Environment { commands: self.commands, ..Environment::default() }
+    }
+
+    fn close(&self) -> Option<()> {
+        (self.bug == Some("closes")).then_some(())
     }
 
     fn properties(&self) -> Vec<Property<Self>> {

@@ -28,6 +28,7 @@ export function Run({ run, samples, stop, isNew }) {
       <${Sparkline} samples=${samples} /></div>`}
     ${run.limit_reached && html`<p class="quiet">ended early (${label(run.limit_reached, 60)}), so the properties marked inconclusive were not decided</p>`}
     ${run.not_reached.length > 0 && html`<p class="quiet">the changed bounds may be the reason why properties were not reached, so this is no violation</p>`}
+    ${run.report?.ignored.map((sentence) => html`<p class="problem" key=${sentence}>${label(sentence, 400)}</p>`)}
     <${RunProperties} run=${run} />
     ${!isRunning && !run.error && html`<p class="graph-link"><button type="button" class="link-button" onClick=${() => openGraph(run)}>${icon('branch')} state graph</button> <span class="quiet">${progress?.distinct > DRAWN_WHOLE ? 'of the first levels' : 'of all states'}</span></p>`}
   </article>`;

@@ -85,6 +85,7 @@ function ScopesTable({ protocol, scopes, results }) {
     ${group('questions', asked.filter((one) => one.question).map(answers))}
     ${group('properties', asked.filter((one) => !one.question).map(answers))}
     ${group('explored', [row('states', 'number of distinct states', results.map(explored))])}</table></div>
+    ${results.map((run) => run?.report?.ignored.map((sentence) => html`<p class="problem" key=${sentence}>${label(run.scope, 40)}: ${label(sentence, 400)}</p>`))}
     <p class="quiet">A link leads to a shortest path that violates or reaches the property. "No" means that the property is never reached within these bounds, and "–" that the scope does not have this property.</p></section>`;
 }
 

@@ -6,22 +6,23 @@
 //! describes protocols, and the crate `checker` searches them.
 //!
 //! The crate `registry` defines how a protocol describes itself. This crate re-exports
-//! [`registry`](mod@registry), [`bounds!`] and [`seeded_bugs!`].
+//! [`registry`](mod@registry), [`register_histories`], [`bounds!`] and [`seeded_bugs!`].
 //!
 //! The crate `histories` defines the objects by which recordings are judged. This crate re-exports its
 //! [`OBJECTS`], [`judge`], [`objects`] and [`generate`].
 
+pub mod clients;
 pub mod consistency_levels;
 pub mod protocols;
-pub mod register_histories;
 
 pub use histories::{OBJECTS, generate, isolation, judge, objects};
 #[doc(hidden)]
 pub use registry::flaws;
-// Older names of these modules, which programs that use this crate may still contain.
-pub use registry::{self, bounds, seeded_bugs};
+pub use registry::{self, bounds, register_histories, seeded_bugs};
+
+// Older name of this module, which programs that use this crate may still contain.
 #[doc(hidden)]
-pub use {consistency_levels as levels, register_histories as clients};
+pub use consistency_levels as levels;
 
 use registry::Listed;
 

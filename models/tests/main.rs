@@ -13,6 +13,7 @@ mod long;
 mod message_behind_gap;
 mod named_bound_values;
 mod old_rust_names;
+mod own_clients;
 mod raft_and_zab_elections;
 mod random_bounds;
 mod random_choices_in_saved_counterexamples;

@@ -1,7 +1,7 @@
 //! Coverage of a search: how often each kind of event fired, and which possible kinds never fired.
 //!
-//! Two events are of the same kind if they have the same type, and concern the same variant of a message or
-//! timer, or a random choice with the same key (the name that the actor gave to the choice). A kind is possible
+//! Two events are of the same kind if they have the same type, and concern the same variant of a message, command
+//! or timer, or a random choice with the same key (the name that the actor gave to the choice). A kind is possible
 //! if the protocol declares it in [`Describe`](super::Describe) and the bounds allow it. Undeclared kinds
 //! appear in the coverage only if they fired.
 
@@ -16,7 +16,8 @@ pub struct Covered {
     /// Name of the type of event, as in [`EventView`](super::EventView). A `round` is a command or timeout
     /// with all messages that follow from it. The other fields then describe this command or timeout.
     pub kind: &'static str,
-    /// Variant of the message, if the event concerns one. For the kind `client`: variant of the command.
+    /// Variant of the message, if the event concerns one. For the kind `client`: variant of the command, followed by
+    /// the variants within it if commands differ in them, as in `Request Put`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Variant of the timer, if the event is a timeout.
@@ -69,10 +70,35 @@ impl Covered {
 /// Returns the name of an enum variant, read from the beginning of the value's `Debug` text. `None` if that
 /// text does not begin with a name.
 pub(super) fn variant<T: Debug>(value: &T) -> Option<String> {
-    let text = format!("{value:?}");
+    first_name(&format!("{value:?}"))
+}
+
+fn first_name(text: &str) -> Option<String> {
     let end = text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
     let is_name = text.starts_with(|c: char| c.is_alphabetic() || c == '_');
     is_name.then(|| text[..end].to_owned())
+}
+
+/// Returns the kind of each command, from the `Debug` texts of all commands. The kind is the variant of the command. If
+/// the commands of one variant contain different variants, as `Request(Put(1))` and `Request(Get)` do, these belong to
+/// the kind. `None` for a command without any variant.
+pub(super) fn kinds_of_commands(commands: &[String]) -> Vec<Option<String>> {
+    let kind = |command: &String| {
+        let outer = first_name(command);
+        let alike = || commands.iter().filter(|other| first_name(other) == outer);
+        let mut inner = capitalised_words(command);
+        inner.retain(|word| alike().any(|other| !capitalised_words(other).contains(word)));
+        let words: Vec<&str> = outer.as_deref().into_iter().chain(inner).collect();
+        (!words.is_empty()).then(|| words.join(" "))
+    };
+    commands.iter().map(kind).collect()
+}
+
+/// Returns the names of types and variants in a `Debug` text. Words within strings are left out.
+fn capitalised_words(text: &str) -> Vec<&str> {
+    let unquoted = text.split(['"', '\'']).step_by(2);
+    let words = unquoted.flat_map(|part| part.split(|c: char| !c.is_alphanumeric() && c != '_'));
+    words.filter(|word| word.starts_with(char::is_uppercase)).collect()
 }
 
 /// Events that a protocol declares as possible in its system.
@@ -80,9 +106,8 @@ pub(super) struct Declared {
     /// Variants of the messages that actors send each other.
     pub(super) messages: Vec<&'static str>,
     pub(super) timers: Vec<DeclaredTimer>,
-    /// Variant of a client's command. The outer `None` means that there are no commands, the inner one that
-    /// the commands are not enums.
-    pub(super) command: Option<Option<String>>,
+    /// [Kind](kinds_of_commands) of each command that the bounds allow, in the order of their numbers.
+    pub(super) commands: Vec<Option<String>>,
     /// Whether at least one actor can crash.
     pub(super) may_crash: bool,
 }
@@ -147,8 +172,9 @@ fn possible(declared: &Declared, environment: &Environment) -> Vec<Covered> {
     for kind in EventKind::ALL.into_iter().filter(|kind| (kind.is_allowed)(environment)) {
         match kind.about {
             About::Command => {
-                let command = declared.command.clone();
-                all.extend(command.map(|command| Covered::of_message(begun(kind), command)));
+                for command in &declared.commands {
+                    add(&mut all, Covered::of_message(begun(kind), command.clone()));
+                }
             }
             About::Timer => {
                 let limit = |index: usize| environment.timers[index].1;
@@ -199,6 +225,26 @@ mod tests {
             timer("round", 1),
         ];
         assert_eq!(never_fired(scopes), [message("deliver", "Tell", 0), Covered::of("restart")]);
+    }
+
+    #[test]
+    fn commands_are_of_different_kinds_if_any_of_their_variants_differ() {
+        let kinds = |commands: &[&str]| {
+            let commands: Vec<_> = commands.iter().map(|text| (*text).to_owned()).collect();
+            let kinds = kinds_of_commands(&commands).into_iter();
+            kinds.map(|kind| kind.unwrap_or_else(|| "-".to_owned())).collect::<Vec<_>>()
+        };
+        assert_eq!(kinds(&["Put(1)", "Put(2)", "Get { from: Id(3) }"]), ["Put", "Put", "Get"]);
+        assert_eq!(
+            kinds(&[
+                "Ask { id: Id(1), call: Put(1) }",
+                "Ask { id: Id(2), call: Get }",
+                "Stop(Now)"
+            ]),
+            ["Ask Put", "Ask Get", "Stop"]
+        );
+        assert_eq!(kinds(&["Put(\"A\")", "Put('B')", "7"]), ["Put", "Put", "-"]);
+        assert_eq!(kinds(&["(1, Put)", "(2, Get)"]), ["Put", "Get"]);
     }
 
     #[derive(Debug)]

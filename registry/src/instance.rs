@@ -1,15 +1,17 @@
 //! A finite instance of a protocol, which code can check, replay and walk through without knowing the
 //! protocol's types.
 
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use checker::search::liveness::{GoalInfo, LivenessQuestion};
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::search::{Path, Report};
-use checker::system::Environment;
+use checker::system::{Environment, Ignored};
 use checker::{Options, SearchError, Watch};
 
 use super::bounds::BoundSetting;
+use super::bounds_behind_limits::BoundsBehindLimits;
 use super::coverage::{Covered, coverage};
 use super::judgement::Judgement;
 use super::lasso;
@@ -32,7 +34,8 @@ pub struct CheckReport {
     /// Number of steps at the beginning of each path that belong to the scope's script.
     pub prefix_steps: usize,
     /// Names of the bounds that prevented at least one event during the search, so that the states after this
-    /// event were not explored.
+    /// event were not explored. Beside a limit of the environment, the list has the [bounds behind
+    /// it](Instance::bounds_behind).
     pub bounds_reached: Vec<&'static str>,
     /// Number of times that each kind of event fired, including possible kinds that never fired. Empty for
     /// stateright's engines, which do not count events.
@@ -93,6 +96,17 @@ pub trait Instance: Send + Sync {
     }
     /// Returns the bounds on what the network, faults, clients and timers may do.
     fn environment(&self) -> &Environment;
+    /// Returns the bounds with which a limit of the environment grows, such as `puts` and `gets` for `commands`. Empty
+    /// for a limit that users cannot change.
+    fn bounds_behind(&self, limit: &str) -> Vec<&'static str> {
+        let _ = limit;
+        Vec::new()
+    }
+    /// Returns the parts of the protocol that have no effect in this instance. Call this method after a check, which
+    /// finds some of them.
+    fn ignored(&self) -> Vec<Ignored> {
+        Vec::new()
+    }
     /// Whether messages travel over connections, where a message is lost only when its connection breaks.
     fn has_connections(&self) -> bool;
     /// Explores all states of the instance within the limits of `options`, and judges its properties.
@@ -230,6 +244,8 @@ pub(super) struct AnyInstance {
     pub(super) system: Box<dyn UntypedSystem>,
     /// Creates the system without the seeded bug; `None` without a bug, or if the scope's script needs the bug.
     pub(super) without_bug: Box<dyn Fn() -> Option<Box<dyn UntypedSystem>> + Send + Sync>,
+    pub(super) behind_limits:
+        LazyLock<BoundsBehindLimits, Box<dyn FnOnce() -> BoundsBehindLimits + Send>>,
 }
 
 impl AnyInstance {
@@ -238,7 +254,7 @@ impl AnyInstance {
         let system = &*self.system;
         // Reads the names of the reached bounds before the paths are converted below. The conversion executes
         // the script again, and would add the bounds that only the script reaches.
-        let bounds_reached = system.bounds_reached();
+        let bounds_reached = self.behind_limits.with_bounds(system.bounds_reached());
         let coverage = match report.engine.is_ours() {
             true => coverage(&system.declared(), system.environment(), fired),
             false => Vec::new(),
@@ -295,6 +311,14 @@ impl Instance for AnyInstance {
 
     fn environment(&self) -> &Environment {
         self.system.environment()
+    }
+
+    fn bounds_behind(&self, limit: &str) -> Vec<&'static str> {
+        self.behind_limits.behind(limit)
+    }
+
+    fn ignored(&self) -> Vec<Ignored> {
+        self.system.ignored()
     }
 
     fn has_connections(&self) -> bool {

@@ -9,8 +9,11 @@
 //! trait, so it is compiled once.
 
 mod bounds;
+mod bounds_behind_limits;
 mod bug_effect;
 mod coverage;
+mod default_texts;
+mod history_explanation;
 mod instance;
 mod judgement;
 mod lasso;
@@ -21,6 +24,7 @@ mod nearest_name;
 mod networks;
 mod picture;
 mod protocol_description;
+pub mod register_histories;
 mod replay;
 mod request;
 mod saved_counterexample;

@@ -1,10 +1,14 @@
 //! The trait [`Listed`], through which the rest of the program uses a protocol without knowing the protocol's
 //! types.
 
+use std::sync::LazyLock;
+
+use checker::search::guarded;
 use checker::search::liveness::GoalInfo;
 use checker::system::{Protocol, System};
 
 use super::bounds::{BoundSet, BoundSetting, BoundSpec};
+use super::bounds_behind_limits::{BoundsBehindLimits, limits};
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
 use super::protocol_description::{
@@ -176,7 +180,11 @@ fn any_instance<D: Describe>(
         let system = bug.and_then(|_| build(description, &same, None).ok())?;
         Some(Box::new(TypedSystem::new(description, system)) as Box<dyn UntypedSystem>)
     };
+    let (own, commands) = (scope.bounds.clone(), system.environment().commands);
     AnyInstance {
+        behind_limits: LazyLock::new(Box::new(move || {
+            bounds_behind_limits(description, &own, bug, commands)
+        })),
         without_bug: Box::new(without_bug),
         protocol: D::NAME,
         scope: scope.name,
@@ -188,6 +196,28 @@ fn any_instance<D: Describe>(
         questions: Vec::new(),
         system: Box::new(TypedSystem::new(description, system)),
     }
+}
+
+/// Finds out which bounds set each limit of the environment, for the protocol with these bounds and this bug.
+/// `commands` is its limit on commands.
+fn bounds_behind_limits<D: Describe>(
+    description: &D,
+    bounds: &D::Bounds,
+    bug: Option<Bug>,
+    commands: u8,
+) -> BoundsBehindLimits {
+    // Catches panics, because a protocol need not work with values that nobody has asked for.
+    let limits_of = |bounds: &D::Bounds| {
+        let create = || description.protocol(bounds, bug.map(|bug| bug.name));
+        guarded(|| description.validate(bounds).ok().map(|()| limits(&create(), commands))).ok()?
+    };
+    let limits_with = |index, value| {
+        let mut changed = bounds.clone();
+        changed.set(index, value);
+        limits_of(&changed)
+    };
+    let own = limits_of(bounds).unwrap_or_default();
+    BoundsBehindLimits::find((D::Bounds::SPECS, &named_settings(bounds)), &own, &limits_with)
 }
 
 /// Returns the name and value of each bound.

@@ -6,10 +6,10 @@ use serde::Serialize;
 use stateright::actor::Actor;
 
 use super::bounds::{BoundSet, BoundSetting};
+use super::default_texts::{self, lower_case_text, text, tree};
 use super::measure::Experiment;
 use super::picture::Picture;
 use super::table::Table;
-use super::view::{compact, json, top_level_fields};
 
 /// Finite instance of a protocol: a value for each bound, and the events that happen before a search begins.
 #[derive(Clone, Debug)]
@@ -213,13 +213,13 @@ pub trait Describe: Send + Sync + 'static {
     /// Describes in a short sentence that a timer of this actor fired. The sentence should say what the timer
     /// is for, as in "client 1 wants the lock".
     fn timeout_label(&self, actor: &str, timer: &TimerOf<Self>) -> String {
-        format!("{actor}: {} timeout", compact(&json(timer)).to_lowercase())
+        format!("{actor}: {} timeout", lower_case_text(&tree(timer)))
     }
 
     /// Describes in a short sentence that this actor has chosen `value` at random. `key` is the name that the
     /// actor gave to the choice.
     fn choice_label(&self, actor: &str, key: &str, value: &RandomOf<Self>) -> String {
-        format!("{actor}: {key} = {}", compact(&json(value)))
+        format!("{actor}: {key} = {}", text(&tree(value)))
     }
 
     /// Describes a round in a short sentence. A round is one event: a timeout or command (`trigger`,
@@ -241,12 +241,13 @@ pub trait Describe: Send + Sync + 'static {
 
     /// Describes a message in a few words.
     fn message_label(&self, message: &MessageOf<Self>) -> String {
-        compact(&json(message))
+        text(&tree(message))
     }
 
-    /// Returns the fields of a local state as pairs of name and value, short enough for a terminal.
+    /// Returns the fields of a local state as pairs of name and value, short enough for a terminal. By default, an
+    /// enum is split into its variant and the fields of this variant, and each `Id` is shown as the name of its actor.
     fn fields(&self, state: &StateOf<Self>) -> Vec<(String, String)> {
-        top_level_fields(&json(state))
+        default_texts::fields(&tree(state))
     }
 
     /// Returns a state in the form in which an engineer would draw this protocol on a whiteboard. If the result

@@ -1,5 +1,7 @@
 //! Requests for an instance of a protocol by names, and the errors for names and values that do not exist.
 
+use checker::system::CONTRADICTS_ITSELF;
+
 use super::bounds::{BoundSet, BoundSpec};
 use super::nearest_name::{has_word, nearest};
 use super::protocol_description::{Bug, Describe, Scope};
@@ -60,8 +62,9 @@ pub enum RequestError {
     /// A request sets one bound twice.
     #[error("the bound `{0}` is set twice")]
     Twice(&'static str),
-    /// The values of the bounds are impossible together.
-    #[error("these bounds are impossible: {reason}")]
+    /// The values of the bounds are impossible together, or the protocol
+    /// [contradicts itself](RequestError::is_contradiction) with them.
+    #[error("{}{reason}", if self.is_contradiction() { "" } else { "these bounds are impossible: " })]
     Impossible {
         /// Reason for users why the combination is impossible.
         reason: String,
@@ -69,6 +72,11 @@ pub enum RequestError {
 }
 
 impl RequestError {
+    /// Whether the mistake is in the protocol, and not in the request.
+    pub fn is_contradiction(&self) -> bool {
+        matches!(self, RequestError::Impossible { reason } if reason.starts_with(CONTRADICTS_ITSELF))
+    }
+
     /// Suggests the name that the user probably meant.
     pub fn hint(&self) -> Option<String> {
         match self {

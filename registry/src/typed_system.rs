@@ -13,15 +13,18 @@ use checker::search::liveness::{
 use checker::search::scale::{Scale, ScaleError, ScaleReport, search_system_at_scale};
 use checker::search::{Path, Report};
 use checker::system::{
-    Course, Envelope, Environment, Event, Names, Place, Protocol, QuestionKeys, Sent, Subject,
-    System, SystemState, Transition,
+    Course, Envelope, Environment, Event, Ignored, Names, Place, Property, Protocol, QuestionKeys,
+    Sent, Subject, System, SystemState, Transition, Witness,
 };
 use checker::{Options, SearchError, Watch};
 use stateright::Model;
 use stateright::actor::{Actor, Id};
 
-use super::coverage::{Covered, Declared, DeclaredTimer, variant};
+use super::coverage::{Covered, Declared, DeclaredTimer, kinds_of_commands, variant};
+use super::default_texts::{tree, with_names};
+use super::history_explanation;
 use super::protocol_description::{Describe, PropertyInfo};
+use super::register_histories::refused_by;
 use super::stepper::Stepper;
 use super::table::Table;
 use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, Searched, UntypedSystem};
@@ -34,6 +37,8 @@ pub(super) struct TypedSystem<D: Describe> {
     description: &'static D,
     system: Arc<System<D::Protocol>>,
     question_keys: OnceLock<QuestionKeys>,
+    /// Names of the actors by index, followed by that of the clients.
+    names: OnceLock<Arc<[String]>>,
 }
 
 type ActorOf<D> = <<D as Describe>::Protocol as Protocol>::Actor;
@@ -48,7 +53,12 @@ fn downcast<T: 'static>(value: &Arc<dyn Any + Send + Sync>) -> &T {
 
 impl<D: Describe> TypedSystem<D> {
     pub(super) fn new(description: &'static D, system: System<D::Protocol>) -> Self {
-        TypedSystem { description, system: Arc::new(system), question_keys: OnceLock::new() }
+        TypedSystem {
+            description,
+            system: Arc::new(system),
+            question_keys: OnceLock::new(),
+            names: OnceLock::new(),
+        }
     }
 
     fn question_keys(&self) -> &QuestionKeys {
@@ -69,6 +79,20 @@ impl<D: Describe> TypedSystem<D> {
         }
     }
 
+    /// Calls a method of the description whose default shows each `Id` as the name of its actor.
+    fn describe<T>(&self, describe: impl FnOnce(&D) -> T) -> T {
+        let names = || (0..=self.system.actors()).map(|index| self.name(Id::from(index))).collect();
+        with_names(self.names.get_or_init(names), || describe(self.description))
+    }
+
+    fn message_label(&self, message: &MessageOf<D>) -> String {
+        self.describe(|description| description.message_label(message))
+    }
+
+    fn timeout_label(&self, actor: &str, timer: &<ActorOf<D> as Actor>::Timer) -> String {
+        self.describe(|description| description.timeout_label(actor, timer))
+    }
+
     fn actor(&self, state: &StateOf<D>, index: usize) -> ActorView {
         let local = &state.locals[index];
         let running = local.running.as_ref();
@@ -78,7 +102,9 @@ impl<D: Describe> TypedSystem<D> {
             state: json(&running.map(|running| &running.state)),
             timers: json(&running.map(|running| &running.timers)),
             storage: json(&local.storage),
-            fields: running.map_or(Vec::new(), |running| self.description.fields(&running.state)),
+            fields: running.map_or(Vec::new(), |running| {
+                self.describe(|description| description.fields(&running.state))
+            }),
         }
     }
 
@@ -87,7 +113,7 @@ impl<D: Describe> TypedSystem<D> {
             from: self.name(envelope.from),
             to: self.name(envelope.to),
             message: json(&envelope.message),
-            label: self.description.message_label(&envelope.message),
+            label: self.message_label(&envelope.message),
         }
     }
 
@@ -132,19 +158,19 @@ impl<D: Describe> TypedSystem<D> {
     fn label(&self, event: &EventOf<D>) -> String {
         let actor = self.name(event.actor());
         let (message, from) = match event.subject() {
-            Subject::Timer(timer) => return self.description.timeout_label(&actor, timer),
+            Subject::Timer(timer) => return self.timeout_label(&actor, timer),
             Subject::Choice(key, value) => {
-                return self.description.choice_label(&actor, key, value);
+                return self.describe(|description| description.choice_label(&actor, key, value));
             }
             Subject::Round(trigger, peers) => {
                 let names: Vec<_> = peers.iter().map(|peer| self.name(*peer)).collect();
                 return self.description.round_label(trigger, self.label(trigger), &names);
             }
             Subject::Message(envelope) => {
-                (self.description.message_label(&envelope.message), self.name(envelope.from))
+                (self.message_label(&envelope.message), self.name(envelope.from))
             }
             Subject::Command(number) => match self.protocol().command(number) {
-                Some(command) => (self.description.message_label(&command), String::new()),
+                Some(command) => (self.message_label(&command), String::new()),
                 None => (format!("command {number}"), String::new()),
             },
             Subject::Actor => (String::new(), String::new()),
@@ -173,7 +199,14 @@ impl<D: Describe> TypedSystem<D> {
         }
     }
 
-    fn covered(&self, event: &EventOf<D>, fired: u64) -> Covered {
+    /// Returns the kind of each command that the bounds allow, in the order of their numbers.
+    fn kinds_of_commands(&self) -> Vec<Option<String>> {
+        let numbers = 1..=self.system.environment().commands;
+        let commands = numbers.map_while(|number| self.protocol().command(number));
+        kinds_of_commands(&commands.map(|command| format!("{command:?}")).collect::<Vec<_>>())
+    }
+
+    fn covered(&self, event: &EventOf<D>, fired: u64, commands: &[Option<String>]) -> Covered {
         let subject = match event.subject() {
             Subject::Round(trigger, _) => trigger.subject(),
             subject => subject,
@@ -185,8 +218,7 @@ impl<D: Describe> TypedSystem<D> {
             Subject::Timer(timer) => covered.timer = variant(timer),
             Subject::Choice(key, _) => covered.choice = Some(key.to_owned()),
             Subject::Command(number) => {
-                let command = self.protocol().command(number);
-                covered.message = command.and_then(|command| variant(&command));
+                covered.message.clone_from(&commands[usize::from(number) - 1])
             }
             Subject::Actor | Subject::Round(..) => {}
         }
@@ -208,7 +240,23 @@ impl<D: Describe> TypedSystem<D> {
                 None => kinds.push((event, times)),
             }
         }
-        kinds.iter().map(|(event, fired)| self.covered(event, *fired)).collect()
+        let commands = self.kinds_of_commands();
+        kinds.iter().map(|(event, fired)| self.covered(event, *fired, &commands)).collect()
+    }
+
+    /// Names the answers that contradict each other, if the condition of `property` finds that a register's history is
+    /// not linearizable at the end of `course`.
+    fn unexplained_answers(
+        &self,
+        property: &Property<D::Protocol>,
+        course: &Course<'_, D::Protocol>,
+    ) -> Option<Witness> {
+        let register = refused_by(|| property.is_satisfied(self.protocol(), course.last()))?;
+        self.describe(|_| {
+            history_explanation::explain(&tree(course.aux()), register, &|what, is_so| {
+                course.made(what, |state| is_so(&tree(&*state.aux)))
+            })
+        })
     }
 }
 
@@ -243,6 +291,10 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
 
     fn bounds_reached(&self) -> Vec<&'static str> {
         self.system.bounds_reached()
+    }
+
+    fn ignored(&self) -> Vec<Ignored> {
+        self.system.ignored()
     }
 
     fn events(&self, state: &AnyState) -> Vec<AnyEvent> {
@@ -293,6 +345,7 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
         let course = Course::new(self.protocol(), downcast(&path.initial.0), steps);
         let property = &self.system.described_properties()[property];
         let own = self.protocol().witness(property.name, &course);
+        let own = own.or_else(|| self.unexplained_answers(property, &course));
         let is_default = own.is_none();
         let witness = own.unwrap_or_else(|| property.witness(&course));
         let place = |Place { actor, state, what, .. }| PlaceView {
@@ -359,7 +412,7 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
                 .into_iter()
                 .map(timer)
                 .collect(),
-            command: self.protocol().command(1).map(|command| variant(&command)),
+            commands: self.kinds_of_commands(),
             may_crash: (0..self.system.actors()).any(|i| self.protocol().may_crash(Id::from(i))),
         }
     }
@@ -411,8 +464,7 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
             arrives: Some(arrives),
         });
         let fired = state.fired::<D::Protocol>().into_iter();
-        let labels =
-            fired.map(|(actor, timer)| self.description.timeout_label(&self.name(actor), &timer));
+        let labels = fired.map(|(actor, timer)| self.timeout_label(&self.name(actor), &timer));
         (AnyState(Arc::new(whole)), sent.collect(), labels.collect())
     }
 

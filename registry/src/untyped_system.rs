@@ -8,7 +8,7 @@ use checker::fingerprint::Fingerprint;
 use checker::search::liveness::{AtRest, FinalNetwork, Lasting, LivenessQuestion, Order, Verdicts};
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::search::{Path, Report};
-use checker::system::Environment;
+use checker::system::{Environment, Ignored};
 use checker::{Options, SearchError, Watch};
 
 use super::coverage::{Covered, Declared};
@@ -52,6 +52,8 @@ pub(super) trait UntypedSystem: Send + Sync {
     fn script(&self) -> AnyPath;
     /// Returns the names of all bounds that have prevented an event of this system so far.
     fn bounds_reached(&self) -> Vec<&'static str>;
+    /// Returns the parts of the protocol that were found to have no effect so far.
+    fn ignored(&self) -> Vec<Ignored>;
 
     /// Returns the events that may happen in a state. Some of them have no effect or exceed a bound; for these,
     /// [`UntypedSystem::next`] returns `None`.

@@ -111,6 +111,9 @@ fn instances(
         let request = Request { scope: Some(scope.name.to_owned()), set, bug };
         match protocol.instance(&request) {
             Ok(instance) => possible.push(instance),
+            Err(error) if error.is_contradiction() => {
+                return Err(in_scope(scope.name, error.into()));
+            }
             Err(error @ RequestError::Impossible { .. }) => {
                 impossible.push((scope.name, error.to_string()));
             }
@@ -170,7 +173,13 @@ fn finish(
             if let Some(index) = wrong {
                 runs[index].replay = Some(saved_path(context, args, stored.is_ok()));
             }
-            output::check_scope_all::summary(protocol, verdict, &runs, wrong, &never_fired)
+            output::check_scope_all::summary(
+                (&context.program(), protocol),
+                verdict,
+                &runs,
+                wrong,
+                &never_fired,
+            )
         }
     };
     output::print_report(&text, args.format)?;

@@ -1,9 +1,9 @@
 //! The report of a check as text: the verdict first, then what it covers, then time and memory.
 
 use checker::search::{Cut, PropertyReport, PropertyVerdict};
-use checker::system::{Kind, NetworkKind};
+use checker::system::{Ignored, Kind, NetworkKind};
 use checker::{Engine, Verdict};
-use models::registry::{BoundSetting, EventView, Instance, Replayed, StateView};
+use models::registry::{BoundSetting, Bug, EventView, Instance, Replayed, StateView};
 
 use super::check_result_data::CheckRun;
 use super::counterexample::{self, ShownPath};
@@ -156,7 +156,8 @@ pub(super) fn end_reason(run: &CheckRun<'_>) -> String {
     }
 }
 
-/// Describes the bounds, the seeded bug, and the script, which is a fixed list of steps before the search.
+/// Describes the bounds, the seeded bug, the script, which is a fixed list of steps before the search, and the parts of
+/// the protocol that have had no effect.
 pub(super) fn scope(run: &CheckRun<'_>) -> String {
     let mut text = paragraph("  bounds  ", &bounds(&run.instance.bounds()), width());
     if let Some(bug) = run.instance.bug() {
@@ -169,7 +170,19 @@ pub(super) fn scope(run: &CheckRun<'_>) -> String {
         );
         text += &paragraph("  script  ", &prefix, width());
     }
-    text
+    text + &warnings("  ignored ", run.instance)
+}
+
+/// Returns a sentence for each part of the protocol that has had no effect in the check of an instance.
+pub(super) fn ignored(instance: &dyn Instance) -> Vec<&'static str> {
+    instance.ignored().into_iter().map(Ignored::sentence).collect()
+}
+
+/// Returns a highlighted paragraph for each [ignored] part. Each paragraph begins with `label`.
+pub(super) fn warnings(label: &str, instance: &dyn Instance) -> String {
+    let warning =
+        |sentence| format!("{OPEN}{}{OPEN:#}\n", paragraph(label, sentence, width()).trim_end());
+    ignored(instance).into_iter().map(warning).collect()
 }
 
 /// Returns the number of steps to the state that violates an `always` property, or in which a `sometimes`
@@ -313,8 +326,9 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
 fn bounds_reached(run: &CheckRun<'_>) -> String {
     let bounds = run.instance.bounds();
     let is_bound = |reached: &&str| bounds.iter().any(|(name, _)| name == reached);
-    let (bounds, limits): (Vec<&str>, Vec<&str>) =
+    let (bounds, mut limits): (Vec<&str>, Vec<&str>) =
         run.checked.bounds_reached.iter().copied().partition(is_bound);
+    limits.retain(|limit| run.instance.bounds_behind(limit).is_empty());
     let mut text = match bounds.as_slice() {
         [] => "No bound prevented an event.".to_owned(),
         [one] => {
@@ -358,19 +372,28 @@ fn holds(run: &CheckRun<'_>) -> Vec<String> {
     ];
     sentences.extend(out_of_reach(run));
     sentences.push(bounds_reached(run));
-    if let Some(bug) = run.instance.bug() {
-        sentences.push(format!(
-            "The bug `{}` breaks no property within these bounds. It breaks `{}` in the scope `{}` \
-             if --set changes no bound.",
-            bug.name, bug.breaks, bug.scope
-        ));
-    }
+    sentences.extend(run.instance.bug().map(|bug| harmless_bug(run.instance, bug)));
     sentences.push(network_assumptions(run.instance));
     if run.instance.scope() == "default" && run.scopes > 1 {
         sentences
             .push(format!("This is one of {} scopes. `--scope all` checks them all.", run.scopes));
     }
     sentences
+}
+
+/// Says why a seeded bug has violated no property.
+fn harmless_bug(instance: &dyn Instance, Bug { name, breaks, scope, .. }: Bug) -> String {
+    let is_own_scope = instance.scope() == scope && instance.changed_bounds().is_empty();
+    if is_own_scope && instance.goals().iter().all(|goal| goal.name != breaks) {
+        return format!(
+            "The bug `{name}` should break `{breaks}` in this scope, but breaks nothing. Either \
+             `Describe::protocol` does not switch it on, or the properties or the bounds do not reveal it."
+        );
+    }
+    format!(
+        "The bug `{name}` breaks no property within these bounds. It breaks `{breaks}` in the scope `{scope}` if \
+         --set changes no bound."
+    )
 }
 
 /// Says in which order messages arrive and which can be lost, because the verdict depends on that.

@@ -29,7 +29,7 @@ pub(crate) fn line(run: &CheckRun<'_>, names: usize) -> String {
         padded(run.instance.scope(), names),
         counted(report.distinct, "state"),
         seconds(report.elapsed.as_secs_f64()),
-    )
+    ) + &check::warnings("    ignored ", run.instance)
 }
 
 /// Returns the line about a scope that cannot be explored with the given bounds or bug. `names` is the length
@@ -43,7 +43,7 @@ pub(crate) fn impossible(scope: &str, reason: &str, names: usize) -> String {
 /// has an unexpected violation, `wrong` is its index, and only the complete report on this run is returned.
 /// `never_fired` has the kinds of events that had no effect in any scope.
 pub(crate) fn summary(
-    protocol: &dyn Listed,
+    (program, protocol): (&str, &dyn Listed),
     verdict: Verdict,
     runs: &[CheckRun<'_>],
     wrong: Option<usize>,
@@ -84,7 +84,7 @@ pub(crate) fn summary(
     }
     let sentence = format!(
         "{} states were explored. Each listed value of a bound occurs in at least one scope, but \
-         not every combination of these values was explored. `quorate list {}` shows the scopes.",
+         not every combination of these values was explored. `{program} list {}` shows the scopes.",
         thousands(states),
         protocol.name()
     );

@@ -5,6 +5,7 @@ use checker::system::Kind;
 use models::registry::{BoundSetting, CheckReport, Instance, Listed, PropertyInfo};
 use serde::Serialize;
 
+use super::check::{ignored, warnings};
 use super::formatting::{BOLD, OPEN, counted, fitted_table, paragraph, shell_word, width};
 use super::{json, next_steps};
 use crate::error::Failure;
@@ -107,6 +108,9 @@ pub(crate) fn table(protocol: &dyn Listed, compared: &[ComparedScope], check: &s
         let sentence = format!("{} was explored only in part: {states}.", one.instance.scope());
         text += &format!("{OPEN}{}{OPEN:#}", paragraph("  ", &sentence, width()));
     }
+    for ComparedScope { instance, .. } in compared {
+        text += &warnings(&format!("  ignored in {}: ", instance.scope()), &**instance);
+    }
     let states: u64 = compared.iter().map(|one| one.checked.report.distinct).sum();
     let states = counted(states, "state");
     let explored = match compared.iter().all(|one| one.checked.report.complete) {
@@ -156,6 +160,8 @@ struct Scope<'a> {
     complete: bool,
     distinct_states: u64,
     answers: Vec<Row<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ignored: Vec<&'static str>,
 }
 
 #[derive(Serialize)]
@@ -187,6 +193,7 @@ pub(crate) fn json(protocol: &dyn Listed, compared: &[ComparedScope]) -> Result<
             complete: one.checked.report.complete,
             distinct_states: one.checked.report.distinct,
             answers: answers.collect(),
+            ignored: ignored(&*one.instance),
         }
     });
     json::text(&Report {

@@ -61,6 +61,9 @@ struct Check<'a> {
     /// Absent without a checkpoint, a disk and further processes.
     #[serde(skip_serializing_if = "Option::is_none")]
     scale: Option<ScaleJson<'a>>,
+    /// A sentence for each part of the protocol that has no effect. Absent if there is no such part.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ignored: Vec<&'static str>,
 }
 
 #[derive(Serialize)]
@@ -151,6 +154,7 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         exact: report.exact,
         scale: check_scale::json(run),
         bounds_reached: &run.checked.bounds_reached,
+        ignored: super::check::ignored(instance),
         coverage: run.args.coverage.then_some(&*run.checked.coverage),
         counterexample: explained.clone().filter(|_| is_counterexample),
         example: explained.filter(|_| !is_counterexample),

@@ -18,8 +18,7 @@ use checker::Engine::{Quorate, QuorateDfs, StaterightBfs, StaterightDfs};
 
 // Raft's files are also compiled as a part of this crate. They import these modules from the root of their
 // crate.
-use protocols::register_histories;
-use registry::{self, bounds, seeded_bugs};
+use registry::{self, bounds, register_histories, seeded_bugs};
 
 /// All comparisons of `quorate bench`, on models and on histories.
 pub static SUITE: Suite = Suite {

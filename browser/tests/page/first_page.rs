@@ -66,3 +66,23 @@ fn scopes_are_compared_and_each_path_can_be_opened() {
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }
+
+#[test]
+fn a_check_names_the_parts_without_an_effect() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[
+            "raft",
+            "--scope",
+            "small",
+            "--set",
+            "rounds=1",
+            "--set",
+            "duplicates=1",
+        ]);
+        browser.goto(&explorer.page("")).await;
+        browser.click("button[type=submit]").await;
+        let warning = browser.text(".run[data-status=finished] .problem").await;
+        assert!(warning.starts_with("`duplicates` has no effect"), "{warning}");
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}

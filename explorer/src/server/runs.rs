@@ -295,6 +295,7 @@ impl Run {
             collision_probability: report.collision_probability,
             exact: report.exact,
             bounds_reached: checked.bounds_reached.clone(),
+            ignored: self.instance.ignored().into_iter().map(|part| part.sentence()).collect(),
         }
     }
 }
@@ -373,4 +374,5 @@ struct ReportView {
     collision_probability: f64,
     exact: bool,
     bounds_reached: Vec<&'static str>,
+    ignored: Vec<&'static str>,
 }

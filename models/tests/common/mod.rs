@@ -142,7 +142,9 @@ pub fn explored(
     };
     let search = || {
         let instance = instance(protocol, scope, bug, &[]);
-        Arc::new(check(&*instance, Engine::Quorate, 2, selection.most()))
+        let checked = check(&*instance, Engine::Quorate, 2, selection.most());
+        assert_eq!(instance.ignored(), [], "{key:?} has parts without an effect");
+        Arc::new(checked)
     };
     Arc::clone(found.get_or_init(search))
 }

@@ -113,9 +113,9 @@ impl Random {
         let mut clients = register_histories::History::default();
         for _ in 0..self.below(7) {
             let command = self.below(4);
-            match self.coin() {
-                true => clients.call(command, operation(command)),
-                false => clients.returns(command, self.coin().then(|| self.below(4))),
+            match clients.has_called(command) {
+                false => clients.call(command, operation(command)),
+                true => clients.returns(command, self.coin().then(|| self.below(4))),
             }
         }
         History { proposals, clients }

@@ -7,10 +7,11 @@
 //! The judge tries every order. That is exact, and fast enough for the few operations of a model. For long
 //! histories from real systems, the crate `histories` has faster engines.
 
+use std::cell::Cell;
 use std::collections::HashSet;
 use std::hash::Hash;
 
-use checker::system::{Place, Witness};
+use checker::system::{CONTRADICTS_ITSELF, Place, Witness};
 use serde::Serialize;
 
 /// An operation of a client.
@@ -60,8 +61,20 @@ impl<V> Default for History<V> {
 
 impl<V: Clone + Ord + Hash> History<V> {
     /// Records that a client calls an operation. `name` identifies the operation and must be unique in the
-    /// history.
+    /// history. A repetition of a pending call is left out, because a server may have passed the request on.
+    ///
+    /// # Panics
+    /// The name belongs to another call, or to an operation that has returned. The results of two operations with one
+    /// name could not be told apart.
     pub fn call(&mut self, name: u8, call: Call<V>) {
+        if let Some((_, earlier)) = self.calls().find(|(known, _)| *known == name) {
+            assert!(
+                *earlier == call && !self.has_returned(name),
+                "{CONTRADICTS_ITSELF}: `History::call` was called twice with the number {name}. Give each operation \
+                 its own number, and skip late copies of a request with `History::has_called`"
+            );
+            return;
+        }
         if self.moments.last().is_none_or(|moment| !moment.returned.is_empty()) {
             self.moments.push(Moment { called: Vec::new(), returned: Vec::new() });
         }
@@ -71,8 +84,15 @@ impl<V: Clone + Ord + Hash> History<V> {
     }
 
     /// Records that an operation returns. `name` is the number that identifies it in the history. `read` is the
-    /// value that a get has read; `None` for a put.
+    /// value that a get has read; `None` for a put. If an operation returns twice, only the first result is judged.
+    ///
+    /// # Panics
+    /// The operation was never called. Its result could not be judged, so any result would pass.
     pub fn returns(&mut self, name: u8, read: Option<V>) {
+        assert!(
+            self.has_called(name),
+            "{CONTRADICTS_ITSELF}: operation {name} returns, but `History::call` was not called with this number"
+        );
         if let Some(moment) = self.moments.last_mut() {
             insert(&mut moment.returned, (name, read));
         }
@@ -120,8 +140,12 @@ impl<V: Clone + Ord + Hash> History<V> {
 
     /// Returns whether the history is linearizable for this kind of register.
     pub fn is_linearizable(&self, register: Register) -> bool {
-        Judge { operations: self.operations(), register, failed: HashSet::new() }
-            .finds_order(0, None)
+        let mut judge = Judge { operations: self.operations(), register, failed: HashSet::new() };
+        let has_order = judge.finds_order(0, None);
+        if !has_order {
+            REFUSED.set(Some(register));
+        }
+        has_order
     }
 
     /// Returns whether the puts and any single get are linearizable together (a regular register; Lamport,
@@ -185,6 +209,19 @@ impl<V: Clone + Ord + Hash> History<V> {
             .map(|(called, name, call)| Operation { name, call, called, returned: returned(name) })
             .collect()
     }
+}
+
+thread_local! {
+    /// The kind of register for which this thread has last found a history not linearizable.
+    static REFUSED: Cell<Option<Register>> = const { Cell::new(None) };
+}
+
+/// Runs a condition, and returns the kind of register for which it has found a history not linearizable, if it has.
+/// A condition is a plain function, so nothing else tells whether a property is about linearizability.
+pub(super) fn refused_by(condition: impl FnOnce() -> bool) -> Option<Register> {
+    REFUSED.set(None);
+    condition();
+    REFUSED.take()
 }
 
 /// An operation with the moments of its call and its return. A moment is an index into the history; within
@@ -352,6 +389,20 @@ mod tests {
             assert_eq!(history.is_regular(), regular, "{text}");
             assert_eq!(history.is_linearizable(ReadWrite), linearizable, "{text}");
         }
+    }
+
+    #[test]
+    fn a_number_is_called_again_only_while_the_same_call_is_pending() {
+        assert_eq!(history("1+7 2? 2=- 1+7 1."), history("1+7 2? 2=- 1."));
+        for text in ["1+7 1+8", "1? 1=- 1?"] {
+            assert!(std::panic::catch_unwind(|| history(text)).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    #[should_panic(expected = "operation 2 returns, but `History::call` was not called")]
+    fn a_return_without_its_call_is_refused() {
+        history("1+7 2=8");
     }
 
     #[test]

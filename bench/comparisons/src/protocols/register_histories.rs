@@ -1,1 +1,0 @@
-../../../../models/src/register_histories.rs
