@@ -55,7 +55,6 @@ printed! {
     readme_prints_what_it_shows: "README.md",
     check_your_implementation_prints_what_it_shows: "docs/check-your-implementation.md",
     check_your_system_prints_what_it_shows: "docs/check-your-system.md",
-    first_protocol_prints_what_it_shows: "docs/first-protocol.md",
     json_prints_what_it_shows: "docs/json.md",
     large_searches_print_what_they_show: "docs/large-searches.md",
     liveness_prints_what_it_shows: "docs/liveness.md",
@@ -88,7 +87,7 @@ fn no_command_is_shown_in_two_places() {
         let commands = commands(&text);
         assert_eq!(
             !commands.is_empty(),
-            PRINTED.contains(&&*page),
+            PRINTED.contains(&&*page) || page == crate::first_protocol_page::PAGE,
             "{page}: the list `printed!` must have exactly the pages that show commands"
         );
         for command in commands {

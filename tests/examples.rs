@@ -17,6 +17,61 @@ fn the_example_own_protocol_is_checked_through_the_library() {
     assert!(lines < 60, "{lines} lines");
 }
 
+#[test]
+fn chain_replication_is_as_short_as_its_page_says() {
+    let lines: Vec<&str> = include_str!("../examples/chain_replication.rs").lines().collect();
+    assert!(lines.len() <= 200, "{} lines", lines.len());
+    let clients = lines.iter().skip_while(|line| !line.contains("type Aux"));
+    let clients =
+        clients.take_while(|line| !line.contains("fn properties")).filter(|line| !line.is_empty());
+    assert_eq!(clients.count(), 19, "the condition is the twentieth line");
+}
+
+/// Raises each bound that feeds the environment. The report has to name exactly those that add states.
+#[test]
+fn chain_replication_holds_with_other_bounds_and_names_those_that_cut() {
+    let check = |bounds: [(&str, u8); 4]| {
+        let set = bounds.map(|(name, value)| format!("--set={name}={value}"));
+        let arguments =
+            ["check", "chain", "--format=json"].into_iter().chain(set.iter().map(|set| &**set));
+        let (code, report) =
+            common::json(&common::example("chain_replication"), &arguments.collect::<Vec<_>>());
+        assert_eq!(code, 0, "{bounds:?}");
+        report
+    };
+    for [servers, clients, gets, crashes] in
+        [[1, 1, 0, 0], [1, 2, 2, 1], [2, 2, 1, 2], [3, 1, 1, 1], [4, 2, 0, 1]]
+    {
+        let bounds =
+            [("servers", servers), ("clients", clients), ("gets", gets), ("crashes", crashes)];
+        let report = check(bounds);
+        let named = report["bounds_reached"].as_array().expect("a list");
+        for index in 1..bounds.len() {
+            let mut raised = bounds;
+            raised[index].1 += 1;
+            let has_cut = check(raised)["distinct_states"] != report["distinct_states"];
+            assert_eq!(named.contains(&bounds[index].0.into()), has_cut, "{bounds:?}, {raised:?}");
+        }
+    }
+}
+
+#[test]
+fn chain_replication_is_driven_with_an_adapter() {
+    let adapter = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/chain_adapter.py");
+    let drive = |mistake: &[&str]| {
+        let arguments =
+            [&["drive", "chain", "--format=json", "--", "python3", adapter], mistake].concat();
+        common::json(&common::example("chain_replication"), &arguments)
+    };
+    let (code, right) = drive(&[]);
+    assert_eq!(
+        (code, &right["verdict"], &right["asked"]),
+        (0, &"same".into(), &right["questions"])
+    );
+    let (code, wrong) = drive(&["forgetful"]);
+    assert_eq!((code, &wrong["failure"]["differences"][0]["topic"]), (1, &"missing".into()));
+}
+
 /// Runs an example and returns its stdout.
 fn printed(name: &str, arguments: &[&str]) -> String {
     let output = common::run(&common::example(name), arguments, Path::new("."));

@@ -12,6 +12,7 @@ mod examples;
 mod explore;
 mod exported_regression_tests;
 mod external_recordings;
+mod first_protocol_page;
 mod first_sentences;
 mod help_and_completions;
 mod interrupts_and_pipes;

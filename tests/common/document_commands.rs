@@ -13,6 +13,8 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
+use super::shell::Printed;
+
 /// Commands that take more than five seconds each. `cargo test` runs a sample of them, about one in four.
 const SLOW: [&str; 6] = [
     "bench --quick --only stateright-paxos",
@@ -39,12 +41,20 @@ pub struct Command {
 /// Runs all commands of a document in this repository. Panics if the output of a command differs from the
 /// document, or if the document shows no command.
 pub fn assert_prints_what_it_shows(document: &str) {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    copy_recordings(directory.path());
+    assert_shows_output_of(document, &|command| {
+        super::shell::shell(&program(command), directory.path())
+    });
+}
+
+/// Compares a document with the output that `run` returns for each of its commands, like
+/// [`assert_prints_what_it_shows`].
+pub fn assert_shows_output_of(document: &str, run: &dyn Fn(&str) -> Printed) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(document);
     let text = std::fs::read_to_string(&file).expect("the document");
     let commands = commands(&text);
     assert!(!commands.is_empty(), "{document} shows no command");
-    let directory = tempfile::tempdir().expect("a temporary directory");
-    copy_recordings(directory.path());
     let is_update = std::env::var_os("UPDATE").is_some();
 
     let mut wrong = Vec::new();
@@ -53,7 +63,7 @@ pub fn assert_prints_what_it_shows(document: &str) {
         if is_left_out(&command.text) && !is_update {
             continue;
         }
-        let printed = super::shell::shell(&program(&command.text), directory.path());
+        let printed = run(&command.text);
         let all = printed.stdout + &printed.stderr;
         let found = without_differences(&all);
         let found: Vec<&str> = found.trim_end().lines().collect();

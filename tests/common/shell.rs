@@ -14,6 +14,18 @@ pub struct Printed {
     pub status: std::process::ExitStatus,
 }
 
+impl Printed {
+    /// Runs a command to its end.
+    pub fn of(command: &mut Command) -> Printed {
+        let output = command.output().expect("a shell");
+        Printed {
+            stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
+            stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
+            status: output.status,
+        }
+    }
+}
+
 /// Runs a command in a directory. `quorate` and the example programs are on the `PATH`.
 pub fn shell(command: &str, directory: &Path) -> Printed {
     let programs = super::quorate().parent().expect("a directory").to_owned();
@@ -22,18 +34,13 @@ pub fn shell(command: &str, directory: &Path) -> Printed {
     let path = [programs, examples].into_iter().chain(std::env::split_paths(&path));
     // A user who cuts out the verdict with `head` gets it in one line, because a pipe has no width.
     let columns = if command.contains("head -n 1") { "" } else { "100" };
-    let output = Command::new("sh")
-        .args(["-c", command])
-        .current_dir(directory)
-        .env("PATH", std::env::join_paths(path).expect("a path"))
-        .env("COLUMNS", columns)
-        .output()
-        .expect("a shell");
-    Printed {
-        stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
-        stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
-        status: output.status,
-    }
+    Printed::of(
+        Command::new("sh")
+            .args(["-c", command])
+            .current_dir(directory)
+            .env("PATH", std::env::join_paths(path).expect("a path"))
+            .env("COLUMNS", columns),
+    )
 }
 
 /// Patterns for text that differs from run to run, each with its replacement.
