@@ -135,3 +135,16 @@ fn a_state_is_quiet_if_no_message_in_flight_changes_it() {
     assert!(!is_quiet(std::slice::from_ref(&rings)));
     assert!(is_quiet(&[rings, Cue::Crash(CALLED)]), "a message to a crashed actor changes nothing");
 }
+
+#[test]
+fn a_state_is_not_settled_while_a_message_with_an_effect_waits_behind_one_without() {
+    let quiet_and_settled = |queue: &[u8]| {
+        let mut state = behind(&[]);
+        state.network = Network::Ordered(vec![((CALLER.into(), CALLED.into()), queue.to_vec())]);
+        let view = View { protocol: &Call, state: &state };
+        (view.is_quiet(), view.is_settled())
+    };
+    assert_eq!(quiet_and_settled(&[MESSAGE, MESSAGE]), (true, true));
+    assert_eq!(quiet_and_settled(&[MESSAGE, RING]), (true, false));
+    assert_eq!(quiet_and_settled(&[RING, MESSAGE]), (false, false));
+}

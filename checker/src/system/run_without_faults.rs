@@ -30,17 +30,28 @@ pub enum Returning {
 }
 
 impl<P: Protocol> View<'_, P> {
-    /// Whether the state is quiet: no message in flight would change anything if it arrived now.
+    /// Whether the state is quiet: no message that can arrive next would change anything.
     ///
     /// A calm, which is a run without faults, begins with the delivery of all messages, and so reaches a
     /// quiet state. From there, the calm continues like one that begins in this quiet state, and has the same
     /// end. Therefore it is enough to evaluate a condition about calms in quiet states, which are few.
     pub fn is_quiet(&self) -> bool {
+        self.are_idle(&self.state.network.deliverable())
+    }
+
+    /// Whether no message in flight would change anything, so that only a timer, a choice, a command or a fault can.
+    /// Unlike [`View::is_quiet`], also considers the messages behind the first one on an ordered link.
+    pub fn is_settled(&self) -> bool {
+        self.are_idle(&self.state.network.in_flight())
+    }
+
+    /// Whether none of these messages would change anything if it arrived now.
+    fn are_idle(&self, envelopes: &[Envelope<Message<P>>]) -> bool {
         let actors = self.protocol.actors();
         let is_idle = |envelope: &_| {
             answer(&actors, self.state, envelope).is_none() || self.is_obsolete(envelope)
         };
-        self.state.network.deliverable().iter().all(is_idle)
+        envelopes.iter().all(is_idle)
     }
 
     /// Whether the protocol says that this message can never have an effect. Some environments remove such messages
