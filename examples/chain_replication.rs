@@ -1,13 +1,12 @@
 //! Chain replication (van Renesse and Schneider, OSDI 2004): puts travel from the head of a chain of servers to its
 //! tail, which answers all clients. A master removes crashed servers. `docs/first-protocol.md` explains the program.
 
-use std::borrow::Cow;
-
 use quorate::checker::system::{Condition, Environment, NetworkKind, Property, Protocol, Step};
 use quorate::models::clients::{Call, History, Register, SendToClient};
 use quorate::models::registry::{Bug, Describe, Scope};
 use quorate::serde::Serialize;
 use quorate::stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
 use {Message::*, State::*};
 
 /// Each operation has a number, which is also the value of a put. `Down` says that the sender has crashed.
@@ -147,14 +146,15 @@ impl Protocol for Chain {
 
     fn properties(&self) -> Vec<Property<Self>> {
         let linearizable = Condition::<Self>::Aux(|_, h| h.is_linearizable(Register::ReadWrite));
-        let prefix = Condition::Pair(|_, one, other| match (one.1, other.1) {
-            (Server { log, .. }, Server { log: later, .. }) => log.starts_with(later),
-            _ => true,
+        let answered = Condition::<Self>::System(|view| {
+            let is_open = |put: &u8| !view.state.aux.has_returned(*put);
+            let waits = |s: &State| matches!(s, Server { log, .. } if log.iter().any(is_open));
+            !view.state.running().any(|(_, state)| waits(state)) || !view.is_settled()
         });
         let read = Condition::<Self>::Aux(|_, h| h.returned().any(|(_, read)| read.is_some()));
         vec![
             Property::always("linearizable", "one register explains all answers", linearizable),
-            Property::always("prefix", "each log begins with the logs behind it", prefix),
+            Property::always("answered", "no put gets stuck in a running server", answered),
             Property::sometimes("read", "a get reads a value", read),
         ]
     }
@@ -163,7 +163,7 @@ impl Protocol for Chain {
 const BUG: Bug = Bug { name: "", breaks: "", scope: "default", summary: "", seen_in: "" };
 const BUGS: &[Bug] = &[
     Bug { name: "all-read", breaks: "linearizable", summary: "Every server answers gets.", ..BUG },
-    Bug { name: "no-resend", breaks: "prefix", summary: "A new successor misses old puts.", ..BUG },
+    Bug { name: "no-resend", breaks: "answered", summary: "Lost puts are not sent again.", ..BUG },
 ];
 
 struct ChainReplication;
