@@ -107,21 +107,20 @@ def errors(messages):
     return found
 
 
-def compile_once(root, package, test, files, numbered, options):
-    """Compiles the test with these mistakes. Returns its path, or None and the numbers of the wrong mistakes."""
+def compile_once(root, crate_root, target, files, numbered, arguments):
+    """Compiles the program with these mistakes. Returns its path, or None and the numbers of the wrong mistakes."""
     places = {}
     for file, text in files.items():
         own = [(number, mistake) for number, mistake in numbered.items() if mistake["file"] == file]
         changed, lines = with_variants(text, own) if own else (text, {})
         places |= {number: (file, *place) for number, place in lines.items()}
-        is_root = file == f"{package}/src/lib.rs"
-        (root / file).write_text(changed + SELECTED * is_root)
-    command = ["cargo", "test", "--locked", "--no-run", f"--test={test}", "--message-format=json", *options]
+        (root / file).write_text(changed + SELECTED * (file == crate_root))
+    command = ["cargo", *arguments, "--locked", "--message-format=json"]
     built = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     messages = [json.loads(line) for line in built.stdout.splitlines() if line.startswith("{")]
     if built.returncode == 0:
         programs = (message for message in messages if message["reason"] == "compiler-artifact")
-        return next(program["executable"] for program in programs if program["target"]["name"] == test), set()
+        return next(program["executable"] for program in programs if program["target"]["name"] == target), set()
     found = errors(messages)
     wrong = {
         number
@@ -134,20 +133,20 @@ def compile_once(root, package, test, files, numbered, options):
     return None, wrong
 
 
-def build(root, package, test, mistakes, options):
-    """Compiles the test with all mistakes that compile. Returns its path and the mistakes by their numbers. `options`
-    are options of cargo.
+def build(root, crate_root, target, mistakes, arguments):
+    """Compiles the program `target` with all mistakes that compile. Returns its path and the mistakes by their numbers.
+    `crate_root` is the first file of the crate that has the mistakes, and `arguments` let cargo build the program.
 
     Changes the source files in place, so that the libraries of earlier builds can be used, and restores them.
     """
     numbered = dict(enumerate(mistakes, 1))
-    names = {mistake["file"] for mistake in mistakes} | {f"{package}/src/lib.rs"}
+    names = {mistake["file"] for mistake in mistakes} | {crate_root}
     files = {name: (root / name).read_text() for name in names}
     before = signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     try:
         program = None
         while program is None:
-            program, wrong = compile_once(root, package, test, files, numbered, options)
+            program, wrong = compile_once(root, crate_root, target, files, numbered, arguments)
             numbered = {number: mistake for number, mistake in numbered.items() if number not in wrong}
         return pathlib.Path(program), numbered
     finally:

@@ -113,10 +113,9 @@ def realistic(source, entry):
 
 
 def listed(root, files, known):
-    """Returns all mistakes in these files. `known` has the entries of the realistic ones for each protocol."""
+    """Returns all mistakes in these files. `known` has the entries of the realistic ones for each folder."""
     sources = {name: Source(root, name) for name in files}
     found = [mistake for source in sources.values() for mistake in simple(source)]
-    for name, entries in known.items():
-        folder = f"models/src/protocols/{name.replace('-', '_')}"
+    for folder, entries in known.items():
         found += [realistic(sources[f"{folder}/{entry['file']}"], entry) for entry in entries]
     return [mistake for mistake in found if mistake]
