@@ -41,7 +41,7 @@ fn the_page_works_with_the_compiled_examples() {
 }
 
 #[test]
-#[ignore = "compiles Quorate again, which takes two minutes"]
+#[ignore = "compiles Quorate again, which takes minutes"]
 fn the_page_works_with_a_real_build() {
     follow_the_page(Path::new(env!("CARGO")));
 }
