@@ -3,7 +3,8 @@
 #![cfg(target_os = "linux")]
 
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
+use std::sync::LazyLock;
 
 use serde_json::Value;
 
@@ -21,6 +22,17 @@ const SCHEDULE: &str = r#"{"schema":1,"steps":[
     {"at_ms":2600,"for_ms":200,"fault":"kill","target":"leader"},
     {"at_ms":3400,"for_ms":200,"fault":"pause","target":"follower"}]}"#;
 
+/// Returns the path of the Python interpreter. The command `python3` can be the script of a version manager, which
+/// takes twice as long to start, and a recording starts a process for each connection.
+fn python() -> &'static str {
+    static PATH: LazyLock<String> = LazyLock::new(|| {
+        let arguments = ["-c", "import sys; print(sys.executable, end='')"];
+        let output = Command::new("python3").args(arguments).output().expect("Python runs");
+        String::from_utf8(output.stdout).expect("a path")
+    });
+    &PATH
+}
+
 /// Runs `record` in a directory, into its folder `run`. Returns the exit code and the report.
 fn record_in(program: &Path, directory: &Path, arguments: &[&str]) -> (Option<i32>, Value) {
     let output = common::run(
@@ -36,10 +48,11 @@ fn record_in(program: &Path, directory: &Path, arguments: &[&str]) -> (Option<i3
 
 #[test]
 fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
-    let (correct, mistaken) = (format!("python3 '{STORE}'"), format!("python3 '{STORE}' --cache"));
+    let correct = format!("'{}' '{STORE}'", python());
+    let mistaken = format!("{correct} --cache");
     let cases = [
-        (quorate(), vec!["command", "--node-command", &correct, "--", "python3", CLIENT], 0),
-        (quorate(), vec!["command", "--node-command", &mistaken, "--", "python3", CLIENT], 1),
+        (quorate(), vec!["command", "--node-command", &correct, "--", python(), CLIENT], 0),
+        (quorate(), vec!["command", "--node-command", &mistaken, "--", python(), CLIENT], 1),
         (example("own_system"), vec!["small-store"], 1),
     ];
     at_once(&cases.each_ref(), |(program, system, expected)| {
@@ -47,7 +60,7 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
         let has_verdict = |_| {
             let directory = tempfile::tempdir().expect("a directory");
             std::fs::write(directory.path().join("faults.json"), SCHEDULE).expect("it is written");
-            let options = "--schedule faults.json --seconds 5 --clients 3 --sessions split --rate 60 --validate";
+            let options = "--schedule faults.json --seconds 8 --clients 3 --sessions split --rate 60 --validate";
             let (code, report) = record_in(
                 program,
                 directory.path(),
@@ -63,14 +76,52 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
 }
 
 #[test]
+fn a_fault_for_the_leader_waits_for_a_slow_client_and_lasts_its_whole_time() {
+    let python = python();
+    let cases = [
+        (format!("sleep 2.2; '{python}' '{CLIENT}'"), "partition n1 for 0.5 s\n"),
+        (
+            format!("'{python}' '{CLIENT}' | sed -u s/true/false/"),
+            "partition n3 for 0.5 s (a random node, because no leader is known)\n",
+        ),
+    ];
+    at_once(&cases.each_ref(), |(client, line)| {
+        let directory = tempfile::tempdir().expect("a directory");
+        let [schedule, out, log] = ["faults", "run", "log"].map(|name| directory.path().join(name));
+        let step = r#"{"at_ms":0,"for_ms":500,"fault":"partition","target":"leader"}"#;
+        std::fs::write(&schedule, format!(r#"{{"schema":1,"steps":[{step}]}}"#))
+            .expect("it is written");
+        let mut recorder = Command::new(quorate())
+            .current_dir(directory.path())
+            .args("record command --out run --schedule faults --seconds 200".split(' '))
+            .args("--clients 1 --rate 10 --timeout 60s --node-command".split(' '))
+            .args([&format!("'{python}' '{STORE}'"), "--", "sh", "-c", client])
+            .stderr(std::fs::File::create(&log).expect("a file"))
+            .spawn()
+            .expect("it runs");
+        let printed = || std::fs::read_to_string(&log).expect("text");
+        until("the fault is over", || {
+            !lines_of(&out, "faults.jsonl").is_empty() && printed().contains("partition")
+        });
+        recorder.kill().and_then(|()| recorder.wait()).expect("it is killed");
+        assert!(printed().contains(line), "{}", printed());
+        assert_eq!(run_of(&out)["version"], "small store");
+        let fault = &lines_of(&out, "faults.jsonl")[0];
+        let time = |field: &str| fault[field].as_u64().expect("a time");
+        assert!(time("return") - time("invoke") >= 500_000_000, "{fault}");
+    });
+}
+
+#[test]
 fn logs_of_nodes_and_clients_have_no_password_and_all_processes_end() {
     let directory = tempfile::tempdir().expect("a directory");
     let out = directory.path().join("run");
     // The store is a child of the node's shell. Its arguments let the test find its process.
+    let python = python();
     let node =
-        format!("echo \"node $QUORATE_PASSWORD\"; python3 '{STORE}' \"$QUORATE_DATA\"; true");
+        format!("echo \"node $QUORATE_PASSWORD\"; '{python}' '{STORE}' \"$QUORATE_DATA\"; true");
     let client =
-        format!("echo \"client $QUORATE_PASSWORD\" >&2; python3 '{CLIENT}' '{}'", out.display());
+        format!("echo \"client $QUORATE_PASSWORD\" >&2; '{python}' '{CLIENT}' '{}'", out.display());
     let mut recorder = Command::new(quorate());
     recorder.args([
         "record",
@@ -88,11 +139,8 @@ fn logs_of_nodes_and_clients_have_no_password_and_all_processes_end() {
         .args(["--node-command", &node, "--out"])
         .arg(&out)
         .args(["--", "sh", "-c", &client, "hunter2"]);
-    let mut recorder = recorder
-        .env("QUORATE_PASSWORD", "hunter2")
-        .stderr(std::process::Stdio::null())
-        .spawn()
-        .expect("it runs");
+    let mut recorder =
+        recorder.env("QUORATE_PASSWORD", "hunter2").stderr(Stdio::null()).spawn().expect("it runs");
     let is_served_again = || {
         let end = lines_of(&out, "faults.jsonl")
             .first()
@@ -136,7 +184,7 @@ fn a_client_gets_addresses_credentials_and_operations_on_sets_and_queues() {
              --seconds 1 --validate"
         );
         let arguments =
-            [&options.split(' ').collect::<Vec<_>>()[..], &["--", "python3", "-c", IN_MEMORY]]
+            [&options.split(' ').collect::<Vec<_>>()[..], &["--", python(), "-c", IN_MEMORY]]
                 .concat();
         let (code, report) = record_in(&quorate(), directory.path(), &arguments);
         assert!(

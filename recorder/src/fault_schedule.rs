@@ -170,11 +170,18 @@ impl fmt::Display for Step {
 
 impl Step {
     /// Returns a line for the terminal about the beginning of this fault at the time `at`, with the `nodes`
-    /// that it hits.
-    pub(crate) fn begun(&self, at: u64, nodes: &[usize]) -> String {
+    /// that it hits. Says so if they are random only because the `leader` is not known.
+    pub(crate) fn begun(&self, at: u64, nodes: &[usize], leader: Option<usize>) -> String {
         let (fault, length) = (self.fault.name(), self.for_ms as f64 / 1000.0);
         let by = self.by_ms.map(|by| format!(" by {by} ms")).unwrap_or_default();
-        format!("{}  {fault} {}{by} for {length:.1} s", moment(at), named(nodes))
+        let is_guess = self.needs_leader() && leader.is_none();
+        let guess = if is_guess { " (a random node, because no leader is known)" } else { "" };
+        format!("{}  {fault} {}{by} for {length:.1} s{guess}", moment(at), named(nodes))
+    }
+
+    /// Whether the nodes that this fault hits depend on which node is the leader.
+    pub(crate) fn needs_leader(&self) -> bool {
+        matches!(self.target, Target::Leader | Target::Follower)
     }
 }
 

@@ -8,7 +8,7 @@ use super::{Clock, Cluster, Server, Setup};
 use crate::fault_schedule::{Moment, RECORDING_ENDED, Step, moment, named, resolve};
 use crate::live::process::shell;
 use crate::workload::stream;
-use crate::{Kind, Output, Plan, Target};
+use crate::{Kind, Output, Plan};
 
 /// Maximum time to wait for a leader, if there is none when a fault should hit the leader or a follower.
 const LEADER_WAIT: Duration = Duration::from_millis(1500);
@@ -122,7 +122,10 @@ impl<'a> FaultInjector<'a> {
         let mut random = stream(self.plan.seed, 3);
         let mut late = 0;
         for Moment { at_ms, is_begin, step } in self.plan.schedule.moments() {
-            if !self.wait(at_ms * 1_000_000 + late) {
+            // Lets a fault that began late, for example after a search for the leader, last its whole time.
+            let length = self.plan.schedule.steps[step].for_ms * 1_000_000;
+            let full_length = self.active[step].as_ref().map_or(0, |active| active.since + length);
+            if !self.wait(full_length.max(at_ms * 1_000_000 + late)) {
                 break;
             }
             if is_begin {
@@ -174,11 +177,11 @@ impl<'a> FaultInjector<'a> {
 
     fn begin(&mut self, index: usize, random: &mut fastrand::Rng) {
         let step = &self.plan.schedule.steps[index];
-        let leader = self.leader(step.target);
+        let leader = self.leader(step);
         let nodes = resolve(step.target, self.plan.nodes, leader, random);
         let since = self.clock.now();
         self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
-        self.output.watch.report(step.begun(since, &nodes));
+        self.output.watch.report(step.begun(since, &nodes, leader));
         if step.fault == Kind::Wipe {
             self.forget(&nodes);
         }
@@ -235,8 +238,8 @@ impl<'a> FaultInjector<'a> {
         }
     }
 
-    fn leader(&self, target: Target) -> Option<usize> {
-        if !matches!(target, Target::Leader | Target::Follower) || !self.server.has_leader() {
+    fn leader(&self, step: &Step) -> Option<usize> {
+        if !step.needs_leader() || !self.server.has_leader() {
             return None;
         }
         let until = self.clock.now() + LEADER_WAIT.as_nanos() as u64;

@@ -16,7 +16,7 @@ use crate::{
     RequestError, Returned, System,
 };
 
-/// Time-out for a connection that only asks a node for its version or its role, or deletes keys.
+/// Shortest time-out for a connection that only asks a node for its version or its role.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A connection of one client with one node of your system.
@@ -110,6 +110,18 @@ impl Own<'_> {
             (self.connect)(&Contact { node, address, prefix, timeout, credentials, plan })
         })
     }
+
+    /// Asks a node a question on a new connection. Waits at least as long as for any other connection, because a
+    /// client can take seconds to start.
+    fn status<T>(
+        &self,
+        node: usize,
+        setup: &Setup,
+        ask: impl FnOnce(&mut dyn Client) -> Option<T>,
+    ) -> Option<T> {
+        let timeout = STATUS_TIMEOUT.max(self.plan.timeout);
+        without_panic(|| Ok(ask(&mut *self.open(node, setup, timeout)?))).ok()?
+    }
 }
 
 /// Turns a panic of the user's code into an error, so that the recording ends with complete files.
@@ -133,7 +145,7 @@ impl Server for Own<'_> {
     }
 
     fn version(&self, node: usize, setup: &Setup) -> Option<String> {
-        without_panic(|| Ok(self.open(node, setup, STATUS_TIMEOUT)?.version())).ok()?
+        self.status(node, setup, |client| client.version())
     }
 
     fn members(&self, layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
@@ -168,9 +180,7 @@ impl Server for Own<'_> {
     }
 
     fn leader(&self, setup: &Setup) -> Option<usize> {
-        let leads = |node| {
-            without_panic(|| Ok(self.open(node, setup, STATUS_TIMEOUT)?.is_leader())).ok()?
-        };
+        let leads = |node| self.status(node, setup, |client| client.is_leader());
         at_each_node(self.plan.nodes, leads).iter().position(|leads| *leads == Some(true))
     }
 

@@ -492,7 +492,7 @@ impl<'a> Simulation<'a> {
         let leader = self.leader();
         let nodes = resolve(step.target, self.nodes.len(), leader, &mut self.chance);
         self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
-        self.output.watch.report(step.begun(self.now, &nodes));
+        self.output.watch.report(step.begun(self.now, &nodes, leader));
         if step.fault == Kind::Wipe {
             self.forget(&nodes);
         }
