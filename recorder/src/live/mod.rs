@@ -14,6 +14,7 @@ mod readmission;
 pub(crate) mod trial;
 
 use std::collections::BTreeSet;
+use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -316,8 +317,9 @@ fn version(server: &dyn Server, setup: &Setup) -> String {
 
 /// Returns a unique prefix for keys, because the cluster may have keys of other users.
 fn prefix() -> String {
-    let since = std::time::SystemTime::now().duration_since(std::time::SystemTime::UNIX_EPOCH);
-    format!("quorate-{:x}", since.unwrap_or_default().as_nanos())
+    // Uses the randomness of the operating system. Two recorders that start together can read the same time, and
+    // `fastrand` takes its seed from the clock, too.
+    format!("quorate-{:016x}", RandomState::new().hash_one(0))
 }
 
 /// Runs the clients and the schedule of faults until the planned time is over. Returns the error of a client that has
