@@ -5,10 +5,7 @@ mod available;
 
 use std::sync::OnceLock;
 
-/// Returns the current resident memory in bytes, or 0 if the system does not report it.
-pub(crate) fn resident() -> u64 {
-    memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem as u64)
-}
+pub(crate) use base::limits::resident_bytes as resident;
 
 /// Returns the memory limit of a run in bytes: `asked`, or three quarters of the memory that was available
 /// to the process at the first call. `None` if the system does not report the available memory.
@@ -20,8 +17,8 @@ pub(crate) fn limit(asked: Option<u64>) -> Option<u64> {
 /// Returns the total memory that this process can use, including its present memory, in bytes.
 #[cfg(target_os = "linux")]
 fn available() -> Option<u64> {
-    let statistics = memory_stats::memory_stats()?;
-    available::bytes(statistics.physical_mem as u64, statistics.virtual_mem as u64)
+    let (resident, mapped) = base::limits::resident_and_virtual_bytes()?;
+    available::bytes(resident, mapped)
 }
 
 #[cfg(not(target_os = "linux"))]

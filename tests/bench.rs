@@ -3,8 +3,9 @@
 
 use std::path::Path;
 
-use crate::common::{self, slow_test_sample};
+use crate::common;
 use serde_json::Value;
+use testing::slow_test_sample;
 
 /// Comparisons on models: the name, the number of distinct states with `--quick`, and the number of engines.
 const LINES: [(&str, u64, usize); 13] = [

@@ -1,8 +1,9 @@
 //! Tests the command `check` with `--scope all`.
 
 use serde_json::Value;
+use testing::slow_test_sample;
 
-use crate::common::{self, slow_test_sample};
+use crate::common;
 
 /// Checks every scope of a protocol. Returns the exit code and the whole output.
 fn check(arguments: &[&str], directory: &std::path::Path) -> (Option<i32>, String) {

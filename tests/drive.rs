@@ -7,9 +7,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
+use testing::slow_test_sample::{is_everything, part};
 
 use crate::common::shell::shell;
-use crate::common::slow_test_sample::{is_everything, part};
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples");
 

@@ -8,8 +8,8 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use crate::common;
-use crate::common::http::Client;
 use serde_json::{Value, json};
+use testing::http::Client;
 
 /// A running `quorate explore`. The process is killed at the end of the test, even if the test fails.
 struct Explorer {

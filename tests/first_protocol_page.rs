@@ -11,9 +11,11 @@ use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use testing::http::Client;
+
+use crate::common;
 use crate::common::document_commands::assert_shows_output_of;
 use crate::common::shell::Printed;
-use crate::common::{self, http::Client};
 
 pub const PAGE: &str = "docs/first-protocol.md";
 

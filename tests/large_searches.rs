@@ -9,9 +9,10 @@ use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
+use testing::slow_test_sample;
 
+use crate::common;
 use crate::common::shell::shell;
-use crate::common::{self, slow_test_sample};
 
 /// A check of 48,594 states in 19 levels.
 const SMALL: &str = "check raft --scope small --coverage";

@@ -7,9 +7,9 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
+use testing::slow_test_sample;
 
 use crate::common::shell::{Printed, shell};
-use crate::common::slow_test_sample;
 
 /// Copies the files of each version to a temporary directory, where commands can write. Returns the
 /// directories with the names of the versions.

@@ -3,7 +3,7 @@
 //! the program `quorate` compares, except Raft. The list of comparisons is in the crate `figures`, so a change
 //! to Raft does not compile this crate again.
 //!
-//! Everything here is compiled for speed, and nothing here depends on a protocol of Quorate.
+//! Nothing here depends on a protocol of Quorate.
 
 pub mod suite_types;
 
@@ -19,10 +19,7 @@ pub use suite_types as suite;
 #[cfg(feature = "figures")]
 pub use judges::{JUDGES, LEFT_OUT};
 
-// `models` includes example programs, which import everything from the crate `quorate`. This crate therefore
-// takes that name and exports the same modules.
-#[cfg(feature = "figures")]
-extern crate self as quorate;
+// Released programs may import these crates from here.
 #[cfg(feature = "figures")]
 #[doc(hidden)]
 pub use {checker, stateright};

@@ -1,22 +1,23 @@
-//! Models on which engines are compared. Their files are symbolic links to the example programs that users
-//! read, so that the files are also in the package of this crate.
+//! Models on which engines are compared: the example programs that users read.
 
 use std::sync::Arc;
 
+use checker::search::search_with_stateright;
 use checker::{Options, SearchError, Watch};
+use example_models::{paxos, two_phase_commit};
 
 use crate::suite_types::{Counts, counts};
-
-#[allow(dead_code)] // The `main` of the example is not called here.
-mod paxos;
-#[allow(dead_code)]
-mod two_phase_commit;
 
 /// Explores single-decree Paxos on stateright's `ActorModel`, with three servers and this number of clients.
 ///
 /// # Errors
 /// See [`SearchError`].
 pub fn paxos(clients: u8, options: &Options, watch: &Watch) -> Result<Counts, SearchError> {
+    // `search_actors` hides the types of the model, which would slow stateright's engines down.
+    if !options.engine.is_ours() {
+        return search_with_stateright(&Arc::new(paxos::system(clients.into())), options, watch)
+            .map(counts);
+    }
     paxos::check(clients.into(), options, watch).map(counts)
 }
 

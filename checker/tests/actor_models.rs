@@ -6,15 +6,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::common::actor_oracle::explore;
+use crate::common::compare;
 use crate::common::small_actor_models::{
     COUNTER, IDLE, Message, Node, Nodes, all_options, assert_engines_agree, message, nodes, run,
     square,
 };
-use crate::common::{compare, slow_test_sample};
 use checker::search::{Cut, Declared, PropertyVerdict, search_actors};
 use checker::{Limits, Options, Verdict, Watch};
 use stateright::Expectation;
 use stateright::actor::{Envelope, Id, LossyNetwork, Network, Out, model_timeout};
+use testing::slow_test_sample;
 
 // ---- Unusual numbers of actors, links and states ------------------------------------------------
 

@@ -6,8 +6,7 @@ use std::hash::{Hash, Hasher};
 use checker::{Engine, Quorate};
 use stateright::util::HashableHashSet;
 use stateright::{Checker, Model, Property};
-
-use crate::common::slow_test_sample;
+use testing::slow_test_sample;
 
 /// Model of tokens that each move from the first bag to the second, and from there to the third. A
 /// state records only which tokens are in each bag.

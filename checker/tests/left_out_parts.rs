@@ -6,10 +6,10 @@ use std::hash::{Hash, Hasher};
 
 use crate::common::expected_panics::{ON_PURPOSE, expect_panics};
 use crate::common::left_out::LeftOut;
-use crate::common::slow_test_sample;
 use checker::{Checking, Quorate, Verdict};
 use stateright::actor::{Actor, ActorModel, Id, Network, Out, model_timeout};
 use stateright::{Checker, Expectation, Model, Property};
+use testing::slow_test_sample;
 
 // ---- A reader who gets two pages in any order ---------------------------------------------------
 

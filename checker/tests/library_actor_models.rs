@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use crate::common::register::{self, Cell, History};
-use crate::common::slow_test_sample;
 use checker::search::{ActorReport, Path, PropertyVerdict};
 use checker::{Engine, Quorate, QuorateActors, Verdict};
 use stateright::actor::register::RegisterActor;
@@ -16,6 +15,7 @@ use stateright::actor::{
     model_timeout,
 };
 use stateright::{Checker, Expectation, Model};
+use testing::slow_test_sample;
 
 // ---- A model of desks that hand out tickets -----------------------------------------------------
 

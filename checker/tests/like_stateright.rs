@@ -6,12 +6,13 @@ use std::hash::Hash;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
-use crate::common::{Random, Table, compare, oracle, slow_test_sample, summary};
+use crate::common::{Random, Table, compare, oracle, summary};
 use checker::{CheckerBuilder, Engine, Quorate};
 use stateright::{
     Checker, HasDiscoveries, Model, PathRecorder, Property, Representative, StateRecorder,
     UniformChooser,
 };
+use testing::slow_test_sample;
 
 /// Returns the answers of a checker: numbers of generated and of distinct states, depth, whether the
 /// search is done, and the names of the discovered properties.

@@ -8,10 +8,10 @@ use checker::search::liveness::{
 use checker::system::{Event, Links, Liveness, System, SystemState};
 use checker::{Limits, Options, Watch};
 use stateright::Model;
+use testing::slow_test_sample;
 
 use crate::common::plain_liveness::{Actors, Node, Plain, World};
 use crate::common::random_elections::{Elections, Voter};
-use crate::common::slow_test_sample;
 
 type Way = Vec<Event<Elections>>;
 

@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::common::actor_oracle::{self, Found};
-use crate::common::{Random, compare, size_options, slow_test_sample, summary};
+use crate::common::{Random, compare, size_options, summary};
 use checker::search::{Declared, search_actors};
 use checker::{Engine, Options, SearchError, Watch};
 use stateright::Expectation;
 use stateright::actor::{
     Actor, ActorModel, ActorModelState, Envelope, Id, LossyNetwork, Network, Out, model_timeout,
 };
+use testing::slow_test_sample;
 
 // ---- Actors with random reactions ---------------------------------------------------------------
 

@@ -10,11 +10,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::common::left_out::LeftOut;
-use crate::common::{Random, actor_oracle, compare, slow_test_sample};
+use crate::common::{Random, actor_oracle, compare};
 use checker::search::{Declared, search_actors};
 use checker::{Engine, Options, Watch};
 use stateright::Expectation::{Always, Sometimes};
 use stateright::actor::{Actor, ActorModel, ActorModelState, Envelope, Id, Network, Out};
+use testing::slow_test_sample;
 
 /// Place of the left-out part, and the function that reads it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,10 +4,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
-use crate::common::at_scale::{Place, WAYS, search_in};
 use crate::common::{
-    Random, assert_engines_agree_on_system, compare, compare_coverage, exhaustive,
-    explore_if_small, slow_test_sample,
+    Random, assert_engines_agree_on_system, compare, compare_coverage, exhaustive, explore_if_small,
 };
 use checker::search::scale::{ScaleError, search_system_at_scale};
 use checker::system::{
@@ -17,6 +15,8 @@ use checker::system::{
 use checker::{Limits, Options, SearchError, Verdict, Watch, search_system};
 use stateright::Model;
 use stateright::actor::{Actor, Id, Out, model_timeout};
+use testing::at_scale::{Place, WAYS, search_in};
+use testing::slow_test_sample;
 
 /// Reaction of an actor to an event: its next phase (`becomes`), the messages that it sends, the timers that it
 /// sets or cancels, the value that it saves, and its random choice.

@@ -5,13 +5,14 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::common::{Random, compare, explore_if_small, limited, slow_test_sample};
+use crate::common::{Random, compare, explore_if_small, limited};
 use checker::system::{
     Cause, Condition, Cue, Environment, NetworkKind, Pending, Property, Protocol, Step, System,
     renaming,
 };
 use checker::{Engine, Limits, Options, SearchError, Watch, search_system};
 use stateright::actor::{Actor, Id, Out, model_timeout};
+use testing::slow_test_sample;
 
 /// Receivers of a message, relative to its sender.
 #[derive(Clone, Copy, Debug)]

@@ -9,6 +9,5 @@ mod own_lines;
 mod real_logs;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod seeded_runs;
-mod slow_test_sample;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod tikv_cluster;

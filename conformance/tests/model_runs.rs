@@ -6,9 +6,9 @@ use conformance::{PROTOCOLS, Verdict};
 use models::registry::{EventView, Instance, MessageView, Request, SentView, StateView, find};
 use rayon::prelude::*;
 use serde_json::{Value, json};
+use testing::slow_test_sample::{is_everything, part, say_left_out, seeds};
 
 use crate::judging::{best_suspects, judge, kept};
-use crate::slow_test_sample::{is_everything, part, say_left_out, seeds};
 
 /// The log of a path.
 struct Log {

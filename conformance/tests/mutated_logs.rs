@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use conformance::Verdict;
 use rayon::prelude::*;
 use serde_json::{Value, json};
+use testing::slow_test_sample::seeds;
 
 use crate::judging::{kept, try_judge};
-use crate::slow_test_sample::seeds;
 use crate::tikv_cluster::Cluster;
 
 /// Returns the JSON pointers of all numbers, texts and flags in a value.

@@ -4,9 +4,9 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use conformance::{Options, PROTOCOLS, Report, Verdict};
+use testing::slow_test_sample::seeds;
 
 use crate::judging::{best_suspects, judge, refused_line, try_judge};
-use crate::slow_test_sample::seeds;
 
 fn data(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("data").join(name)

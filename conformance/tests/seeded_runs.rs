@@ -3,9 +3,9 @@
 
 use conformance::Verdict;
 use rayon::prelude::*;
+use testing::slow_test_sample::seeds;
 
 use crate::judging::{best_suspects, judge, kept, refused_line};
-use crate::slow_test_sample::seeds;
 use crate::tikv_cluster::{Cluster, Line, MISTAKES};
 
 /// Returns a line as some servers would write it; `None` if they would leave it out.

@@ -4,9 +4,9 @@ use checker::{Verdict, Watch};
 use driver::{Adapter, Error, Fault, ModelAdapter, Options, Repeated, Report, Topic, Walks};
 use registry::Request;
 use serde_json::{Value, json};
+use testing::slow_test_sample::seeds;
 
 use crate::servers::{allowing, drive, instance, request};
-use crate::slow_test_sample::seeds;
 
 /// Drives Raft with one term, which has all kinds of events but few questions.
 fn raft(options: &Options, change: impl FnMut(&Value, &mut Value)) -> Report {

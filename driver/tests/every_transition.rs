@@ -9,9 +9,9 @@ use models::protocols::{
 };
 use registry::Describe;
 use stateright::Model;
+use testing::slow_test_sample::{part, seeds};
 
 use crate::servers::{drive, drive_bug, instance, request};
-use crate::slow_test_sample::{part, seeds};
 
 /// Runs the handlers of `servers` beside every transition of `model`, including those of the script. Calls `visit` for
 /// each handler. Returns whether a state or a message ever differs.

@@ -3,5 +3,4 @@
 mod changed_answers;
 mod every_transition;
 mod servers;
-mod slow_test_sample;
 mod whole_registry;

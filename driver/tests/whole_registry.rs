@@ -4,9 +4,9 @@ use checker::{Verdict, Watch};
 use driver::{Allowed, ModelAdapter, Options, Repeated, SavedFailure, Walks};
 use registry::Instance;
 use serde_json::Value;
+use testing::slow_test_sample::{is_everything, part};
 
 use crate::servers::{drive, drive_bug, instance, request};
-use crate::slow_test_sample::{is_everything, part};
 
 /// Returns the scopes that are small enough for this run of the tests, with their protocols. The smallest come first.
 fn small_scopes() -> Vec<(&'static str, String)> {

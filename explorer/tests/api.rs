@@ -2,9 +2,9 @@
 
 use std::thread::JoinHandle;
 
-use crate::common::http::Client;
 use explorer::{Config, Opened, Server, Stop, Words, listen};
 use serde_json::{Value, json};
+use testing::http::Client;
 
 /// A running server, which stops when this value is dropped.
 pub(crate) struct TestServer {

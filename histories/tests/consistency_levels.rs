@@ -4,12 +4,12 @@
 use std::ops::Range;
 
 use crate::common::{self, Call, Cell, Opaque, Queue};
-use crate::slow_test_sample;
 use fastrand::Rng;
 use histories::linearize::{
     Access, Attention, Entry, Level, LevelVerdict, Limits, Object, Reason, Verdict, check,
     check_level, check_with, minimal_core_with, verify, verify_sequential,
 };
+use testing::slow_test_sample;
 
 /// Number of random histories in most tests.
 const ROUNDS: u64 = if cfg!(feature = "long") { 1_000_000 } else { 6_000 };

@@ -16,4 +16,3 @@ mod metamorphic;
 mod object_states;
 mod old_rust_names;
 mod previous_values_and_versions;
-mod slow_test_sample;

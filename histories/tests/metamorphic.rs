@@ -7,12 +7,12 @@ use std::num::NonZeroU64;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use crate::slow_test_sample;
 use fastrand::Rng;
 use histories::OBJECTS;
 use histories::judge::{Answer, Judge, JudgeOptions, Judgement, Recorded};
 use histories::linearize::{Attention, Engine, Level, Limits, Object, Reason, Verdict, check_by};
 use histories::objects::KeyValue;
+use testing::slow_test_sample;
 use traces::{Function, History, Names, Operation, Outcome, Value};
 
 /// Number of random histories of each object.

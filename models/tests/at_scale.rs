@@ -4,10 +4,11 @@
 use checker::search::scale::ScaleReport;
 use checker::{Limits, Options, Watch};
 use models::registry::CheckReport;
+use testing::at_scale::{Place, WAYS, Way, search_in};
+use testing::slow_test_sample;
 
-use crate::common::at_scale::{Place, WAYS, Way, search_in};
 use crate::common::golden_counts::{Golden, Key};
-use crate::common::{FAST, Protocol, instance, slow_test_sample};
+use crate::common::{FAST, Protocol, instance};
 
 /// A scope with or without a seeded bug.
 type Subject = (Protocol, &'static str, Option<&'static str>);

@@ -2,12 +2,11 @@
 //! minute. For longer searches, `long.rs` verifies the same claims.
 
 use crate::common::Selection::Fast;
-use crate::common::{
-    golden_counterexamples, golden_counts, instance, protocol_contract, slow_test_sample,
-};
+use crate::common::{golden_counterexamples, golden_counts, instance, protocol_contract};
 use checker::Engine;
 use checker::system::Kind;
 use models::registry::{BoundSpec, Request};
+use testing::slow_test_sample;
 
 #[test]
 fn protocol_names_are_unique() {

@@ -8,8 +8,7 @@ use checker::{Engine, Limits, Options, Watch};
 use fastrand::Rng;
 use models::PROTOCOLS;
 use models::registry::{ReplayError, Request, SavedCounterexample, find};
-
-use crate::common::slow_test_sample;
+use testing::slow_test_sample;
 
 /// Number of damaged versions of each counterexample. `QUORATE_TESTS=all` tests many more.
 static ROUNDS: LazyLock<u64> =

@@ -6,11 +6,12 @@ use checker::search::liveness::{MAX_DISTANCE, Outlook, Starts, Undecided};
 use checker::{Engine, Verdict, Watch};
 use models::registry::measure::{Plan, measure, settings};
 use models::registry::{GoalView, Instance, LivenessBug, Network, Request, instance_in_network};
+use testing::slow_test_sample;
 
 use crate::common::golden_counts::is_updating;
 use crate::common::liveness_verdicts::{judge, path, table, word};
 use crate::common::protocol_contract::assert_none;
-use crate::common::{FAST, Protocol, check, instance, slow_test_sample};
+use crate::common::{FAST, Protocol, check, instance};
 
 fn with_goals() -> impl Iterator<Item = Protocol> {
     models::PROTOCOLS.iter().copied().filter(|protocol| !protocol.goals().is_empty())

@@ -13,10 +13,9 @@ use crate::common::specifications::claims::{
 };
 use crate::common::specifications::paxos::Paxos;
 use crate::common::specifications::transaction_commit::TwoPhase;
-use crate::common::{
-    golden_counterexamples, golden_counts, protocol_contract, slow_test_sample, symmetry,
-};
+use crate::common::{golden_counterexamples, golden_counts, protocol_contract, symmetry};
 use checker::Engine;
+use testing::slow_test_sample;
 
 /// Limit on the distinct states of a search without a reduction. A search that stays below this limit is
 /// compared with the same search with the reduction.

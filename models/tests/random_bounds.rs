@@ -11,9 +11,10 @@ use checker::search::liveness::{LivenessQuestion, MAX_DISTANCE, Outlook, Starts,
 use checker::system::Kind;
 use checker::{Limits, Options, Watch};
 use models::registry::{BoundSetting, Instance, Network, Request};
+use testing::slow_test_sample;
 
 use crate::common::protocol_contract::assert_none;
-use crate::common::{LARGE, Protocol, search_with_patience, slow_test_sample};
+use crate::common::{LARGE, Protocol, search_with_patience};
 
 /// Limit on the time of a search. Some properties run a cluster to its end in each state, and would use up the time for
 /// all other bounds.

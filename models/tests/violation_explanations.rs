@@ -6,9 +6,10 @@ use checker::search::PropertyVerdict;
 use checker::system::Kind;
 use checker::{Engine, Limits, Options, Watch};
 use models::registry::{Instance, PropertyInfo};
+use testing::slow_test_sample;
 
 use crate::common::golden_counts::{Golden, Key};
-use crate::common::{check, instance, slow_test_sample};
+use crate::common::{check, instance};
 
 /// Limit on the states of each search. These are enough to find all properties that a bug violates, and not
 /// only the first one.

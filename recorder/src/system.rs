@@ -198,7 +198,5 @@ pub struct Defaults {
 /// typing error.
 #[must_use]
 pub fn nearest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
-    let distance = |other: &str| strsim::damerau_levenshtein(&name.to_lowercase(), other);
-    let near = known.iter().copied().map(|other| (distance(other), other)).min()?;
-    (near.0 <= 1 + name.len() / 3).then_some(near.1)
+    base::nearest_name::closest(&name.to_lowercase(), known, |_| 1 + name.len() / 3)
 }

@@ -20,7 +20,6 @@ mod lasso;
 mod listed_protocol;
 mod liveness;
 pub mod measure;
-mod nearest_name;
 mod networks;
 mod picture;
 mod protocol_description;
@@ -46,7 +45,6 @@ pub use instance::{CheckReport, Instance};
 pub use judgement::Judgement;
 pub use listed_protocol::{Listed, find, instance_with_property, missing_bound};
 pub use liveness::{GoalView, LassoView, LoopView, is_after_faults};
-pub use nearest_name::nearest;
 pub use networks::{
     NETWORKS, Network, NetworkError, NetworkGroup, group_by_scope, instance_in_network,
 };
@@ -55,7 +53,7 @@ pub use protocol_description::{
     Bug, Describe, Excerpt, LivenessBug, PropertyInfo, Scope, ScopeInfo, SystemStateOf, Variant,
 };
 pub use replay::{ReplayError, Replayed};
-pub use request::{Request, RequestError};
+pub use request::{Request, RequestError, nearest};
 pub use saved_counterexample::{Explained, SCHEMA, SavedBound, SavedCounterexample, SavedStep};
 pub use stepper::{SingleEvent, Stepped, SteppedState, Stepper};
 pub use system_from_request::system;

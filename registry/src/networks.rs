@@ -1,12 +1,12 @@
 //! Networks that last, by their names or as pairs of actors.
 
+use base::nearest_name::nearest;
 use checker::search::liveness::{LivenessQuestion, Starts};
 use checker::system::{Links, MOST_LINKED};
 
 use crate::instance::Instance;
 use crate::listed_protocol::Listed;
 use crate::liveness::describe;
-use crate::nearest_name::nearest;
 use crate::request::{Request, RequestError};
 
 /// Names of the networks that are not given as pairs, in the order of a table's columns.

@@ -1,9 +1,9 @@
 //! Requests for an instance of a protocol by names, and the errors for names and values that do not exist.
 
+use base::nearest_name::has_word;
 use checker::system::CONTRADICTS_ITSELF;
 
 use super::bounds::{BoundSet, BoundSpec};
-use super::nearest_name::{has_word, nearest};
 use super::protocol_description::{Bug, Describe, Scope};
 
 /// Description of a finite instance of a protocol by names, as a user writes them.
@@ -93,6 +93,12 @@ impl RequestError {
             _ => None,
         }
     }
+}
+
+/// Returns the known name that is most similar to `name`, for a hint such as "did you mean …?"; `None` if no name is
+/// similar.
+pub fn nearest<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    base::nearest_name::nearest(name, names)
 }
 
 pub(super) fn unknown<'a>(

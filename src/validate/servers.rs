@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
+use base::limits::{Meter, Resource};
 use conformance::{Found, Listed, Verdict};
 
 use super::finding;
@@ -85,14 +86,13 @@ fn judge<'a>(
         let Decided::Operations(reasoned) = &clients.decided else { return None };
         Joined::of(&reasoned.judged.history, &reasoned.judged.decision)
     });
-    let (began, attention, (time, memory)) =
-        (Instant::now(), &plan.attention, (plan.time_limit, plan.memory_limit));
-    let reason = || match () {
-        () if attention.interrupt.load(Ordering::Relaxed) => Some("judging was interrupted"),
-        () if time.is_some_and(|most| began.elapsed() > most) => Some("the time limit was reached"),
-        () => memory
-            .is_some_and(|most| memory::resident() > most)
-            .then_some("the memory limit was reached"),
+    let (began, attention) = (Instant::now(), &plan.attention);
+    let meter = Meter::start(plan.time_limit, plan.memory_limit);
+    let reason = || match meter.exceeded() {
+        _ if attention.interrupt.load(Ordering::Relaxed) => Some("judging was interrupted"),
+        Some(Resource::Time) => Some("the time limit was reached"),
+        Some(Resource::Memory) => Some("the memory limit was reached"),
+        None => None,
     };
     let stopped = std::sync::OnceLock::new();
     let stop = || reason().inspect(|reason| _ = stopped.set(*reason)).is_some();

@@ -27,7 +27,8 @@ const SLOW: [&str; 6] = [
 
 /// Whether this run of the tests skips a command, because the command is slow and not in the sample.
 fn is_left_out(command: &str) -> bool {
-    SLOW.iter().any(|slow| command.contains(slow)) && !super::slow_test_sample::selects(&command, 4)
+    SLOW.iter().any(|slow| command.contains(slow))
+        && !testing::slow_test_sample::selects(&command, 4)
 }
 
 /// A command of a document, with the output that the document shows.

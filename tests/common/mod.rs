@@ -4,10 +4,6 @@
 pub mod certificates;
 #[cfg(unix)]
 pub mod document_commands;
-#[cfg(unix)]
-#[path = "../../explorer/tests/common/http.rs"]
-#[allow(dead_code, reason = "the tests of the explorer use the rest")]
-pub mod http;
 #[cfg(target_os = "linux")]
 pub mod long_running_inputs;
 #[cfg(target_os = "linux")]
@@ -16,7 +12,6 @@ pub mod record_command;
 pub mod servers;
 #[cfg(unix)]
 pub mod shell;
-pub mod slow_test_sample;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

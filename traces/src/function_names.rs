@@ -61,10 +61,10 @@ impl FunctionNames {
         }
         // Suggests no synonyms, because most of them are so short that they resemble many unrelated words.
         let is_synonym = |known: &str| SYNONYMS.iter().any(|(synonym, _)| *synonym == known);
-        let known = self.0.keys().filter(|known| !is_synonym(known));
-        let near = known.map(|known| (strsim::damerau_levenshtein(known, &plain), known));
-        let near = near.filter(|(distance, known)| *distance <= 2 && *distance < known.len());
-        let nearest = near.min().map(|(_, known)| known.to_string());
+        let known: Vec<&str> =
+            self.0.keys().map(|known| &**known).filter(|known| !is_synonym(known)).collect();
+        let most = |known: &str| known.len().saturating_sub(1).min(2);
+        let nearest = base::nearest_name::closest(&plain, &known, most).map(str::to_owned);
         Err(Problem::UnknownFunction { name: short(name), nearest })
     }
 }

@@ -9,4 +9,3 @@ mod fault_periods;
 mod history_format_page;
 mod passwords;
 mod random_files;
-mod slow_test_sample;

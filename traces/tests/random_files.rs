@@ -3,11 +3,11 @@
 
 use std::io::{self, Cursor, Read, Write};
 
-use crate::slow_test_sample;
 use flate2::{Compression, write::GzEncoder};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use testing::slow_test_sample;
 use traces::{
     Clock, Error, Format, Function, History, Keys, Operation, Options, Outcome, Problem, Source,
     Value, read, write_jepsen_edn, write_json_lines,

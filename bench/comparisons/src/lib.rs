@@ -1,24 +1,12 @@
 //! The comparisons that `quorate bench` runs. This list belongs to the program `quorate`, so it may name
 //! protocols. The library `quorate` names none.
-//!
-//! This crate compiles Raft a second time, optimised for speed. The engines of stateright run Raft's handlers
-//! for each state, while Quorate's engines cache the results of the handlers. The crate `models`, which
-//! serves `check`, is not optimised, so a comparison based on it would make stateright look slower than it
-//! is.
 
 mod benchmark_histories;
-// The registry and other protocols need the unused parts.
-#[allow(dead_code, unused_imports, missing_docs)]
-mod protocols;
 mod raft_actors;
 mod raft_typed;
 
 use bench::suite_types::{Check, EngineSettings, Model, ModelComparison, Subject, Suite, counts};
 use checker::Engine::{Quorate, QuorateDfs, StaterightBfs, StaterightDfs};
-
-// Raft's files are also compiled as a part of this crate. They import these modules from the root of their
-// crate.
-use registry::{self, bounds, register_histories, seeded_bugs};
 
 /// All comparisons of `quorate bench`, on models and on histories.
 pub static SUITE: Suite = Suite {

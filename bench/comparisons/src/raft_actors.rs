@@ -17,10 +17,10 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use crate::protocols::raft::{Bounds, Cluster, Raft};
-use checker::search::ActorReport;
+use checker::search::{ActorReport, search_with_stateright};
 use checker::system::Protocol;
 use checker::{Declared, Options, SearchError, Watch, search_actors};
+use models::protocols::raft::{Bounds, Cluster, Raft};
 use registry::Describe;
 use stateright::Expectation;
 use stateright::actor::{Actor, ActorModel, Command, Envelope, Id, Network, Out};
@@ -193,6 +193,10 @@ pub(crate) fn check(
     options: &Options,
     watch: &Watch,
 ) -> Result<ActorReport<Member, ()>, SearchError> {
+    // `search_actors` hides the types of the model, which would slow stateright's engines down.
+    if !options.engine.is_ours() {
+        return search_with_stateright(&Arc::new(system(terms)), options, watch);
+    }
     let declared = Declared::default()
         .actors(SAFE_ELECTIONS, one_leader_a_term)
         .actors(SAFE_MACHINES, committed_agree)

@@ -1,12 +1,11 @@
 //! Explores the same Raft as `quorate check`, but with the protocol's types, for the engines of stateright.
-//! The registry hides these types, which costs the engines of stateright a quarter of their speed. In
-//! addition, the registry is compiled without optimisation.
+//! The registry hides these types, which costs the engines of stateright a quarter of their speed.
 
 use std::sync::Arc;
 
-use crate::protocols::raft::{Cluster, Raft};
 use checker::system::{Event, Protocol, SystemState};
 use checker::{Options, Report, SearchError, Watch};
+use models::protocols::raft::{Cluster, Raft};
 use registry::{Request, system};
 
 type Found = Report<SystemState<Cluster>, Event<<Cluster as Protocol>::Actor>>;

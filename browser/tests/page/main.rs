@@ -19,13 +19,13 @@ mod readability;
 mod reasons;
 mod report;
 mod screenshots;
-mod slow_test_sample;
 mod trace_page;
 mod transactions;
 mod verdict;
 
 use fantoccini::Locator;
 use quorate_browser::{Browser, Explorer, with_browser};
+use testing::slow_test_sample;
 
 /// Arguments that produce the trace used by most tests.
 const SEEDED: [&str; 4] = ["check", "raft", "--bug", "vote-not-persisted"];

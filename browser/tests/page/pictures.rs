@@ -31,7 +31,7 @@ const TABLES: [(&str, &str, &str, &str); 8] = [
 fn each_protocol_names_its_table_its_columns_and_its_legend() {
     with_browser(async |browser| {
         let tables =
-            crate::slow_test_sample::part(TABLES.into_iter().enumerate(), 3, |(_, table)| *table);
+            testing::slow_test_sample::part(TABLES.into_iter().enumerate(), 3, |(_, table)| *table);
         for (index, (protocol, bug, title, columns)) in tables {
             let folder = tempfile::tempdir().expect("a folder");
             let file = save_counterexample(folder.path(), &["check", protocol, "--bug", bug]);

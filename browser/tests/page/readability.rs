@@ -21,7 +21,7 @@ const TRACES: [&[&str]; 4] = [
 #[test]
 fn traces_are_legible_at_every_window_width() {
     with_browser(async |browser| {
-        for arguments in crate::slow_test_sample::part(TRACES, 3, |arguments| *arguments) {
+        for arguments in testing::slow_test_sample::part(TRACES, 3, |arguments| *arguments) {
             let folder = tempfile::tempdir().expect("a folder");
             let explorer = Explorer::start(&[&save_counterexample(folder.path(), arguments)]);
             assert_trace_is_legible(browser, &explorer, &arguments.join(" ")).await;

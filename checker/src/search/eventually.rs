@@ -7,6 +7,7 @@
 
 use std::collections::VecDeque;
 
+use base::strong_components::Components;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 use stateright::{Model, Property};
@@ -14,7 +15,6 @@ use stateright::{Model, Property};
 use super::finish_condition::Plan;
 use super::path::{Trail, follow};
 use super::report::{Cut, PropertyReport, PropertyVerdict};
-use super::strong_components::Components;
 use super::{Findings, SearchError, Watch};
 use crate::fingerprint::Fingerprint;
 

@@ -2,13 +2,11 @@
 //! report with the oracle, which is a simple and slow search.
 
 pub mod actor_oracle;
-pub mod at_scale;
 pub mod expected_panics;
 pub mod left_out;
 pub mod plain_liveness;
 pub mod random_elections;
 pub mod register;
-pub mod slow_test_sample;
 pub mod small_actor_models;
 
 use std::collections::BTreeSet;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use base::limits::resident_bytes;
 use checker::search::PropertyVerdict;
 use checker::{Engine, Limits, Options, Watch};
 use registry::{CheckReport, Instance, Listed, SavedBound};
@@ -183,7 +184,7 @@ impl Run {
         let checked = checker::search::guarded(|| self.instance.check(&self.options, &self.watch));
         let outcome = checked.and_then(|checked| checked).map_err(|error| error.to_string());
         let seconds = self.began.elapsed().as_secs_f64();
-        *locked(&self.ended) = Some(Ended { seconds, memory: memory_now(), outcome });
+        *locked(&self.ended) = Some(Ended { seconds, memory: resident_bytes(), outcome });
     }
 
     pub(crate) fn is_running(&self) -> bool {
@@ -218,7 +219,7 @@ impl Run {
         let report = ended.as_ref().and_then(|ended| ended.outcome.as_ref().ok());
         let report = report.map(|checked| &checked.report);
         let distinct = report.map_or(progress.distinct, |report| report.distinct);
-        let memory = ended.as_ref().map_or_else(memory_now, |ended| ended.memory);
+        let memory = ended.as_ref().map_or_else(resident_bytes, |ended| ended.memory);
         ProgressView {
             distinct,
             generated: report.map_or(progress.generated, |report| report.generated),
@@ -298,11 +299,6 @@ impl Run {
             ignored: self.instance.ignored().into_iter().map(|part| part.sentence()).collect(),
         }
     }
-}
-
-/// Returns the physical memory of the process, in bytes.
-fn memory_now() -> u64 {
-    memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem as u64)
 }
 
 fn no_path(reason: &str, property: &str) -> Problem {

@@ -1,7 +1,5 @@
 //! Paths to the violations of seeded bugs, for tests.
 
-pub mod http;
-
 use std::sync::{Arc, LazyLock};
 
 use checker::search::{Path, PropertyVerdict};

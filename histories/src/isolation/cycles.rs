@@ -2,43 +2,21 @@
 
 use std::collections::VecDeque;
 
+use base::strong_components::Components;
+
 use super::graph::Graph;
 use super::observed::{NONE, Observed};
 
 impl Graph {
     /// Returns for each node a number of its strongly connected component, or [`NONE`] if the node is on no cycle.
-    /// This is Tarjan's algorithm, without recursion.
     pub fn components(&self) -> Vec<u32> {
         let count = self.earlier.nodes();
-        let (mut numbers, mut lowest, mut components) =
-            (vec![NONE; count], vec![NONE; count], vec![NONE; count]);
-        let (mut waiting, mut stack, mut visited) = (Vec::new(), Vec::new(), 0);
-        for root in 0..count as u32 {
-            stack.extend((numbers[root as usize] == NONE).then_some((root, 0)));
-            while let Some(&(node, next)) = stack.last() {
-                if next == 0 {
-                    (numbers[node as usize], lowest[node as usize]) = (visited, visited);
-                    visited += 1;
-                    waiting.push(node);
-                }
-                let others = self.earlier.of(node);
-                if let Some(&last) = others[..next].last() {
-                    lowest[node as usize] = lowest[node as usize].min(lowest[last as usize]);
-                }
-                stack.pop();
-                if let Some(&other) = others.get(next) {
-                    stack.push((node, next + 1));
-                    stack.extend((numbers[other as usize] == NONE).then_some((other, 0)));
-                } else if lowest[node as usize] == numbers[node as usize] {
-                    let start = waiting.iter().rposition(|other| *other == node).unwrap_or(0);
-                    let component = if waiting.len() - start > 1 { node } else { NONE };
-                    for member in waiting.drain(start..) {
-                        (components[member as usize], lowest[member as usize]) = (component, NONE);
-                    }
-                }
-            }
+        let components = Components::new(count, |node| self.earlier.of(node).iter().copied());
+        let mut numbers = vec![NONE; count];
+        for nodes in components.iter().filter(|nodes| nodes.len() > 1) {
+            nodes.iter().for_each(|node| numbers[*node as usize] = nodes[0]);
         }
-        components
+        numbers
     }
 
     /// Returns short cycles as the indices of their transactions in the history, the shortest first. These are the

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering::Relaxed};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use base::limits::{Meter, Resource};
 
 /// Limits on the work for a verdict, each `None` if there is no limit. If one is reached, the verdict is
 /// unknown, and never wrong.
@@ -48,18 +50,13 @@ impl Reason {
 /// object is large.
 pub(super) const STEPS_BETWEEN_CHECKS: u64 = 32;
 
-/// Minimum number of milliseconds between two measurements of memory, because measuring is slow.
-const MEMORY_CHECK_MS: u64 = 5;
-
 /// Resources that all threads together have used, and their limits.
 #[derive(Debug)]
 struct SharedUsage<'a> {
     limits: &'a Limits,
     interrupt: Option<&'a AtomicBool>,
-    began: Instant,
+    meter: Meter,
     steps: AtomicU64,
-    /// Time of the last measurement of memory, in milliseconds after `began`; 0 if there was none yet.
-    looked: AtomicU64,
     exhausted: AtomicU8,
     /// Position of the earliest turn in which a violation was found, or [`NO_TURN`]. [`Budget`] explains what
     /// a turn is.
@@ -87,9 +84,8 @@ impl<'a> Budget<'a> {
         let shared = SharedUsage {
             limits,
             interrupt,
-            began: Instant::now(),
+            meter: Meter::start(limits.time, limits.memory),
             steps: AtomicU64::new(0),
-            looked: AtomicU64::new(0),
             exhausted: AtomicU8::new(0),
             decided: AtomicU64::new(NO_TURN),
         };
@@ -183,19 +179,10 @@ impl<'a> Budget<'a> {
         if shared.limits.steps.is_some_and(|most| spent > most) {
             return Some(Reason::Steps);
         }
-        let elapsed = shared.began.elapsed();
-        if shared.limits.time.is_some_and(|most| elapsed >= most) {
-            return Some(Reason::Time);
-        }
-        let most = shared.limits.memory?;
-        let now = elapsed.as_millis() as u64 + 1;
-        let looked = shared.looked.load(Relaxed);
-        if looked > 0 && now < looked + MEMORY_CHECK_MS {
-            return None;
-        }
-        shared.looked.store(now, Relaxed);
-        let resident = memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem as u64);
-        (resident > most).then_some(Reason::Memory)
+        shared.meter.exceeded().map(|resource| match resource {
+            Resource::Time => Reason::Time,
+            Resource::Memory => Reason::Memory,
+        })
     }
 }
 

@@ -10,9 +10,10 @@ use checker::Engine;
 use checker::search::PropertyVerdict;
 use models::registry::{CheckReport, ScopeInfo};
 use stateright::Expectation;
+use testing::slow_test_sample;
 
 use super::protocol_contract::{self, assert_none};
-use super::{FAST, LARGE, Protocol, Selection, explored, instance, slow_test_sample, steps};
+use super::{FAST, LARGE, Protocol, Selection, explored, instance, steps};
 
 /// Identifies a line of golden counts: the scope or the seeded bug that it describes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

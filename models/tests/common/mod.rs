@@ -5,14 +5,12 @@
 //! runs the fast searches, and the tests of `long.rs` run all other searches. The scopes named [`LARGE`] take
 //! even longer. Only one test explores them, and this test has to be requested by name.
 
-pub mod at_scale;
 pub mod golden_counterexamples;
 pub mod golden_counts;
 pub mod liveness_verdicts;
 pub mod protocol_contract;
 pub mod reductions;
 pub mod search_with_patience;
-pub mod slow_test_sample;
 pub mod specifications;
 pub mod symmetry;
 

@@ -10,11 +10,10 @@ use models::registry::{
 };
 use rayon::prelude::*;
 use stateright::Expectation;
+use testing::slow_test_sample;
 
 use super::reductions::smaller;
-use super::{
-    Judged, LARGE, Protocol, SMALL, Selection, check, explored, instance, slow_test_sample, steps,
-};
+use super::{Judged, LARGE, Protocol, SMALL, Selection, check, explored, instance, steps};
 
 /// Fails if there are any error messages, and shows all of them, so that one run reports every mistake.
 pub fn assert_none(wrong: &[String]) {

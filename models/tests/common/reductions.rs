@@ -7,9 +7,10 @@
 use checker::search::PropertyVerdict;
 use checker::{Engine, Verdict};
 use models::registry::CheckReport;
+use testing::slow_test_sample;
 
 use super::protocol_contract::assert_none;
-use super::{FAST, Protocol, check, instance, slow_test_sample, steps};
+use super::{FAST, Protocol, check, instance, steps};
 
 /// One in `SHARE` comparisons belongs to the sample that a test run performs.
 const SHARE: u64 = 8;

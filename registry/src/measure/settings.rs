@@ -2,9 +2,10 @@
 
 use std::fmt;
 
+use base::nearest_name::nearest;
+
 use super::Experiment;
 use crate::bounds::{BoundValue, NamedValue};
-use crate::nearest_name::nearest;
 
 /// A parameter of an experiment. Unlike a bound of a model, it can have large values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
+use base::strong_components::Components;
 use rustc_hash::FxHashMap;
 
 use super::graph::{Edge, Graph};
 use super::handlers::Undecided;
-use crate::search::strong_components::Components;
 
 /// Number of loops among which the shortest is shown.
 const CANDIDATES: usize = 32;

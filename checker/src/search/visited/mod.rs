@@ -22,12 +22,12 @@ mod row_set;
 use std::sync::PoisonError;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
+use base::limits::resident_bytes;
 use crossbeam_utils::CachePadded;
 use crossbeam_utils::sync::ShardedLock;
 
 use self::key_table::{Entry, Table};
 use self::origin::REST_BITS;
-use super::resident_memory::resident_bytes;
 
 pub(super) use self::candidates::{Candidate, Candidates, tag};
 pub(super) use self::origin::{MOST_LEVELS, Origin};

@@ -1,0 +1,8 @@
+//! Small tools that several crates of Quorate share. None of them knows a model or a history, and none is part of the
+//! supported API.
+
+pub mod limits;
+#[cfg(feature = "process")]
+pub mod line_process;
+pub mod nearest_name;
+pub mod strong_components;

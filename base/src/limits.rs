@@ -1,0 +1,78 @@
+//! Limits on wall-clock time and on the resident memory of this process.
+
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::time::{Duration, Instant};
+
+/// Minimum time between two measurements of memory, because measuring is slow. A search allocates only a few
+/// megabytes in this time.
+pub const LOOK_EVERY: Duration = Duration::from_millis(5);
+
+/// Returns the resident memory of this process in bytes, or 0 if the system does not report it.
+pub fn resident_bytes() -> u64 {
+    resident_and_virtual_bytes().map_or(0, |(resident, _)| resident)
+}
+
+/// Returns the resident memory and the size of the address space; `None` if the system does not report them.
+pub fn resident_and_virtual_bytes() -> Option<(u64, u64)> {
+    memory_stats::memory_stats().map(|stats| (stats.physical_mem as u64, stats.virtual_mem as u64))
+}
+
+/// A resource that is used up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Resource {
+    /// Wall-clock time.
+    Time,
+    /// Resident memory.
+    Memory,
+}
+
+/// Compares time and memory with their limits. Threads may share it, and ask often.
+#[derive(Debug)]
+pub struct Meter {
+    time: Option<Duration>,
+    memory: Option<u64>,
+    began: Instant,
+    /// Milliseconds after `began` until which memory counts as within its limit.
+    fits_until: AtomicU64,
+}
+
+impl Meter {
+    /// Starts the clock. `memory` is in bytes.
+    pub fn start(time: Option<Duration>, memory: Option<u64>) -> Meter {
+        Meter { time, memory, began: Instant::now(), fits_until: AtomicU64::new(0) }
+    }
+
+    /// Returns a resource that has reached its limit.
+    pub fn exceeded(&self) -> Option<Resource> {
+        let elapsed = self.began.elapsed();
+        if self.time.is_some_and(|most| elapsed >= most) {
+            return Some(Resource::Time);
+        }
+        let most = self.memory?;
+        if elapsed.as_millis() as u64 >= self.fits_until.load(Relaxed) {
+            if resident_bytes() > most {
+                return Some(Resource::Memory);
+            }
+            self.fits_until.store((elapsed + LOOK_EVERY).as_millis() as u64, Relaxed);
+        }
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exceeded_limit_is_reported_on_every_call() {
+        for (time, memory, expected) in [
+            (None, None, None),
+            (Some(Duration::MAX), Some(u64::MAX), None),
+            (Some(Duration::ZERO), None, Some(Resource::Time)),
+            (None, Some(1), Some(Resource::Memory)),
+        ] {
+            let meter = Meter::start(time, memory);
+            assert_eq!([meter.exceeded(), meter.exceeded()], [expected; 2]);
+        }
+    }
+}

@@ -1,1 +1,0 @@
-../../../examples/two_phase_commit.rs

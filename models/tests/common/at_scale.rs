@@ -1,1 +1,0 @@
-../../../checker/tests/common/at_scale.rs

@@ -1,1 +1,0 @@
-../../../checker/tests/common/slow_test_sample.rs
