@@ -7,7 +7,7 @@ use std::time::Duration;
 use stateright::{CheckerVisitor, HasDiscoveries, Model, Representative};
 
 use super::{Opaque, Plain};
-use crate::search::{Cut, Engine, Options, StaterightSettings};
+use crate::search::{Callbacks, Cut, Engine, Options, StaterightSettings};
 
 /// A search that has not begun: a model, and the settings of the search. The methods `spawn_bfs`,
 /// `spawn_dfs`, `spawn_simulation`, `spawn` and `report` begin the search. [`CheckerBuilder`] itself has
@@ -33,6 +33,7 @@ impl<M: Model, K> CheckerBuilder<M, K> {
             knowledge,
             options: Options::default(),
             settings: StaterightSettings::default(),
+            callbacks: Callbacks::default(),
             is_like_stateright: false,
             targets: vec![Cut::Depth],
         })
@@ -119,7 +120,7 @@ impl<M: Model, K> CheckerBuilder<M, K> {
 
 /// Settings with the names and the meaning that they have in stateright.
 impl<M: Model, K> CheckerBuilder<M, K> {
-    fn like_stateright(mut self, change: impl FnOnce(&mut StaterightSettings<M>)) -> Self {
+    fn like_stateright(mut self, change: impl FnOnce(&mut StaterightSettings)) -> Self {
         change(&mut self.0.settings);
         self.0.is_like_stateright = true;
         self
@@ -160,14 +161,16 @@ impl<M: Model, K> CheckerBuilder<M, K> {
 
     /// Does the same as [`symmetry`](CheckerBuilder::symmetry), with a function that returns the
     /// representative of a state.
-    pub fn symmetry_fn(self, representative: fn(&M::State) -> M::State) -> Self {
-        self.like_stateright(|settings| settings.representative = Some(representative))
+    pub fn symmetry_fn(mut self, representative: fn(&M::State) -> M::State) -> Self {
+        self.0.callbacks.representative = Some(representative);
+        self.like_stateright(|settings| settings.has_representative = true)
     }
 
     /// Calls the visitor with the path to each state in which the search evaluates properties. On a single
     /// thread, the states come in the order in which stateright visits them.
-    pub fn visitor(self, visitor: impl CheckerVisitor<M> + Send + Sync + 'static) -> Self {
-        self.like_stateright(|settings| settings.visitor = Some(Arc::new(visitor)))
+    pub fn visitor(mut self, visitor: impl CheckerVisitor<M> + Send + Sync + 'static) -> Self {
+        self.0.callbacks.visitor = Some(Arc::new(visitor));
+        self.like_stateright(|settings| settings.has_visitor = true)
     }
 
     /// Sets the condition under which the search has found enough and ends. By default, every

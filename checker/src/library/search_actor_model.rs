@@ -90,9 +90,10 @@ where
     fn begin(
         self,
         options: Options,
-        settings: Option<StaterightSettings<ActorModel<A, C, H>>>,
+        settings: Option<StaterightSettings>,
     ) -> Checking<ActorModel<A, C, H>> {
         let declared = self.knowledge.declared();
+        let settings = settings.map(|settings| (settings, self.callbacks.clone()));
         let search = move |model: &Arc<_>, watch: &Watch| {
             SendableResult::new(search_actors_as(
                 model,

@@ -12,7 +12,9 @@ use super::remarks::with_remarks;
 use super::sendable_result::SendableResult;
 use super::stateright_explorer_adapter::SharedModel;
 use super::{Knowledge, Opaque, Outcome};
-use crate::search::{Cut, Engine, Options, StaterightSettings, Watch, search, search_as, simulate};
+use crate::search::{
+    Callbacks, Cut, Engine, Options, StaterightSettings, Watch, search, search_as, simulate,
+};
 
 /// A [`CheckerBuilder`](super::CheckerBuilder) of a model about which nothing is known except its methods. States
 /// are stored whole, and each property is evaluated in every state.
@@ -20,7 +22,8 @@ pub struct Plain<M: Model, K = Opaque> {
     pub(super) model: Arc<M>,
     pub(super) knowledge: K,
     pub(super) options: Options,
-    pub(super) settings: StaterightSettings<M>,
+    pub(super) settings: StaterightSettings,
+    pub(super) callbacks: Callbacks<M>,
     /// Whether the caller has used a setting that has one of stateright's names. `spawn` then searches like
     /// stateright's breadth-first checker.
     pub(super) is_like_stateright: bool,
@@ -48,7 +51,7 @@ impl<M: Model, K> Plain<M, K> {
     }
 
     /// Returns the options and settings of a search that visits the states in stateright's order.
-    pub(super) fn in_order(&self, is_depth_first: bool) -> (Options, StaterightSettings<M>) {
+    pub(super) fn in_order(&self, is_depth_first: bool) -> (Options, StaterightSettings) {
         let options = Options { engine: Engine::Quorate, ..self.options.clone() };
         (options, StaterightSettings { is_depth_first, ..self.settings.clone() })
     }
@@ -86,8 +89,9 @@ where
         if self.is_like_stateright {
             // Sends the actions themselves, unlike `spawn_bfs`, so that the report keeps its coverage.
             let (options, settings) = self.in_order(false);
+            let callbacks = self.callbacks.clone();
             let search = move |model: &Arc<M>, watch: &Watch| {
-                SendableResult::new(search_as(model, &options, &settings, watch))
+                SendableResult::new(search_as(model, &options, (&settings, &callbacks), watch))
             };
             return Checking::begin(&self.model, &self.targets, search);
         }
@@ -107,6 +111,7 @@ where
 {
     fn begin(&self, is_depth_first: bool) -> Checking<M> {
         let (options, mut settings) = self.in_order(is_depth_first);
+        let callbacks = self.callbacks.clone();
         // Keeps the depth-first order even if the model is large. Without this setting, a search of a large model
         // becomes breadth-first, but the caller of `spawn_dfs` wants to reach deep states first. With a limit on
         // depth, every search is breadth-first.
@@ -114,7 +119,7 @@ where
         let search = move |model: &Arc<M>, watch: &Watch| {
             SendableResult::with_numbered_actions(
                 &**model,
-                search_as(model, &options, &settings, watch),
+                search_as(model, &options, (&settings, &callbacks), watch),
             )
         };
         Checking::begin(&self.model, &self.targets, search)
@@ -148,8 +153,15 @@ where
     #[must_use = "dropping the returned `Checking` stops the search; call `join` or `report` to wait for its end"]
     pub fn spawn_simulation(&self, seed: u64, chooser: impl Chooser<M>) -> Checking<M> {
         let (options, settings) = self.in_order(false);
+        let callbacks = self.callbacks.clone();
         let search = move |model: &Arc<M>, watch: &Watch| {
-            let found = simulate(model, &Options { seed, ..options }, &settings, chooser, watch);
+            let found = simulate(
+                model,
+                &Options { seed, ..options },
+                (&settings, &callbacks),
+                chooser,
+                watch,
+            );
             SendableResult::with_numbered_actions(&**model, found)
         };
         Checking::begin(&self.model, &self.targets, search)

@@ -1,11 +1,13 @@
-//! Explores a system to build its [`QuestionGraph`](super::QuestionGraph).
+//! Explores a system to build its [`QuestionGraph`](super::spaces::question_graph::QuestionGraph).
 
-use super::finish_condition::Plan;
-use super::interned::{Ask, GraphBuilder, Interned, Machine, SystemMachine};
-use super::question_graph::{GraphError, GraphWork};
-use super::time_and_memory::with_limits;
-use super::untyped_values::Part;
-use super::{Limits, Options, Watch, guarded};
+use super::common::error::guarded;
+use super::common::finish_condition::Plan;
+use super::common::options::{Limits, Options};
+use super::common::time_and_memory::with_limits;
+use super::common::untyped_values::Part;
+use super::common::watch::Watch;
+use super::spaces::interned::{Ask, GraphBuilder, Interned, Machine, SystemMachine};
+use super::spaces::question_graph::{GraphError, GraphWork};
 use crate::system::{Event, Local, Protocol, QuestionKeys, System};
 
 /// Explores a system, and calls `work` with its graph. The limits on time and memory are watched until `work`

@@ -12,32 +12,15 @@
 //! [ordered](Network::Ordered) links, messages between two actors keep their order. If the protocol has a
 //! closing message ([`Protocol::close`]), these links are connections, as over TCP.
 
-mod bounds_reached;
-mod clients;
-mod connection;
-mod contradictions;
 mod environment;
 mod event;
-mod event_message_observer;
-mod events_before_search;
-mod ignored_part_detection;
-mod ignored_parts;
-mod links;
 mod liveness;
-mod messages_in_event;
-mod model;
+pub(crate) mod model;
 pub(crate) mod network;
-pub(crate) mod next_state;
-mod possible_events;
 mod property;
-mod question_keys;
-pub(crate) mod reaction;
 pub mod renaming;
-mod renumbering;
-mod run_without_faults;
-mod single_steps;
+mod runs;
 mod state;
-mod timed_simulation;
 mod violation_explanation;
 
 use std::borrow::Cow;
@@ -45,28 +28,29 @@ use std::cell::Cell;
 use std::fmt::Debug;
 use std::hash::Hash;
 
+use self::model::ignored_parts;
 use serde::Serialize;
 use stateright::actor::{Actor, Id};
 
-pub use clients::{SendToClient, client_id};
-pub use contradictions::CONTRADICTS_ITSELF;
 pub use environment::{Environment, Spent};
 pub use event::{About, Cause, Ending, Event, EventKind, Names, Step, Subject};
-pub use event_message_observer::Sent;
-pub use events_before_search::Cue;
-pub use ignored_parts::Ignored;
-pub use links::{Links, MOST_LINKED};
+pub use liveness::renumbering::Renumbering;
 pub use liveness::{FindLeader, Goal, Linked, Liveness, Pace};
-pub use messages_in_event::Transition;
+pub use model::contradictions::CONTRADICTS_ITSELF;
+pub use model::event_message_observer::Sent;
+pub use model::events_before_search::Cue;
+pub use model::ignored_parts::Ignored;
+pub use model::messages_in_event::Transition;
 pub use model::{Run, System, SystemError};
+pub use network::clients::{SendToClient, client_id};
+pub use network::links::{Links, MOST_LINKED};
 pub use network::{Envelope, Network, NetworkKind};
 pub use property::{Condition, Kind, Property, View};
-pub use question_keys::QuestionKeys;
-pub use renumbering::Renumbering;
-pub use run_without_faults::Returning;
-pub use single_steps::SingleStep;
+pub use runs::question_keys::QuestionKeys;
+pub use runs::run_without_faults::Returning;
+pub use runs::single_steps::SingleStep;
+pub use runs::timed_simulation::{Timed, Wait};
 pub use state::{Local, Running, SystemState};
-pub use timed_simulation::{Timed, Wait};
 pub use violation_explanation::{Course, Piece, Place, Witness};
 
 /// A part of a state, which must be comparable, completely hashable, printable and serializable.

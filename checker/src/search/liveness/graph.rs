@@ -8,7 +8,8 @@ use rustc_hash::FxHashMap;
 
 use super::handlers::{Numbered, Row, Timers, Undecided};
 use super::rest::{Cluster, Order, Waiting, all, due_after};
-use crate::search::{Cut, Watch};
+use crate::search::common::report::Cut;
+use crate::search::common::watch::Watch;
 use crate::system::Renumbering;
 
 /// A timeout that leads to another node.

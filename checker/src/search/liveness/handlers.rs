@@ -6,8 +6,8 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::untyped_actors::{Actors, Effect};
-use crate::search::Cut;
-use crate::search::untyped_values::Part;
+use crate::search::common::report::Cut;
+use crate::search::common::untyped_values::Part;
 use crate::system::{MOST_LINKED, Pace};
 
 /// The numbers of all actors' local states. Columns behind the last actor are 0.

@@ -9,9 +9,10 @@ use super::graph::{Graph, Settings};
 use super::handlers::{Row, Timers, Undecided};
 use super::rest::{Cluster, Order, due_after};
 use super::untyped_actors::{Actors, GoalInfo, Typed};
-use crate::search::time_and_memory::with_limits;
-use crate::search::untyped_values::Part;
-use crate::search::{Limits, Watch};
+use crate::search::common::options::Limits;
+use crate::search::common::time_and_memory::with_limits;
+use crate::search::common::untyped_values::Part;
+use crate::search::common::watch::Watch;
 use crate::system::{
     Envelope, Links, Local, MOST_LINKED, Network, NetworkKind, Protocol, Renumbering, System,
     SystemState,

@@ -6,6 +6,7 @@
 //! been executed again without renumbering (`lasting_run.rs`).
 
 mod analysis;
+pub(crate) mod eventually;
 mod graph;
 mod handlers;
 mod lasting_run;
@@ -22,11 +23,15 @@ pub use untyped_actors::GoalInfo;
 
 use self::graph::Settings;
 use self::question::Judge;
-use super::finish_condition::Plan;
-use super::interned::{Collector, Interned, Machine, SystemMachine};
-use super::time_and_memory::with_limits;
-use super::untyped_values::Part;
-use super::{Cut, Limits, Options, SearchError, Watch, breadth_first, guarded};
+use super::common::error::{SearchError, guarded};
+use super::common::finish_condition::Plan;
+use super::common::options::{Limits, Options};
+use super::common::report::Cut;
+use super::common::time_and_memory::with_limits;
+use super::common::untyped_values::Part;
+use super::common::watch::Watch;
+use super::spaces::interned::{Collector, Interned, Machine, SystemMachine};
+use super::strategies::breadth_first;
 use crate::system::{Event, Protocol, System};
 
 /// Verdicts on all goals in each network. The way of a lasso is a list of events of the type `E`.

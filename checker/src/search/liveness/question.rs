@@ -8,7 +8,7 @@ use super::handlers::Undecided;
 use super::lasting_run::{AtRest, FinalNetwork, Lasting, Loop, Move};
 use super::rest::{Cluster, Order};
 use super::untyped_actors::GoalInfo;
-use crate::search::interned::LocalStates;
+use crate::search::spaces::interned::LocalStates;
 use crate::system::Links;
 
 /// Number of times that the distance which renumbering keeps is raised, if no loop repeats without renumbering.

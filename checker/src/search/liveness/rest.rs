@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use super::handlers::{Handlers, Input, Message, Row, Timer, Timers, Undecided};
 use super::untyped_actors::Actors;
-use crate::search::untyped_values::Part;
+use crate::search::common::untyped_values::Part;
 use crate::system::{Links, MOST_LINKED, Pace};
 
 /// Highest number of messages that arrive in one step. With more, the actors are assumed never to come to rest.

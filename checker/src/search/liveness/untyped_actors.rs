@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use stateright::actor::{Actor, Id};
 
-use crate::search::untyped_values::Part;
-use crate::system::reaction::{Input, Reaction, react_observed};
+use crate::search::common::untyped_values::Part;
+use crate::system::model::reaction::{Input, Reaction, react_observed};
 use crate::system::{
     Envelope, Goal, Linked, Links, Liveness, Local, Pace, Protocol, Renumbering, System, client_id,
 };

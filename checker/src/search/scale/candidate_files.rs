@@ -11,8 +11,8 @@ use super::halt::Halt;
 use super::row_blocks::RowBlocks;
 use super::runs::{Entry, PARTS, entry, part_of};
 use super::storage::Context;
-use crate::search::UNSUPPORTED;
-use crate::search::breadth_first::lock;
+use crate::search::common::error::UNSUPPORTED;
+use crate::search::strategies::breadth_first::lock;
 use crate::search::visited::Candidates;
 
 /// Number of candidates in a batch above which a larger batch saves no time.

@@ -17,9 +17,9 @@ use super::identity::Identity;
 use super::journal::{COPIES, Journal, Writer};
 use super::settings::ScaleError;
 use super::storage::{Context, Explored};
-use crate::search::breadth_first::lock;
-use crate::search::interned::{Definitions, EventCounts, Exported, Translation};
-use crate::search::space::Shown;
+use crate::search::spaces::Shown;
+use crate::search::spaces::interned::{Definitions, EventCounts, Exported, Translation};
+use crate::search::strategies::breadth_first::lock;
 
 /// Description of a complete level.
 #[derive(Serialize, Deserialize)]

@@ -8,13 +8,15 @@ use super::halt::Halt;
 use super::levels::Levels;
 use super::settings::{Accident, ScaleError, ScaleReport};
 use super::storage::Context;
-use crate::search::breadth_first::lock;
-use crate::search::interned::{Definitions, EventCounts, Exported, Translation, Worker};
-use crate::search::path::Trail;
-use crate::search::space::Space;
-use crate::search::untyped_values::Part;
-use crate::search::watch::CUTS;
-use crate::search::{Findings, SearchError, guarded, verify};
+use crate::search::common::error::{SearchError, guarded};
+use crate::search::common::findings::Findings;
+use crate::search::common::path::Trail;
+use crate::search::common::untyped_values::Part;
+use crate::search::common::watch::CUTS;
+use crate::search::spaces::Space;
+use crate::search::spaces::interned::{Definitions, EventCounts, Exported, Translation, Worker};
+use crate::search::strategies::breadth_first::lock;
+use crate::search::strategies::verify;
 
 impl Levels<'_> {
     /// Explores all levels, and returns the findings. `initial` is from the moment at which the search had only the

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 
 use super::halt::Halt;
 use super::settings::Peers;
-use crate::search::breadth_first::lock;
+use crate::search::strategies::breadth_first::lock;
 
 // Kinds of messages. The kind is the last byte of a message.
 const DATA: u8 = 0;

@@ -6,8 +6,9 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::settings::Accident;
-use crate::search::watch::{CUTS, Watch};
-use crate::search::{Cut, SearchError};
+use crate::search::common::error::SearchError;
+use crate::search::common::report::Cut;
+use crate::search::common::watch::{CUTS, Watch};
 
 /// Reason why a level is not completed. The process that meets it tells all others, and they stop together.
 #[derive(Clone, Debug, Serialize, Deserialize)]

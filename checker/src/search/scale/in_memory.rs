@@ -7,13 +7,14 @@ use super::block_file::BlockFile;
 use super::halt::Halt;
 use super::row_blocks::RowBlocks;
 use super::storage::{Context, Explored, Storage, level_file};
-use crate::search::breadth_first::{Frontier, Search, lock};
-use crate::search::interned::{Interned, Rows};
-use crate::search::path::Trail;
-use crate::search::path_to_state::find_trail;
-use crate::search::space::Shown;
-use crate::search::untyped_values::Part;
-use crate::search::{Cut, guarded};
+use crate::search::common::error::guarded;
+use crate::search::common::path::Trail;
+use crate::search::common::report::Cut;
+use crate::search::common::untyped_values::Part;
+use crate::search::spaces::Shown;
+use crate::search::spaces::interned::{Interned, Rows};
+use crate::search::strategies::breadth_first::{Frontier, Search, lock};
+use crate::search::strategies::path_to_state::find_trail;
 
 /// Number of chunks of the frontier whose states are saved as one block.
 const CHUNKS_IN_BLOCK: usize = 16;

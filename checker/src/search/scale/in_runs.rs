@@ -19,13 +19,14 @@ use super::halt::Halt;
 use super::row_blocks::{RowBlocks, rows_in_block};
 use super::runs::{Merge, PARTS, Run};
 use super::storage::{Context, Explored, Storage, level_file};
-use crate::search::breadth_first::{lock, merge};
-use crate::search::path::Trail;
-use crate::search::path_to_state::follow_keys;
-use crate::search::space::{Shown, Sink, Space};
-use crate::search::untyped_values::Part;
+use crate::search::common::error::guarded;
+use crate::search::common::path::Trail;
+use crate::search::common::report::Cut;
+use crate::search::common::untyped_values::Part;
+use crate::search::spaces::{Shown, Sink, Space};
+use crate::search::strategies::breadth_first::{lock, merge};
+use crate::search::strategies::path_to_state::follow_keys;
 use crate::search::visited::{Key, tag};
-use crate::search::{Cut, guarded};
 
 /// Number of states for each process from which the next level is divided among the processes.
 const DIVIDED_FROM: u64 = 16;

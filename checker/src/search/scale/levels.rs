@@ -6,10 +6,10 @@ use super::checkpoint::{Checkpoint, SavedLevel};
 use super::halt::Halt;
 use super::settings::ScaleReport;
 use super::storage::{Context, Explored, Storage};
-use crate::search::Cut;
-use crate::search::breadth_first::lock;
-use crate::search::interned::EventCounts;
-use crate::search::space::Shown;
+use crate::search::common::report::Cut;
+use crate::search::spaces::Shown;
+use crate::search::spaces::interned::EventCounts;
+use crate::search::strategies::breadth_first::lock;
 
 /// A search, with what its complete levels have shown.
 pub(super) struct Levels<'a> {

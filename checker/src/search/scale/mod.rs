@@ -34,13 +34,18 @@ use self::in_memory::InMemory;
 use self::in_runs::InRuns;
 use self::levels::Levels;
 use self::storage::{Context, Storage};
-use super::any_system::{AnyModel, AnySystem, typed_report};
-use super::breadth_first::{Search, lock};
-use super::finish_condition::Plan;
-use super::interned::{EventCounts, Interned, Machine};
-use super::space::Space;
-use super::untyped_values::{Complete, Part};
-use super::{Engine, Findings, Options, Report, SearchError, Watch, guarded, run};
+use super::any_system::AnySystem;
+use super::common::error::{SearchError, guarded};
+use super::common::findings::Findings;
+use super::common::finish_condition::Plan;
+use super::common::options::{Engine, Options};
+use super::common::report::{Report, typed_report};
+use super::common::untyped_values::{Complete, Part};
+use super::common::watch::Watch;
+use super::run::run;
+use super::spaces::Space;
+use super::spaces::interned::{EventCounts, Interned, Machine};
+use super::strategies::breadth_first::{Search, lock};
 use crate::system::{Event, Protocol, System, SystemState};
 
 /// Explores an actor system with [`Engine::Quorate`], and keeps its states where `scale` says.
@@ -59,19 +64,18 @@ pub fn search_system_at_scale<P: Protocol>(
     scale: &Scale<'_>,
     watch: &Watch,
 ) -> Result<(Report<SystemState<P>, Event<P::Actor>>, ScaleReport), ScaleError> {
-    let (report, facts) =
-        search_any(Arc::clone(system) as Arc<dyn AnySystem>, options, scale, watch)?;
-    Ok((typed_report::<P>(report), facts))
+    let (report, facts) = search_any(system, options, scale, watch)?;
+    Ok((typed_report(report), facts))
 }
 
 /// Explores a system whose types are hidden, so that the search is compiled once, and not with each protocol.
 fn search_any(
-    system: Arc<dyn AnySystem>,
+    system: &dyn AnySystem,
     options: &Options,
     scale: &Scale<'_>,
     watch: &Watch,
-) -> Result<(Report<Complete, Part>, ScaleReport), ScaleError> {
-    let model = Arc::new(AnyModel(system));
+) -> Result<(Report<Complete, Complete>, ScaleReport), ScaleError> {
+    let model = system.model()?;
     let unsupported = |reason: &str| ScaleError::Unsupported(reason.to_owned());
     if options.engine != Engine::Quorate {
         return Err(unsupported("only the engine `quorate` has checkpoints, disks and processes"));
@@ -80,12 +84,12 @@ fn search_any(
         return Err(unsupported("a search on disk or in several processes cannot be exact"));
     }
     let mut facts = Ok(ScaleReport::default());
-    let report = run(&model, options, None, watch, |plan| {
-        let machine = model.0.machine().ok_or_else(too_large);
+    let report = run(&model, options, None, watch, &mut |plan| {
+        let machine = system.machine().ok_or_else(too_large);
         let explored = machine.and_then(|machine| explore(&*machine, (plan, watch), scale));
         facts = explored.as_ref().map(|(_, facts)| facts.clone()).map_err(ScaleError::clone);
         // Ends `run` with any error if there are no findings, because `facts` has the real one.
-        explored.map(|(findings, _)| findings).map_err(|_| SearchError::NoInitialState)
+        explored.map(|(findings, _)| findings.erased()).map_err(|_| SearchError::NoInitialState)
     });
     let (facts, mut report) = (facts?, report?);
     report.cut = report.cut.filter(|_| facts.accident.is_none());

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::search::SearchError;
+use crate::search::common::error::SearchError;
 
 /// Settings of a large search: the directories for its states, and the other processes that share them.
 #[derive(Clone, Default)]
@@ -42,7 +42,7 @@ pub trait Peers: Sync {
     fn receive(&self, wait: Duration) -> Result<Option<(usize, Vec<u8>)>, String>;
 }
 
-/// Facts about a search with a [`Scale`], beside those in its [`Report`](crate::search::Report).
+/// Facts about a search with a [`Scale`], beside those in its [`Report`](crate::search::common::report::Report).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ScaleReport {

@@ -10,14 +10,14 @@ use serde::{Deserialize, Serialize};
 use super::block_file::{Block, BlockFile};
 use super::exchange::Exchange;
 use super::halt::Halt;
-use crate::search::breadth_first::lock;
-use crate::search::finish_condition::Plan;
-use crate::search::guarded;
-use crate::search::interned::{Interned, Worker};
-use crate::search::path::Trail;
-use crate::search::space::Shown;
-use crate::search::untyped_values::Part;
-use crate::search::watch::Watch;
+use crate::search::common::error::guarded;
+use crate::search::common::finish_condition::Plan;
+use crate::search::common::path::Trail;
+use crate::search::common::untyped_values::Part;
+use crate::search::common::watch::Watch;
+use crate::search::spaces::Shown;
+use crate::search::spaces::interned::{Interned, Worker};
+use crate::search::strategies::breadth_first::lock;
 
 /// Everything that the parts of one search share.
 pub(super) struct Context<'a> {

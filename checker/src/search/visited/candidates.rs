@@ -9,33 +9,33 @@ use super::Key;
 
 /// Returns the first bits of the low half of a key. A state is stored with this tag of its parent.
 #[inline]
-pub(in crate::search) fn tag(key: Key) -> u32 {
+pub(crate) fn tag(key: Key) -> u32 {
     (key as u64 >> u32::BITS) as u32
 }
 
 /// A successor that may be new.
 #[derive(Clone, Copy)]
-pub(in crate::search) struct Candidate {
+pub(crate) struct Candidate {
     low: u64,
     high: u32,
     /// Smallest [`tag`] among the parents from which the state was reached.
-    pub(in crate::search) parent: u32,
+    pub(crate) parent: u32,
 }
 
 impl Candidate {
     #[inline]
-    pub(in crate::search) fn key(self) -> Key {
+    pub(crate) fn key(self) -> Key {
         Key::from(self.high) << 64 | Key::from(self.low)
     }
 }
 
 /// Latest candidates of one thread. A few repetitions remain among them.
-pub(in crate::search) struct Candidates {
+pub(crate) struct Candidates {
     /// Candidates in the order in which they were found.
-    pub(in crate::search) found: Vec<Candidate>,
+    pub(crate) found: Vec<Candidate>,
     /// Rows of the candidates that were found since the caller last emptied this list, end to end. Each row is
     /// followed by the number of states that it stands for in a search with symmetry.
-    pub(in crate::search) rows: Vec<u32>,
+    pub(crate) rows: Vec<u32>,
     /// For each bucket, the index in `found` of the latest candidate with this bucket, and above it some bits of the
     /// key. Entries are never deleted, because each one is compared with its candidate before it is believed.
     buckets: Vec<u32>,
@@ -46,7 +46,7 @@ const INDEX_BITS: u32 = 23;
 
 impl Candidates {
     /// Creates an empty list that finds nearly all repetitions among `expected` candidates.
-    pub(in crate::search) fn expecting(expected: usize) -> Candidates {
+    pub(crate) fn expecting(expected: usize) -> Candidates {
         // Leaves room for the candidates beyond `expected`, because a list that grows would take twice the memory.
         let found = Vec::with_capacity(expected + (1 << 15));
         Candidates { found, rows: Vec::new(), buckets: vec![0; 2 * expected.next_power_of_two()] }
@@ -58,13 +58,13 @@ impl Candidates {
     }
 
     #[inline]
-    pub(in crate::search) fn prefetch(&self, key: Key) {
+    pub(crate) fn prefetch(&self, key: Key) {
         prefetch_index(&self.buckets, self.bucket(key));
     }
 
     /// Adds a state that was reached from a state with the tag `parent`. Returns false if it is a repetition.
     #[inline]
-    pub(in crate::search) fn offer(&mut self, key: Key, parent: u32) -> bool {
+    pub(crate) fn offer(&mut self, key: Key, parent: u32) -> bool {
         let (low, high, bucket) = (key as u64, (key >> 64) as u32, self.bucket(key));
         let check = high << INDEX_BITS;
         let index = self.buckets[bucket] ^ check;

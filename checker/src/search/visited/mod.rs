@@ -11,7 +11,10 @@
 //! copy.
 
 mod candidates;
+pub(crate) mod collision_detection;
+pub(crate) mod exact_states;
 mod key_table;
+pub(crate) mod offer_cache;
 mod origin;
 mod packed_parent;
 mod packing;

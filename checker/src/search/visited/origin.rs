@@ -10,15 +10,15 @@ pub(super) const ORIGIN_BITS: u32 = 64 - REST_BITS;
 pub(super) const ORIGIN: u64 = (1 << ORIGIN_BITS) - 1;
 
 /// Maximum number of steps from an initial state to a state that the table can store.
-pub(in crate::search) const MOST_LEVELS: u32 = (1 << MOST_LEVEL_BITS) - 2;
+pub(crate) const MOST_LEVELS: u32 = (1 << MOST_LEVEL_BITS) - 2;
 
 /// How a state was first reached. The high bits are the number of steps from an initial state plus one, so an
 /// origin is never zero. The low 40 bits are the first bits of the low half of the parent's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::search) struct Origin(u64);
+pub(crate) struct Origin(u64);
 
 impl Origin {
-    pub(in crate::search) fn of_child(level: u32, parent: Key) -> Origin {
+    pub(crate) fn of_child(level: u32, parent: Key) -> Origin {
         assert!(
             level <= MOST_LEVELS,
             "a state is more than {MOST_LEVELS} steps from an initial state, which the search does not \
@@ -27,17 +27,17 @@ impl Origin {
         Origin(u64::from(level + 1) << ORIGIN_BITS | place_of_key(parent) >> (64 - ORIGIN_BITS))
     }
 
-    pub(in crate::search) fn of_initial() -> Origin {
+    pub(crate) fn of_initial() -> Origin {
         Origin(1 << ORIGIN_BITS)
     }
 
     /// Returns the origin as a number. The better of two origins of a state has the smaller
     /// number: it has fewer steps, or as many steps and a parent with a smaller key.
-    pub(in crate::search) fn number(self) -> u64 {
+    pub(crate) fn number(self) -> u64 {
         self.0
     }
 
-    pub(in crate::search) fn level(self) -> u32 {
+    pub(crate) fn level(self) -> u32 {
         (self.0 >> ORIGIN_BITS) as u32 - 1
     }
 

@@ -2,19 +2,19 @@
 //! *way*.
 
 /// Maximum number of steps from an initial state to a state that the table can store.
-pub(in crate::search) const MOST_LEVELS: u32 = (1 << MOST_LEVEL_BITS) - 2;
+pub(crate) const MOST_LEVELS: u32 = (1 << MOST_LEVEL_BITS) - 2;
 
 const FEWEST_LEVEL_BITS: u32 = 8;
 const MOST_LEVEL_BITS: u32 = 24;
 
 /// Identifies the parent of a state, to record how the state was first reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::search) struct Parent {
+pub(crate) struct Parent {
     /// Hash of the parent's content, which is the same on any number of threads.
-    pub(in crate::search) hash: u64,
+    pub(crate) hash: u64,
     /// Place of the parent: a hash of the numbers in its row, which determines where the set of visited
     /// states stores the row.
-    pub(in crate::search) place: u64,
+    pub(crate) place: u64,
 }
 
 /// Division of the 32 bits that record how a state was first reached (its *way*). From high to low, these are the

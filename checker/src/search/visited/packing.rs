@@ -51,16 +51,16 @@ pub(super) fn sum_of_word(shares: &Shares, word: u64) -> u64 {
 }
 
 /// Layout that packs the numbers of a row into as few words as possible.
-pub(in crate::search) struct Packing {
+pub(crate) struct Packing {
     fields: Vec<Field>,
     /// Number of words in a row, at least one.
-    pub(in crate::search) words: usize,
+    pub(crate) words: usize,
 }
 
 impl Packing {
     /// Creates a layout for rows whose numbers are at most `most`, by column. Columns also accept larger
     /// numbers if the words have spare bits.
-    pub(in crate::search) fn of(most: &[u32]) -> Packing {
+    pub(crate) fn of(most: &[u32]) -> Packing {
         let with = |spare: u32| {
             let bits = |most: &u32| match u32::BITS - most.leading_zeros() {
                 0 => 0,
@@ -90,7 +90,7 @@ impl Packing {
     }
 
     /// Packs a row into `words`. Returns false if a number is too large for its column.
-    pub(in crate::search) fn pack(&self, numbers: &[u32], words: &mut [u64]) -> bool {
+    pub(crate) fn pack(&self, numbers: &[u32], words: &mut [u64]) -> bool {
         words.fill(0);
         words[0] = TAKEN;
         let mut beyond = 0;
@@ -105,7 +105,7 @@ impl Packing {
     /// `after`. Returns the index of the word to change, the value to add to this word, and the
     /// bits of `after` that do not fit. If such bits exist, the changed row is invalid.
     #[inline]
-    pub(in crate::search) fn difference(
+    pub(crate) fn difference(
         &self,
         column: usize,
         difference: u64,
@@ -148,13 +148,13 @@ impl Packing {
     }
 
     /// Returns the number of columns in a row.
-    pub(in crate::search) fn width(&self) -> usize {
+    pub(crate) fn width(&self) -> usize {
         self.fields.len()
     }
 
     /// Appends the numbers of a packed row to `to`.
     #[inline]
-    pub(in crate::search) fn read(&self, words: &[u64], to: &mut Vec<u32>) {
+    pub(crate) fn read(&self, words: &[u64], to: &mut Vec<u32>) {
         match *words {
             // Nearly all rows have one word.
             [word] => to.extend(self.fields.iter().map(|field| field.of(word))),
@@ -164,10 +164,7 @@ impl Packing {
 
     /// Iterates over the numbers of a packed row.
     #[inline]
-    pub(in crate::search) fn numbers<'a>(
-        &'a self,
-        words: &'a [u64],
-    ) -> impl Iterator<Item = u32> + 'a {
+    pub(crate) fn numbers<'a>(&'a self, words: &'a [u64]) -> impl Iterator<Item = u32> + 'a {
         self.fields.iter().map(|field| field.of(words[field.word as usize]))
     }
 }

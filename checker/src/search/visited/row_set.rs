@@ -92,7 +92,7 @@ const LITTLE: usize = 1 << 20;
 /// Returns the place of a row, a hash that determines its bucket. `sum` is the sum of the row's numbers, each
 /// multiplied by the factor of its column.
 #[inline]
-pub(in crate::search) fn place(sum: u64) -> u64 {
+pub(crate) fn place(sum: u64) -> u64 {
     let half = (sum ^ sum >> 32).wrapping_mul(0xd6e8_feb8_6659_fd93);
     (half ^ half >> 32).wrapping_mul(0xd6e8_feb8_6659_fd93)
 }
@@ -100,49 +100,49 @@ pub(in crate::search) fn place(sum: u64) -> u64 {
 /// Returns by how much the sum of a row changes if the number in this column changes by `difference`. The
 /// place of the row is computed from this sum.
 #[inline]
-pub(in crate::search) fn share(column: usize, difference: u64) -> u64 {
+pub(crate) fn share(column: usize, difference: u64) -> u64 {
     difference.wrapping_mul(FACTORS[column % FACTORS.len()])
 }
 
 /// Multiplies each number of a row by the factor of its column, and returns the sum, from which the place of
 /// the row is computed.
 #[inline]
-pub(in crate::search) fn sum(numbers: impl Iterator<Item = u32>) -> u64 {
+pub(crate) fn sum(numbers: impl Iterator<Item = u32>) -> u64 {
     let products = numbers.zip(&FACTORS).map(|(n, factor)| u64::from(n).wrapping_mul(*factor));
     products.fold(0, u64::wrapping_add)
 }
 
 /// A state that is offered to the set, which accepts the state if it is new.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::search) struct Offer {
-    pub(in crate::search) place: u64,
+pub(crate) struct Offer {
+    pub(crate) place: u64,
     /// Index of the state's parent in `Offers::parents`.
-    pub(in crate::search) from: u16,
+    pub(crate) from: u16,
     /// Index of the actor whose event led to the state. The set ignores this index; callers use it to decide
     /// which properties to evaluate in the state.
-    pub(in crate::search) acting: u8,
+    pub(crate) acting: u8,
 }
 
 /// States that are looked up and inserted together.
-pub(in crate::search) struct Offers<'a> {
+pub(crate) struct Offers<'a> {
     /// Number of steps from an initial state to these states.
-    pub(in crate::search) level: u32,
-    pub(in crate::search) packing: &'a Arc<Packing>,
+    pub(crate) level: u32,
+    pub(crate) packing: &'a Arc<Packing>,
     /// Packed rows of all states, one after the other.
-    pub(in crate::search) words: &'a [u64],
-    pub(in crate::search) states: &'a [Offer],
-    pub(in crate::search) parents: &'a [Parent],
+    pub(crate) words: &'a [u64],
+    pub(crate) states: &'a [Offer],
+    pub(crate) parents: &'a [Parent],
 }
 
 impl Offers<'_> {
     #[inline]
-    pub(in crate::search) fn row(&self, index: usize) -> &[u64] {
+    pub(crate) fn row(&self, index: usize) -> &[u64] {
         &self.words[index * self.packing.words..(index + 1) * self.packing.words]
     }
 }
 
 /// Set of visited states, stored as rows.
-pub(in crate::search) struct RowSet {
+pub(crate) struct RowSet {
     table: ShardedLock<Table>,
     pub(super) used: CachePadded<AtomicUsize>,
     room: Room,
@@ -150,11 +150,11 @@ pub(in crate::search) struct RowSet {
 
 /// Read lock on the table. A thread holds it while it prefetches parts of the table, so that no other thread can
 /// move the rows meanwhile.
-pub(in crate::search) struct PrefetchLock<'a>(ShardedLockReadGuard<'a, Table>);
+pub(crate) struct PrefetchLock<'a>(ShardedLockReadGuard<'a, Table>);
 
 impl PrefetchLock<'_> {
     #[inline]
-    pub(in crate::search) fn prefetch(&self, place: u64) {
+    pub(crate) fn prefetch(&self, place: u64) {
         self.0.prefetch(place);
     }
 }
@@ -176,7 +176,7 @@ struct Table {
 
 impl RowSet {
     /// Creates a set that grows only while the process uses at most `most_memory` bytes of resident memory.
-    pub(in crate::search) fn within(most_memory: Option<u64>, width: usize) -> RowSet {
+    pub(crate) fn within(most_memory: Option<u64>, width: usize) -> RowSet {
         RowSet::of(Words::reserve(), most_memory, width)
     }
 
@@ -203,7 +203,7 @@ impl RowSet {
     }
 
     /// Sets the number of threads that use the set and help when it grows.
-    pub(in crate::search) fn shared_by(self, threads: usize) -> RowSet {
+    pub(crate) fn shared_by(self, threads: usize) -> RowSet {
         self.write().threads = threads;
         self
     }
@@ -218,24 +218,24 @@ impl RowSet {
 
     /// Whether the set has stopped growing, because the limit on memory is reached or the reserved address
     /// space is used up.
-    pub(in crate::search) fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.room.is_full()
     }
 
     /// Returns the share of the table that is used, from 0 to 1, and the table's size in bytes.
-    pub(in crate::search) fn load(&self) -> (f64, u64) {
+    pub(crate) fn load(&self) -> (f64, u64) {
         let table = self.read();
         let share = self.used.load(Relaxed) as f64 / (table.buckets * table.shape.rows) as f64;
         (share, (table.lines * table.shape.line_bytes()) as u64)
     }
 
-    pub(in crate::search) fn prefetch_lock(&self) -> PrefetchLock<'_> {
+    pub(crate) fn prefetch_lock(&self) -> PrefetchLock<'_> {
         PrefetchLock(self.read())
     }
 
     /// Returns the current layout of rows. `known` is the layout that the caller has used so far. If `known`
     /// is still current, the same `Arc` is returned.
-    pub(in crate::search) fn packing(&self, known: Option<Arc<Packing>>) -> Arc<Packing> {
+    pub(crate) fn packing(&self, known: Option<Arc<Packing>>) -> Arc<Packing> {
         let table = self.read();
         // Returns the caller's own `Arc` if its layout is still current. A clone would change the reference
         // count, which lies in a cache line that all threads read.
@@ -246,7 +246,7 @@ impl RowSet {
     /// Packs all rows of the set again, in a layout into which `row` fits too, and returns this layout. If
     /// there is not enough memory, the set keeps its old layout, counts as full, and cannot accept `row`. The
     /// returned layout then fits `row`, but is not the layout of the set.
-    pub(in crate::search) fn widen(&self, row: &[u32]) -> Arc<Packing> {
+    pub(crate) fn widen(&self, row: &[u32]) -> Arc<Packing> {
         self.widen_all(row).unwrap_or_else(Arc::new)
     }
 
@@ -277,7 +277,7 @@ impl RowSet {
 
     /// Inserts states. Afterwards, `new` contains the indices of the states that were not in the set before.
     /// If the set is full, it may leave out some states.
-    pub(in crate::search) fn insert(&self, offers: &Offers<'_>, new: &mut Vec<u32>) {
+    pub(crate) fn insert(&self, offers: &Offers<'_>, new: &mut Vec<u32>) {
         new.clear();
         let mut next = 0;
         while next < offers.states.len() {
@@ -363,7 +363,7 @@ impl RowSet {
     }
 
     /// Whether the set contains this row. `place` is the hash of the row that determines its bucket.
-    pub(in crate::search) fn contains(&self, row: &[u32], place: u64) -> bool {
+    pub(crate) fn contains(&self, row: &[u32], place: u64) -> bool {
         let table = self.read();
         let mut words = vec![0; table.packing.words];
         table.packing.pack(row, &mut words) && table.find(&words, place).is_some()
@@ -371,7 +371,7 @@ impl RowSet {
 
     /// Returns all states whose rows have the place `of` (a hash of the row), each with its number of steps
     /// from an initial state. There is nearly always only one.
-    pub(in crate::search) fn at(&self, of: u64) -> Vec<(Vec<u32>, u32)> {
+    pub(crate) fn at(&self, of: u64) -> Vec<(Vec<u32>, u32)> {
         let table = self.read();
         let mut found = Vec::new();
         for line in table.bucket(of)..table.lines {
@@ -388,7 +388,7 @@ impl RowSet {
     /// Returns the states that may be the parent of the state with this row. If a state has several parents,
     /// the set records only the one whose content has the smallest hash. The result can contain further
     /// states, because only parts of the parent's hash and place are stored.
-    pub(in crate::search) fn parents(&self, row: &[u32]) -> Vec<Vec<u32>> {
+    pub(crate) fn parents(&self, row: &[u32]) -> Vec<Vec<u32>> {
         let table = self.read();
         let mut words = vec![0; table.packing.words];
         table.packing.pack(row, &mut words);

@@ -9,7 +9,7 @@ use super::{Offer, Offers, RowSet, place, sum};
 impl RowSet {
     /// Returns the way to each of these rows of the latest level: how its state was first reached. The rows have
     /// `width` numbers each. Other threads must not insert meanwhile.
-    pub(in crate::search) fn ways_to(&self, rows: &[u32], width: usize) -> Vec<u32> {
+    pub(crate) fn ways_to(&self, rows: &[u32], width: usize) -> Vec<u32> {
         let table = self.read();
         let places = rows.chunks_exact(width).map(|row| place(sum(row.iter().copied())));
         let places: Vec<u64> = places.inspect(|place| table.prefetch(*place)).collect();
@@ -23,7 +23,7 @@ impl RowSet {
 
     /// Inserts rows of a level, each with the way that [`RowSet::ways_to`] has returned for it. Returns the rows in
     /// packed form, with their layout.
-    pub(in crate::search) fn restore(
+    pub(crate) fn restore(
         &self,
         level: u32,
         (rows, width): (&[u32], usize),

@@ -1,0 +1,195 @@
+//! Continues a state in a *calm*: messages arrive, timers fire, and no actor crashes.
+//!
+//! No property of a single state can say that something will happen eventually. A condition can ask, however,
+//! how a state continues in a calm. The answer tells whether progress is prevented by the protocol itself, or
+//! only by faults that continue. The bounds of a scope do not apply in a calm.
+
+use rustc_hash::FxHashSet;
+use stateright::actor::{Actor, Id};
+
+use crate::system::event::Cause;
+use crate::system::model::System;
+use crate::system::model::next_state::MOST_DELIVERIES;
+use crate::system::model::reaction::{Input, Reaction, react};
+use crate::system::network::Network;
+use crate::system::property::View;
+use crate::system::state::SystemState;
+use crate::system::{Envelope, Pending, Protocol};
+
+/// Highest number of turns in a run without faults. In each turn, the timers of all actors fire once. Without this
+/// limit, a run in which each timeout changes the state would never end.
+const MOST_TURNS: usize = 32;
+
+/// Whether crashed actors start again before a calm, which is a run without further faults.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Returning {
+    /// Crashed actors stay down.
+    Nobody,
+    /// Crashed actors start again before the run without faults begins.
+    Everybody,
+}
+
+impl<P: Protocol> View<'_, P> {
+    /// Whether the state is quiet: no message that can arrive next would change anything.
+    ///
+    /// A calm, which is a run without faults, begins with the delivery of all messages, and so reaches a
+    /// quiet state. From there, the calm continues like one that begins in this quiet state, and has the same
+    /// end. Therefore it is enough to evaluate a condition about calms in quiet states, which are few.
+    pub fn is_quiet(&self) -> bool {
+        self.are_idle(&self.state.network.deliverable())
+    }
+
+    /// Whether no message in flight would change anything, so that only a timer, a choice, a command or a fault can.
+    /// Unlike [`View::is_quiet`], also considers the messages behind the first one on an ordered link.
+    pub fn is_settled(&self) -> bool {
+        self.are_idle(&self.state.network.in_flight())
+    }
+
+    /// Whether none of these messages would change anything if it arrived now.
+    fn are_idle(&self, envelopes: &[Envelope<Message<P>>]) -> bool {
+        let actors = self.protocol.actors();
+        let is_idle = |envelope: &_| {
+            answer(&actors, self.state, envelope).is_none() || self.is_obsolete(envelope)
+        };
+        envelopes.iter().all(is_idle)
+    }
+
+    /// Whether the protocol says that this message can never have an effect. Some environments remove such messages
+    /// from the network and others do not, and [`View::is_quiet`] has to give the same answer in both.
+    fn is_obsolete(&self, envelope: &Envelope<Message<P>>) -> bool {
+        let Some(receiver) = self.state.state_of(envelope.to) else { return true };
+        let sender = self.state.state_of(envelope.from);
+        self.protocol.is_obsolete(&Pending::new(envelope, receiver, sender, false))
+    }
+
+    /// Continues the state without faults, and returns the last state of this run. First every message
+    /// arrives. Then all timers that are set and accepted by `fires` fire in turn, with all messages that
+    /// follow, until nothing changes any more. An open random choice takes its first value.
+    pub fn after_calm(
+        &self,
+        returning: Returning,
+        fires: fn(&<P::Actor as Actor>::Timer) -> bool,
+    ) -> SystemState<P> {
+        let actors = self.protocol.actors();
+        let state = self.state.clone();
+        let idle = FxHashSet::default();
+        let mut calm = Calm { protocol: self.protocol, actors, state, fires, deliveries: 0, idle };
+        if returning == Returning::Everybody {
+            calm.restart();
+        }
+        calm.deliver();
+        for _ in 0..MOST_TURNS {
+            let before = calm.state.locals.clone();
+            calm.take_turns();
+            if calm.state.locals == before {
+                break;
+            }
+        }
+        calm.state
+    }
+}
+
+type Message<P> = <<P as Protocol>::Actor as Actor>::Msg;
+
+/// Returns the receiver's reaction to a message, or `None` if the message changes nothing.
+fn answer<P: Protocol>(
+    actors: &[P::Actor],
+    state: &SystemState<P>,
+    envelope: &Envelope<Message<P>>,
+) -> Option<Reaction<P::Actor>> {
+    let index = usize::from(envelope.to);
+    let input = Input::Message(envelope.from, &envelope.message);
+    react(actors, envelope.to, state.locals.get(index)?, &input)
+}
+
+/// A run without faults, while it is being executed.
+struct Calm<'a, P: Protocol> {
+    protocol: &'a P,
+    actors: Vec<P::Actor>,
+    state: SystemState<P>,
+    fires: fn(&<P::Actor as Actor>::Timer) -> bool,
+    deliveries: usize,
+    /// Messages in flight that would not change their receivers now.
+    idle: FxHashSet<Envelope<Message<P>>>,
+}
+
+impl<P: Protocol> Calm<'_, P> {
+    fn restart(&mut self) {
+        for index in 0..self.actors.len() {
+            if self.state.locals[index].running.is_none() {
+                self.happens(Id::from(index), &Input::Start, Cause::Restart);
+            }
+        }
+    }
+
+    /// Delivers messages until no message in flight would change anything, or until [`MOST_DELIVERIES`] are
+    /// delivered.
+    fn deliver(&mut self) {
+        let mut has_changed = true;
+        while has_changed && self.deliveries < MOST_DELIVERIES {
+            has_changed = false;
+            for envelope in self.state.network.deliverable() {
+                if self.idle.contains(&envelope) {
+                    continue;
+                }
+                let reaction = answer(&self.actors, &self.state, &envelope);
+                // On an ordered link, reads even messages that have no effect, because they block the messages
+                // behind them.
+                let is_read = matches!(self.state.network, Network::Ordered(_));
+                if reaction.is_none() && !is_read {
+                    self.idle.insert(envelope);
+                    continue;
+                }
+                if !self.state.network.take(&envelope) {
+                    continue;
+                }
+                has_changed = true;
+                self.deliveries += 1;
+                if let Some(reaction) = reaction {
+                    let Envelope { from, to, message } = &envelope;
+                    self.becomes(*to, reaction, Cause::Message { from: *from, message });
+                }
+            }
+        }
+    }
+
+    /// Lets each actor in turn make its open random choices and fire its timers, each of them once.
+    fn take_turns(&mut self) {
+        for id in (0..self.actors.len()).map(Id::from) {
+            let Some(running) = self.state.locals[usize::from(id)].running.clone() else {
+                continue;
+            };
+            for (key, values) in &running.choices {
+                if let Some(value) = values.first() {
+                    self.happens(id, &Input::Random(key, value), Cause::Random(value));
+                }
+            }
+            let fires = self.fires;
+            for timer in running.timers.iter().filter(|timer| fires(timer)) {
+                let now = self.state.locals[usize::from(id)].running.as_ref();
+                if now.is_some_and(|now| now.timers.contains(timer)) {
+                    self.happens(id, &Input::Timeout(timer), Cause::Timeout(timer));
+                }
+            }
+        }
+    }
+
+    /// Passes an input to an actor, and delivers all messages that follow from it.
+    fn happens(&mut self, id: Id, input: &Input<'_, P::Actor>, cause: Cause<'_, P>) {
+        let index = usize::from(id);
+        if let Some(reaction) = react(&self.actors, id, &self.state.locals[index], input) {
+            self.becomes(id, reaction, cause);
+            self.deliver();
+        }
+    }
+
+    fn becomes(&mut self, id: Id, reaction: Reaction<P::Actor>, cause: Cause<'_, P>) {
+        self.idle.retain(|envelope| envelope.to != id);
+        for envelope in System::becomes_by(self.protocol, &mut self.state, id, reaction, cause) {
+            // Skips messages to clients, which are not part of the system.
+            if usize::from(envelope.to) < self.actors.len() {
+                self.state.network.send_or_close(envelope, |message| self.protocol.closes(message));
+            }
+        }
+    }
+}
