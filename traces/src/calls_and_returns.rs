@@ -2,16 +2,22 @@
 //! call of its process. The module of each format parses the syntax and passes an `Event` for each line or
 //! map. This module interprets the fields of the event.
 
-use crate::arguments_and_results::{
+use crate::error::{Problem, ProblemAtLine, short};
+use crate::history_builder::arguments_and_results::{
     interpret_result, needs_argument, returns_observation, store_refusal,
 };
-use crate::edn::{Raw, Scanner};
-use crate::error::{Problem, ProblemAtLine, short};
+use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
-use crate::json_lines::{INFO_WITHOUT_CALL, NEMESIS};
-use crate::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
-use crate::step_parser::{StepContext, has_steps};
+use crate::syntax::edn::{Raw, Scanner};
+use crate::syntax::step_parser::{StepContext, has_steps};
 use crate::{Clock, Function, Key, Keys, Names, Operation, Outcome, Value, WarningKind};
+
+/// Name of the process that injects faults. All other processes are clients.
+pub(crate) const NEMESIS: &str = "nemesis";
+
+/// Warning about a line of the type `info` that belongs to no call.
+pub(crate) const INFO_WITHOUT_CALL: &str =
+    "left out: an :info without a call, such as a line about the set-up of a test";
 
 /// A call or a return, with its fields as they are written.
 #[derive(Debug, Clone, Copy)]

@@ -1,16 +1,15 @@
 //! Reads sources into a [`History`]: recognises their format, and calls its reader.
 
+use crate::bytes::text_decoding::markdown_fences::{FirstProse, before_fence};
+use crate::bytes::text_decoding::{Input, Source};
 use crate::calls_and_returns::Events;
-use crate::edn::Scanner;
+use crate::calls_and_returns::NEMESIS;
 use crate::error::{Problem, ProblemAtLine};
+use crate::formats::{etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines, porcupine_json};
 use crate::history_builder::HistoryBuilder;
-use crate::json_scalar::{Scalar, is_given};
-use crate::text_decoding::markdown_fences::{FirstProse, before_fence};
-use crate::text_decoding::{Input, Source};
-use crate::{
-    Clock, Dialect, Error, Format, History, Options, etcd, jepsen_edn, jepsen_json, jepsen_log,
-    json_lines, porcupine_json,
-};
+use crate::syntax::edn::Scanner;
+use crate::syntax::json_scalar::{Scalar, is_given};
+use crate::{Clock, Dialect, Error, Format, History, Options};
 
 /// Maximum number of bytes at the beginning of a file that are examined to recognise its format.
 const ENOUGH: usize = 64 << 10;
@@ -232,7 +231,7 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
         let Some(Ok(marks)) = objects.next() else { return Some(Format::JsonLines) };
         // Skips lines about the set-up of a test, which look alike in both formats.
         let has_times = marks.has_call || marks.has_return;
-        if !is(&marks.kind, "info") || has_times || is(&marks.process, json_lines::NEMESIS) {
+        if !is(&marks.kind, "info") || has_times || is(&marks.process, NEMESIS) {
             break marks;
         }
         rest = rest[objects.byte_offset()..].trim_ascii_start();
@@ -240,7 +239,7 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
     };
     // In Quorate's own format, an object has the time of the call in the field `invoke`. A call or a fault
     // without this field is therefore an object in Jepsen's format.
-    let is_event = is(&marks.kind, "invoke") || is(&marks.process, json_lines::NEMESIS);
+    let is_event = is(&marks.kind, "invoke") || is(&marks.process, NEMESIS);
     let has_process = !marks.process.is_nothing() || !marks.kind.is_nothing();
     let is_header = marks.is_header && !marks.has_verdict && !marks.has_protocol;
     let is_recorded = has_process || marks.has_call || marks.has_function || marks.is_event;

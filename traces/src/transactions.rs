@@ -1,7 +1,7 @@
 //! Histories of transactions. A transaction is an [`Operation`] without a key, whose steps the history stores apart.
 
 use crate::error::{Problem, short};
-use crate::steps::{Step, StepKind};
+use crate::history::steps::{Step, StepKind};
 use crate::{
     Error, Function, History, Key, LeftOut, Operation, Outcome, Value, Warning, WarningKind,
     Weakened,

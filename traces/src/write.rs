@@ -6,11 +6,12 @@ use std::io::{self, Write};
 
 use serde_json::json;
 
-use crate::arguments_and_results::returns_observation;
+use crate::calls_and_returns::NEMESIS;
+use crate::formats::jepsen_edn::HEADER;
+use crate::formats::json_lines::SCHEMA;
+use crate::formats::protocol_events;
 use crate::function_names::GET_AND_SET;
-use crate::jepsen_edn::HEADER;
-use crate::json_lines::{NEMESIS, SCHEMA};
-use crate::protocol_events;
+use crate::history_builder::arguments_and_results::returns_observation;
 use crate::{
     Clock, Conventions, FailedCas, Fault, History, Names, NilRead, Operation, Outcome, Step,
     StepKind, Value,

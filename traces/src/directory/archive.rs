@@ -8,7 +8,7 @@ use flate2::read::MultiGzDecoder;
 use tempfile::TempDir;
 
 use super::layouts::has_ending_of_recording;
-use crate::text_decoding::{TAR_HEADER, is_tar};
+use crate::bytes::text_decoding::{TAR_HEADER, is_tar};
 
 /// Space in bytes that each file takes on a disk, in addition to its content.
 const BLOCK: u64 = 4096;

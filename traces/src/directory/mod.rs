@@ -106,7 +106,8 @@ mod tests {
         }
         let lengths = |sources: Vec<Source>| -> Vec<usize> {
             let length = |source| {
-                let mut input = crate::text_decoding::Input::new(source).expect("it can be read");
+                let mut input =
+                    crate::bytes::text_decoding::Input::new(source).expect("it can be read");
                 while input.fill().expect("it can be read") {}
                 input.window().len()
             };

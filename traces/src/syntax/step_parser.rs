@@ -1,9 +1,9 @@
 //! Parses the steps of a transaction in Jepsen's form, such as `[[:r :x [1 2]] [:append :y 3]]`, from EDN or JSON.
 
-use crate::edn::{Raw, Scanner};
+use super::edn::{Raw, Scanner};
+use super::json_scalar::Scalar;
 use crate::error::{Problem, ProblemAtLine, short};
-use crate::json_scalar::Scalar;
-use crate::steps::{Step, StepKind};
+use crate::history::steps::{Step, StepKind};
 use crate::{History, Key, Value};
 
 /// Returns the kind of the step with this name, which is a keyword or a text. All reads are [`StepKind::Read`].

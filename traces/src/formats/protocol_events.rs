@@ -7,7 +7,7 @@ use serde_json::value::RawValue;
 
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
-use crate::json_scalar::{Scalar, syntax};
+use crate::syntax::json_scalar::{Scalar, syntax};
 use crate::{EventKind, Names, ProtocolEvent, Text};
 
 /// Events that only `validate --protocol` reads. A history does not keep them, because [`EventKind`] cannot grow.

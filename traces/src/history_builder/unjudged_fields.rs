@@ -1,7 +1,7 @@
 //! Finds arguments and results that no object judges, such as the previous value that a write has returned. Without
 //! a warning, users would believe that the verdict covers them.
 
-use crate::lock_answers::{OF_LOCK, is_of_lock};
+use super::lock_answers::{OF_LOCK, is_of_lock};
 use crate::{Function, History, Names, Operation, Outcome, Value};
 
 const OF_WRITE: &str = "answers of `put` are not judged; if they are the previous value, use --put-returns old, \

@@ -9,10 +9,10 @@ mod habits;
 mod request;
 mod versioned_values;
 
+use crate::bytes::text_decoding::Input;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::{HistoryBuilder, call};
-use crate::json_object_splitter::Objects;
-use crate::text_decoding::Input;
+use crate::syntax::json_object_splitter::Objects;
 use crate::{Clock, Error, FailedCas, Function, History, Operation, Outcome, Value};
 use habits::{Habits, Meaning};
 pub(crate) use request::is_operation;

@@ -1,8 +1,8 @@
 //! Finds the JSON objects in a file: one in each line, spread over several lines, or in an array. This
 //! module knows no format of histories.
 
+use crate::bytes::text_decoding::Input;
 use crate::error::{Problem, ProblemAtLine};
-use crate::text_decoding::Input;
 
 /// Layout of the objects in a file, which is detected at its beginning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -6,8 +6,8 @@
 //! value a key did not have, and are not judged.
 
 use super::report_lines::{Condition, Expected, ParsedStep, Range, ReportLine, StepResult};
+use crate::history::steps::{Step, WholeRequest};
 use crate::history_builder::HistoryBuilder;
-use crate::steps::{Step, WholeRequest};
 use crate::{Key, Value};
 
 /// The requests of all lines so far.

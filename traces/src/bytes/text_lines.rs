@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
+use super::text_decoding::markdown_fences::FirstProse;
+use super::text_decoding::{Input, Source};
 use crate::Error;
-use crate::text_decoding::markdown_fences::FirstProse;
-use crate::text_decoding::{Input, Source};
 
 /// Number of bytes that [`TextLines::beginning`] returns, unless the file is shorter.
 const BEGINNING: usize = 128 << 10;

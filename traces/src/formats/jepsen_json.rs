@@ -2,13 +2,13 @@
 
 use serde_json::value::RawValue;
 
+use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{Event, Events, needed};
-use crate::edn::Raw;
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
-use crate::json_object_splitter::Objects;
-use crate::json_scalar::syntax;
-use crate::text_decoding::Input;
+use crate::syntax::edn::Raw;
+use crate::syntax::json_object_splitter::Objects;
+use crate::syntax::json_scalar::syntax;
 
 /// Whether a text is JSON. In EDN, the first key of a map is a keyword and not a string.
 pub(crate) fn is_json(text: &[u8]) -> bool {

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use crate::steps::StepStore;
+use super::steps::StepStore;
 
 /// Facts about a recording that its reader has found. A history that was not read from files has none.
 #[derive(Debug, Clone, Default)]

@@ -1,18 +1,24 @@
 //! Builds a [`History`] from everything that the readers find, and collects warnings. This module knows no
 //! file format.
 
+pub(crate) mod arguments_and_results;
+pub(crate) mod lint;
+pub(crate) mod lock_answers;
+pub(crate) mod unanswered_calls;
+pub(crate) mod unjudged_fields;
+
 use std::collections::BTreeMap;
 
-use crate::edn::Scanner;
+use self::lint::{Ids, Sequences, first_tie};
+use self::unanswered_calls::UnansweredCalls;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::function_names::{FunctionNames, is_get_and_set, is_transaction};
-use crate::json_scalar::Scalar;
-use crate::lint::{Ids, Sequences, first_tie};
-use crate::step_parser::StepParser;
-use crate::unanswered_calls::UnansweredCalls;
+use crate::syntax::edn::Scanner;
+use crate::syntax::json_scalar::Scalar;
+use crate::syntax::step_parser::StepParser;
 use crate::{
     Clock, Conventions, Dialect, Fault, Format, Function, Header, History, Key, Keys, Names,
-    Operation, Options, Outcome, PutReturns, Span, Value, Warning, WarningKind, unjudged_fields,
+    Operation, Options, Outcome, PutReturns, Span, Value, Warning, WarningKind,
 };
 
 /// A history that is being built.

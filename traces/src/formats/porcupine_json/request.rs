@@ -8,7 +8,7 @@ use serde_json::value::RawValue;
 
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
-use crate::json_scalar::{Scalar, syntax};
+use crate::syntax::json_scalar::{Scalar, syntax};
 use crate::{Error, Function, Key, Names, Value};
 
 /// Times from this one on mean that an operation never returned. Most users write the largest `int64`.

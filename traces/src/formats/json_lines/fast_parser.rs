@@ -5,7 +5,7 @@
 use std::borrow::Cow;
 
 use super::Fields;
-use crate::json_scalar::Scalar;
+use crate::syntax::json_scalar::Scalar;
 
 /// Returns the fields of a plain object, or `None` for any other line.
 pub(super) fn fields(text: &str) -> Option<Fields<'_>> {

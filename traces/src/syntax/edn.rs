@@ -7,8 +7,8 @@
 
 use std::borrow::Cow;
 
+use super::json_scalar::{Scalar, syntax};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
-use crate::json_scalar::{Scalar, syntax};
 use crate::{Names, Value};
 
 /// Maximum depth of nested EDN forms, such as lists in lists, so that no input can exhaust the stack.

@@ -2,6 +2,11 @@
 //!
 //! This module parses no files, and does not decide whether a history is linearizable.
 
+pub(crate) mod annotations;
+pub(crate) mod fault_periods;
+pub(crate) mod interned_values;
+pub(crate) mod steps;
+
 use std::num::NonZeroU64;
 
 use crate::{Annotations, Key, Names, Text, Value};

@@ -7,11 +7,11 @@
 //! ```
 
 use crate::WarningKind;
+use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{Event, Events};
-use crate::edn::{Raw, Scanner};
 use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
-use crate::text_decoding::Input;
+use crate::syntax::edn::{Raw, Scanner};
 
 /// Reads all lines of a log, and adds the calls, returns and faults in them to the history.
 pub(crate) fn read(

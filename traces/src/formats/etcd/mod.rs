@@ -21,10 +21,10 @@ mod whole_requests;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Deserialize;
 
+use crate::bytes::text_decoding::Input;
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::history_builder::{HistoryBuilder, call};
-use crate::json_object_splitter::Objects;
-use crate::text_decoding::Input;
+use crate::syntax::json_object_splitter::Objects;
 use crate::{Function, Key, LeftOut, Operation, Outcome, Value, WarningKind, Weakened};
 use report_lines::{
     Condition, Expected, ParsedStep, Range, ReportLine, Step, StepResult, Transaction, Watch,
@@ -83,7 +83,7 @@ pub(crate) fn read(
 
 fn parse<'a, T: Deserialize<'a>>(bytes: &'a [u8], line: u32) -> Result<T, ProblemAtLine> {
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-    serde_json::from_str(text).map_err(|error| crate::json_scalar::syntax(&error, line))
+    serde_json::from_str(text).map_err(|error| crate::syntax::json_scalar::syntax(&error, line))
 }
 
 impl Report {

@@ -8,31 +8,25 @@ use std::num::NonZeroU64;
 use serde::de::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-use crate::arguments_and_results::{
-    has_no_argument, interpret_result, needs_argument, returns_observation, store_refusal,
-};
+use super::protocol_events;
+use crate::bytes::text_decoding::Input;
+use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::function_names::is_get_and_set;
+use crate::history_builder::arguments_and_results::{
+    has_no_argument, interpret_result, needs_argument, returns_observation, store_refusal,
+};
+use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
 use crate::history_builder::{FaultTime, HeaderValues, HistoryBuilder, call};
-use crate::json_object_splitter::Objects;
-use crate::json_scalar::{OBJECT, Scalar, is_given, syntax};
-use crate::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
-use crate::protocol_events;
-use crate::step_parser::{StepContext, has_json_steps};
-use crate::text_decoding::Input;
+use crate::syntax::json_object_splitter::Objects;
+use crate::syntax::json_scalar::{OBJECT, Scalar, is_given, syntax};
+use crate::syntax::step_parser::{StepContext, has_json_steps};
 use crate::{
     Clock, FailedCas, Function, Header, Keys, Names, NilRead, Operation, Outcome, PutReturns, Value,
 };
 
 /// Version of the format.
 pub(crate) const SCHEMA: u64 = 1;
-
-/// Name of the process that injects faults. All other processes are clients.
-pub(crate) const NEMESIS: &str = "nemesis";
-
-/// Warning about a line of the type `info` that belongs to no call.
-pub(crate) const INFO_WITHOUT_CALL: &str =
-    "left out: an :info without a call, such as a line about the set-up of a test";
 
 /// Type of a line that was written before the answer to its operation was known.
 const CALL: &str = "invoke";

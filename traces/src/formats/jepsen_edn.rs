@@ -1,12 +1,12 @@
 //! EDN files with one map for each call and each return. These are the histories of Jepsen, whose maps may
 //! be in one vector or list, and the key-value logs of Porcupine.
 
+use super::{jepsen_json, json_lines};
+use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{Event, Events, needed};
-use crate::edn::{Raw, Scanner, Stop};
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
-use crate::text_decoding::Input;
-use crate::{jepsen_json, json_lines};
+use crate::syntax::edn::{Raw, Scanner, Stop};
 
 /// Reads all maps of a file, and adds the calls, returns and faults in them to the history.
 pub(crate) fn read(
