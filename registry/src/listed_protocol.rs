@@ -8,17 +8,17 @@ use checker::search::liveness::GoalInfo;
 use checker::system::{Protocol, System};
 
 use super::bounds::{BoundSet, BoundSetting, BoundSpec};
-use super::bounds_behind_limits::{BoundsBehindLimits, limits};
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
 use super::protocol_description::{
     Bug, Describe, LivenessBug, PropertyInfo, Scope, ScopeInfo, Variant,
 };
 use super::request::{Request, RequestError, resolve, unknown};
-use super::saved_counterexample::SavedCounterexample;
-use super::system_from_request::build;
-use super::typed_system::TypedSystem;
-use super::untyped_system::UntypedSystem;
+use crate::bounds::bounds_behind_limits::{BoundsBehindLimits, limits};
+use crate::paths::saved_counterexample::SavedCounterexample;
+use crate::request::system_from_request::build;
+use crate::systems::typed_system::TypedSystem;
+use crate::systems::untyped_system::UntypedSystem;
 
 /// A protocol in the registry, for code that does not know the protocol's types. Every type that implements
 /// [`Describe`] also implements this trait.

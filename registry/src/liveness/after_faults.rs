@@ -8,7 +8,7 @@ use checker::{Limits, Watch};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::untyped_system::{AnyState, ExecutedEvent, UntypedSystem};
+use crate::systems::untyped_system::{AnyState, ExecutedEvent, UntypedSystem};
 use crate::view::{EventView, Vanished, step_number};
 
 /// Kind of the event that ends the faults.

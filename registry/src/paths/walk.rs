@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use checker::fingerprint::Fingerprint;
 use checker::system::Kind;
 
-use super::liveness::{AfterFaults, LoopView, is_after_faults};
-use super::table::Table;
-use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
-use super::view::{EventView, MessageView, SentView, StateView, Vanished};
+use crate::liveness::{AfterFaults, LoopView, is_after_faults};
+use crate::systems::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
+use crate::view::table::Table;
+use crate::view::{EventView, MessageView, SentView, StateView, Vanished};
 
 /// An event that is possible in a state, with a summary of the state after it.
 #[derive(Clone, Debug, PartialEq)]
@@ -98,7 +98,7 @@ pub trait Walk {
         let _ = action;
         Hindrance::Impossible
     }
-    /// Returns the current state as the protocol's own table; see [`Describe::table`](super::Describe::table).
+    /// Returns the current state as the protocol's own table; see [`Describe::table`](crate::Describe::table).
     fn table(&self) -> Option<Table> {
         None
     }
@@ -132,7 +132,7 @@ pub trait Walk {
 }
 
 /// The only type that implements [`Walk`].
-pub(super) struct AnyWalk<'a> {
+pub(crate) struct AnyWalk<'a> {
     system: &'a dyn UntypedSystem,
     script: AnyPath,
     state: AnyState,
@@ -145,7 +145,7 @@ pub(super) struct AnyWalk<'a> {
 }
 
 impl<'a> AnyWalk<'a> {
-    pub(super) fn new(system: &'a dyn UntypedSystem) -> Self {
+    pub(crate) fn new(system: &'a dyn UntypedSystem) -> Self {
         let script = system.script();
         let state = script.initial.clone();
         AnyWalk {
@@ -380,8 +380,8 @@ impl PathMinimiser<'_> {
     }
 }
 
-/// Removes unnecessary steps from a path; see [`Instance::minimise`](super::Instance::minimise).
-pub(super) fn minimise(
+/// Removes unnecessary steps from a path; see [`Instance::minimise`](crate::Instance::minimise).
+pub(crate) fn minimise(
     walk: &mut AnyWalk<'_>,
     property: &str,
     actions: &[EventView],

@@ -7,8 +7,8 @@ use serde::de::{self, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-use super::bounds::BoundSetting;
-use super::view::{EventView, WitnessView};
+use crate::bounds::BoundSetting;
+use crate::view::{EventView, WitnessView};
 
 /// Version of all JSON that Quorate writes. Within a version, fields may be added, but existing fields do not
 /// change.
@@ -46,8 +46,8 @@ pub struct SavedCounterexample {
 #[derive(Clone, Debug, Serialize)]
 pub struct Explained<'a> {
     #[serde(flatten)]
-    pub(super) counterexample: &'a SavedCounterexample,
-    pub(super) witness: Option<WitnessView>,
+    pub(crate) counterexample: &'a SavedCounterexample,
+    pub(crate) witness: Option<WitnessView>,
 }
 
 /// One step of a saved path.

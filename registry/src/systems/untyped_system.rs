@@ -12,36 +12,36 @@ use checker::system::{Environment, Ignored};
 use checker::{Options, SearchError, Watch};
 
 use super::coverage::{Covered, Declared};
-use super::protocol_description::PropertyInfo;
 use super::stepper::Stepper;
-use super::table::Table;
-use super::view::{EventView, MessageView, SentView, StateView, Vanished, WitnessView};
+use crate::protocol_description::PropertyInfo;
+use crate::view::table::Table;
+use crate::view::{EventView, MessageView, SentView, StateView, Vanished, WitnessView};
 
 /// State of a system, with its type hidden. Only the system that the state belongs to can read it.
 #[derive(Clone)]
-pub(super) struct AnyState(pub(super) Arc<dyn Any + Send + Sync>);
+pub(crate) struct AnyState(pub(crate) Arc<dyn Any + Send + Sync>);
 
 /// Event of a system, with its type hidden. Only the system that the event belongs to can read it.
 #[derive(Clone)]
-pub(super) struct AnyEvent(pub(super) Arc<dyn Any + Send + Sync>);
+pub(crate) struct AnyEvent(pub(crate) Arc<dyn Any + Send + Sync>);
 
 /// Path of a system: an initial state, and each event with the state after it.
-pub(super) type AnyPath = Path<AnyState, AnyEvent>;
+pub(crate) type AnyPath = Path<AnyState, AnyEvent>;
 
 /// Result of an event: the state after it, and the messages that were sent, lost or removed.
-pub(super) struct ExecutedEvent {
-    pub(super) state: AnyState,
+pub(crate) struct ExecutedEvent {
+    pub(crate) state: AnyState,
     /// The event, including the answers that it sends to clients.
-    pub(super) event: EventView,
-    pub(super) sent: Vec<SentView>,
-    pub(super) vanished: Vanished,
+    pub(crate) event: EventView,
+    pub(crate) sent: Vec<SentView>,
+    pub(crate) vanished: Vanished,
     /// For each message in [`Vanished::obsolete`], the event that would have delivered it.
-    pub(super) undelivered: Vec<AnyEvent>,
+    pub(crate) undelivered: Vec<AnyEvent>,
 }
 
 /// A system of actors, for code that does not know the protocol's types. States and events that are passed to a
 /// method must come from the same system.
-pub(super) trait UntypedSystem: Send + Sync {
+pub(crate) trait UntypedSystem: Send + Sync {
     /// Returns the bounds on what the network, faults, clients and timers may do.
     fn environment(&self) -> &Environment;
     /// Whether messages travel over connections, where a message is lost only when its connection breaks.
@@ -83,9 +83,9 @@ pub(super) trait UntypedSystem: Send + Sync {
 
     /// Converts a state to names, texts and JSON.
     fn show(&self, state: &AnyState) -> StateView;
-    /// Returns the protocol's table for a state; see [`Describe::table`](super::Describe::table).
+    /// Returns the protocol's table for a state; see [`Describe::table`](crate::Describe::table).
     fn table(&self, state: &AnyState) -> Option<Table>;
-    /// Names the content of a field; see [`Describe::memory_labels`](super::Describe::memory_labels).
+    /// Names the content of a field; see [`Describe::memory_labels`](crate::Describe::memory_labels).
     fn memory_label(&self, field: &str) -> String;
     /// Returns the messages that are in flight in a state.
     fn network(&self, state: &AnyState) -> Vec<MessageView>;
@@ -110,7 +110,7 @@ pub(super) trait UntypedSystem: Send + Sync {
     ) -> Result<(Searched, ScaleReport), ScaleError>;
     /// Returns the interface that executes the system one handler at a time.
     fn stepper(&self) -> &dyn Stepper;
-    /// Counts the distinct states by plain exploration; see [`Instance::oracle`](super::Instance::oracle).
+    /// Counts the distinct states by plain exploration; see [`Instance::oracle`](crate::Instance::oracle).
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration>;
 
     /// Returns the names of the actors.
@@ -143,7 +143,7 @@ pub(super) trait UntypedSystem: Send + Sync {
 }
 
 /// Converts a path to names, texts and JSON, with the scope's script in front of it.
-pub(super) fn view(system: &dyn UntypedSystem, found: &AnyPath) -> Path<StateView, EventView> {
+pub(crate) fn view(system: &dyn UntypedSystem, found: &AnyPath) -> Path<StateView, EventView> {
     let script = system.script();
     let mut before = &script.initial;
     let mut steps = Vec::with_capacity(script.len() + found.len());
@@ -162,4 +162,4 @@ pub(super) fn view(system: &dyn UntypedSystem, found: &AnyPath) -> Path<StateVie
 }
 
 /// Report of a search, and how often each kind of event fired.
-pub(super) type Searched = (Report<AnyState, AnyEvent>, Vec<Covered>);
+pub(crate) type Searched = (Report<AnyState, AnyEvent>, Vec<Covered>);

@@ -10,7 +10,7 @@ use stateright::actor::Id;
 
 use super::{EventOf, StateOf, TypedSystem, downcast};
 use crate::protocol_description::Describe;
-use crate::stepper::{SingleEvent, Stepped, SteppedState, Stepper};
+use crate::systems::stepper::{SingleEvent, Stepped, SteppedState, Stepper};
 use crate::view::{ActorView, EventView, MessageView};
 
 fn single_event<D: Describe>(event: EventOf<D>) -> SingleEvent {

@@ -3,11 +3,11 @@
 use checker::search::Path;
 use checker::search::liveness::{GoalReport, Lasso, Outlook, Undecided};
 
-use super::liveness::{AfterFaults, GoalView, LassoView};
 use super::replay::{ReplayError, Replayed};
-use super::untyped_system::{AnyEvent, UntypedSystem};
-use super::view::EventView;
 use super::walk::{AnyWalk, Walk, WalkError};
+use crate::liveness::{AfterFaults, GoalView, LassoView};
+use crate::systems::untyped_system::{AnyEvent, UntypedSystem};
+use crate::view::EventView;
 
 impl From<LassoView> for Replayed {
     fn from(LassoView { path, prefix_steps, repeats }: LassoView) -> Replayed {
@@ -16,7 +16,7 @@ impl From<LassoView> for Replayed {
 }
 
 /// Converts the verdict on a goal. The lasso is executed once more, from the start of the actors on.
-pub(super) fn goal_view(system: &dyn UntypedSystem, report: GoalReport<Vec<AnyEvent>>) -> GoalView {
+pub(crate) fn goal_view(system: &dyn UntypedSystem, report: GoalReport<Vec<AnyEvent>>) -> GoalView {
     let GoalReport { goal, outlook, starts, states, order_mattered, lasso, .. } = report;
     let executed = lasso.map(|Lasso { way, network, order, moves, .. }| {
         let faults = way
@@ -38,7 +38,7 @@ pub(super) fn goal_view(system: &dyn UntypedSystem, report: GoalReport<Vec<AnyEv
 }
 
 /// Executes the scope's script and then `actions`, and checks that they end in a loop that misses a goal.
-pub(super) fn execute(
+pub(crate) fn execute(
     system: &dyn UntypedSystem,
     goal: &str,
     actions: &[EventView],

@@ -8,10 +8,10 @@ use serde::Serialize;
 use serde_content::{Data, Number, Serializer, Value};
 use serde_json::Value as Json;
 
-use super::view::{compact, json, top_level_fields};
+use super::{compact, json, top_level_fields};
 
 /// A serialized value that still has the names of its types and variants.
-pub(super) type Tree = Value<'static>;
+pub(crate) type Tree = Value<'static>;
 
 thread_local! {
     /// Names of the actors by index, during [`with_names`]. The methods of `Describe` that return texts are released
@@ -20,7 +20,7 @@ thread_local! {
 }
 
 /// Calls `describe`. Meanwhile, the texts of this module show an `Id` as the name with its index, and not as a number.
-pub(super) fn with_names<T>(names: &Arc<[String]>, describe: impl FnOnce() -> T) -> T {
+pub(crate) fn with_names<T>(names: &Arc<[String]>, describe: impl FnOnce() -> T) -> T {
     /// Puts the earlier names back, also after a panic.
     struct Restore(Option<Arc<[String]>>);
     impl Drop for Restore {
@@ -33,24 +33,24 @@ pub(super) fn with_names<T>(names: &Arc<[String]>, describe: impl FnOnce() -> T)
 }
 
 /// Serializes a value. If this fails, the result is the text of the error.
-pub(super) fn tree<T: Serialize>(value: &T) -> Tree {
+pub(crate) fn tree<T: Serialize>(value: &T) -> Tree {
     let serialized = Serializer::new().human_readable().serialize(value);
     serialized.unwrap_or_else(|error| error.to_string().into())
 }
 
 /// Describes a value in a few words.
-pub(super) fn text(value: &Tree) -> String {
+pub(crate) fn text(value: &Tree) -> String {
     compact(&named(value, str::to_owned))
 }
 
 /// Describes a value in a few words, which are in lower case except for the names of actors.
-pub(super) fn lower_case_text(value: &Tree) -> String {
+pub(crate) fn lower_case_text(value: &Tree) -> String {
     compact(&named(value, str::to_lowercase))
 }
 
 /// Splits a state into pairs of name and value. An enum has the field `state` for its variant, followed by the fields
 /// of this variant, so that a table can show which of them a step has changed.
-pub(super) fn fields(state: &Tree) -> Vec<(String, String)> {
+pub(crate) fn fields(state: &Tree) -> Vec<(String, String)> {
     let whole = || top_level_fields(&named(state, str::to_owned));
     let Value::Enum(outer) = unwrapped(state) else { return whole() };
     let (mut variant, mut data) = (outer.variant.to_string(), &outer.data);

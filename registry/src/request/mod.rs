@@ -1,5 +1,7 @@
 //! Requests for an instance of a protocol by names, and the errors for names and values that do not exist.
 
+pub(crate) mod system_from_request;
+
 use base::nearest_name::has_word;
 use checker::system::CONTRADICTS_ITSELF;
 

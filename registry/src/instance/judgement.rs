@@ -5,11 +5,11 @@ use checker::Verdict;
 use checker::search::{PropertyVerdict, Report};
 use stateright::Expectation;
 
-use super::view::{EventView, StateView};
+use crate::view::{EventView, StateView};
 
-/// Verdict on an instance of a protocol; see [`Instance::judge`](super::Instance::judge).
+/// Verdict on an instance of a protocol; see [`Instance::judge`](crate::Instance::judge).
 ///
-/// The verdicts in [`CheckReport::report`](super::CheckReport::report) say only what the search has found. There, a
+/// The verdicts in [`CheckReport::report`](crate::CheckReport::report) say only what the search has found. There, a
 /// `sometimes` property is violated whenever it is true in no state. Here, it counts as violated only if this is
 /// certainly the protocol's fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Judgement {
     /// Judges the result of a search. `is_excused` says whether it is no violation if a `sometimes` property is never
     /// reached. `is_question` says whether the property with this name is only a question, so that neither answer is a
     /// violation.
-    pub(super) fn of(
+    pub(crate) fn of(
         report: &Report<StateView, EventView>,
         is_excused: bool,
         is_question: impl Fn(&'static str) -> bool,

@@ -2,7 +2,7 @@
 //!
 //! Two events are of the same kind if they have the same type, and concern the same variant of a message, command
 //! or timer, or a random choice with the same key (the name that the actor gave to the choice). A kind is possible
-//! if the protocol declares it in [`Describe`](super::Describe) and the bounds allow it. Undeclared kinds
+//! if the protocol declares it in [`Describe`](crate::Describe) and the bounds allow it. Undeclared kinds
 //! appear in the coverage only if they fired.
 
 use std::fmt::Debug;
@@ -13,7 +13,7 @@ use serde::Serialize;
 /// Number of times that one kind of event fired.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Covered {
-    /// Name of the type of event, as in [`EventView`](super::EventView). A `round` is a command or timeout
+    /// Name of the type of event, as in [`EventView`](crate::EventView). A `round` is a command or timeout
     /// with all messages that follow from it. The other fields then describe this command or timeout.
     pub kind: &'static str,
     /// Variant of the message, if the event concerns one. For the kind `client`: variant of the command, followed by
@@ -32,7 +32,7 @@ pub struct Covered {
 }
 
 impl Covered {
-    pub(super) fn of(kind: &'static str) -> Covered {
+    pub(crate) fn of(kind: &'static str) -> Covered {
         Covered { kind, message: None, timer: None, choice: None, fired: 0 }
     }
 
@@ -69,7 +69,7 @@ impl Covered {
 
 /// Returns the name of an enum variant, read from the beginning of the value's `Debug` text. `None` if that
 /// text does not begin with a name.
-pub(super) fn variant<T: Debug>(value: &T) -> Option<String> {
+pub(crate) fn variant<T: Debug>(value: &T) -> Option<String> {
     first_name(&format!("{value:?}"))
 }
 
@@ -82,7 +82,7 @@ fn first_name(text: &str) -> Option<String> {
 /// Returns the kind of each command, from the `Debug` texts of all commands. The kind is the variant of the command. If
 /// the commands of one variant contain different variants, as `Request(Put(1))` and `Request(Get)` do, these belong to
 /// the kind. `None` for a command without any variant.
-pub(super) fn kinds_of_commands(commands: &[String]) -> Vec<Option<String>> {
+pub(crate) fn kinds_of_commands(commands: &[String]) -> Vec<Option<String>> {
     let kind = |command: &String| {
         let outer = first_name(command);
         let alike = || commands.iter().filter(|other| first_name(other) == outer);
@@ -102,26 +102,26 @@ fn capitalised_words(text: &str) -> Vec<&str> {
 }
 
 /// Events that a protocol declares as possible in its system.
-pub(super) struct Declared {
+pub(crate) struct Declared {
     /// Variants of the messages that actors send each other.
-    pub(super) messages: Vec<&'static str>,
-    pub(super) timers: Vec<DeclaredTimer>,
+    pub(crate) messages: Vec<&'static str>,
+    pub(crate) timers: Vec<DeclaredTimer>,
     /// [Kind](kinds_of_commands) of each command that the bounds allow, in the order of their numbers.
-    pub(super) commands: Vec<Option<String>>,
+    pub(crate) commands: Vec<Option<String>>,
     /// Whether at least one actor can crash.
-    pub(super) may_crash: bool,
+    pub(crate) may_crash: bool,
 }
 
 /// A timer that the protocol can set, and the limit on how often it fires.
-pub(super) struct DeclaredTimer {
-    pub(super) variant: Option<String>,
+pub(crate) struct DeclaredTimer {
+    pub(crate) variant: Option<String>,
     /// Index in [`Environment::timers`] of the limit on how often the timer fires; `None` for no limit.
-    pub(super) bound: Option<usize>,
+    pub(crate) bound: Option<usize>,
 }
 
 /// Combines the events that `fired` in a search with all possible kinds, so that the result also names the
 /// kinds that never fired. Each kind occurs once.
-pub(super) fn coverage(
+pub(crate) fn coverage(
     declared: &Declared,
     environment: &Environment,
     fired: Vec<Covered>,
@@ -152,7 +152,7 @@ fn add(all: &mut Vec<Covered>, covered: Covered) {
 /// Returns the kinds of events that had no effect in any scope, although the protocol declares them and the bounds of
 /// some scope allow them. Such an event shows that a rule of the protocol does nothing, or that the scope is missing in
 /// which the rule is needed. `covered` has the [events of all
-/// scopes](super::Instance::coverage_with_script).
+/// scopes](crate::Instance::coverage_with_script).
 ///
 /// Losses count together, whichever message is lost. Second deliveries of a message do not count, because a good
 /// protocol ignores them.

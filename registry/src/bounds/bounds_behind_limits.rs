@@ -5,17 +5,17 @@
 
 use checker::system::Protocol;
 
-use super::bounds::{BoundSetting, BoundSpec};
+use super::{BoundSetting, BoundSpec};
 
 /// Name and value of each limit of an environment, and of [`LISTED_COMMANDS`].
-pub(super) type Limits = Vec<(&'static str, u8)>;
+pub(crate) type Limits = Vec<(&'static str, u8)>;
 
 /// Name of the limit that [`Protocol::command`] sets when it returns `None`. No search notes this limit.
 const LISTED_COMMANDS: &str = "listed commands";
 
 /// Returns the limits of a protocol. [`LISTED_COMMANDS`] counts no further than one beyond `commands`, the limit on
 /// commands in the instance that is checked.
-pub(super) fn limits<P: Protocol>(protocol: &P, commands: u8) -> Limits {
+pub(crate) fn limits<P: Protocol>(protocol: &P, commands: u8) -> Limits {
     let environment = protocol.environment();
     let numbers = 1..=commands.saturating_add(1);
     let listed = numbers.take_while(|number| protocol.command(*number).is_some()).last();
@@ -36,7 +36,7 @@ fn value(limits: &Limits, name: &str) -> Option<u8> {
 }
 
 /// The limits of an instance, and the bounds with which they grow.
-pub(super) struct BoundsBehindLimits {
+pub(crate) struct BoundsBehindLimits {
     /// Pairs of the names of a limit and of a bound.
     pairs: Vec<(&'static str, &'static str)>,
     /// Whether [`Protocol::command`] has no command left at the limit on commands, or earlier.
@@ -46,7 +46,7 @@ pub(super) struct BoundsBehindLimits {
 impl BoundsBehindLimits {
     /// Tries all other values of each bound that is a number. `limits_with` returns the limits after the bound with an
     /// index has got a value, or `None` if the protocol refuses this value.
-    pub(super) fn find(
+    pub(crate) fn find(
         (specs, settings): (&[BoundSpec], &[(&'static str, BoundSetting)]),
         own: &Limits,
         limits_with: &dyn Fn(usize, u8) -> Option<Limits>,
@@ -72,12 +72,12 @@ impl BoundsBehindLimits {
     }
 
     /// Returns the bounds with which a limit grows.
-    pub(super) fn behind(&self, limit: &str) -> Vec<&'static str> {
+    pub(crate) fn behind(&self, limit: &str) -> Vec<&'static str> {
         self.pairs.iter().filter(|(known, _)| *known == limit).map(|(_, bound)| *bound).collect()
     }
 
     /// Adds to the names of the limits that have prevented events the bounds behind them, and sorts the names.
-    pub(super) fn with_bounds(&self, mut reached: Vec<&'static str>) -> Vec<&'static str> {
+    pub(crate) fn with_bounds(&self, mut reached: Vec<&'static str>) -> Vec<&'static str> {
         let limits =
             reached.iter().copied().chain(self.runs_out_of_commands.then_some(LISTED_COMMANDS));
         let bounds: Vec<_> = limits.flat_map(|limit| self.behind(limit)).collect();

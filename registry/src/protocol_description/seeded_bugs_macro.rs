@@ -27,7 +27,7 @@ macro_rules! seeded_bugs {
 
         impl $bugs {
             /// Finds the variant for the name that users give to `--bug`.
-            pub(super) fn named(name: &str) -> Option<$bugs> {
+            pub(crate) fn named(name: &str) -> Option<$bugs> {
                 match name {
                     $($name => Some($bugs::$bug),)*
                     $($($live_name => Some($bugs::$live_bug),)*)?
@@ -37,7 +37,7 @@ macro_rules! seeded_bugs {
         }
 
         /// Descriptions of all seeded bugs, for users.
-        pub(super) const BUGS: &[$crate::Bug] = &[
+        pub(crate) const BUGS: &[$crate::Bug] = &[
             $($crate::Bug {
                 name: $name,
                 breaks: $breaks,
@@ -49,7 +49,7 @@ macro_rules! seeded_bugs {
 
         $(
             /// Descriptions of the seeded bugs that break only liveness, for users.
-            pub(super) const LIVENESS_BUGS: &[$crate::LivenessBug] = &[
+            pub(crate) const LIVENESS_BUGS: &[$crate::LivenessBug] = &[
                 $($crate::LivenessBug {
                     bug: $crate::Bug {
                         name: $live_name,

@@ -1,10 +1,10 @@
 //! Creates the system of actors that a request describes, with the protocol's types, for programs that know the
-//! protocol by name. All other code uses [`Instance`](super::Instance), which hides the types.
+//! protocol by name. All other code uses [`Instance`](crate::Instance), which hides the types.
 
 use checker::system::System;
 
-use super::protocol_description::{Bug, Describe, Scope};
-use super::request::{Request, RequestError, resolve};
+use super::{Request, RequestError, resolve};
+use crate::protocol_description::{Bug, Describe, Scope};
 
 /// Creates the system of actors that a request describes. The system is a [`stateright::Model`], so that
 /// every engine for such models can explore it, even one that does not know systems of actors.
@@ -21,7 +21,7 @@ pub fn system<D: Describe>(
 
 /// Creates the system of actors with the bounds of a scope. Searches of the system begin after the scope's
 /// script.
-pub(super) fn build<D: Describe>(
+pub(crate) fn build<D: Describe>(
     description: &D,
     scope: &Scope<D::Bounds>,
     bug: Option<Bug>,

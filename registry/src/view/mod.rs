@@ -1,10 +1,14 @@
 //! States and events for code that does not know the protocol's types: as structured JSON, and as short texts
 //! for people.
 
+pub(crate) mod default_texts;
+pub(crate) mod picture;
+pub(crate) mod table;
+
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::picture::Picture;
+use self::picture::Picture;
 
 /// An event as texts and JSON, for reports, saved files and the explorer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

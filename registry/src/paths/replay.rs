@@ -4,10 +4,10 @@
 use checker::search::Path;
 use checker::system::Kind;
 
-use super::protocol_description::PropertyInfo;
 use super::saved_counterexample::SavedCounterexample;
-use super::untyped_system::{AnyPath, UntypedSystem, view};
-use super::view::{EventView, StateView};
+use crate::protocol_description::PropertyInfo;
+use crate::systems::untyped_system::{AnyPath, UntypedSystem, view};
+use crate::view::{EventView, StateView};
 
 /// Result of replaying a saved counterexample.
 #[derive(Clone, Debug)]
@@ -69,7 +69,7 @@ fn alternatives(labels: &[String]) -> String {
 
 /// Executes a saved counterexample, and checks that its last state violates the property, or reaches it if it
 /// is a `sometimes`.
-pub(super) fn replay(
+pub(crate) fn replay(
     system: &dyn UntypedSystem,
     saved: &SavedCounterexample,
 ) -> Result<Replayed, ReplayError> {
@@ -89,7 +89,7 @@ pub(super) fn replay(
 }
 
 /// Compares the first steps of a saved path with the script that the scope has now, and returns the script.
-pub(super) fn compare_script(
+pub(crate) fn compare_script(
     system: &dyn UntypedSystem,
     saved: &SavedCounterexample,
 ) -> Result<AnyPath, ReplayError> {

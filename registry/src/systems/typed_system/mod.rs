@@ -21,19 +21,19 @@ use stateright::Model;
 use stateright::actor::{Actor, Id};
 
 use super::coverage::{Covered, Declared, DeclaredTimer, kinds_of_commands, variant};
-use super::default_texts::{tree, with_names};
 use super::history_explanation;
-use super::protocol_description::{Describe, PropertyInfo};
-use super::register_histories::refused_by;
 use super::stepper::Stepper;
-use super::table::Table;
 use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, Searched, UntypedSystem};
-use super::view::{
+use crate::protocol_description::{Describe, PropertyInfo};
+use crate::register_histories::refused_by;
+use crate::view::default_texts::{tree, with_names};
+use crate::view::table::Table;
+use crate::view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView, json,
 };
 
 /// A system of actors, together with the protocol's description, which provides names and texts.
-pub(super) struct TypedSystem<D: Describe> {
+pub(crate) struct TypedSystem<D: Describe> {
     description: &'static D,
     system: Arc<System<D::Protocol>>,
     question_keys: OnceLock<QuestionKeys>,
@@ -52,7 +52,7 @@ fn downcast<T: 'static>(value: &Arc<dyn Any + Send + Sync>) -> &T {
 }
 
 impl<D: Describe> TypedSystem<D> {
-    pub(super) fn new(description: &'static D, system: System<D::Protocol>) -> Self {
+    pub(crate) fn new(description: &'static D, system: System<D::Protocol>) -> Self {
         TypedSystem {
             description,
             system: Arc::new(system),

@@ -6,15 +6,15 @@
 use checker::system::{Place, Witness};
 use serde_content::{Data, Number, Value};
 
-use super::default_texts::{Tree, text};
-use super::register_histories::{Call, History, Register, unexplained};
+use crate::register_histories::{Call, History, Register, unexplained};
+use crate::view::default_texts::{Tree, text};
 
 /// Function that finds the step after which a condition on the auxiliary history is true, and gives it this text.
-pub(super) type FindStep<'a> = &'a dyn Fn(&str, &dyn Fn(&Tree) -> bool) -> Place;
+pub(crate) type FindStep<'a> = &'a dyn Fn(&str, &dyn Fn(&Tree) -> bool) -> Place;
 
 /// Names the answers that contradict each other, in the first history within `aux` that is not linearizable for this
 /// kind of register. Returns `None` if there is no such history.
-pub(super) fn explain(aux: &Tree, register: Register, find_step: FindStep<'_>) -> Option<Witness> {
+pub(crate) fn explain(aux: &Tree, register: Register, find_step: FindStep<'_>) -> Option<Witness> {
     let mut all = histories(aux).into_iter();
     let (path, history) = all.find(|(_, history)| !history.is_linearizable(register))?;
     unexplained(&history, register, |name, call, read| {

@@ -1,6 +1,8 @@
 //! A finite instance of a protocol, which code can check, replay and walk through without knowing the
 //! protocol's types.
 
+pub(crate) mod judgement;
+
 use std::sync::LazyLock;
 use std::time::Duration;
 
@@ -10,20 +12,20 @@ use checker::search::{Path, Report};
 use checker::system::{Environment, Ignored};
 use checker::{Options, SearchError, Watch};
 
+use self::judgement::Judgement;
 use super::bounds::BoundSetting;
-use super::bounds_behind_limits::BoundsBehindLimits;
-use super::coverage::{Covered, coverage};
-use super::judgement::Judgement;
-use super::lasso;
 use super::liveness::{GoalView, LassoView};
 use super::protocol_description::{Bug, Excerpt, PropertyInfo};
-use super::replay::{ReplayError, Replayed, compare_script, replay};
-use super::saved_counterexample::{Explained, SCHEMA, SavedCounterexample, SavedStep};
-use super::stepper::Stepper;
-use super::untyped_system::{Searched, UntypedSystem, view};
 use super::view::{EventView, StateView, WitnessView};
-use super::violation_explanation::witness;
-use super::walk::{AnyWalk, Minimised, Walk, WalkError, minimise};
+use crate::bounds::bounds_behind_limits::BoundsBehindLimits;
+use crate::paths::lasso;
+use crate::paths::replay::{ReplayError, Replayed, compare_script, replay};
+use crate::paths::saved_counterexample::{Explained, SCHEMA, SavedCounterexample, SavedStep};
+use crate::paths::violation_explanation::witness;
+use crate::paths::walk::{AnyWalk, Minimised, Walk, WalkError, minimise};
+use crate::systems::coverage::{Covered, coverage};
+use crate::systems::stepper::Stepper;
+use crate::systems::untyped_system::{Searched, UntypedSystem, view};
 
 /// Result of checking an instance.
 #[derive(Clone, Debug)]

@@ -1,15 +1,18 @@
 //! Interface by which a protocol describes itself: scopes, seeded bugs, names and labels.
 
+pub(crate) mod seeded_bugs_macro;
+
 use checker::search::liveness::GoalInfo;
 use checker::system::{self, Cue, Kind};
 use serde::Serialize;
 use stateright::actor::Actor;
 
 use super::bounds::{BoundSet, BoundSetting};
-use super::default_texts::{self, lower_case_text, text, tree};
 use super::measure::Experiment;
-use super::picture::Picture;
-use super::table::Table;
+use crate::view::default_texts;
+use crate::view::default_texts::{lower_case_text, text, tree};
+use crate::view::picture::Picture;
+use crate::view::table::Table;
 
 /// Finite instance of a protocol: a value for each bound, and the events that happen before a search begins.
 #[derive(Clone, Debug)]

@@ -4,13 +4,13 @@
 //! Differences on stable storage and in timers count only if no other difference follows: a vote that is not saved
 //! shows at the restart.
 
-use super::untyped_system::UntypedSystem;
-use super::view::{ActorView, EventView, PlaceView, SentView, compact};
 use super::walk::{AnyWalk, Hindrance, Walk};
+use crate::systems::untyped_system::UntypedSystem;
+use crate::view::{ActorView, EventView, PlaceView, SentView, compact};
 
 /// Returns the first step that goes another way in the system `right`, which has no bug. `actions` are the events after
 /// the scope's script.
-pub(super) fn find(
+pub(crate) fn find(
     wrong: &dyn UntypedSystem,
     right: &dyn UntypedSystem,
     actions: &[EventView],

@@ -9,16 +9,16 @@ use checker::search::{GraphError, GraphWork};
 use checker::system::EventKind;
 use checker::{Limits, Watch};
 
-use super::view::{ActorView, EventView, MessageView};
+use crate::view::{ActorView, EventView, MessageView};
 
 /// States of all actors, with the messages in flight. Only the [`Stepper`] that made the value can read it.
 #[derive(Clone)]
-pub struct SteppedState(pub(super) Arc<dyn Any + Send + Sync>);
+pub struct SteppedState(pub(crate) Arc<dyn Any + Send + Sync>);
 
 /// An event that runs at most one handler. Only the [`Stepper`] that made the value can execute it.
 #[derive(Clone)]
 pub struct SingleEvent {
-    pub(super) event: Arc<dyn Any + Send + Sync>,
+    pub(crate) event: Arc<dyn Any + Send + Sync>,
     /// Kind of the event, which is never a round.
     pub kind: &'static EventKind,
     /// Index of the actor to which the event happens. The index after the last actor stands for clients.

@@ -1,12 +1,12 @@
 //! Explains a counterexample in a sentence that names the actors that violate the property.
 
 use super::bug_effect;
-use super::untyped_system::{AnyState, UntypedSystem};
-use super::view::{EventView, PlaceView, WitnessView, step_number};
+use crate::systems::untyped_system::{AnyState, UntypedSystem};
+use crate::view::{EventView, PlaceView, WitnessView, step_number};
 use checker::system::{Kind, Piece, Witness};
 
 impl WitnessView {
-    pub(super) fn new(
+    pub(crate) fn new(
         witness: Witness,
         prefix_steps: usize,
         name: impl Fn(checker::system::Place) -> PlaceView,
@@ -34,7 +34,7 @@ impl WitnessView {
 
     /// Returns the text that is shown in place of the explanation if the protocol panicked while it named the
     /// actors. The text contains the error.
-    pub(super) fn failed(error: &str) -> WitnessView {
+    pub(crate) fn failed(error: &str) -> WitnessView {
         WitnessView::saying(format!(
             "the actors responsible for this path cannot be named: {error}"
         ))
@@ -45,8 +45,8 @@ impl WitnessView {
     }
 }
 
-/// Names the actors that violate or reach a property; see [`Instance::witness`](super::Instance::witness).
-pub(super) fn witness(
+/// Names the actors that violate or reach a property; see [`Instance::witness`](crate::Instance::witness).
+pub(crate) fn witness(
     (system, without_bug): (&dyn UntypedSystem, Option<&dyn UntypedSystem>),
     property: &str,
     actions: &[EventView],

@@ -1,0 +1,7 @@
+//! A protocol's system behind an interface that hides its types.
+
+pub(crate) mod coverage;
+pub(crate) mod history_explanation;
+pub(crate) mod stepper;
+pub(crate) mod typed_system;
+pub(crate) mod untyped_system;
