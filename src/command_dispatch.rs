@@ -10,18 +10,20 @@ use models::registry::Listed;
 
 use crate::args::Verb;
 #[cfg(feature = "bench")]
-use crate::bench;
-use crate::command_context::{Context, Registry, Systems};
-use crate::error::{Exit, Failure, Kind};
+use crate::commands::bench;
 #[cfg(feature = "explore")]
-use crate::explore;
+use crate::commands::explore;
 #[cfg(feature = "record")]
-use crate::record;
-use crate::suite::Suite;
-use crate::{
-    args, check, compare, completions, drive, generate, junit, list, manual, measure,
-    missing_features, output, panics, replay, validate,
+use crate::commands::record;
+use crate::commands::{
+    check, compare, completions, drive, generate, list, manual, measure, replay, validate,
 };
+use crate::files::junit;
+use crate::runtime::command_context::{Context, Registry, Systems};
+use crate::runtime::error::{Exit, Failure, Kind};
+use crate::runtime::{missing_features, panics};
+use crate::suite::Suite;
+use crate::{args, output};
 
 /// Runs the command line with the protocols in `registry`: reads the arguments of the process, prints the
 /// result, and returns the exit code.

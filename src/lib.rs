@@ -19,35 +19,12 @@
 //! processes to `check`, and the feature `tls` adds TLS to `record`.
 
 mod args;
-#[cfg(feature = "bench")]
-mod bench;
-mod check;
-mod command_context;
 mod command_dispatch;
-mod compare;
-mod completions;
-mod drive;
-mod error;
-#[cfg(feature = "explore")]
-mod explore;
-mod file_kinds;
+mod commands;
 mod files;
-mod generate;
-mod html_report;
-mod interrupt;
-mod junit;
-mod list;
-mod manual;
-mod measure;
-mod memory;
-mod missing_features;
 mod output;
-mod panics;
 mod progress;
-#[cfg(feature = "record")]
-mod record;
-mod replay;
-mod validate;
+mod runtime;
 
 pub use ::bench::suite_types as suite;
 pub use checker::{CheckerBuilder, Engine, Quorate, QuorateActors, Verdict, search};

@@ -9,8 +9,8 @@ use checker::linearize::Attention;
 use checker::{Limits, Watch};
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::memory;
 use crate::output::formatting::{bytes, rounded};
+use crate::runtime::memory;
 
 /// Time between two updates of the progress.
 pub(crate) const REFRESH: Duration = Duration::from_millis(100);

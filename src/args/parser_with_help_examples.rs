@@ -8,8 +8,8 @@ use clap::{Command, CommandFactory, FromArgMatches};
 #[cfg(feature = "record")]
 use super::record;
 use super::{Cli, EXIT_CODES};
-use crate::command_context::{Registry, Systems, program};
-use crate::missing_features;
+use crate::runtime::command_context::{Registry, Systems, program};
+use crate::runtime::missing_features;
 use crate::suite::Suite;
 
 /// Parses `typed`, the arguments as the user typed them.

@@ -9,7 +9,7 @@ use recorder::{Demonstration, Program, System};
 
 use super::Format;
 use super::credentials::CredentialArgs;
-use crate::command_context::Systems;
+use crate::runtime::command_context::Systems;
 
 #[derive(Clone, Debug, Args)]
 pub(crate) struct RecordArgs {

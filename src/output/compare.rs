@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::check::{ignored, warnings};
 use super::formatting::{BOLD, OPEN, counted, fitted_table, paragraph, shell_word, width};
 use super::{json, next_steps};
-use crate::error::Failure;
+use crate::runtime::error::Failure;
 
 /// A scope that was explored, with its result.
 pub(crate) struct ComparedScope {

@@ -12,12 +12,13 @@ use models::registry::{
 };
 use serde::Serialize;
 
-use super::check_result_data::{CheckRun, ImpossibleScope};
-use super::check_scale::{self, ScaleJson};
+use super::check::result_data::{CheckRun, ImpossibleScope};
+use super::check::scale as check_scale;
+use super::check::scale::ScaleJson;
 pub(crate) use super::json_text::{Pairs, text};
 use super::liveness::json::{Liveness, liveness};
-use crate::error::Failure;
-use crate::memory;
+use crate::runtime::error::Failure;
+use crate::runtime::memory;
 
 #[derive(Serialize)]
 struct Check<'a> {
@@ -400,6 +401,6 @@ pub(crate) fn failure(failure: &Failure) -> String {
 pub(super) fn raw(report: &str) -> Result<Box<serde_json::value::RawValue>, Failure> {
     let value: Result<serde_json::Value, _> = serde_json::from_str(report);
     let raw = value.and_then(|value| serde_json::value::to_raw_value(&value));
-    let kind = crate::error::Kind::Internal;
+    let kind = crate::runtime::error::Kind::Internal;
     raw.map_err(|error| Failure::new(kind, format!("the report is not JSON: {error}")))
 }

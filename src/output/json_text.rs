@@ -2,7 +2,7 @@
 
 use serde::{Serialize, Serializer};
 
-use crate::error::{Failure, Kind};
+use crate::runtime::error::{Failure, Kind};
 
 /// Pairs that are serialised as a JSON object, in this order.
 #[derive(Clone)]

@@ -10,12 +10,12 @@ use models::registry::{Covered, EventView, StateView};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use super::check;
-use super::check_result_data::{CheckRun, NetworkRun, NetworkTable};
-use super::check_scope_all;
+use super::check::result_data::{CheckRun, NetworkRun, NetworkTable};
+use super::check::scope_all as check_scope_all;
 use super::counterexample::{self, ShownPath};
 use super::liveness;
 use super::validate::{ServerLogs, Text, Transactions, Validated};
-use crate::error::Failure;
+use crate::runtime::error::Failure;
 
 /// Width of lines in columns. A report is written to a file, so there is no terminal that decides it.
 const WIDTH: usize = 120;

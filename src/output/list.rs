@@ -7,7 +7,7 @@ use traces::Format;
 
 use super::check;
 use super::formatting::{BOLD, DIM, and, counted, fitted_table, paragraph, width};
-use crate::command_context::Context;
+use crate::runtime::command_context::Context;
 
 pub(crate) fn overview(context: &Context) -> String {
     let program = context.program();

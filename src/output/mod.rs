@@ -2,11 +2,7 @@
 //! left out if the output does not go to a terminal.
 
 pub(crate) mod check;
-pub(crate) mod check_result_data;
-mod check_scale;
-pub(crate) mod check_scope_all;
 pub(crate) mod compare;
-pub(crate) mod contradiction_explanation;
 pub(crate) mod counterexample;
 pub(crate) mod drive;
 pub(crate) mod formatting;
@@ -24,7 +20,7 @@ pub(crate) mod validate;
 use std::io::{self, IsTerminal, Write};
 
 use crate::args::Format;
-use crate::error::{Failure, Kind};
+use crate::runtime::error::{Failure, Kind};
 use formatting::{ERROR, HINT};
 
 /// Prints a result on stdout. If a reader such as `head` closes the pipe early, that is no failure.

@@ -1,7 +1,7 @@
 //! Names the commands with which a user can go on after a report.
 
 use super::formatting::{BOLD, command_lines};
-use crate::missing_features;
+use crate::runtime::missing_features;
 
 /// A path in a file, or the command that would save it.
 pub(crate) struct SavedPath {

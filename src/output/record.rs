@@ -11,8 +11,8 @@ use super::formatting::{
 };
 use super::json::{raw, text};
 use super::validate::mostly_refused;
-use crate::command_context::Context;
-use crate::error::Failure;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::Failure;
 
 /// A completed recording, with everything that its report needs.
 pub(crate) struct RecordReport<'a> {

@@ -8,8 +8,8 @@ use models::registry::{BoundSetting, SCHEMA};
 use serde::Serialize;
 
 use super::DriveRun;
-use crate::error::Failure;
 use crate::output::json::{Pairs, text};
+use crate::runtime::error::Failure;
 
 #[derive(Serialize)]
 struct Driven<'a> {

@@ -4,9 +4,9 @@ use checker::search::liveness::{Outlook, Starts};
 use models::registry::{BoundSetting, GoalView, LoopView, SCHEMA};
 use serde::Serialize;
 
-use crate::error::Failure;
-use crate::output::check_result_data::{NetworkRun, NetworkTable};
+use crate::output::check::result_data::{NetworkRun, NetworkTable};
 use crate::output::json_text::{Pairs, text};
+use crate::runtime::error::Failure;
 
 /// The verdicts in one network.
 #[derive(Serialize)]

@@ -5,7 +5,7 @@ use checker::search::liveness::Outlook;
 
 use super::text::headline;
 use crate::args::{CheckArgs, FromArg};
-use crate::output::check_result_data::{Cell, NetworkTable};
+use crate::output::check::result_data::{Cell, NetworkTable};
 use crate::output::formatting::{
     BOLD, counted, fitted_table, paragraph, seconds, shell_word, width,
 };

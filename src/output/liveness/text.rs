@@ -4,8 +4,8 @@ use anstyle::Style;
 use checker::search::liveness::{Outlook, Starts};
 use models::registry::{GoalView, Instance, LassoView};
 
+use crate::output::check::result_data::{CheckRun, NetworkRun};
 use crate::output::check::{bounds, next_commands, scope, subject};
-use crate::output::check_result_data::{CheckRun, NetworkRun};
 use crate::output::counterexample::steps_with_notes;
 use crate::output::formatting::{
     BAD, DIM, GOOD, OPEN, bytes, counted, fitted_table, paragraph, seconds, thousands, width,

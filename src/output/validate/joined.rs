@@ -5,7 +5,7 @@ use conformance::Commit;
 use models::judge::{Answer, Decision};
 use traces::{Function, History, Operation, Outcome};
 
-use crate::output::contradiction_explanation::describe;
+use super::contradiction_explanation::describe;
 
 /// Greatest number of operations that are tied to their entries.
 const MOST_OPERATIONS: usize = 6;

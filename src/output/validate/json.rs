@@ -6,12 +6,12 @@ use models::registry::SCHEMA;
 use serde::Serialize;
 use traces::{Clock, History, Outcome, Value};
 
+use super::contradiction_explanation::{describe, explain, label};
 use super::remarks::{Warning, failed_cas, nil_read};
 use super::validated::Validated;
-use crate::error::Failure;
-use crate::memory;
-use crate::output::contradiction_explanation::{describe, explain, label};
 use crate::output::json;
+use crate::runtime::error::Failure;
+use crate::runtime::memory;
 
 #[derive(Serialize)]
 pub(super) struct Report {

@@ -10,12 +10,12 @@ use serde_json::json;
 use super::joined::Joined;
 use super::several::Printed;
 use crate::args::Format;
-use crate::command_context::Context;
-use crate::error::{Exit, Failure};
-use crate::memory;
 use crate::output::formatting::{
     BAD, BOLD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, table, thousands, width,
 };
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Exit, Failure};
+use crate::runtime::memory;
 
 /// Greatest number of seeded bugs that the text names after the best ones.
 const MOST_OTHER_SUSPECTS: usize = 3;

@@ -6,8 +6,8 @@ use models::registry::{ActorView, EventView, MessageView, StateView, compact};
 use serde_json::{Value, json};
 
 use super::server_logs::{ServerLogs, diagnosis};
-use crate::error::{Failure, Kind};
 use crate::output::formatting::{counted, thousands};
+use crate::runtime::error::{Failure, Kind};
 
 /// Returns the trace for the logs that say most about a violation.
 pub(crate) fn page(logs: &ServerLogs<'_>) -> Result<explorer::Trace, Failure> {

@@ -8,8 +8,8 @@ use super::transactions::Transactions;
 use super::validated::Validated;
 use super::{json, transactions_json};
 use crate::args::Format;
-use crate::error::{Exit, Failure};
 use crate::output::formatting::{BOLD, counted, thousands};
+use crate::runtime::error::{Exit, Failure};
 
 /// Largest number of recordings whose reports are printed in full. With more, each recording without the verdict
 /// "linearizable" gets one line.

@@ -6,15 +6,15 @@ use checker::linearize::Reason;
 use models::judge::{Answer, Judgement, Unproved, Weaker};
 use traces::{FailedCas, NilRead, Value};
 
+use super::contradiction_explanation::describe;
 use super::remarks::{Warning, before_verdict, warnings};
 use super::validated::Validated;
 use super::violation;
-use crate::command_context::Context;
-use crate::memory;
-use crate::output::contradiction_explanation::describe;
 use crate::output::formatting::{
     BAD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, thousands, width,
 };
+use crate::runtime::command_context::Context;
+use crate::runtime::memory;
 
 /// The report on a recording, in all lengths in which it is printed.
 pub(crate) struct Text {

@@ -8,10 +8,10 @@ use traces::{History, NilRead, Outcome, Value};
 use super::remarks::{Warning, before_verdict, warnings};
 use super::text::{Text, cost};
 use super::violation::{bars, has_several_files, recorded_place};
-use crate::command_context::Context;
 use crate::output::formatting::{
     BAD, BOLD, DIM, GOOD, OPEN, and, counted, fitted_table, padded, paragraph, thousands, width,
 };
+use crate::runtime::command_context::Context;
 
 /// Largest number of transactions that are drawn for an example. The JSON has all of them.
 const MOST_DRAWN: usize = 30;

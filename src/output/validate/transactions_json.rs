@@ -9,7 +9,7 @@ use traces::{Clock, History, Outcome, Step, StepKind};
 use super::json::value;
 use super::remarks::{Warning, nil_read};
 use super::transactions::Transactions;
-use crate::memory;
+use crate::runtime::memory;
 
 pub(super) fn report(judged: &Transactions<'_>) -> Value {
     let Transactions { history, report, options, .. } = *judged;

@@ -4,7 +4,7 @@ use models::judge::{Answer, Decision, Judge, Judgement, ShortReason};
 use traces::History;
 
 use super::remarks::Remarks;
-use crate::command_context::Context;
+use crate::runtime::command_context::Context;
 
 /// A recording with its verdict, the reason, and the facts that were found after the verdict.
 #[derive(Clone, Copy)]

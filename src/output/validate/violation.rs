@@ -4,7 +4,7 @@ use checker::linearize::Core;
 use models::judge::{Row, ShortReason};
 use traces::{History, Operation};
 
-use crate::output::contradiction_explanation::{MOST_EXPLAINED, describe, explain, label};
+use super::contradiction_explanation::{MOST_EXPLAINED, describe, explain, label};
 use crate::output::formatting::{BOLD, DIM, counted, paragraph, width};
 
 /// Names the last operations that contradict each other, as the end of a line with the verdict.

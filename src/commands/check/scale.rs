@@ -1,0 +1,215 @@
+//! `check` with a checkpoint, on disk, or in several processes.
+
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use checker::search::scale::{Scale, ScaleError, ScaleReport};
+use checker::{Engine, Options, Watch};
+use models::registry::{CheckReport, Instance};
+
+#[cfg(feature = "processes")]
+use super::processes::Group;
+use crate::args::CheckArgs;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Failure, Kind};
+use crate::runtime::memory;
+use crate::{files, output, progress};
+
+/// Facts about a check with one of these options, beside its report.
+pub(super) struct Scaled {
+    pub(super) facts: ScaleReport,
+    /// Whether this process prints the report and writes the files of results.
+    pub(super) is_first: bool,
+    /// Sum of the peaks of memory of the other processes on this machine, in bytes.
+    pub(super) peak_of_others: u64,
+}
+
+/// Returns an error if the user gave an option that such a search does not support.
+pub(super) fn conflict(args: &CheckArgs, engine: Engine, all_scopes: bool) -> Option<Failure> {
+    let given = args.scale.given_option()?;
+    let (message, hint) = match args.scale.inexact_option() {
+        _ if engine != Engine::Quorate => (
+            format!("{given} is not possible with the engine `{engine}`"),
+            format!("leave it out, or choose --engine {}", Engine::Quorate),
+        ),
+        _ if args.liveness.network.is_some() => (
+            format!("{given} is not possible with --network, because liveness is judged in memory"),
+            "leave one of them out".to_owned(),
+        ),
+        _ if all_scopes => (
+            format!("{given} is for one scope, and not for `--scope all`"),
+            "name one scope".to_owned(),
+        ),
+        Some(option) if args.exact => (
+            format!("--exact is not possible with {option}, which keeps fingerprints only"),
+            "leave one of them out".to_owned(),
+        ),
+        _ => return None,
+    };
+    Some(Failure::new(Kind::Usage, message).hint(hint))
+}
+
+/// Checks an instance. Always returns the facts about the checkpoint, the disk and the processes.
+pub(super) fn check(
+    context: &Context,
+    (args, options): (&CheckArgs, &Options),
+    instance: &dyn Instance,
+    watch: &Watch,
+) -> Result<(CheckReport, Option<Scaled>), Failure> {
+    let mut scale = Scale::default();
+    scale.identity = identity(context, instance)?;
+    let mut locks = Vec::new();
+    let mut prepare = |index: usize| {
+        scale.checkpoint = args.scale.checkpoint.as_deref().map(|path| of_process(path, index));
+        scale.disk = args.scale.disk.as_deref().map(|path| of_process(path, index));
+        lock_all([&scale.checkpoint, &scale.disk]).map(|all| locks = all)
+    };
+    let group = Group::form(context, args, watch, &mut prepare)?;
+    scale.peers = group.as_ref().map(Group::peers);
+    let is_first = scale.peers.is_none_or(|peers| peers.index() == 0);
+    let search = || instance.check_at_scale(options, &scale, watch);
+    let found = progress::searching(watch, &options.limits, search);
+    let peak_of_others = group.map_or(0, |group| group.leave(memory::peak()));
+    let (checked, facts) = found.map_err(failure)?;
+    if let ([first, others @ ..], true) = (&*facts.damaged, is_first) {
+        let others = match others.len() {
+            0 => "was".to_owned(),
+            count => {
+                format!("and {} were", output::formatting::counted(count as u64, "other file"))
+            }
+        };
+        output::note(&format!("{first} {others} damaged or missing, and had to be written again"));
+    }
+    Ok((checked, Some(Scaled { facts, is_first, peak_of_others })))
+}
+
+/// Returns the directory of one process. The first process uses the given one itself, so that a run with another
+/// number of processes finds its journal and is refused.
+fn of_process(directory: &Path, index: usize) -> PathBuf {
+    match index {
+        0 => directory.to_owned(),
+        _ => directory.join(format!("process-{}", index + 1)),
+    }
+}
+
+/// Returns what must be equal for one run to continue another, beside the options that the search itself compares.
+fn identity(context: &Context, instance: &dyn Instance) -> Result<Vec<(String, String)>, Failure> {
+    let bug = instance.bug().map_or_else(|| "off".to_owned(), |bug| format!("`{}`", bug.name));
+    let mut identity = vec![
+        ("the protocol".to_owned(), format!("`{}`", instance.protocol())),
+        ("the scope".to_owned(), format!("`{}`", instance.scope())),
+        ("the seeded bug".to_owned(), bug),
+    ];
+    let bounds = instance.bounds().into_iter();
+    identity.extend(bounds.map(|(name, value)| (format!("the bound `{name}`"), value.to_string())));
+    let build = checksum_of_program().map_err(|error| {
+        Failure::new(Kind::File, format!("{} cannot read its own file: {error}", context.program()))
+    })?;
+    let version = format!("{} (build {build:08x})", env!("CARGO_PKG_VERSION"));
+    identity.push(("the version of the program".to_owned(), version));
+    Ok(identity)
+}
+
+/// Returns the checksum of the running program. The number of the version is not enough, because it stays the same
+/// when a user changes a protocol.
+fn checksum_of_program() -> std::io::Result<u32> {
+    let mut file = File::open(std::env::current_exe()?)?;
+    let (mut checksum, mut buffer) = (crc32fast::Hasher::new(), vec![0; 1 << 18]);
+    loop {
+        match file.read(&mut buffer)? {
+            0 => return Ok(checksum.finalize()),
+            length => checksum.update(&buffer[..length]),
+        }
+    }
+}
+
+/// Creates the directories, and keeps other searches out of them until the result is dropped.
+fn lock_all(directories: [&Option<PathBuf>; 2]) -> Result<Vec<Lock>, Failure> {
+    let (mut locks, mut locked) = (Vec::new(), Vec::new());
+    for directory in directories.into_iter().flatten() {
+        if directory.exists() && !directory.is_dir() {
+            return Err(files::unwritable(directory, "it is a file, and not a directory"));
+        }
+        let real = std::fs::create_dir_all(directory).and_then(|()| directory.canonicalize());
+        let real = real.map_err(|error| files::unwritable(directory, error))?;
+        if !locked.contains(&real) {
+            locks.push(lock(directory)?);
+            locked.push(real);
+        }
+    }
+    Ok(locks)
+}
+
+/// Lock on a directory. `None` if its file system has no locks.
+#[cfg(unix)]
+type Lock = Option<nix::fcntl::Flock<File>>;
+
+/// Locks a directory. Waits two seconds for the lock, because the processes of a killed search need a moment to end.
+#[cfg(unix)]
+fn lock(directory: &Path) -> Result<Lock, Failure> {
+    use nix::fcntl::{Flock, FlockArg};
+    for _ in 0..100 {
+        let file = File::open(directory).map_err(|error| files::unwritable(directory, error))?;
+        match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
+            Err((_, nix::Error::EWOULDBLOCK)) => {
+                std::thread::sleep(std::time::Duration::from_millis(20))
+            }
+            locked => return Ok(locked.ok()),
+        }
+    }
+    let message = format!("{}: another search is using this directory", directory.display());
+    Err(Failure::new(Kind::File, message).hint("wait for its end, or choose another directory"))
+}
+
+#[cfg(not(unix))]
+type Lock = ();
+
+#[cfg(not(unix))]
+fn lock(_: &Path) -> Result<Lock, Failure> {
+    Ok(())
+}
+
+fn failure(error: ScaleError) -> Failure {
+    let message = error.to_string();
+    match error {
+        ScaleError::Search(error) => error.into(),
+        ScaleError::OtherCheckpoint { .. } => Failure::new(Kind::File, message)
+            .hint("the checkpoint is unchanged; choose another directory, or delete this one to begin again"),
+        ScaleError::OtherProcess { .. } => {
+            Failure::new(Kind::Usage, message).hint("start the same program with the same options on each machine")
+        }
+        ScaleError::NotBegun(_) => Failure::new(Kind::File, message),
+        _ => Failure::new(Kind::Usage, message),
+    }
+}
+
+/// Stands for the processes of a search in a program that was built without them.
+#[cfg(not(feature = "processes"))]
+enum Group {}
+
+#[cfg(not(feature = "processes"))]
+impl Group {
+    fn form(
+        _: &Context,
+        args: &CheckArgs,
+        _: &Watch,
+        prepare: &mut dyn FnMut(usize) -> Result<(), Failure>,
+    ) -> Result<Option<Group>, Failure> {
+        match args.scale.local_processes() > 1 || args.scale.hosts.is_some() {
+            true => Err(crate::runtime::missing_features::failure(
+                "a search in several processes",
+                "processes",
+            )),
+            false => prepare(0).map(|()| None),
+        }
+    }
+
+    fn peers(&self) -> &dyn checker::search::scale::Peers {
+        match *self {}
+    }
+
+    fn leave(self, _: u64) -> u64 {
+        match self {}
+    }
+}

@@ -1,0 +1,230 @@
+//! `check PROTOCOL --scope all`: every scope of a protocol, one after the other.
+
+use std::time::Duration;
+
+use checker::search::Cut;
+use checker::{Limits, Options, Verdict};
+use models::registry::{
+    self, CheckReport, Covered, Instance, Listed, Request, RequestError, SavedCounterexample,
+};
+
+use super::{check_output_files, exit, save_counterexample, saved_path, write_page};
+use crate::args::CheckArgs;
+use crate::files::junit;
+use crate::output::check::result_data::{CheckRun, ImpossibleScope};
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Exit, Failure, Kind};
+use crate::runtime::interrupt::Watches;
+use crate::runtime::memory;
+use crate::{output, progress};
+
+/// Value of `--scope` that stands for all scopes.
+pub(crate) const ALL_SCOPES: &str = "all";
+
+/// Time limit for each scope if several are explored and the user sets no limit.
+pub(crate) const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
+
+/// A scope that was explored, with its result.
+struct Explored {
+    instance: Box<dyn Instance>,
+    checked: CheckReport,
+    saved: Option<SavedCounterexample>,
+    total_seconds: f64,
+    peak_memory: u64,
+}
+
+/// Whether the user asked for all scopes. If the protocol has a scope with the name `all`, only that one is
+/// meant.
+pub(super) fn wants_all_scopes(protocol: &dyn Listed, args: &CheckArgs) -> bool {
+    let is_one = |name: &str| protocol.scopes().iter().any(|scope| scope.name == name);
+    args.scope.as_deref() == Some(ALL_SCOPES) && !is_one(ALL_SCOPES)
+}
+
+pub(super) fn run(
+    context: &Context,
+    args: &CheckArgs,
+    options: &Options,
+    protocol: &'static dyn Listed,
+) -> Result<Exit, Failure> {
+    if args.example.is_some() {
+        let failure = Failure::new(
+            Kind::Usage,
+            "--example needs one scope, so it is not possible with `--scope all`",
+        );
+        return Err(failure.hint("name the scope with --scope"));
+    }
+    check_output_files(args)?;
+    let time = options.limits.time.or(Some(DEFAULT_TIME_LIMIT));
+    let limits = Limits { time, ..options.limits.clone() };
+    let options = Options { limits, coverage: options.engine.is_ours(), ..options.clone() };
+    let (instances, impossible) = instances(args, protocol)?;
+    let names = protocol.scopes().iter().map(|scope| scope.name.len()).max().unwrap_or(0);
+    let watches = Watches::new()?;
+
+    let mut explored: Vec<Explored> = Vec::new();
+    let scopes = protocol.scopes().len();
+    let is_for_people = !args.format.is_json();
+    for instance in instances {
+        let watch = watches.next();
+        let check = || instance.check(&options, &watch);
+        let checked = progress::searching(&watch, &options.limits, check);
+        let checked = checked.map_err(|error| in_scope(instance.scope(), error.into()))?;
+        let saved = checked.report.counterexample();
+        let saved = saved.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
+        let total_seconds = context.began.elapsed().as_secs_f64();
+        let peak_memory = memory::peak();
+        let one = Explored { instance, checked, saved, total_seconds, peak_memory };
+        if is_for_people {
+            output::print_report(
+                &output::check::scope_all::line(&one.run(args, &options, scopes), names),
+                args.format,
+            )?;
+        }
+        let goes_on = !one.is_wrong() || args.keep_going;
+        let is_interrupted = one.checked.report.cut == Some(Cut::Interrupt);
+        explored.push(one);
+        if !goes_on || is_interrupted {
+            break;
+        }
+    }
+    if is_for_people {
+        for (scope, reason) in &impossible {
+            output::print_report(
+                &output::check::scope_all::impossible(scope, reason, names),
+                args.format,
+            )?;
+        }
+    }
+    finish(context, args, &options, (protocol, &explored, &impossible))
+}
+
+type Instances = Vec<Box<dyn Instance>>;
+
+/// Creates an instance of every scope, with the bounds and the bug that the user asked for. The second list
+/// has the scopes for which this is impossible, each with the reason. For example, a scope can begin with a
+/// script of events that cannot happen with this bug.
+fn instances(
+    args: &CheckArgs,
+    protocol: &'static dyn Listed,
+) -> Result<(Instances, Vec<ImpossibleScope>), Failure> {
+    let (mut possible, mut impossible) = (Vec::new(), Vec::new());
+    for scope in protocol.scopes() {
+        let (set, bug) = (args.set.clone(), args.bug.clone());
+        let request = Request { scope: Some(scope.name.to_owned()), set, bug };
+        match protocol.instance(&request) {
+            Ok(instance) => possible.push(instance),
+            Err(error) if error.is_contradiction() => {
+                return Err(in_scope(scope.name, error.into()));
+            }
+            Err(error @ RequestError::Impossible { .. }) => {
+                impossible.push((scope.name, error.to_string()));
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
+    match impossible.first() {
+        Some((scope, reason)) if possible.is_empty() => {
+            Err(in_scope(scope, Failure::new(Kind::Bounds, reason.clone())))
+        }
+        _ => Ok((possible, impossible)),
+    }
+}
+
+/// Adds the name of the scope to the message of a failure that occurred in this scope.
+fn in_scope(scope: &str, failure: Failure) -> Failure {
+    Failure { message: format!("scope {scope}: {}", failure.message), ..failure }
+}
+
+/// Returns the kinds of events that had no effect in any scope. Empty if some of the `scopes` were not explored, and if
+/// the user has changed bounds or switched on a bug, because both can make events impossible.
+fn never_fired(explored: &[Explored], scopes: usize) -> Vec<Covered> {
+    let is_as_defined =
+        |one: &Explored| one.instance.bug().is_none() && one.instance.changed_bounds().is_empty();
+    if explored.len() < scopes || !explored.iter().all(is_as_defined) {
+        return Vec::new();
+    }
+    let covered = explored.iter().flat_map(|one| {
+        let covered = one.instance.coverage_with_script(&one.checked).into_iter();
+        // An event that has not fired in a part of a scope may fire in the rest.
+        covered.filter(|covered| covered.fired > 0 || one.checked.report.complete)
+    });
+    registry::never_fired(covered)
+}
+
+/// Writes the result files, prints the summary of all scopes, and returns the exit code. Files and summary
+/// show the first scope with an unexpected violation, if there is one.
+fn finish(
+    context: &Context,
+    args: &CheckArgs,
+    options: &Options,
+    (protocol, explored, impossible): (&dyn Listed, &[Explored], &[ImpossibleScope]),
+) -> Result<Exit, Failure> {
+    let wrong = explored.iter().position(Explored::is_wrong);
+    let wrong_one = wrong.map(|index| &explored[index]);
+    let saved = wrong_one.and_then(|one| one.saved.as_ref());
+    let scopes = protocol.scopes().len();
+    let stored = save_counterexample(args, wrong_one.map(|one| &*one.instance).zip(saved));
+    let reported = write_page(context, args, saved);
+    let mut runs: Vec<CheckRun<'_>> =
+        explored.iter().map(|one| one.run(args, options, scopes)).collect();
+    let never_fired = never_fired(explored, scopes);
+    let verdict = verdict(explored, scopes, &never_fired);
+    let text = match args.format.is_json() {
+        true => output::json::scopes(protocol.name(), verdict, &runs, impossible, &never_fired)?,
+        false => {
+            if let Some(index) = wrong {
+                runs[index].replay = Some(saved_path(context, args, stored.is_ok()));
+            }
+            output::check::scope_all::summary(
+                (&context.program(), protocol),
+                verdict,
+                &runs,
+                wrong,
+                &never_fired,
+            )
+        }
+    };
+    output::print_report(&text, args.format)?;
+    let junit = |path| junit::write(path, &output::junit::checks(&runs, &never_fired));
+    let told = args.junit.as_deref().map(junit);
+    Ok(exit(verdict, [Some(stored), Some(reported), told]))
+}
+
+/// Returns the verdict on all scopes together. `never_fired` has the kinds of events that had no effect in any scope.
+fn verdict(explored: &[Explored], scopes: usize, never_fired: &[Covered]) -> Verdict {
+    let is_open = |one: &Explored| one.checked.report.verdict == Verdict::Inconclusive;
+    match () {
+        () if explored.iter().any(Explored::is_wrong) => Verdict::Violated,
+        () if explored.len() < scopes || explored.iter().any(is_open) => Verdict::Inconclusive,
+        // Nothing is known about a rule that never acts, so the verdict cannot be "holds".
+        () if !never_fired.is_empty() => Verdict::Inconclusive,
+        () => Verdict::Holds,
+    }
+}
+
+impl Explored {
+    /// Whether there is a violation that the protocol does not declare as known.
+    fn is_wrong(&self) -> bool {
+        self.instance.is_wrong(&self.checked)
+    }
+
+    /// Converts the result for one scope to the form that the output needs. `scopes` is the number of scopes
+    /// of the protocol.
+    fn run<'a>(&'a self, args: &'a CheckArgs, options: &'a Options, scopes: usize) -> CheckRun<'a> {
+        CheckRun {
+            instance: &*self.instance,
+            scopes,
+            args,
+            options,
+            checked: &self.checked,
+            liveness: None,
+            judgement: self.instance.judge(&self.checked),
+            total_seconds: self.total_seconds,
+            peak_memory: self.peak_memory,
+            shown: self.checked.report.counterexample(),
+            saved: self.saved.as_ref(),
+            replay: None,
+            scale: None,
+        }
+    }
+}

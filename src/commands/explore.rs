@@ -1,0 +1,129 @@
+//! `explore`: serves the explorer, a web page that shows checks, counterexamples and recordings, to browsers on
+//! this machine until Ctrl-C.
+
+use std::net::TcpListener;
+use std::path::{Path, PathBuf};
+
+use explorer::{Config, Opened, Recording, Server, Subject};
+use models::registry::{Request, find, nearest};
+
+use super::validate;
+use crate::args::ExploreArgs;
+use crate::files::{file_kinds, html_report};
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Exit, Failure, Kind};
+use crate::runtime::{interrupt, memory};
+use crate::{files, output};
+
+/// Default port. A fixed number keeps links working after a restart of the server.
+const PORT: u16 = 4747;
+
+pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure> {
+    // The port is opened first: if it is in use, the user should not have to wait for the verdict on a file.
+    let listener = listener(args.port)?;
+    let (opened, recording) = opened(context, args)?;
+    let config = Config {
+        registry: context.registry,
+        objects: context.objects,
+        words: html_report::WORDS,
+        opened,
+        memory: memory::limit(args.memory_limit),
+    };
+    let internal = |error| Failure::new(Kind::Internal, format!("the server failed: {error}"));
+    let mut server = Server::new(listener, config).map_err(internal)?;
+    if let Some(recording) = recording {
+        server = server.holding(recording);
+    }
+    let stop = server.stop();
+    interrupt::on_first_ctrl_c(move || stop.stop())?;
+    let address = format!("http://{}/", server.address());
+    let text = if args.format.is_json() {
+        output::json::address(&address)?
+    } else {
+        format!("{address}\n")
+    };
+    output::print(&text)?;
+    output::note("Ctrl-C stops the server");
+    server.serve().map_err(internal)?;
+    Ok(Exit::Holds)
+}
+
+/// Listens on `port`. If that is `None`, listens on the default port, or on any free port if the default one
+/// is in use.
+fn listener(port: Option<u16>) -> Result<TcpListener, Failure> {
+    let bound = explorer::listen(port.unwrap_or(PORT));
+    let bound = if port.is_none() { bound.or_else(|_| explorer::listen(0)) } else { bound };
+    bound.map_err(|error| {
+        let port = port.unwrap_or(0);
+        let message = format!("cannot listen on port {port} of 127.0.0.1: {error}");
+        Failure::new(Kind::Usage, message).hint("leave --port out, or choose another one")
+    })
+}
+
+/// The view that the page opens, and the complete recording if the view shows one.
+type ToShow = (Opened, Option<Recording>);
+
+fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
+    let Some(what) = &args.what else {
+        no_protocol(args, "the command names no protocol")?;
+        return Ok((Opened::Nothing, None));
+    };
+    if let Some(protocol) = &args.protocol {
+        no_protocol(args, "the command names logs")?;
+        let plan = validate::Plan::new(context, &args.of_recording(PathBuf::from(what)));
+        return Ok((Opened::Trace(Box::new(validate::servers::open(&plan, protocol)?)), None));
+    }
+    if context.registry.iter().any(|protocol| protocol.name() == what) {
+        return Ok((protocol(context, args, what)?, None));
+    }
+    let path = Path::new(what);
+    if !path.exists() {
+        let names = context.registry.iter().map(|protocol| protocol.name());
+        let failure = Failure::new(
+            Kind::UnknownName,
+            format!("there is no protocol `{what}`, and no file or directory of that name"),
+        );
+        return Err(match nearest(what, names) {
+            Some(nearest) => failure.hint(format!("did you mean `{nearest}`?")),
+            None => failure.hint(format!("`{} list` shows the protocols", context.program())),
+        });
+    }
+    no_protocol(args, "the command names a file")?;
+    if file_kinds::is_saved(path) {
+        Ok((counterexample(context, path)?, None))
+    } else {
+        history(context, args, path)
+    }
+}
+
+/// Fails if the user gave options that are only possible with a protocol. `why` completes the error with the
+/// reason why there is no protocol.
+fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
+    if args.scope.is_some() || args.bug.is_some() || !args.set.is_empty() {
+        let message = format!("--scope, --set and --bug need a protocol, but {why}");
+        return Err(Failure::new(Kind::Usage, message));
+    }
+    Ok(())
+}
+
+fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened, Failure> {
+    let instance = find(context.registry, name)?.instance(&Request {
+        scope: args.scope.clone(),
+        set: args.set.clone(),
+        bug: args.bug.clone(),
+    })?;
+    Ok(Opened::Protocol(Subject::of(context.registry, &*instance)))
+}
+
+fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
+    let saved = files::read_counterexample(path)?;
+    let trace = explorer::saved_trace(context.registry, &saved, false)
+        .map_err(|problem| Failure::from(problem).in_file(path))?;
+    Ok(Opened::Trace(Box::new(trace)))
+}
+
+fn history(context: &Context, args: &ExploreArgs, path: &Path) -> Result<ToShow, Failure> {
+    let plan = validate::Plan::new(context, &args.of_recording(PathBuf::from(path)));
+    let (view, recording) = validate::open(&plan)?;
+    Ok((Opened::History(Box::new(view)), Some(recording)))
+}

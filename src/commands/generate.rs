@@ -1,0 +1,77 @@
+//! `generate`: writes a random recording, with or without a violation.
+
+use std::io::{BufWriter, ErrorKind, Write};
+use std::path::Path;
+
+use models::generate::{Kind, Recipe, Violation};
+use models::isolation::{self, generate::Planted};
+use traces::{write_jepsen_edn, write_json_lines};
+
+use crate::args::{GenerateArgs, ViolationArg, WORKLOADS};
+use crate::files::{self, ResultFile};
+use crate::runtime::error::{Exit, Failure, Kind as FailureKind};
+
+pub(crate) fn run(args: &GenerateArgs) -> Result<Exit, Failure> {
+    let path = args.save.as_deref().filter(|path| *path != Path::new("-"));
+    if let Some(path) = path {
+        files::check_writable(path, ResultFile::GeneratedRecording)?;
+    }
+    let history = match (WORKLOADS.contains(&args.object.as_str()), &args.level) {
+        (true, _) => transactions(args).generate(),
+        (false, None) => recipe(args).generate(),
+        (false, Some(_)) => {
+            let failure = Failure::new(FailureKind::Usage, "--level is only for transactions");
+            return Err(failure.hint(format!("choose --object {}", WORKLOADS.join(" or "))));
+        }
+    };
+    let write = |to: &mut dyn Write| {
+        let to = BufWriter::new(to);
+        let is_edn = args.format == "jepsen-edn";
+        let written =
+            if is_edn { write_jepsen_edn(&history, to) } else { write_json_lines(&history, to) };
+        // A program such as `head` closes the pipe as soon as it has read enough.
+        written.or_else(|error| match error.kind() {
+            ErrorKind::BrokenPipe => Ok(()),
+            _ => Err(error),
+        })
+    };
+    match path {
+        Some(path) => files::replace_file(path, |file| write(file))?,
+        None => write(&mut std::io::stdout().lock()).map_err(|error| {
+            Failure::new(FailureKind::File, format!("standard output: cannot be written: {error}"))
+        })?,
+    }
+    Ok(Exit::Holds)
+}
+
+fn transactions(args: &GenerateArgs) -> isolation::generate::Recipe {
+    let mut recipe = isolation::generate::Recipe::default();
+    (recipe.has_lists, recipe.transactions) = (args.object == WORKLOADS[0], args.operations);
+    (recipe.clients, recipe.keys) = (args.clients as usize, args.keys as usize);
+    (recipe.values, recipe.pending, recipe.seed) = (args.values, args.pending, args.seed);
+    recipe.level = args.level.as_deref().and_then(isolation::Level::named).unwrap_or(recipe.level);
+    recipe.planted = args.violation.map(|violation| match violation {
+        ViolationArg::Stale => Planted::Cycle,
+        ViolationArg::Invented => Planted::Garbage,
+    });
+    recipe
+}
+
+fn recipe(args: &GenerateArgs) -> Recipe {
+    let kind = Kind::ALL.into_iter().find(|kind| kind.name() == args.object);
+    Recipe {
+        kind: kind.unwrap_or(Kind::Register),
+        operations: args.operations,
+        clients: args.clients as usize,
+        keys: args.keys as usize,
+        values: args.values,
+        growing: args.growing,
+        pending: args.pending,
+        versions: args.versions,
+        violation: args.violation.map(|violation| match violation {
+            ViolationArg::Stale => Violation::Stale,
+            ViolationArg::Invented => Violation::Invented,
+        }),
+        seed: args.seed,
+    }
+}

@@ -1,0 +1,44 @@
+//! `manual`: generates manual pages from the definitions of the arguments.
+
+use std::path::Path;
+
+use clap::Command;
+use clap_mangen::Man;
+
+use crate::args::{self, ManualArgs};
+use crate::output;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Exit, Failure, Kind};
+
+pub(crate) fn run(context: &Context, args: &ManualArgs) -> Result<Exit, Failure> {
+    let command = args::command(context.registry, context.systems, context.suite, &context.command);
+    let mut command = command.display_name(context.program()).disable_help_subcommand(true);
+    command.build();
+    match &args.directory {
+        None => output::print(&page(&command)?)?,
+        Some(directory) => {
+            let verbs = command.get_subcommands().filter(|verb| !verb.is_hide_set());
+            for command in std::iter::once(&command).chain(verbs) {
+                write(directory, command)?;
+            }
+        }
+    }
+    Ok(Exit::Holds)
+}
+
+fn write(directory: &Path, command: &Command) -> Result<(), Failure> {
+    let path = directory.join(Man::new(command.clone()).get_filename());
+    std::fs::write(&path, page(command)?).map_err(|error| {
+        Failure::new(Kind::File, format!("{}: cannot be written: {error}", path.display()))
+    })
+}
+
+fn page(command: &Command) -> Result<String, Failure> {
+    let mut page = Vec::new();
+    let source = concat!("Quorate ", env!("CARGO_PKG_VERSION"));
+    Man::new(command.clone()).source(source).render(&mut page).map_err(|error| {
+        Failure::new(Kind::Internal, format!("the manual page cannot be generated: {error}"))
+    })?;
+    // clap calls the text that follows the options in the help `EXTRA`, which says nothing to readers.
+    Ok(String::from_utf8_lossy(&page).replace(".SH EXTRA", ".SH \"EXAMPLES AND EXIT CODES\""))
+}

@@ -1,0 +1,18 @@
+//! The commands, each with a function `run`.
+
+#[cfg(feature = "bench")]
+pub(crate) mod bench;
+pub(crate) mod check;
+pub(crate) mod compare;
+pub(crate) mod completions;
+pub(crate) mod drive;
+#[cfg(feature = "explore")]
+pub(crate) mod explore;
+pub(crate) mod generate;
+pub(crate) mod list;
+pub(crate) mod manual;
+pub(crate) mod measure;
+#[cfg(feature = "record")]
+pub(crate) mod record;
+pub(crate) mod replay;
+pub(crate) mod validate;

@@ -1,0 +1,233 @@
+//! Makes the plan of a recording from the arguments. Values that are not given come from the demonstration or
+//! the bug, and then from the defaults of the system.
+
+use std::path::Path;
+use std::time::Duration;
+
+use recorder::{
+    Demonstration, Kind, Object, Plan, Prepared, ReadMode, RepeatedFault, Schedule, Sessions,
+    System, TRANSACTIONS, Target,
+};
+
+use super::unknown;
+use crate::args::{RecordArgs, all_demonstrations, object_names};
+use crate::runtime::error;
+use crate::runtime::error::Failure;
+
+/// Default length of a recording in seconds.
+const DEFAULT_SECONDS: u64 = 20;
+
+/// Time in milliseconds before the first fault, if faults are repeated until the end. By then, clients use
+/// the cluster.
+const FIRST_FAULT_MS: u64 = 1000;
+
+/// Name on the command line that stands for two kinds of faults: a node that cannot send to other nodes, and one
+/// that cannot receive from them. Each fault gets one of these kinds at random.
+const ONE_WAY: &str = "one-way";
+
+/// Whether clients run transactions: by `--object`, or else by the demonstration.
+pub(super) fn has_transactions(system: &dyn System, args: &RecordArgs) -> bool {
+    let mut demonstrations = system.demonstrations_of_transactions().iter();
+    let is_demonstrated = demonstrations.any(|demo| Some(demo.name) == args.demo.as_deref());
+    args.object.as_deref().map_or(is_demonstrated, |object| object == TRANSACTIONS)
+}
+
+/// Checks the plan and creates the directory, for transactions or for single operations.
+pub(super) fn prepare<'a>(
+    system: &'a dyn System,
+    plan: &'a Plan,
+    args: &RecordArgs,
+    directory: &Path,
+) -> Result<Prepared<'a>, recorder::Error> {
+    let prepare = if has_transactions(system, args) {
+        recorder::prepare_transactions
+    } else {
+        recorder::prepare
+    };
+    prepare(system, plan, directory)
+}
+
+/// Returns the plan, and the kinds of faults for which the recording is too short.
+pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<Kind>), Failure> {
+    let demo = args.demo.as_deref().map(|name| demonstration(system, name)).transpose()?;
+    let bug = args.bug.as_deref().map(|name| bug(system, name)).transpose()?;
+    let defaults = system.defaults();
+    let seconds = args.seconds.or(demo.map(|demo| demo.seconds)).unwrap_or(DEFAULT_SECONDS);
+    if seconds == 0 || seconds > 86_400 {
+        return Err(usage("--seconds has to be from 1 to 86400"));
+    }
+    let duration = Duration::from_secs(seconds);
+    let cues = demo.map(|demo| demo.cues).or(bug.map(|bug| bug.cues));
+    let sessions = match args.sessions.as_deref() {
+        Some(name) => find_named("kind of sessions", name, &Sessions::ALL, Sessions::name)?,
+        None => demo.map_or(Sessions::Pinned, |demo| demo.sessions),
+    };
+    let endpoints = endpoints(args)?;
+    let nodes =
+        if endpoints.is_empty() { args.nodes.unwrap_or(defaults.nodes) } else { endpoints.len() };
+    let (schedule, mut left_out) = schedule(system, args, cues, duration)?;
+    left_out.retain(|kind| schedule.steps.iter().all(|step| step.fault != *kind));
+    let plan = Plan {
+        nodes,
+        duration,
+        seed: args.seed,
+        rate: args.rate.or(demo.map(|demo| demo.rate)).unwrap_or(defaults.rate),
+        clients: args.clients.or(demo.map(|demo| demo.clients)).unwrap_or(defaults.clients),
+        reads: reads(system, args.reads.as_deref().or(demo.map(|demo| demo.reads)))?,
+        object: object(system, args.object.as_deref())?,
+        sessions,
+        timeout: args.timeout.unwrap_or(Duration::from_millis(defaults.timeout_ms)),
+        schedule,
+        bug: bug.map(|bug| bug.name).or(demo.and_then(|demo| demo.bug)),
+        endpoints,
+        commands: [args.fault_command.clone(), args.heal_command.clone()],
+        base_port: args.base_port,
+        keep_data: args.keep_data,
+    };
+    check_supported(system, &plan)?;
+    // Checks the addresses now, so that nobody types a password in vain.
+    system.check(&plan)?;
+    Ok((plan, left_out))
+}
+
+/// Returns the addresses. Fails if a comma in a password seems to have split one, because the parts of that password
+/// would not be masked.
+fn endpoints(args: &RecordArgs) -> Result<Vec<String>, Failure> {
+    let mut after_url = args.endpoints.iter().skip_while(|address| !address.contains("://"));
+    if after_url.any(|address| address.contains('@') && !address.contains("://")) {
+        return Err(usage("a password in --endpoints seems to contain a comma; write it as %2C"));
+    }
+    Ok(args.endpoints.clone())
+}
+
+fn usage(what: impl Into<String>) -> Failure {
+    Failure::new(error::Kind::Usage, what)
+}
+
+/// Finds the element of `all` with this name. `of` returns the name of an element, and `what` is the noun for
+/// such elements in the error.
+fn find_named<T: Copy>(
+    what: &str,
+    name: &str,
+    all: &[T],
+    of: impl Fn(T) -> &'static str,
+) -> Result<T, Failure> {
+    let names: Vec<&str> = all.iter().map(|one| of(*one)).collect();
+    let found = all.iter().copied().find(|one| of(*one) == name);
+    found.ok_or_else(|| unknown(what, name, &names))
+}
+
+pub(super) fn demonstration(
+    system: &dyn System,
+    name: &str,
+) -> Result<&'static Demonstration, Failure> {
+    let all: Vec<&'static Demonstration> = all_demonstrations(system).collect();
+    find_named(&format!("demonstration of {}", system.name()), name, &all, |demo| demo.name)
+}
+
+fn bug(system: &dyn System, name: &str) -> Result<&'static recorder::Bug, Failure> {
+    let all: Vec<&'static recorder::Bug> = system.bugs().iter().collect();
+    if all.is_empty() {
+        return Err(usage(format!("{} has no seeded bugs", system.name())));
+    }
+    find_named(&format!("bug of {}", system.name()), name, &all, |bug| bug.name)
+}
+
+fn reads(system: &dyn System, name: Option<&str>) -> Result<&'static ReadMode, Failure> {
+    let all: Vec<&'static ReadMode> = system.reads().iter().collect();
+    match name {
+        None => Ok(all[0]),
+        Some(name) => {
+            find_named(&format!("way to read {}", system.name()), name, &all, |mode| mode.name)
+        }
+    }
+}
+
+fn object(system: &dyn System, name: Option<&str>) -> Result<Object, Failure> {
+    let Some(name) = name else { return Ok(system.objects()[0]) };
+    find_named(&format!("object of {}", system.name()), name, &object_names(system), |name| name)?;
+    // Transactions use their keys as often as operations on the first object do.
+    Ok(system
+        .objects()
+        .iter()
+        .copied()
+        .find(|object| object.name() == name)
+        .unwrap_or(system.objects()[0]))
+}
+
+/// Returns the schedule of faults, and the kinds of faults from which it was made. The faults come from the
+/// first of these sources that is given: a file, `--faults`, the demonstration or bug, the defaults of the
+/// system.
+fn schedule(
+    system: &dyn System,
+    args: &RecordArgs,
+    cues: Option<&'static [RepeatedFault]>,
+    duration: Duration,
+) -> Result<(Schedule, Vec<Kind>), Failure> {
+    if let Some(path) = &args.schedule {
+        return Ok((Schedule::read(path)?, Vec::new()));
+    }
+    let target = args.target.as_deref().map(str::parse::<Target>).transpose();
+    let target = target.map_err(usage)?;
+    if let (Some(cues), true) = (cues, args.faults.is_empty()) {
+        let kinds = cues.iter().map(|cue| cue.fault).collect();
+        return Ok((Schedule::repeat(cues, FIRST_FAULT_MS, duration), kinds));
+    }
+    let kinds = fault_kinds(system, args)?;
+    let pace = system.defaults().pace;
+    Ok((Schedule::generate(&kinds, target, pace, duration, args.seed), kinds))
+}
+
+fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Kind>, Failure> {
+    if args.faults.is_empty() {
+        let is_ours = args.endpoints.is_empty() && !system.faults().is_empty();
+        let commanded = if args.fault_command.is_some() { vec![Kind::Command] } else { Vec::new() };
+        return Ok(if is_ours { system.defaults().faults.to_vec() } else { commanded });
+    }
+    let mut kinds = Vec::new();
+    for name in args.faults.iter().filter(|name| *name != "none") {
+        if name == ONE_WAY {
+            kinds.extend([Kind::Mute, Kind::Deaf]);
+            continue;
+        }
+        let found = Kind::ALL.into_iter().find(|kind| kind.name() == name);
+        let names: Vec<&str> = Kind::ALL.iter().map(|kind| kind.name()).chain([ONE_WAY]).collect();
+        kinds.push(found.ok_or_else(|| unknown("fault", name, &names))?);
+    }
+    Ok(kinds)
+}
+
+/// Fails if the plan has a fault or a target that the system does not support.
+fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
+    for step in &plan.schedule.steps {
+        if step.fault == Kind::Command && plan.commands[0].is_none() {
+            return Err(usage("a fault of the kind `command` needs a --fault-command"));
+        }
+        if (!plan.endpoints.is_empty() || system.faults().is_empty()) && step.fault != Kind::Command
+        {
+            let what = "a cluster that already runs can only have the faults of the kind `command`, \
+                        which --fault-command causes";
+            let own = "for a system of your own, --node-command lets the recorder start the nodes";
+            return Err(if plan.endpoints.is_empty() {
+                usage(what).hint(own)
+            } else {
+                usage(what)
+            });
+        }
+        let is_offered = step.fault == Kind::Command && !system.is_embedded()
+            || system.faults().contains(&step.fault);
+        if !is_offered {
+            let known: Vec<&str> = system.faults().iter().map(|kind| kind.name()).collect();
+            return Err(usage(format!(
+                "{} does not support the fault `{}`, but only {}",
+                system.name(),
+                step.fault.name(),
+                known.join(", ")
+            )));
+        }
+        if step.target == Target::Voter && !system.is_embedded() {
+            return Err(usage("the target `voter` is only for clusters that run in this process"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,119 @@
+//! Finds the verdict on a recording, and nothing more.
+
+use std::time::{Duration, Instant};
+
+use checker::linearize::Reason;
+use models::judge::{Answer, Decision, FirstValues, Judge, Misuse, Refusal, decide_as, fitting};
+use traces::History;
+
+use super::initial_values;
+use super::other_conventions::Retrial;
+use super::plan::Plan;
+use crate::progress;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Failure, Kind};
+
+/// A recording with its verdict.
+pub(super) struct Judged {
+    /// The recording. After the recorded operations come writes that stand for assumed initial values of keys.
+    pub history: History,
+    /// Number of recorded operations.
+    pub recorded: usize,
+    pub object: &'static dyn Judge,
+    pub decision: Decision,
+    /// Number of keys for which `--any-initial` has assumed another initial value than the usual one.
+    pub first_values: usize,
+    /// Time of this step.
+    pub took: Duration,
+}
+
+pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Judged, Failure> {
+    let began = Instant::now();
+    let recorded = history.operations.len();
+    let name = history.files.first().map(|span| span.name.clone()).unwrap_or_default();
+    let mut values = plan.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
+    let (object, decision) = progress::judging(&name, &plan.attention, || {
+        let (object, decision) = by_object(plan, &mut history, plan.time_limit)?;
+        let Some(values) = &mut values else { return Ok((object, decision)) };
+        let retrial = Retrial { plan, object, began, time: plan.time_limit };
+        with_other_initial_values(&retrial, &mut history, values, decision)
+            .map(|decision| (object, decision))
+    })?;
+    let first_values = values.map_or(0, |values| values.count());
+    Ok(Judged { history, recorded, object, decision, first_values, took: began.elapsed() })
+}
+
+/// Assumes other initial values for keys whose operations cannot be explained, and judges again after each
+/// change. Stops when the recording is explained, when no initial value explains a key, or when the time is
+/// over.
+fn with_other_initial_values(
+    retrial: &Retrial<'_>,
+    history: &mut History,
+    values: &mut FirstValues,
+    mut decision: Decision,
+) -> Result<Decision, Failure> {
+    while let Answer::NotLinearizable(_) = decision.judgement.answer {
+        match initial_values::change(retrial, history, values, &decision) {
+            Some(true) => decision = by_object(retrial.plan, history, retrial.left())?.1,
+            Some(false) => break,
+            None => {
+                let answer = Answer::Unknown(retrial.interruption().unwrap_or(Reason::Time));
+                return Ok(models::judge::Judgement { answer, ..decision.judgement }.into());
+            }
+        }
+    }
+    Ok(decision)
+}
+
+/// Judges the recording within `time`, by the object that the options or the recording name, or else by the first
+/// one that has all functions of the recording.
+fn by_object(
+    plan: &Plan<'_>,
+    history: &mut History,
+    time: Option<Duration>,
+) -> Result<(&'static dyn Judge, Decision), Failure> {
+    let (context, objects) = (plan.context, plan.context.objects);
+    let limits = plan.limits(history.operations.len(), time);
+    // Judges that cannot stop at the verdict use the time for the explanation here.
+    let options = plan.options(&limits, plan.explain_time(Duration::ZERO) / 2);
+    decide_as(objects, plan.object.as_deref(), history, &options).map_err(|refusal| match refusal {
+        Refusal::Unknown(name) => {
+            Failure::new(Kind::UnknownName, format!("there is no object `{name}`"))
+                .hint(known_objects(objects))
+        }
+        Refusal::Unfit => {
+            Failure::new(Kind::UnknownName, "no object has all functions of this recording")
+                .hint(known_objects(objects))
+        }
+        Refusal::Misused(object, misuse) => misuse_failure(context, history, object, &misuse),
+    })
+}
+
+/// Returns a hint that lists the objects.
+fn known_objects(objects: &[&dyn Judge]) -> String {
+    let names: Vec<_> =
+        objects.iter().map(|object| object.name()).chain([models::isolation::OBJECT]).collect();
+    format!("the objects are {}", names.join(", "))
+}
+
+/// Returns the error for a recording with an operation that `object` does not allow. The hint names the
+/// objects that would allow all operations.
+fn misuse_failure(context: &Context, history: &History, object: &str, misuse: &Misuse) -> Failure {
+    let place = misuse.operation.and_then(|place| {
+        let line = history.operations.get(place)?.line;
+        Some(format!("{}:{line}: ", history.file_of(place)?))
+    });
+    let message = format!("{}{}", place.unwrap_or_default(), misuse.problem);
+    let failure = Failure::new(Kind::File, message);
+    let others: Vec<_> =
+        fitting(context.objects, history).iter().map(|object| object.name()).collect();
+    if others.is_empty() || others.contains(&object) {
+        failure
+    } else {
+        let others = others.join(", ");
+        failure.hint(format!(
+            "the recording was judged as a {object}; these objects allow all its operations: \
+             {others}"
+        ))
+    }
+}

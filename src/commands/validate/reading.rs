@@ -1,0 +1,105 @@
+//! Reads one recording, within the memory limit.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+use checker::linearize::Reason;
+use traces::directory::RecordingFiles;
+use traces::{History, Problem, WarningKind};
+
+use super::plan::Plan;
+use crate::runtime::error::{Failure, Kind};
+use crate::runtime::memory;
+use crate::{output, progress};
+
+/// Result of reading a recording.
+pub(super) enum Read {
+    /// The files contain a history.
+    Recorded(Box<History>),
+    /// The files seem to be something else than a recording. In a directory, such files are skipped.
+    NotARecording(Failure),
+    /// Reading was interrupted by Ctrl-C, or reached the memory limit.
+    Stopped(Reason),
+}
+
+fn unreadable(error: traces::Error) -> Failure {
+    Failure::new(Kind::File, error.to_string())
+}
+
+/// Number of bytes that are read between two checks of the memory limit.
+const LOOK_EVERY: u64 = 4 << 20;
+
+/// Reads one recording. Stops early on Ctrl-C or at the memory limit.
+pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Failure> {
+    let (most, attention) = (plan.memory_limit, &plan.attention);
+    let sources = files.open().map_err(unreadable)?;
+    let (read, is_too_large) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
+    let watched = sources.into_iter().map(|source| {
+        let (read, attention) = (Arc::clone(&read), Arc::clone(attention));
+        let is_too_large = Arc::clone(&is_too_large);
+        source.watched(move |bytes| {
+            let before = read.fetch_add(bytes as u64, Ordering::Relaxed);
+            let is_due = before / LOOK_EVERY != (before + bytes as u64) / LOOK_EVERY;
+            if is_due && most.is_some_and(|most| memory::resident() > most) {
+                is_too_large.store(true, Ordering::Relaxed);
+            }
+            !attention.interrupt.load(Ordering::Relaxed) && !is_too_large.load(Ordering::Relaxed)
+        })
+    });
+    let history =
+        progress::reading(&read, || traces::read_with(watched, &plan.reading, &plan.dialect));
+    if attention.interrupt.load(Ordering::Relaxed) && history.is_err() {
+        return Ok(Read::Stopped(Reason::Interrupt));
+    }
+    if is_too_large.load(Ordering::Relaxed) {
+        return Ok(Read::Stopped(Reason::Memory));
+    }
+    match history {
+        Err(error) if matches!(error.problem, Problem::UnknownFormat { .. }) => {
+            let is_named_as_recording = is_named_as_recording(&error.file);
+            let failure = unreadable(error).hint("name the format with --input-format");
+            if is_named_as_recording { Err(failure) } else { Ok(Read::NotARecording(failure)) }
+        }
+        Err(error) => Err(unreadable(error)),
+        Ok(mut history) => match empty(&history) {
+            Some(failure) if history.files.iter().any(|span| is_named_as_recording(&span.name)) => {
+                Err(failure)
+            }
+            Some(failure) => Ok(Read::NotARecording(failure)),
+            None => {
+                history.annotations.notices.extend(files.password_notice());
+                Ok(Read::Recorded(Box::new(history)))
+            }
+        },
+    }
+}
+
+/// Whether the name of a file shows that it is a recording. Files with other names, such as logs, can contain
+/// anything.
+fn is_named_as_recording(name: &str) -> bool {
+    let name = name.strip_suffix(".gz").unwrap_or(name);
+    [".jsonl", ".ndjson", ".edn"].iter().any(|ending| name.ends_with(ending))
+}
+
+/// Returns an error if a history has no operations. An empty history is linearizable, but this verdict would
+/// mislead the user.
+fn empty(history: &History) -> Option<Failure> {
+    if !history.operations.is_empty() {
+        return None;
+    }
+    let names: Vec<_> = history.files.iter().map(|span| span.name.as_str()).collect();
+    let message = format!("{}: the recording has no operations", names.join(", "));
+    let others = history.warnings.iter().find(|warning| warning.kind == WarningKind::OtherLine);
+    let hint = others.map_or_else(
+        || format!("the file was read as {}; is this the right format?", history.format.name()),
+        |others| {
+            let lines = output::formatting::counted(others.count, "line");
+            let format = history.format.name();
+            format!(
+                "the file was read as {format}, and has {lines} about something else than \
+                 operations"
+            )
+        },
+    );
+    Some(Failure::new(Kind::File, message).hint(hint))
+}

@@ -1,0 +1,123 @@
+//! Judges a recording of transactions against the isolation levels, and tries other conventions after a violation.
+
+use std::time::Duration;
+
+use checker::linearize::Level as Consistency;
+use models::isolation::{self, Isolation, Level, OBJECT, Options, Report, Timing, Verdict};
+use traces::{History, NilRead, StepKind};
+
+use super::plan::Plan;
+use crate::progress;
+use crate::runtime::error::{Failure, Kind};
+
+/// A recording of transactions with its verdicts.
+pub(super) struct Isolated {
+    pub history: History,
+    pub options: Options,
+    pub report: Report,
+    /// Options with which the level would be kept.
+    pub depends_on: Vec<&'static str>,
+}
+
+/// Whether a recording is judged as transactions: because it has some, or because the user asks for it.
+pub(super) fn are_wanted(plan: &Plan<'_>, history: &History) -> Result<bool, Failure> {
+    let object = plan.object.as_deref().or(history.header.object.as_deref());
+    let is_needed =
+        history.has_transactions() || plan.isolation.is_some() || !plan.assumptions.is_empty();
+    // A program may have defined an object of its own with this name.
+    let is_taken = plan.context.objects.iter().any(|own| own.name() == OBJECT);
+    match &plan.object {
+        Some(other) if is_needed && other != OBJECT => {
+            let message =
+                format!("transactions and isolation levels cannot be judged as a `{other}`");
+            Err(Failure::new(Kind::Usage, message).hint("leave --object out"))
+        }
+        _ => Ok(is_needed || object == Some(OBJECT) && !is_taken),
+    }
+}
+
+/// Judges a recording within `time`. Single operations become transactions of one step.
+pub(super) fn judge(
+    plan: &Plan<'_>,
+    history: History,
+    time: Option<Duration>,
+) -> Result<Isolated, Failure> {
+    let converted =
+        if history.has_transactions() { Ok(history) } else { history.into_transactions() };
+    let mut history = converted.map_err(|error| Failure::new(Kind::File, error.to_string()))?;
+    let mut options = Options::default();
+    (options.level, options.any_initial) = (level(plan)?, plan.any_initial);
+    (options.assumptions, options.time_for_others) = (plan.assumptions.clone(), plan.explain_time);
+    (options.limits.time, options.limits.memory) = (time, plan.memory_limit);
+    let interrupt = &plan.attention.interrupt;
+    let report = progress::judging_transactions(|| isolation::judge(&history, &options, interrupt));
+    let depends_on = match report.verdict(options.level) {
+        Verdict::Broken if report.lists == 0 => {
+            other_conventions(plan, &mut history, &options, report.elapsed)
+        }
+        _ => Vec::new(),
+    };
+    Ok(Isolated { history, options, report, depends_on })
+}
+
+/// Returns the isolation level that the user has asked for, or the one that corresponds to their consistency level.
+fn level(plan: &Plan<'_>) -> Result<Level, Failure> {
+    match (plan.isolation, plan.level) {
+        (Some(level), _) => Ok(level),
+        (None, Consistency::Linearizable) => Ok(Level::STRICT_SERIALIZABLE),
+        (None, Consistency::Sequential) => {
+            Ok(Level { timing: Timing::Sessions, isolation: Isolation::Serializable })
+        }
+        (None, other) => {
+            let message = format!(
+                "{} is a level for single operations, and not for transactions",
+                other.name()
+            );
+            Err(Failure::new(Kind::Usage, message)
+                .hint("choose a level with sessions, such as strong-session-serializable"))
+        }
+    }
+}
+
+/// Returns the options with which registers would keep the level that they break. Tests of Jepsen that are not made for
+/// Elle often have another initial value than nil, and may mean by nil that a read has no result.
+fn other_conventions(
+    plan: &Plan<'_>,
+    history: &mut History,
+    options: &Options,
+    took: Duration,
+) -> Vec<&'static str> {
+    let mut options = options.clone();
+    (options.limits.time, options.time_for_others) =
+        (Some(plan.explain_time(Duration::ZERO)), Some(Duration::ZERO));
+    // A second verdict takes as long as the first one.
+    if options.limits.time.is_some_and(|time| time < took) {
+        return Vec::new();
+    }
+    let keeps = |history: &History, options: &Options| {
+        isolation::judge(history, options, &plan.attention.interrupt).verdict(options.level)
+            == Verdict::Kept
+    };
+    let mut found = Vec::new();
+    if plan.reading.nil_read.is_none()
+        && history.header.schema.is_none()
+        && has_repeated_writes(history)
+    {
+        let usual = std::mem::replace(&mut history.conventions.nil_read, NilRead::Wildcard);
+        found.extend(keeps(history, &options).then_some("--nil-read wildcard"));
+        history.conventions.nil_read = usual;
+    }
+    if history.is_initial_assumed && !std::mem::replace(&mut options.any_initial, true) {
+        found.extend(keeps(history, &options).then_some("--any-initial"));
+    }
+    found
+}
+
+/// Whether some value is written twice to one key, which Elle's workloads never do.
+fn has_repeated_writes(history: &History) -> bool {
+    let steps = history.operations.iter().flat_map(|one| history.steps(one).unwrap_or_default());
+    let mut written = std::collections::HashSet::new();
+    steps
+        .filter(|step| step.kind == StepKind::Write)
+        .any(|step| !written.insert((step.key, step.value())))
+}

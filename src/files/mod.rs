@@ -1,0 +1,319 @@
+//! Writes result files, completely or not at all. Reads saved counterexamples, with errors that say what is
+//! wrong in a file.
+
+pub(crate) mod file_kinds;
+pub(crate) mod html_report;
+pub(crate) mod junit;
+
+use std::fs::{self, File};
+use std::io::{Read, Write};
+use std::path::{Path, PathBuf};
+
+use driver::SavedFailure;
+use models::registry::{SCHEMA, SavedCounterexample};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use serde_json::{Value, from_str};
+
+use crate::runtime::error::{Failure, Kind};
+
+/// Largest size of a counterexample in bytes. Larger files are refused without parsing them.
+const MOST_BYTES: u64 = 64 << 20;
+
+/// Kind of a result file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ResultFile {
+    Counterexample,
+    Page,
+    Junit,
+    Witness,
+    /// Recording that `generate` made. If it is lost, `generate` can make it again.
+    GeneratedRecording,
+    /// Steps after which servers differ from a model.
+    Difference,
+    /// Rules that `drive` suggests.
+    Rules,
+    /// Test that `drive` exports.
+    Test,
+    /// Questions to an adapter, and its answers.
+    Transcript,
+}
+
+impl ResultFile {
+    /// Returns a text that every file of this kind contains near its beginning.
+    fn mark(self) -> &'static str {
+        match self {
+            ResultFile::Counterexample => "\"protocol\"",
+            ResultFile::Page => "<title>Quorate",
+            ResultFile::Junit => "<testsuites name=\"quorate\"",
+            ResultFile::Witness => "\"orders\"",
+            // Recordings of real clusters have times in nanoseconds instead.
+            ResultFile::GeneratedRecording => "\"clock\":\"order\"",
+            ResultFile::Difference => "\"driven\"",
+            ResultFile::Rules => driver::SUGGESTED,
+            ResultFile::Test => driver::EXPORTED,
+            ResultFile::Transcript => "→ {\"do\":\"begin\"",
+        }
+    }
+}
+
+/// Number of bytes at the beginning of a file in which [`has_mark`] searches.
+const HEAD_BYTES: u64 = 4096;
+
+/// Checks that the files of several options can be written, and that no two options name the same file. This
+/// happens before a long search, whose result would otherwise be lost.
+pub(crate) fn check_all_writable(files: &[(&Option<PathBuf>, ResultFile)]) -> Result<(), Failure> {
+    let named = files.iter().filter_map(|(path, kind)| Some((path.as_ref()?, *kind)));
+    let named: Vec<_> = named.collect();
+    for (index, (path, kind)) in named.iter().enumerate() {
+        if named[..index].iter().any(|(other, _)| other == path) && !is_special(path) {
+            let message = format!("{}: two options name this file", path.display());
+            return Err(
+                Failure::new(Kind::Usage, message).hint("name a different file for each option")
+            );
+        }
+        check_writable(path, *kind)?;
+    }
+    Ok(())
+}
+
+/// Checks that a file can be written to `path`. An existing file is replaced only if it is of the same kind.
+/// For any other file, such as a recording, the command is probably wrong, and the file would be lost.
+pub(crate) fn check_writable(path: &Path, kind: ResultFile) -> Result<(), Failure> {
+    if is_special(path) {
+        return Ok(());
+    }
+    if path.is_file() && !has_mark(path, kind)? {
+        let message = format!(
+            "{}: the file exists, is of another kind than the new one, and would be overwritten",
+            path.display()
+        );
+        return Err(
+            Failure::new(Kind::Usage, message).hint("name another file, or delete this one")
+        );
+    }
+    if path.is_dir() {
+        return Err(unwritable(path, "it is a directory"));
+    }
+    if path == Path::new("-") {
+        return Err(unwritable(path, "standard output is already used for the report"));
+    }
+    if fs::metadata(path).is_ok_and(|meta| meta.permissions().readonly()) {
+        return Err(unwritable(path, "it is read-only"));
+    }
+    temporary_file(path).map(drop)
+}
+
+/// Whether a file contains the text by which files of this kind are recognised. Also returns true for an
+/// empty file, which can be overwritten without a loss.
+fn has_mark(path: &Path, kind: ResultFile) -> Result<bool, Failure> {
+    let mut head = Vec::new();
+    File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head)).map_err(
+        |error| unwritable(path, format!("it exists, and cannot be read to see its kind: {error}")),
+    )?;
+    Ok(head.is_empty() || String::from_utf8_lossy(&head).contains(kind.mark()))
+}
+
+/// Whether `path` is a device or a pipe. Output is then written directly to it, and does not replace it.
+fn is_special(path: &Path) -> bool {
+    path.exists() && !path.is_file() && !path.is_dir()
+}
+
+/// Writes a value as JSON. An existing file is replaced in one step, so that nobody ever reads an incomplete
+/// file.
+pub(crate) fn write_json(path: &Path, saved: &impl serde::Serialize) -> Result<(), Failure> {
+    let text = serde_json::to_vec_pretty(saved).map_err(|error| unwritable(path, error))?;
+    replace_file(path, |file| file.write_all(&text).and_then(|()| file.write_all(b"\n")))
+}
+
+/// Writes a text. An existing file is replaced in one step, as in [`write_json`].
+pub(crate) fn write_text(path: &Path, text: &str) -> Result<(), Failure> {
+    replace_file(path, |file| file.write_all(text.as_bytes()))
+}
+
+/// Writes a temporary file with `write`, and then renames it to `path`, so that nobody ever reads an
+/// incomplete file. A device or a pipe is written directly.
+pub(crate) fn replace_file(
+    path: &Path,
+    write: impl FnOnce(&mut File) -> std::io::Result<()>,
+) -> Result<(), Failure> {
+    if is_special(path) {
+        let written = File::options().write(true).open(path).and_then(|mut file| write(&mut file));
+        return written.map_err(|error| unwritable(path, error));
+    }
+    // If the path is a symbolic link, its target is replaced, and not the link.
+    let path = &fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    let mut file = temporary_file(path)?;
+    if let Ok(before) = fs::metadata(path) {
+        // The new file keeps the permissions of the old one.
+        drop(file.as_file().set_permissions(before.permissions()));
+    }
+    let written = write(file.as_file_mut());
+    written.and_then(|()| file.as_file().sync_all()).map_err(|error| unwritable(path, error))?;
+    file.persist(path).map_err(|error| unwritable(path, error.error))?;
+    Ok(())
+}
+
+/// Creates a temporary file in the directory of `path`, with the permissions of an ordinary new file, because
+/// the temporary file later replaces `path`.
+fn temporary_file(path: &Path) -> Result<tempfile::NamedTempFile, Failure> {
+    let directory = match path.parent() {
+        Some(parent) if !parent.as_os_str().is_empty() => parent,
+        _ => Path::new("."),
+    };
+    let mut builder = tempfile::Builder::new();
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::PermissionsExt;
+        builder.permissions(fs::Permissions::from_mode(0o666));
+    }
+    builder.prefix(".quorate-").tempfile_in(directory).map_err(|error| {
+        // Removes the path of the temporary file from the error, because it would only confuse the user.
+        let reason = error.to_string();
+        unwritable(path, reason.split(" at path ").next().unwrap_or_default())
+    })
+}
+
+pub(crate) fn unwritable(path: &Path, reason: impl std::fmt::Display) -> Failure {
+    Failure::new(Kind::File, format!("{}: cannot be written: {reason}", path.display()))
+        .hint("name another file, in a directory that exists")
+}
+
+/// A saved path.
+pub(crate) enum Saved {
+    /// A path of a model, from `check`.
+    Counterexample(SavedCounterexample),
+    /// Steps after which servers differ from a model, from `drive`.
+    Difference(SavedFailure),
+}
+
+/// Reads a file that `check` or `drive` has saved, or a complete report of one of them in JSON.
+pub(crate) fn read_saved(path: &Path) -> Result<Saved, Failure> {
+    let saved = read_text(path).and_then(|text| parse(without_byte_order_mark(&text)));
+    saved.map_err(|failure| failure.in_file(path))
+}
+
+/// Removes the mark with which editors on Windows begin a file.
+pub(crate) fn without_byte_order_mark(text: &str) -> &str {
+    text.strip_prefix('\u{feff}').unwrap_or(text)
+}
+
+/// Reads a counterexample from a file of `check --save`, or from a complete report of `check --format json`.
+#[cfg(feature = "explore")]
+pub(crate) fn read_counterexample(path: &Path) -> Result<SavedCounterexample, Failure> {
+    match read_saved(path)? {
+        Saved::Counterexample(saved) => Ok(saved),
+        Saved::Difference(_) => {
+            Err(Failure::new(Kind::File, "was saved by `drive`, and is no counterexample")
+                .in_file(path)
+                .hint("`replay FILE -- COMMAND` runs its steps against an adapter"))
+        }
+    }
+}
+
+pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
+    let unreadable = |error: std::io::Error| {
+        Failure::new(Kind::File, format!("cannot be read: {error}"))
+            .hint("expected a file that `check --save` wrote")
+    };
+    let metadata = fs::metadata(path).map_err(unreadable)?;
+    // Only regular files are read, because reading from a pipe could block forever.
+    if !metadata.is_file() && !metadata.is_dir() {
+        return Err(Failure::new(Kind::File, "is not a regular file")
+            .hint("expected a file that `check --save` wrote"));
+    }
+    let file = File::open(path).map_err(unreadable)?;
+    let mut bytes = Vec::new();
+    file.take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(unreadable)?;
+    if bytes.len() as u64 > MOST_BYTES {
+        let message = format!("is larger than {} MiB", MOST_BYTES >> 20);
+        return Err(Failure::new(Kind::File, message)
+            .hint("no counterexample is that large; expected a file that `check --save` wrote"));
+    }
+    String::from_utf8(bytes).map_err(|error| {
+        let place = error.utf8_error().valid_up_to();
+        Failure::new(Kind::File, format!("is not text: byte {place} is not UTF-8"))
+    })
+}
+
+/// The fields of a file that show its schema, and whether it is a counterexample or a report. The other
+/// fields are parsed later.
+#[derive(Deserialize)]
+struct Outline<'a> {
+    schema: Option<Value>,
+    #[serde(borrow, default, deserialize_with = "present")]
+    counterexample: Option<&'a RawValue>,
+    verdict: Option<String>,
+    driven: Option<bool>,
+    #[serde(borrow, default, deserialize_with = "present")]
+    failure: Option<&'a RawValue>,
+}
+
+/// Reads a field that is present, even if its value is `null`. By default, serde treats `null` like an absent
+/// field.
+fn present<'de, D>(deserializer: D) -> Result<Option<&'de RawValue>, D::Error>
+where
+    D: serde::Deserializer<'de>,
+{
+    <&RawValue>::deserialize(deserializer).map(Some)
+}
+
+fn parse(text: &str) -> Result<Saved, Failure> {
+    if text.trim_start().starts_with('[') {
+        return Err(Failure::new(Kind::File, "is not a counterexample: it is a list")
+            .hint("expected a file that `check --save` wrote"));
+    }
+    let outline: Outline<'_> = from_str(text).map_err(|error| invalid_json(&error))?;
+    match outline.schema {
+        Some(version) if version == SCHEMA => {}
+        Some(version) => {
+            let message = format!("has schema {version}, but this program reads schema {SCHEMA}");
+            return Err(Failure::new(Kind::File, message)
+                .hint("replay it with the version that wrote it, or check again with this one"));
+        }
+        None => {
+            return Err(Failure::new(Kind::File, "is not a counterexample: it has no `schema`")
+                .hint("expected a file that `check --save` wrote"));
+        }
+    }
+    // Parses the whole text again, and not only the part with the path, so that errors have the line and column of the
+    // file.
+    let saved = match (outline.counterexample, outline.failure) {
+        (Some(inner), _) | (_, Some(inner)) if inner.get() == "null" => {
+            let verdict = outline.verdict.unwrap_or_else(|| "unknown".to_owned());
+            let message =
+                format!("is a report without a counterexample; its verdict is `{verdict}`");
+            return Err(Failure::new(Kind::File, message));
+        }
+        (Some(_), _) => {
+            from_str(text).map(|report: Report| Saved::Counterexample(report.counterexample))
+        }
+        (_, Some(_)) => from_str(text).map(|report: DriveReport| Saved::Difference(report.failure)),
+        _ if outline.driven.is_some() => from_str(text).map(Saved::Difference),
+        _ => from_str(text).map(Saved::Counterexample),
+    };
+    saved.map_err(|error| invalid_json(&error))
+}
+
+/// A report of `check`, of which only the counterexample is read.
+#[derive(Deserialize)]
+struct Report {
+    counterexample: SavedCounterexample,
+}
+
+/// A report of `drive`, of which only the steps to the difference are read.
+#[derive(Deserialize)]
+struct DriveReport {
+    failure: SavedFailure,
+}
+
+fn invalid_json(error: &serde_json::Error) -> Failure {
+    use serde_json::error::Category;
+    let what = match error.classify() {
+        Category::Eof => "ends too early",
+        Category::Syntax => "is not JSON",
+        Category::Data | Category::Io => "is not a counterexample",
+    };
+    Failure::new(Kind::File, format!("{what}: {error}"))
+        .hint("expected a file that `check --save` wrote, unchanged")
+}

@@ -1,0 +1,486 @@
+//! The report of a check as text: the verdict first, then what it covers, then time and memory.
+
+pub(crate) mod result_data;
+pub(crate) mod scale;
+pub(crate) mod scope_all;
+
+use checker::search::{Cut, PropertyReport, PropertyVerdict};
+use checker::system::{Ignored, Kind, NetworkKind};
+use checker::{Engine, Verdict};
+use models::registry::{BoundSetting, Bug, EventView, Instance, Replayed, StateView};
+
+use self::result_data::CheckRun;
+use self::scale as check_scale;
+use super::counterexample::{self, ShownPath};
+use super::formatting::{
+    BAD, DIM, GOOD, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability,
+    seconds, shell_word, thousands, width,
+};
+use super::next_steps;
+use crate::runtime::memory;
+
+type Report = PropertyReport<StateView, EventView>;
+
+pub(crate) fn report(run: &CheckRun<'_>) -> String {
+    let mut text = first_line(run);
+    text += "\n";
+    text += &scope(run);
+    text += "\n";
+    text += &properties(run);
+    text += "\n";
+    if run.args.coverage {
+        text += &coverage(run);
+        text += "\n";
+    }
+    text += &cost(run);
+    text += "\n";
+    for sentence in meaning(run) {
+        text += &paragraph("  ", &sentence, width());
+    }
+    if let Some((name, path)) = run.shown {
+        let properties = run.instance.properties();
+        if let Some(property) = properties.into_iter().find(|property| property.name == name) {
+            let prefix_steps = run.checked.prefix_steps;
+            text += "\n";
+            let shown = ShownPath::new(run.instance, property, prefix_steps, path);
+            text += &counterexample::show(&shown, width());
+        }
+    }
+    text + &next_commands(run)
+}
+
+/// Tells the user how to go on with the shown steps or, if there are none, how to see an example.
+pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
+    let Some(path) = &run.replay else { return String::new() };
+    if run.shown.is_some() {
+        return path.advice(run.args.report.is_some());
+    }
+    let mut properties = run.checked.report.properties.iter();
+    let reached = properties.find(|property| property.verdict == PropertyVerdict::Reached);
+    let reached =
+        reached.filter(|_| run.args.example.is_none() && run.args.liveness.network.is_none());
+    reached.map_or_else(String::new, |property| {
+        let command = format!("{} --example {}", path.check, shell_word(property.name));
+        next_steps::commands("To see how a property is reached", &[command])
+    })
+}
+
+pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> String {
+    let (property, prefix_steps) = (replayed.property, replayed.prefix_steps);
+    let steps = counted((replayed.path.len() - prefix_steps) as u64, "step");
+    let what = match property.kind {
+        Kind::Always => "is violated",
+        Kind::Sometimes => "is reached",
+    };
+    let subject = subject(instance);
+    let name = property.name;
+    let mut text = format!("{BAD}{subject}: confirmed, `{name}` {what} after {steps}{BAD:#}\n\n");
+    text += &paragraph("  bounds  ", &bounds(&instance.bounds()), width());
+    text += "\n";
+    let shown = ShownPath::new(instance, property, prefix_steps, &replayed.path);
+    text + &counterexample::show(&shown, width())
+}
+
+/// Names what was checked: the protocol, the bug and the scope.
+pub(super) fn subject(instance: &dyn Instance) -> String {
+    let bug = instance.bug().map(|bug| format!(" with the bug `{}`", bug.name));
+    format!("{}{}, scope {}", instance.protocol(), bug.unwrap_or_default(), instance.scope())
+}
+
+/// Lists the bounds with their values, except for those with the value 0.
+pub(super) fn bounds(bounds: &[(&str, BoundSetting)]) -> String {
+    let named = bounds.iter().filter(|(_, value)| value.number > 0);
+    let named = named.map(|(name, value)| format!("{name}{UNBROKEN}{value}"));
+    named.collect::<Vec<_>>().join(", ")
+}
+
+/// Returns the first line of the report, with the verdict.
+fn first_line(run: &CheckRun<'_>) -> String {
+    let states = thousands(run.checked.report.distinct);
+    let (style, verdict) = match (run.judgement.verdict, &*run.judgement.not_reached) {
+        (Verdict::Holds, []) => (GOOD, format!("every property holds in all {}", reachable(run))),
+        (Verdict::Holds, not_reached) => {
+            let states = reachable(run);
+            let but = match not_reached {
+                [one] => format!("`{one}` was not reached"),
+                several => format!("{} `sometimes` properties were not reached", several.len()),
+            };
+            (GOOD, format!("every `always` property holds in all {states}, but {but}"))
+        }
+        (Verdict::Violated, _) => (BAD, violated(run)),
+        (Verdict::Inconclusive, _) => {
+            (OPEN, format!("inconclusive, {} after {states} states", end_reason(run)))
+        }
+    };
+    format!("{style}{}: {verdict}{style:#}\n", subject(run.instance))
+}
+
+/// Returns the number of reachable states, for a search that has explored all of them.
+fn reachable(run: &CheckRun<'_>) -> String {
+    let report = &run.checked.report;
+    format!("{} reachable states", thousands(report.distinct))
+}
+
+/// Says which property is violated, and how many other properties are violated, too.
+fn violated(run: &CheckRun<'_>) -> String {
+    let report = &run.checked.report;
+    let violated = &run.judgement.violated;
+    // The report names the property whose counterexample it shows, if there is a counterexample.
+    let shown = report.counterexample().map(|(name, _)| name);
+    let first = shown.or(violated.first().copied()).and_then(|name| report.property(name));
+    let Some(first) = first else { return "violated".to_owned() };
+    let others = violated.len().saturating_sub(1);
+    let mut text = violation(run, first);
+    match others {
+        0 => {}
+        1 => text += ", and another property is violated too",
+        others => text += &format!(", and {others} other properties are violated too"),
+    }
+    text
+}
+
+/// Says how a property is violated: an `always` property after a number of steps, and a `sometimes` property
+/// because it is true in no reachable state.
+pub(super) fn violation(run: &CheckRun<'_>, property: &Report) -> String {
+    match steps(run, property) {
+        Some(steps) => {
+            format!("`{}` is violated after {}", property.name, counted(steps as u64, "step"))
+        }
+        None => format!("`{}` is reached in none of the {}", property.name, reachable(run)),
+    }
+}
+
+/// Says why the search ended early.
+pub(super) fn end_reason(run: &CheckRun<'_>) -> String {
+    match run.checked.report.cut {
+        Some(Cut::Interrupt) => "interrupted".to_owned(),
+        Some(limit) => format!("--{limit} was reached"),
+        None => check_scale::accident(run)
+            .map_or("the search ended", check_scale::end_reason)
+            .to_owned(),
+    }
+}
+
+/// Describes the bounds, the seeded bug, the script, which is a fixed list of steps before the search, and the parts of
+/// the protocol that have had no effect.
+pub(super) fn scope(run: &CheckRun<'_>) -> String {
+    let mut text = paragraph("  bounds  ", &bounds(&run.instance.bounds()), width());
+    if let Some(bug) = run.instance.bug() {
+        text += &paragraph("  bug     ", bug.summary, width());
+    }
+    if run.checked.prefix_steps > 0 {
+        let steps = counted(run.checked.prefix_steps as u64, "step");
+        let prefix = format!(
+            "the search begins after a fixed script of {steps}; these steps are not counted"
+        );
+        text += &paragraph("  script  ", &prefix, width());
+    }
+    text + &warnings("  ignored ", run.instance)
+}
+
+/// Returns a sentence for each part of the protocol that has had no effect in the check of an instance.
+pub(super) fn ignored(instance: &dyn Instance) -> Vec<&'static str> {
+    instance.ignored().into_iter().map(Ignored::sentence).collect()
+}
+
+/// Returns a highlighted paragraph for each [ignored] part. Each paragraph begins with `label`.
+pub(super) fn warnings(label: &str, instance: &dyn Instance) -> String {
+    let warning =
+        |sentence| format!("{OPEN}{}{OPEN:#}\n", paragraph(label, sentence, width()).trim_end());
+    ignored(instance).into_iter().map(warning).collect()
+}
+
+/// Returns the number of steps to the state that violates an `always` property, or in which a `sometimes`
+/// property is true. The steps of the scope's script are not counted, because they come before the search.
+fn steps(run: &CheckRun<'_>, property: &Report) -> Option<usize> {
+    property.path.as_ref().map(|path| path.len() - run.checked.prefix_steps)
+}
+
+fn properties(run: &CheckRun<'_>) -> String {
+    let described = run.instance.properties();
+    let kind = |name: &str| {
+        described.iter().find(|property| property.name == name).map_or("", |p| p.kind.name())
+    };
+    let head = ["property", "kind", "verdict", "steps"].map(str::to_owned).to_vec();
+    let rows = run.checked.report.properties.iter().map(|property| {
+        vec![
+            property.name.to_owned(),
+            kind(property.name).to_owned(),
+            match run.is_out_of_reach(property.name) {
+                true => "not reached".to_owned(),
+                false => property.verdict.name().to_owned(),
+            },
+            steps(run, property).map_or_else(String::new, |steps| steps.to_string()),
+        ]
+    });
+    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
+    let mut lines = rows.iter().map(|row| row.trim_end());
+    let mut styled = format!("{DIM}{}{DIM:#}\n", lines.next().unwrap_or_default());
+    for (line, property) in lines.zip(&run.checked.report.properties) {
+        styled += &match property.verdict {
+            _ if run.is_out_of_reach(property.name) => format!("{OPEN}{line}{OPEN:#}\n"),
+            PropertyVerdict::Violated => format!("{BAD}{line}{BAD:#}\n"),
+            PropertyVerdict::Inconclusive => format!("{DIM}{line}{DIM:#}\n"),
+            PropertyVerdict::Holds | PropertyVerdict::Reached => format!("{line}\n"),
+        };
+    }
+    styled
+}
+
+/// Returns a table that says how often each kind of event fired.
+fn coverage(run: &CheckRun<'_>) -> String {
+    let never = if run.checked.report.complete { "never" } else { "not yet" };
+    let head = ["event", "of", "fired"].map(str::to_owned).to_vec();
+    let rows = run.checked.coverage.iter().map(|covered| {
+        let fired = if covered.fired == 0 { never.to_owned() } else { thousands(covered.fired) };
+        let subject = covered.subject().unwrap_or_default();
+        vec![covered.kind.to_owned(), subject.to_owned(), fired]
+    });
+    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
+    let mut lines = rows.iter().map(|row| row.trim_end());
+    let mut styled = format!("{DIM}{}{DIM:#}\n", lines.next().unwrap_or_default());
+    for (line, covered) in lines.zip(&run.checked.coverage) {
+        styled += &match covered.fired {
+            0 => format!("{OPEN}{line}{OPEN:#}\n"),
+            _ => format!("{line}\n"),
+        };
+    }
+    styled
+}
+
+/// Returns the numbers of the search: states, time, memory, and the probability that a fingerprint collision
+/// hid a state.
+fn cost(run: &CheckRun<'_>) -> String {
+    let report = &run.checked.report;
+    let threads = counted(report.threads as u64, "thread");
+    let limit = memory::limit(run.args.memory_limit);
+    let seed = run.seed().map_or_else(String::new, |seed| format!(", seed {seed}"));
+    [
+        format!(
+            "  {} distinct states, {} generated, depth {}{}\n",
+            thousands(report.distinct),
+            thousands(report.generated),
+            report.depth,
+            // The default engine reaches every state on a shortest path. The depth that other engines report
+            // depends on the paths that they have taken.
+            if report.engine == Engine::Quorate {
+                ""
+            } else {
+                " (this engine does not always take shortest paths)"
+            }
+        ),
+        match report.renamings {
+            1 => String::new(),
+            _ => format!(
+                "  {} of them were explored: every other state is one of these with renamed \
+                 actors\n",
+                thousands(report.explored)
+            ),
+        },
+        format!(
+            "  {}, {} states/s, {} at the peak{}, {threads}, engine {}{seed}\n",
+            seconds(report.elapsed.as_secs_f64()),
+            thousands(run.states_per_second()),
+            bytes(run.peak_memory),
+            limit.map_or(String::new(), |limit| format!(" (limit {})", bytes(limit))),
+            report.engine
+        ),
+        match report.exact {
+            true => "  exact: whole states were compared, so no collision hid a state\n".to_owned(),
+            false => format!(
+                "  probability that a fingerprint collision hid a state: {}\n",
+                probability(report.collision_probability)
+            ),
+        },
+        check_scale::cost(run),
+    ]
+    .concat()
+}
+
+/// Returns sentences that explain what the verdict proves, and what it leaves open.
+fn meaning(run: &CheckRun<'_>) -> Vec<String> {
+    let report = &run.checked.report;
+    match run.judgement.verdict {
+        Verdict::Holds => holds(run),
+        Verdict::Violated if report.complete => {
+            let explored = "Every state that this scope can reach was explored.".to_owned();
+            [explored].into_iter().chain(out_of_reach(run)).chain([bounds_reached(run)]).collect()
+        }
+        Verdict::Violated if report.cut.is_some() || check_scale::accident(run).is_some() => {
+            vec![format!(
+                "The violation is certain. After it, the search continued, but ended early ({}), so \
+                 other properties may be undecided.",
+                end_reason(run)
+            )]
+        }
+        Verdict::Violated => vec![format!(
+            "The search stopped at this violation{}. With `--keep-going`, it would also judge the \
+             other properties.",
+            if report.engine.finds_shortest() {
+                ", and no shorter path leads to a violation"
+            } else {
+                ""
+            }
+        )],
+        Verdict::Inconclusive => inconclusive(run),
+    }
+}
+
+/// Says which bounds have prevented events, because the search did not explore what happens after these
+/// events. Fixed limits of the protocol are listed separately, because users cannot change them.
+fn bounds_reached(run: &CheckRun<'_>) -> String {
+    let bounds = run.instance.bounds();
+    let is_bound = |reached: &&str| bounds.iter().any(|(name, _)| name == reached);
+    let (bounds, mut limits): (Vec<&str>, Vec<&str>) =
+        run.checked.bounds_reached.iter().copied().partition(is_bound);
+    limits.retain(|limit| run.instance.bounds_behind(limit).is_empty());
+    let mut text = match bounds.as_slice() {
+        [] => "No bound prevented an event.".to_owned(),
+        [one] => {
+            format!(
+                "The bound {one} prevented events: what happens with a larger value was not \
+                 explored."
+            )
+        }
+        bounds => format!(
+            "The bounds {} prevented events: what happens with larger values was not explored.",
+            and(bounds)
+        ),
+    };
+    if !limits.is_empty() {
+        text += &format!(" The protocol has fixed limits that prevented events: {}.", and(&limits));
+    }
+    text
+}
+
+/// Says why properties that were never reached are no violation; `None` if there are no such properties.
+fn out_of_reach(run: &CheckRun<'_>) -> Option<String> {
+    let named = run.judgement.not_reached.iter().map(|name| format!("`{name}`"));
+    let names: Vec<String> = named.collect();
+    let changed = run.instance.changed_bounds().into_iter();
+    let own = changed.map(|(name, value)| format!("{name}{UNBROKEN}{value}")).collect::<Vec<_>>();
+    (!names.is_empty()).then(|| {
+        format!(
+            "No state reaches {}. The changed bounds may be the reason, so this is no violation. The scope \
+             itself has {}.",
+            names.join(" or "),
+            own.join(", "),
+        )
+    })
+}
+
+fn holds(run: &CheckRun<'_>) -> Vec<String> {
+    let mut sentences = vec![
+        "Every state that this scope can reach was explored. The verdict is about this scope and \
+         says nothing about a larger one."
+            .to_owned(),
+    ];
+    sentences.extend(out_of_reach(run));
+    sentences.push(bounds_reached(run));
+    sentences.extend(run.instance.bug().map(|bug| harmless_bug(run.instance, bug)));
+    sentences.push(network_assumptions(run.instance));
+    if run.instance.scope() == "default" && run.scopes > 1 {
+        sentences
+            .push(format!("This is one of {} scopes. `--scope all` checks them all.", run.scopes));
+    }
+    sentences
+}
+
+/// Says why a seeded bug has violated no property.
+fn harmless_bug(instance: &dyn Instance, Bug { name, breaks, scope, .. }: Bug) -> String {
+    let is_own_scope = instance.scope() == scope && instance.changed_bounds().is_empty();
+    if is_own_scope && instance.goals().iter().all(|goal| goal.name != breaks) {
+        return format!(
+            "The bug `{name}` should break `{breaks}` in this scope, but breaks nothing. Either \
+             `Describe::protocol` does not switch it on, or the properties or the bounds do not reveal it."
+        );
+    }
+    format!(
+        "The bug `{name}` breaks no property within these bounds. It breaks `{breaks}` in the scope `{scope}` if \
+         --set changes no bound."
+    )
+}
+
+/// Says in which order messages arrive and which can be lost, because the verdict depends on that.
+fn network_assumptions(instance: &dyn Instance) -> String {
+    let environment = instance.environment();
+    let text = match (environment.rounds, environment.network, environment.losses) {
+        (true, _, _) => {
+            "No messages stay in flight in this scope: a message arrives at once or is lost. What a \
+             delayed message can do was not explored."
+        }
+        (false, NetworkKind::Unordered, _) => {
+            "Messages arrive in any order, or not at all, so the `always` properties cover the loss of \
+             any message."
+        }
+        (false, NetworkKind::Ordered, 0) if instance.has_connections() => {
+            "Messages between two actors keep their order, and are lost only when a connection \
+             breaks."
+        }
+        (false, NetworkKind::Ordered, 0) => {
+            "Messages between two actors keep their order, and the network loses none."
+        }
+        (false, NetworkKind::Ordered, losses) => {
+            return format!(
+                "Messages between two actors keep their order, and the network loses at most \
+                 {losses} in a run."
+            );
+        }
+    };
+    text.to_owned()
+}
+
+/// Explains what is known after a search that ended early, and what the user can do.
+fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
+    let report = &run.checked.report;
+    let mut sentences = Vec::new();
+    // The breadth-first engine completes each depth before it begins the next one, so only the last depth can
+    // be incomplete. A limit on depth ends the search between two depths, and then all of them are complete.
+    let judged = match report.cut {
+        Some(Cut::Depth) => report.depth,
+        _ => report.depth.saturating_sub(1),
+    };
+    if report.engine == Engine::Quorate {
+        sentences.push(format!(
+            "No path of at most {} leads to a violation. Longer paths may lead to one.",
+            counted(judged.into(), "step")
+        ));
+    } else {
+        sentences.push("No violation was found, but there may be one.".to_owned());
+    }
+    let is_depth_first = matches!(report.engine, Engine::QuorateDfs | Engine::StaterightDfs);
+    if is_depth_first && report.cut == Some(Cut::Depth) {
+        sentences.push(
+            "With --max-depth, a depth-first search can miss states near the beginning: if it first \
+             reaches a state on a long path, it stops there at the limit, and does not continue \
+             when a shorter path reaches the same state. --engine quorate judges every state within \
+             --max-depth."
+                .to_owned(),
+        );
+    }
+    sentences.push(match report.cut {
+        None => check_scale::accident(run).map_or_else(
+            || {
+                "Random walks can find a violation, but never show that there is none: choose \
+                 another --engine for that."
+                    .to_owned()
+            },
+            check_scale::advice,
+        ),
+        Some(_) if report.engine.is_random() => {
+            "Random walks can find a violation, but never show that there is none: choose another \
+                 --engine for that."
+                .to_owned()
+        }
+        Some(Cut::Interrupt) => {
+            "Let it run to its end, or choose a smaller --scope or smaller bounds with --set."
+                .to_owned()
+        }
+        Some(limit) => {
+            format!("Raise --{limit}, or choose a smaller --scope or smaller bounds with --set.")
+        }
+    });
+    sentences.extend(check_scale::about_memory(run));
+    sentences.extend(check_scale::continuation(run));
+    sentences
+}

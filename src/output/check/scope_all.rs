@@ -1,0 +1,125 @@
+//! The report on all scopes of a protocol as text: a line for each scope as soon as it is explored, and then
+//! what they cover together.
+
+use checker::Verdict;
+use models::registry::{Covered, Listed};
+
+use super::result_data::CheckRun;
+use crate::output::check;
+use crate::output::formatting::{
+    BAD, GOOD, OPEN, UNBROKEN, counted, padded, paragraph, seconds, thousands, width,
+};
+
+/// Returns the line about one scope. `names` is the length of the longest name of a scope, for alignment.
+pub(crate) fn line(run: &CheckRun<'_>, names: usize) -> String {
+    let report = &run.checked.report;
+    let (style, verdict) = match run.judgement.verdict {
+        Verdict::Holds => (GOOD, "holds"),
+        Verdict::Violated if run.instance.is_wrong(run.checked) => (BAD, "violated"),
+        Verdict::Violated => (GOOD, "violated, as expected"),
+        Verdict::Inconclusive => (OPEN, "inconclusive"),
+    };
+    let not_reached = match run.judgement.not_reached.len() {
+        0 => String::new(),
+        1 => ", 1 property not reached".to_owned(),
+        several => format!(", {several} properties not reached"),
+    };
+    format!(
+        "  {}  {style}{verdict}{style:#}{not_reached}, {} in {}\n",
+        padded(run.instance.scope(), names),
+        counted(report.distinct, "state"),
+        seconds(report.elapsed.as_secs_f64()),
+    ) + &check::warnings("    ignored ", run.instance)
+}
+
+/// Returns the line about a scope that cannot be explored with the given bounds or bug. `names` is the length
+/// of the longest name of a scope, for alignment.
+pub(crate) fn impossible(scope: &str, reason: &str, names: usize) -> String {
+    let first = format!("  {}  {OPEN}not explored{OPEN:#}: ", padded(scope, names));
+    paragraph(&first, reason, width())
+}
+
+/// Returns the report below the lines of the scopes: the verdict on all scopes, and what they cover. If a run
+/// has an unexpected violation, `wrong` is its index, and only the complete report on this run is returned.
+/// `never_fired` has the kinds of events that had no effect in any scope.
+pub(crate) fn summary(
+    (program, protocol): (&str, &dyn Listed),
+    verdict: Verdict,
+    runs: &[CheckRun<'_>],
+    wrong: Option<usize>,
+    never_fired: &[Covered],
+) -> String {
+    if let Some(run) = wrong.and_then(|index| runs.get(index)) {
+        return format!("\n{}", check::report(run));
+    }
+    let states: u64 = runs.iter().map(|run| run.checked.report.distinct).sum();
+    let (scopes, complete) = (protocol.scopes().len(), complete(runs));
+    let is_all_reached = runs.iter().all(|run| run.judgement.not_reached.is_empty());
+    let (style, text) = match verdict {
+        Verdict::Holds if is_all_reached => {
+            (GOOD, format!("every property holds in all {scopes} scopes"))
+        }
+        Verdict::Holds => (GOOD, format!("every `always` property holds in all {scopes} scopes")),
+        _ if complete == scopes => {
+            (OPEN, "inconclusive, a part of the protocol does nothing".to_owned())
+        }
+        _ => (OPEN, format!("inconclusive, {complete} of {scopes} scopes were explored")),
+    };
+    let mut summary = format!("\n{style}{}: {text}{style:#}\n\n", protocol.name());
+    for covered in never_fired {
+        let sentence = format!("{} never did anything", event(covered));
+        summary += &format!("{OPEN}{}{OPEN:#}", paragraph("  no scope: ", &sentence, width()));
+    }
+    if !never_fired.is_empty() {
+        let sentence = "Either a mistake prevents these events or their effects, or the protocol needs a scope \
+                        that shows them.";
+        summary += &format!("{}\n", paragraph("  ", sentence, width()));
+    }
+    summary += &paragraph("  covered  ", &covered(runs), width());
+    summary += "\n";
+    if !is_all_reached {
+        let sentence = "In some scopes, `sometimes` properties were not reached. The changed bounds may be the \
+                        reason, so this is no violation. `--scope` with the name of a scope shows them.";
+        summary += &paragraph("  ", sentence, width());
+    }
+    let sentence = format!(
+        "{} states were explored. Each listed value of a bound occurs in at least one scope, but \
+         not every combination of these values was explored. `{program} list {}` shows the scopes.",
+        thousands(states),
+        protocol.name()
+    );
+    summary + &paragraph("  ", &sentence, width())
+}
+
+/// Names a kind of event in a few words.
+pub(crate) fn event(covered: &Covered) -> String {
+    let what = match covered.kind {
+        "timeout" => "timer",
+        "deliver" => "message",
+        "client" => "command",
+        kind => kind,
+    };
+    [what, covered.subject().unwrap_or_default()].join(" ").trim_end().to_owned()
+}
+
+/// Counts the scopes that have a verdict.
+fn complete(runs: &[CheckRun<'_>]) -> usize {
+    runs.iter().filter(|run| run.judgement.verdict != Verdict::Inconclusive).count()
+}
+
+/// Lists for each bound its values in all scopes that have a verdict.
+fn covered(runs: &[CheckRun<'_>]) -> String {
+    let explored: Vec<_> = runs
+        .iter()
+        .filter(|run| run.judgement.verdict != Verdict::Inconclusive)
+        .map(|run| run.instance.bounds())
+        .collect();
+    let bounds = explored.first().into_iter().flatten().enumerate().map(|(index, (name, _))| {
+        let mut values: Vec<_> = explored.iter().map(|bounds| bounds[index].1).collect();
+        values.sort_by_key(|value| value.number);
+        values.dedup_by_key(|value| value.number);
+        let values: Vec<String> = values.iter().map(ToString::to_string).collect();
+        format!("{name}{UNBROKEN}{}", values.join("/"))
+    });
+    bounds.collect::<Vec<_>>().join(", ")
+}
