@@ -1,4 +1,6 @@
 //! The algorithm of Raft: Figure 2 of the paper, with one function for each rule.
+//!
+//! Methods that begin with `ext_` are in `extensions/`. Without extensions, they leave Figure 2 as it is.
 
 use std::borrow::Cow;
 
@@ -42,10 +44,10 @@ impl Actor for Server {
         out.set_timer(Timer::Election, ANY_TIME);
         let mut persistent = storage.clone().unwrap_or_default();
         let configured = persistent.configured.get().copied().unwrap_or_default();
-        persistent.configured = Optional::when(self.configures_when_applied(), || configured);
+        persistent.configured = Optional::when(self.ext_configures_when_applied(), || configured);
         let snapshot = persistent.snapshot.get().copied().unwrap_or_default();
-        persistent.snapshot = Optional::when(self.parts.snapshots, || self.loaded(snapshot));
-        let parts = self.initial_parts(&persistent, out);
+        persistent.snapshot = Optional::when(self.parts.snapshots, || self.ext_loaded(snapshot));
+        let parts = self.ext_initial_parts(&persistent, out);
         let (commit_index, last_applied) = persistent.committed_and_applied();
         if commit_index > last_applied {
             out.set_timer(Timer::Apply, ANY_TIME);
@@ -57,16 +59,16 @@ impl Actor for Server {
         // Sets the timer again, because it fires only once. Handlers cancel it when it has no purpose any
         // more.
         out.set_timer(*timer, ANY_TIME);
-        if self.ignores_timer(Name::of(id), state, *timer) {
+        if self.ext_ignores_timer(Name::of(id), state, *timer) {
             return;
         }
         self.run_handler(id, state, out, |handler| match timer {
-            Timer::Election if self.parts.prevote => handler.start_prevote(),
+            Timer::Election if self.parts.prevote => handler.ext_start_prevote(),
             Timer::Election => handler.start_election(false),
             Timer::Heartbeat if self.has(SeededBug::NoHeartbeats) => {}
             Timer::Heartbeat => handler.send_heartbeats(),
             Timer::Retry => handler.retry(),
-            timer => handler.handle_part_timer(*timer),
+            timer => handler.ext_handle_part_timer(*timer),
         });
     }
 
@@ -78,7 +80,7 @@ impl Actor for Server {
         message: Message,
         out: &mut Out<Self>,
     ) {
-        if !self.handles_now(id, state, src, &message) {
+        if !self.ext_handles_now(id, state, src, &message) {
             return;
         }
         self.run_handler(id, state, out, |handler| {
@@ -124,7 +126,7 @@ impl Server {
     ) {
         let me = Name::of(id);
         if state.parts.get().is_some() {
-            return self.run_handler_with_parts(me, state, out, handle);
+            return self.ext_run_handler_with_parts(me, state, out, handle);
         }
         self.save_first(state, out, |state, out| {
             handle(&mut Handler { server: self, me, state, out });
@@ -147,12 +149,12 @@ impl Handler<'_> {
 
     /// Returns the servers to which a leader replicates its log: all members but itself.
     pub(super) fn others(&self) -> impl Iterator<Item = Name> + use<> {
-        self.members().everybody().without(self.me).iter()
+        self.ext_members().everybody().without(self.me).iter()
     }
 
     /// Returns whether `servers` contains a majority of the members.
     pub(super) fn is_majority(&self, servers: Servers) -> bool {
-        self.members().is_majority(servers, self.has(SeededBug::QuorumTooSmall))
+        self.ext_members().is_majority(servers, self.has(SeededBug::QuorumTooSmall))
     }
 
     /// Adopts the term of a message if it is later than the server's own. Rules for all servers: "If RPC
@@ -163,7 +165,7 @@ impl Handler<'_> {
             self.state.persistent.current_term = term;
             self.state.persistent.voted_for = None;
             self.become_follower();
-            self.set_hears_leader(false);
+            self.ext_set_hears_leader(false);
         }
     }
 
@@ -179,7 +181,7 @@ impl Handler<'_> {
     /// Becomes a follower, because a message of this term's leader has arrived.
     pub(super) fn follow_leader(&mut self) {
         self.become_follower();
-        self.set_hears_leader(true);
+        self.ext_set_hears_leader(true);
         self.restart_election_timeout();
     }
 
@@ -213,7 +215,7 @@ impl Handler<'_> {
                 self.append_reply(from, term, success, match_index);
             }
             Message::ClientCommand { command } => self.client_command(command),
-            message => self.handle_part_message(from, &message),
+            message => self.ext_handle_part_message(from, &message),
         }
     }
 
@@ -235,7 +237,7 @@ impl Handler<'_> {
             false => Message::RequestVote { term, last_log_index, last_log_term },
             true => Message::TransferVote { term, last_log_index, last_log_term },
         };
-        for other in self.electors() {
+        for other in self.ext_electors() {
             self.send(other, request.clone());
         }
         self.count_votes();
@@ -284,7 +286,7 @@ impl Handler<'_> {
     /// Rules for candidates: "If votes received from majority of servers: become leader".
     pub(super) fn count_votes(&mut self) {
         let Role::Candidate { votes } = self.state.role else { return };
-        if !self.is_majority(votes) || !self.has_written_vote() {
+        if !self.is_majority(votes) || !self.ext_has_written_vote() {
             return;
         }
         let servers = usize::from(self.server.cluster);
@@ -308,7 +310,7 @@ impl Handler<'_> {
 
     /// Rules for leaders: "If command received from client: append entry to local log".
     fn client_command(&mut self, command: u8) {
-        if !self.state.is_leader() || self.refuses_commands() {
+        if !self.state.is_leader() || self.ext_refuses_commands() {
             return;
         }
         if self.has(SeededBug::LeaderOverwrites) {
@@ -320,7 +322,7 @@ impl Handler<'_> {
     /// Appends an entry to the leader's own log, and replicates it.
     pub(super) fn append(&mut self, entry: Entry) {
         if entry.members.is_some() && !self.has(SeededBug::LeaseKeptInChange) {
-            self.interrupt_lease();
+            self.ext_interrupt_lease();
         }
         self.state.persistent.log.push(entry);
         self.replicate();
@@ -338,14 +340,14 @@ impl Handler<'_> {
         for other in self.others() {
             self.send_entries(other, false);
         }
-        self.repeat_questions();
+        self.ext_repeat_questions();
     }
 
     /// Sends entries again to each follower that has not acknowledged the whole log. §5.3: "the leader
     /// retries AppendEntries RPCs indefinitely (even after it has responded to the client) until all
     /// followers eventually store all log entries".
     fn retry(&mut self) {
-        self.count_as_lost();
+        self.ext_count_as_lost();
         let Role::Leader { next_index, .. } = &self.state.role else { return };
         let next_index = next_index.clone();
         for other in self.others() {
@@ -358,7 +360,7 @@ impl Handler<'_> {
     pub(super) fn send_entries(&mut self, to: Name, with_entries: bool) {
         let last = self.send_batch(to, with_entries);
         if with_entries {
-            self.count_as_sent(to, last);
+            self.ext_count_as_sent(to, last);
         }
     }
 
@@ -369,11 +371,11 @@ impl Handler<'_> {
         let Role::Leader { next_index, .. } = &self.state.role else { return 0 };
         let prev_log_index = next_index[usize::from(to.0)] - 1;
         if prev_log_index < self.state.snapshot_index() {
-            return self.send_snapshot(to);
+            return self.ext_send_snapshot(to);
         }
         let log = &self.state.persistent.log;
         let entries = log.get(usize::from(prev_log_index)..).filter(|_| with_entries);
-        let entries = self.server.batch(entries.unwrap_or_default()).to_vec();
+        let entries = self.server.ext_batch(entries.unwrap_or_default()).to_vec();
         let last = prev_log_index + entries.len() as Index;
         let message = Message::AppendEntries {
             term: self.term(),
@@ -410,7 +412,10 @@ impl Handler<'_> {
         let is_consistent = prev_index < self.state.snapshot_index()
             || self.state.term_at(prev_index) == Some(prev_term);
         if !is_consistent && !self.has(SeededBug::NoConsistencyCheck) {
-            return self.refuse(leader, (prev_index, prev_term));
+            if self.server.parts.pipeline {
+                return self.ext_refuse_with_hint(leader, (prev_index, prev_term));
+            }
+            return self.append_answer(leader, None);
         }
         self.store(usize::from(prev_index), entries);
         let last_new = prev_index + entries.len() as Index;
@@ -470,7 +475,7 @@ impl Handler<'_> {
     fn append_reply(&mut self, follower: Name, term: Term, success: bool, matched: Index) {
         let is_current = term == self.term() || self.has(SeededBug::StaleMatchIndex);
         if is_current {
-            self.mark_answered(follower);
+            self.ext_mark_answered(follower);
         }
         let Role::Leader { next_index, match_index } = &mut self.state.role else { return };
         if !is_current {
@@ -487,8 +492,8 @@ impl Handler<'_> {
             *next_index = (*match_index + 1).max(*next_index);
             self.advance_commit_index();
             if is_news {
-                self.send_rest(follower);
-                self.hand_over(follower);
+                self.ext_send_rest(follower);
+                self.ext_hand_over(follower);
             }
         } else if *next_index > *match_index + 1 && !self.server.parts.pipeline {
             if self.server.has(SeededBug::NextIndexStays) {
@@ -509,7 +514,7 @@ impl Handler<'_> {
         let stored = |index: Index| {
             let others = self.others().filter(|o| match_index[usize::from(o.0)] >= index);
             others
-                .chain(self.has_stored(index).then_some(self.me))
+                .chain(self.ext_has_stored(index).then_some(self.me))
                 .fold(Servers::default(), Servers::with)
         };
         let may_count = |index: Index| {
@@ -524,14 +529,14 @@ impl Handler<'_> {
             // Followers learn the new commit index from the next AppendEntries, which is sent now.
             self.replicate();
             self.apply_at_once();
-            self.conclude_change();
+            self.ext_conclude_change();
         }
     }
 
     /// Raises the commit index to `index`. The commit index never decreases.
     pub(super) fn commit_up_to(&mut self, index: Index) {
         self.state.commit_index = index.max(self.state.commit_index);
-        self.save_configured();
+        self.ext_save_configured();
     }
 
     /// Applies all committed entries. Rules for all servers: "If commitIndex > lastApplied: increment

@@ -5,7 +5,7 @@ use stateright::actor::Id;
 
 use super::Cluster;
 use super::algorithm::Server;
-use super::lease::ELECTION_TIMEOUT;
+use super::extensions::lease::ELECTION_TIMEOUT;
 use super::state::{Entry, Index, Message, Name, Persistent, Role, Servers, State, Timer};
 use crate::protocols::shared::{leader_goals, leadership};
 
@@ -61,7 +61,8 @@ impl Liveness<Cluster> for Cluster {
 
     /// Lets a clock tick only while its server is bound by a promise. Nothing else waits for a clock.
     fn expires(&self, cluster: &Linked<'_, Cluster>, server: Id, timer: &Timer) -> bool {
-        *timer != Timer::Tick || cluster.state_of(server).is_some_and(super::lease::is_bound)
+        *timer != Timer::Tick
+            || cluster.state_of(server).is_some_and(super::extensions::lease::is_bound)
     }
 
     fn renumber(&self, states: &mut [State], renumbering: &mut Renumbering) {

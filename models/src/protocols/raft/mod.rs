@@ -11,17 +11,16 @@
 //!
 //! # Reading order
 //!
-//! - `scopes.rs`: the finite instances
 //! - `state.rs`: state and messages
 //! - `algorithm.rs`: the rules
-//! - `properties.rs` and its folder, with `ghost_history.rs`: the properties, and what they need to know of the past
-//! - `violation_explanations.rs`: explanations of violations
 //! - `bugs.rs`: the seeded bugs
+//! - `properties/`, with `ghost_history.rs`: the properties, and what they need to know of the past
+//! - `scopes/`: the finite instances
+//! - `extensions/`: everything beyond Figure 2
 //! - `obsolete_messages.rs`: messages that a search can drop
-//! - `labels.rs`: short texts for messages and states
-//! - `picture.rs`: the picture of a state for the explorer
-//! - `liveness.rs`: the goals after the faults have ended, with the scopes in `network_scopes.rs`
-//! - `election_experiment.rs`, `network_experiment.rs`: simulations of the time without a leader
+//! - `liveness.rs`: the goals after the faults have ended
+//! - `labels.rs` and `display/`: short texts for messages and states; pictures and explanations
+//! - `experiments/`: simulations of the time without a leader
 //! - `single_step.rs`: the handlers of one server, for logs of real servers
 //!
 //! # What is modelled
@@ -56,7 +55,7 @@
 //!
 //! Figure 2 leaves open how disks, networks and clients behave. Each of these parts has its own file and is off
 //! unless a scope turns it on: `disk.rs`, `network_partition.rs` (split brain), `sessions.rs` (clients that repeat
-//! requests), `reads.rs` and `lease.rs`. `optional_parts.rs` connects them to the rules, and
+//! requests), `reads.rs` and `lease.rs`. `extensions/mod.rs` connects them to the rules, and
 //! `entries_after_leader_crash.rs` checks what becomes of a command whose leader crashes.
 //!
 //! Long-running clusters need more parts, whose scopes are in `cluster_operation_scopes.rs`: `snapshots.rs`,
@@ -74,41 +73,20 @@
 
 mod algorithm;
 mod bugs;
-mod cluster_operation_scopes;
-mod combined_scopes;
-mod disk;
-mod disk_scopes;
-mod election_experiment;
-mod entries_after_leader_crash;
-mod example_explanations;
+mod display;
+mod experiments;
+mod extensions;
 mod ghost_history;
 mod labels;
-mod leader_contact;
-mod leader_crash_scopes;
-mod leader_scopes;
-mod leadership_transfer;
-mod lease;
 mod liveness;
-mod members;
-mod network_experiment;
-mod network_partition;
-mod network_scopes;
 mod obsolete_messages;
-mod optional_parts;
-mod picture;
-mod pipeline;
-mod prevote;
 mod properties;
-mod reads;
 mod scopes;
-mod sessions;
 #[doc(hidden)]
 pub mod single_step;
-mod snapshots;
 mod state;
 #[cfg(test)]
 mod tests;
-mod violation_explanations;
 
 use std::borrow::Cow;
 
@@ -116,6 +94,22 @@ use checker::system::{
     Course, Environment, Liveness, Pending, Property, Protocol, Step, Together, Witness,
 };
 
+use self::display::example_explanations;
+use self::display::picture;
+use self::display::violation_explanations;
+use self::experiments::election_experiment;
+use self::experiments::network_experiment;
+use self::extensions::leader_contact;
+use self::extensions::lease;
+use self::extensions::network_partition;
+use self::extensions::sessions;
+use self::properties::entries_after_leader_crash;
+use self::scopes::cluster_operation_scopes;
+use self::scopes::combined_scopes;
+use self::scopes::disk_scopes;
+use self::scopes::leader_crash_scopes;
+use self::scopes::leader_scopes;
+use self::scopes::network_scopes;
 use crate::protocols::shared::{Optional, check_restarts};
 use crate::registry::measure::Experiment;
 use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Variant};
@@ -358,16 +352,19 @@ impl Describe for Raft {
     fn sources(&self) -> &'static [(&'static str, &'static str)] {
         &[
             ("raft/algorithm.rs", include_str!("algorithm.rs")),
-            ("raft/leader_contact.rs", include_str!("leader_contact.rs")),
-            ("raft/disk.rs", include_str!("disk.rs")),
-            ("raft/lease.rs", include_str!("lease.rs")),
-            ("raft/members.rs", include_str!("members.rs")),
-            ("raft/pipeline.rs", include_str!("pipeline.rs")),
-            ("raft/prevote.rs", include_str!("prevote.rs")),
-            ("raft/reads.rs", include_str!("reads.rs")),
-            ("raft/sessions.rs", include_str!("sessions.rs")),
-            ("raft/snapshots.rs", include_str!("snapshots.rs")),
-            ("raft/leadership_transfer.rs", include_str!("leadership_transfer.rs")),
+            ("raft/extensions/leader_contact.rs", include_str!("extensions/leader_contact.rs")),
+            ("raft/extensions/disk.rs", include_str!("extensions/disk.rs")),
+            ("raft/extensions/lease.rs", include_str!("extensions/lease.rs")),
+            ("raft/extensions/members.rs", include_str!("extensions/members.rs")),
+            ("raft/extensions/pipeline.rs", include_str!("extensions/pipeline.rs")),
+            ("raft/extensions/prevote.rs", include_str!("extensions/prevote.rs")),
+            ("raft/extensions/reads.rs", include_str!("extensions/reads.rs")),
+            ("raft/extensions/sessions.rs", include_str!("extensions/sessions.rs")),
+            ("raft/extensions/snapshots.rs", include_str!("extensions/snapshots.rs")),
+            (
+                "raft/extensions/leadership_transfer.rs",
+                include_str!("extensions/leadership_transfer.rs"),
+            ),
         ]
     }
 
@@ -409,7 +406,7 @@ impl Describe for Raft {
         let parts = Parts::of(&cluster.bounds);
         let Parts { disk, cuts, clocks, membership, .. } = parts;
         let applies_after_restart =
-            cluster.bounds.restarts > 0 && cluster.server().configures_when_applied();
+            cluster.bounds.restarts > 0 && cluster.server().ext_configures_when_applied();
         let of_parts = [
             (disk, Timer::Disk),
             (cuts, Timer::Cut),

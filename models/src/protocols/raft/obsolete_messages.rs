@@ -8,7 +8,7 @@
 use checker::system::Pending;
 
 use super::bugs::SeededBug;
-use super::disk::is_written;
+use super::extensions::disk::is_written;
 use super::scopes::Reading;
 use super::state::{Index, Message, Name, PartStates, Role, State, Term};
 use super::{Bounds, Cluster};

@@ -7,7 +7,7 @@ use stateright::actor::{Actor, Command, Out};
 
 use super::algorithm::{Handler, Server};
 pub use super::bugs::SeededBug;
-use super::members::{newest, newest_up_to};
+use super::extensions::members::{newest, newest_up_to};
 use super::scopes::{Effect, Membership, Parts};
 pub use super::state::{Configuration, Entry, Index, Message, Name, Role, Servers, Term};
 use super::state::{Disk, PartStates, Persistent, State, Timer};
@@ -123,7 +123,7 @@ impl Handler<'_> {
     /// Appends a configuration if the leader may change the members now, and if the change is one of those that
     /// operators request in the scopes: of one voter, into a joint consensus, or out of it.
     fn change_to(&mut self, next: Configuration, effect: Effect) {
-        let now = self.members();
+        let now = self.ext_members();
         let changed = now.voters.union(next.voters).len() - now.voters.common(next.voters).len();
         let is_possible = match (now.outgoing.len() > 0, next.outgoing.len() > 0) {
             (false, false) => {

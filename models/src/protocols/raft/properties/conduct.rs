@@ -8,12 +8,13 @@ use std::borrow::Cow;
 use checker::system::{Cause, Condition, Course, Property, Step, Witness};
 use stateright::actor::Id;
 
+use crate::protocols::raft::extensions::members::newest_up_to;
+use crate::protocols::raft::extensions::sessions;
 use crate::protocols::raft::ghost_history::{Answers, History, Misstep};
-use crate::protocols::raft::members::newest_up_to;
 use crate::protocols::raft::properties::reads;
 use crate::protocols::raft::scopes::Effect;
 use crate::protocols::raft::state::{Message, Name, Role, Servers, State, Timer};
-use crate::protocols::raft::{Bounds, Cluster, sessions};
+use crate::protocols::raft::{Bounds, Cluster};
 use crate::protocols::shared::Optional;
 
 /// Records the misstep that a server makes in this step, if any.

@@ -4,9 +4,10 @@
 
 use checker::system::{Condition, Course, Property, Returning, SystemState, View, Witness};
 
+use crate::protocols::raft::extensions::sessions;
 use crate::protocols::raft::labels::command;
 use crate::protocols::raft::state::{Name, State, Timer};
-use crate::protocols::raft::{Bounds, Cluster, sessions};
+use crate::protocols::raft::{Bounds, Cluster};
 
 type StateOfCluster = SystemState<Cluster>;
 

@@ -4,10 +4,10 @@
 use checker::system::{Condition, Course, Property, SystemState, View, Witness};
 
 use crate::protocols::raft::Cluster;
+use crate::protocols::raft::extensions::lease::has_lease;
+use crate::protocols::raft::extensions::members::newest;
 use crate::protocols::raft::ghost_history::Commit;
 use crate::protocols::raft::labels::entry;
-use crate::protocols::raft::lease::has_lease;
-use crate::protocols::raft::members::newest;
 use crate::protocols::raft::scopes::{Bounds, Effect};
 use crate::protocols::raft::state::{Configuration, Message, Name, Persistent, Servers};
 

@@ -2,8 +2,8 @@
 
 use checker::system::{Cause, Condition, Property, Step};
 
+use crate::protocols::raft::extensions::lease::has_lease;
 use crate::protocols::raft::ghost_history::{History, Misstep};
-use crate::protocols::raft::lease::has_lease;
 use crate::protocols::raft::scopes::Reading;
 use crate::protocols::raft::state::{Index, Message, Name, Reads, Servers, State};
 use crate::protocols::raft::{Bounds, Cluster};

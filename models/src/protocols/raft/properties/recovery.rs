@@ -13,7 +13,7 @@ use stateright::actor::{Actor, Command, Id, Out};
 
 use crate::protocols::raft::Cluster;
 use crate::protocols::raft::algorithm::Server;
-use crate::protocols::raft::members::newest;
+use crate::protocols::raft::extensions::members::newest;
 use crate::protocols::raft::scopes::{Bounds, Effect};
 use crate::protocols::raft::state::{
     Configuration, Index, Message, Name, Role, Servers, State, Term, Timer,

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use checker::system::{Local, Network, Running, Spent, SystemState};
 
 use super::*;
+use crate::protocols::raft::display::picture::picture;
 use crate::protocols::raft::ghost_history::History;
-use crate::protocols::raft::picture::picture;
 use crate::protocols::raft::state::{
     Clock, Configuration, Disk, FIRST_READ, Link, PartStates, Reads, Snapshot, Unconfirmed, Waiting,
 };

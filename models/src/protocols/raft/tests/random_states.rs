@@ -9,11 +9,11 @@ use checker::system::{Cause, Local, Network, Protocol, Running, Spent, Step, Sys
 
 use super::*;
 use crate::protocols::raft::bugs::{BUGS, SeededBug};
+use crate::protocols::raft::extensions::sessions::operation;
 use crate::protocols::raft::ghost_history::{
     self, Commit, Contacts, CutOff, Deposed, Fates, History, Leadership, Misstep, NotableEvent,
     Stored,
 };
-use crate::protocols::raft::sessions::operation;
 use crate::protocols::raft::state::{
     Configuration, Contact, Disk, FIRST_READ, Link, PartStates, Reads, Snapshot,
 };

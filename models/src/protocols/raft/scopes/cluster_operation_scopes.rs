@@ -3,10 +3,10 @@
 
 use checker::system::Cue::{Client, Deliver, Lose, Timeout};
 
-use super::scopes::{Bounds, Effect, Reading, S1, S2, S3, S4, election};
+use super::{Bounds, Effect, Reading, S1, S2, S3, S4, election};
 use crate::registry::Scope;
 
-pub(super) fn scopes() -> Vec<Scope<Bounds>> {
+pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let base = Bounds::default();
     let mut scopes = snapshots(base.clone());
     scopes.extend(memberships(base.clone()));

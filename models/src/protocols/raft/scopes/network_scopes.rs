@@ -1,10 +1,10 @@
 //! Scopes of Raft in which `check --network` begins.
 
-use super::Bounds;
+use crate::protocols::raft::Bounds;
 use crate::registry::{Scope, Variant};
 
 /// The forms of Raft that the table of networks compares.
-pub(super) const VARIANTS: &[Variant] = &[
+pub(crate) const VARIANTS: &[Variant] = &[
     Variant { title: "Raft", scope: None, set: &[] },
     Variant {
         title: "Raft, pre-vote and check-quorum",
@@ -15,7 +15,7 @@ pub(super) const VARIANTS: &[Variant] = &[
 
 /// Returns scopes in which leaders begin with an entry of their own. Without it, the two ends of a chain would have
 /// equal logs for ever, and depose each other before the server between them could ever time out.
-pub(super) fn scopes() -> Vec<Scope<Bounds>> {
+pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let three = Bounds { rounds: 1, rejections: 1, blank: 1, ..Bounds::default() };
     // Limits the timeouts, because a pre-vote raises no term, and each one that fails leaves another set of votes.
     let five = Bounds {

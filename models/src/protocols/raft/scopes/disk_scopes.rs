@@ -3,10 +3,10 @@
 
 use checker::system::Cue::{self, Client, Deliver, Timeout};
 
-use super::scopes::{Bounds, Effect, Reading, S1, S2, S3};
+use super::{Bounds, Effect, Reading, S1, S2, S3};
 use crate::registry::Scope;
 
-pub(super) fn scopes() -> Vec<Scope<Bounds>> {
+pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let base = Bounds::default();
     let calm = Bounds { disk: 1, progress: 1, crashes: 0, restarts: 0, commands: 0, ..base };
     [logs(&calm), votes(&calm)].concat()
@@ -151,7 +151,7 @@ fn added_on_disk() -> Vec<Cue> {
 }
 
 /// Returns the script in which a server with a slow disk wins an election with the vote of one other server.
-pub(super) fn elected_on_disk(candidate: usize, voter: usize) -> Vec<Cue> {
+pub(crate) fn elected_on_disk(candidate: usize, voter: usize) -> Vec<Cue> {
     let write = |server| Timeout(server, "Disk");
     vec![
         Timeout(candidate, "Election"),

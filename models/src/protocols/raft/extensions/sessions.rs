@@ -8,14 +8,14 @@
 use checker::system::{Cause, Condition, Course, Property, Step, Witness};
 use stateright::actor::Id;
 
-use super::Cluster;
-use super::algorithm::Handler;
-use super::bugs::SeededBug;
-use super::ghost_history::History;
-use super::labels::command;
 use super::lease::has_lease;
-use super::scopes::{Bounds, Reading};
-use super::state::{Entry, FIRST_READ, Index, Message, Name, State};
+use crate::protocols::raft::Cluster;
+use crate::protocols::raft::algorithm::Handler;
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::ghost_history::History;
+use crate::protocols::raft::labels::command;
+use crate::protocols::raft::scopes::{Bounds, Reading};
+use crate::protocols::raft::state::{Entry, FIRST_READ, Index, Message, Name, State};
 use crate::register_histories::{self, Call, Register};
 
 /// Returns the operation of a request: a command writes its own number, and a read is a get.
@@ -33,14 +33,14 @@ impl Bounds {
     /// properties need two such commands. The requests of clients begin with pairs of a command and a read. A
     /// read that bypasses the log may have to wait until the command before it is committed. Therefore only the
     /// commands after these pairs count.
-    pub(super) fn free_commands(&self) -> u8 {
+    pub(crate) fn free_commands(&self) -> u8 {
         if self.reading == Reading::Log { self.commands } else { self.commands - self.pairs() }
     }
 
     /// Returns the request that clients send as the `number`-th, counted from 1. Commands and reads
     /// alternate at first. Then come the remaining commands, and last the remaining reads. After that,
     /// clients repeat the whole sequence.
-    pub(super) fn request(&self, number: u8) -> Message {
+    pub(crate) fn request(&self, number: u8) -> Message {
         let Bounds { commands, reads, resends, .. } = *self;
         let all = commands + reads;
         let nth = match number.checked_sub(all + 1) {
@@ -127,7 +127,7 @@ fn applied(state: &State) -> &[Entry] {
 
 impl Handler<'_> {
     /// Computes the server's state machine as it is now.
-    pub(super) fn machine(&self) -> Machine {
+    pub(crate) fn machine(&self) -> Machine {
         let has_sessions = self.server.parts.sessions && !self.has(SeededBug::NoDeduplication);
         Machine::of(self.state, has_sessions)
     }
@@ -135,7 +135,7 @@ impl Handler<'_> {
     /// Answers the clients whose commands were applied after the index `applied_before`. "Respond after
     /// entry applied to state machine" (Figure 2). A leader answers only commands that it has received
     /// itself. Clients of an earlier leader have to repeat their requests.
-    pub(super) fn answer_commands(&mut self, applied_before: Index) {
+    pub(crate) fn answer_commands(&mut self, applied_before: Index) {
         let newly = applied_before + 1..=self.state.last_applied;
         if !self.server.parts.answers || !self.state.is_leader() || newly.is_empty() {
             return;
@@ -151,14 +151,14 @@ impl Handler<'_> {
     }
 
     /// Sends an answer to the client, whose name is the first number after those of the servers.
-    pub(super) fn answer(&mut self, request: u8, value: Option<u8>) {
+    pub(crate) fn answer(&mut self, request: u8, value: Option<u8>) {
         self.send(Name(self.server.cluster), Message::Answer { request, value });
     }
 }
 
 /// Returns whether a server answers a command in this step that it has not applied, or with a result that does not follow
 /// from its log. Does not use [`Machine`], because a mistake there would hide itself.
-pub(super) fn answers_wrongly(cluster: &Cluster, step: &Step<'_, Cluster>, after: &State) -> bool {
+pub(crate) fn answers_wrongly(cluster: &Cluster, step: &Step<'_, Cluster>, after: &State) -> bool {
     // Reads that bypass the log are not among its entries.
     let is_in_log = |request: &u8| *request < FIRST_READ || cluster.bounds.reading == Reading::Log;
     let mut answers = step.sent.iter().filter_map(|sent| match sent.message {
@@ -185,7 +185,7 @@ pub(super) fn answers_wrongly(cluster: &Cluster, step: &Step<'_, Cluster>, after
 }
 
 /// Records the calls of clients and the answers to them, as clients see them.
-pub(super) fn record(clients: &mut register_histories::History<u8>, step: &Step<'_, Cluster>) {
+pub(crate) fn record(clients: &mut register_histories::History<u8>, step: &Step<'_, Cluster>) {
     if let Cause::Message {
         message: Message::ClientCommand { command: request } | Message::ClientRead { read: request },
         ..
@@ -208,12 +208,12 @@ pub(super) fn record(clients: &mut register_histories::History<u8>, step: &Step<
 }
 
 /// Returns the calls and returns that clients have seen; `None` in scopes that do not record them.
-pub(super) fn client_history(history: &History) -> Option<&register_histories::History<u8>> {
+pub(crate) fn client_history(history: &History) -> Option<&register_histories::History<u8>> {
     Some(&history.parts.get()?.clients)
 }
 
 /// Returns the properties about clients and their answers.
-pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
+pub(crate) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
     let (has_sessions, is_repeated) = (bounds.sessions == 1, bounds.resends > 0);
     let is_linearizable = |_: &Cluster, history: &History| {
         client_history(history).is_none_or(|clients| clients.is_linearizable(Register::ReadWrite))
@@ -295,7 +295,7 @@ fn applies_once(cluster: &Cluster, _: Id, state: &State) -> bool {
 
 /// Explains a violation of a property of this file: names the answers that contradict each other, or the
 /// request that was applied twice.
-pub(super) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
+pub(crate) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
     match property {
         "what clients see is linearizable" => register_histories::unexplained(
             client_history(run.aux())?,
@@ -343,8 +343,8 @@ pub(super) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witne
 
 #[cfg(test)]
 mod tests {
-    use super::super::labels::message;
     use super::*;
+    use crate::protocols::raft::labels::message;
 
     #[test]
     fn bounds_determine_the_order_of_commands_reads_and_resends() {

@@ -11,22 +11,22 @@
 
 use stateright::actor::Out;
 
-use super::algorithm::{Handler, Server};
-use super::bugs::SeededBug;
 use super::members::newest_up_to;
-use super::state::{Disk, Index, Message, Name, Persistent, State, Term, Timer};
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::state::{Disk, Index, Message, Name, Persistent, State, Term, Timer};
 use crate::protocols::shared::{ANY_TIME, Stable};
 
 impl Disk {
     /// Creates a disk that contains `stored` and has nothing left to write.
-    pub(super) fn holding(stored: &Persistent) -> Disk {
+    pub(crate) fn holding(stored: &Persistent) -> Disk {
         Disk { written: stored.clone(), held: Vec::new() }
     }
 
     /// Moves a message from `sent` to `held` if it promises a vote or entries that the disk does not have yet.
     /// Moves the message back to `sent` as soon as the disk has them. Sets the disk's timer while there is
     /// something to write.
-    pub(super) fn hold(
+    pub(crate) fn hold(
         &mut self,
         server: &Server,
         me: Name,
@@ -117,7 +117,7 @@ impl Disk {
 impl Handler<'_> {
     /// Completes the next write of the disk. The vote or entry that is now durable may make the server a
     /// leader, or let it commit.
-    pub(super) fn write(&mut self) {
+    pub(crate) fn write(&mut self) {
         let memory = &self.state.persistent;
         let disk = self.state.parts.get_mut().and_then(|parts| parts.disk.as_mut());
         let Some(disk) = disk else { return };
@@ -130,7 +130,7 @@ impl Handler<'_> {
     /// Returns whether the server's current vote is on its disk. A candidate must not lead before its own vote
     /// is durable. Only a cluster with a single voter needs this check. In other clusters, a candidate waits
     /// for votes of others, and its request for votes leaves only when its own vote is on the disk.
-    pub(super) fn has_written_vote(&self) -> bool {
+    pub(crate) fn ext_has_written_vote(&self) -> bool {
         let Persistent { current_term, voted_for, .. } = &self.state.persistent;
         self.state.disk().is_none_or(|Disk { written, .. }| {
             (written.current_term, written.voted_for) == (*current_term, *voted_for)
@@ -139,21 +139,21 @@ impl Handler<'_> {
 
     /// Returns whether this leader may count itself among the servers that have stored the entry at `index`.
     /// Its disk must have the entry, unless a seeded bug leaves this check out.
-    pub(super) fn has_stored(&self, index: Index) -> bool {
+    pub(crate) fn ext_has_stored(&self, index: Index) -> bool {
         is_written(self.state, index) || self.has(SeededBug::CountsItselfBeforeSync)
     }
 }
 
 /// Returns whether the server's disk has the log up to `index`. In scopes without the part `disk`, every write
 /// is immediate, and the answer is always true.
-pub(super) fn is_written(state: &State, index: Index) -> bool {
+pub(crate) fn is_written(state: &State, index: Index) -> bool {
     state.disk().is_none_or(|disk| disk.has(&state.persistent, index))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::state::Entry;
     use super::*;
+    use crate::protocols::raft::state::Entry;
 
     #[test]
     fn a_disk_writes_term_vote_and_log_entries_one_at_a_time() {

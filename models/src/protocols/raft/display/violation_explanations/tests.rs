@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use checker::system::{Envelope, Network, SystemState};
 
-use super::super::Raft;
-use super::super::ghost_history::{
+use super::*;
+use crate::protocols::raft::Raft;
+use crate::protocols::raft::ghost_history::{
     Commit, CutOff, Deposed, History, Misstep, PartsHistory, Stored,
 };
-use super::super::state::{
+use crate::protocols::raft::state::{
     Configuration, FIRST_READ, Message, Name, Persistent, Role, Servers, Snapshot, Unconfirmed,
 };
-use super::*;
 use crate::protocols::shared::Optional;
 use crate::protocols::shared::test_violation_explanation::witness;
 use crate::register_histories::Call;

@@ -9,14 +9,14 @@
 
 use checker::system::{Cause, Condition, Course, Property, Step, Witness};
 
-use super::algorithm::{Handler, Server};
-use super::ghost_history::{Contacts, Deposed, History, NotableEvent};
-use super::state::{Contact, Message, Name, Servers, State, Timer};
-use super::{Bounds, Cluster};
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::ghost_history::{Contacts, Deposed, History, NotableEvent};
+use crate::protocols::raft::state::{Contact, Message, Name, Servers, State, Timer};
+use crate::protocols::raft::{Bounds, Cluster};
 
 /// Returns whether the server has received a message from a leader of its term during the last election
 /// timeout. A leader counts as hearing itself.
-pub(super) fn hears_leader(state: &State) -> bool {
+pub(crate) fn hears_leader(state: &State) -> bool {
     state.contact().is_some_and(|contact| contact.hears_leader || state.is_leader())
 }
 
@@ -24,7 +24,7 @@ impl Server {
     /// Returns whether the server ignores a candidate of a later term, because it still hears a leader. Two
     /// kinds of candidates still get an answer: one that the leader has chosen as its successor, and one whose
     /// term is not later, which learns the current term from the answer.
-    pub(super) fn ignores_candidate(&self, state: &State, message: &Message) -> bool {
+    pub(crate) fn ignores_candidate(&self, state: &State, message: &Message) -> bool {
         let is_rival = match message {
             Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
                 *term > state.persistent.current_term
@@ -42,7 +42,7 @@ impl Handler<'_> {
 
     /// Records whether this server hears a leader of its term: whether a message from the leader has arrived
     /// during the last election timeout. Each such message restarts the timer `Silence`.
-    pub(super) fn set_hears_leader(&mut self, hears_leader: bool) {
+    pub(crate) fn ext_set_hears_leader(&mut self, hears_leader: bool) {
         if let Some(contact) = self.contact() {
             contact.hears_leader = hears_leader;
             self.set_or_cancel(Timer::Silence, hears_leader);
@@ -51,7 +51,7 @@ impl Handler<'_> {
 
     /// Records that the follower `from` has answered this leader. [`Handler::check_quorum`] later counts these
     /// followers.
-    pub(super) fn mark_answered(&mut self, from: Name) {
+    pub(crate) fn ext_mark_answered(&mut self, from: Name) {
         let (leads, checks) = (self.state.is_leader(), self.server.parts.checks);
         if let Some(contact) = self.contact().filter(|_| leads && checks) {
             contact.answered = contact.answered.with(from);
@@ -61,7 +61,7 @@ impl Handler<'_> {
     /// Handles the end of an election timeout at a leader. The leader steps down unless a majority has answered
     /// since the last check. If the leader has tried to hand over to a successor that has still not become
     /// leader, it gives up the transfer.
-    pub(super) fn check_quorum(&mut self) {
+    pub(crate) fn check_quorum(&mut self) {
         let (me, checks) = (self.me, self.server.parts.checks);
         let Some(contact) = self.contact() else { return };
         contact.transferee = None;
@@ -74,7 +74,7 @@ impl Handler<'_> {
     /// Starts the timer `Check` if the server has not needed it in its state `before`, and cancels `Check` and
     /// `Silence` if they can have no effect. A timer that already runs is not restarted, because it would never expire
     /// otherwise. Clears the fields of [`Contact`] that the server's present role does not use.
-    pub(super) fn update_contact_timers(&mut self, before: &State) {
+    pub(crate) fn update_contact_timers(&mut self, before: &State) {
         let (leads, checks) = (self.state.is_leader(), self.server.parts.checks);
         let Some(contact) = self.contact() else { return };
         if leads {
@@ -97,7 +97,7 @@ impl Handler<'_> {
 
 /// Records from which leader each server still receives messages, and whether a leader is deposed although a
 /// majority still receives its messages.
-pub(super) fn record(cluster: &Cluster, contacts: &mut Contacts, step: &Step<'_, Cluster>) {
+pub(crate) fn record(cluster: &Cluster, contacts: &mut Contacts, step: &Step<'_, Cluster>) {
     let server = Name::of(step.actor);
     let hears = |state: &&State| state.contact().is_some_and(|contact| contact.hears_leader);
     let heard = step.after.filter(hears).map_or(0, |state| state.persistent.current_term);
@@ -129,7 +129,7 @@ pub(super) fn record(cluster: &Cluster, contacts: &mut Contacts, step: &Step<'_,
 
 /// Returns the properties about how a leader loses its role: another server deposes it, no majority answers it
 /// any more, or it hands over to a successor.
-pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
+pub(crate) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
     let is_whole = bounds.elections_end_in_event();
     let Bounds { prevote, loyalty, checks, transfers, .. } = *bounds;
     let can_be_deposed = bounds.terms >= 2 && bounds.initial_members() >= 3;
@@ -196,7 +196,7 @@ fn deposed(history: &History) -> Deposed {
 }
 
 /// Explains a violation of a property of this file: names the deposed leader and its term.
-pub(super) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
+pub(crate) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
     if property != "a leader that is heard stays" {
         return None;
     }

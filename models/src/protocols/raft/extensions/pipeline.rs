@@ -3,8 +3,8 @@
 //! follower's refusal names the last index at which both logs could agree, and the leader continues from
 //! there at once.
 
-use super::algorithm::{Handler, Server};
-use super::state::{Entry, Index, Message, Name, Role, State, Term};
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::state::{Entry, Index, Message, Name, Role, State, Term};
 
 /// Compares this server's log with another log, of which only one entry is known: the entry at `index` has the
 /// term `term`. Returns the last index, at most `index`, at which both logs could have the same entry. Own
@@ -16,7 +16,7 @@ fn last_possible(state: &State, index: Index, term: Term) -> Index {
 
 impl Server {
     /// Returns the first of these entries, as many as fit into one message.
-    pub(super) fn batch<'a>(&self, entries: &'a [Entry]) -> &'a [Entry] {
+    pub(crate) fn ext_batch<'a>(&self, entries: &'a [Entry]) -> &'a [Entry] {
         match self.parts.batch {
             0 => entries,
             most => &entries[..entries.len().min(most.into())],
@@ -27,7 +27,7 @@ impl Server {
 impl Handler<'_> {
     /// With pipelining, sets nextIndex to the entry after `last`, and sends the next batch if there are
     /// more entries.
-    pub(super) fn count_as_sent(&mut self, to: Name, last: Index) {
+    pub(crate) fn ext_count_as_sent(&mut self, to: Name, last: Index) {
         if let Role::Leader { next_index, .. } = &mut self.state.role
             && self.server.parts.pipeline
         {
@@ -39,7 +39,7 @@ impl Handler<'_> {
     }
 
     /// If messages have a size limit, sends the next batch to a follower that has stored the previous one.
-    pub(super) fn send_rest(&mut self, to: Name) {
+    pub(crate) fn ext_send_rest(&mut self, to: Name) {
         let Role::Leader { next_index, .. } = &self.state.role else { return };
         let has_more = next_index[usize::from(to.0)] <= self.state.last_index();
         if self.server.parts.batch > 0 && has_more {
@@ -49,7 +49,7 @@ impl Handler<'_> {
 
     /// With pipelining, sets nextIndex of each follower back to the first entry that the follower has not
     /// acknowledged. Entries that are still in flight are treated as lost, so that a retry sends them again.
-    pub(super) fn count_as_lost(&mut self) {
+    pub(crate) fn ext_count_as_lost(&mut self) {
         if let Role::Leader { next_index, match_index } = &mut self.state.role
             && self.server.parts.pipeline
         {
@@ -57,12 +57,13 @@ impl Handler<'_> {
         }
     }
 
-    /// Refuses entries, because the log does not have the entry before them. With pipelining, the answer
-    /// also names the last index at which both logs could agree.
-    pub(super) fn refuse(&mut self, leader: Name, (refused, prev_term): (Index, Term)) {
-        if !self.server.parts.pipeline {
-            return self.append_answer(leader, None);
-        }
+    /// Refuses entries, because the log does not have the entry before them. The answer also names
+    /// the last index at which both logs could agree.
+    pub(crate) fn ext_refuse_with_hint(
+        &mut self,
+        leader: Name,
+        (refused, prev_term): (Index, Term),
+    ) {
         let hint = last_possible(self.state, refused, prev_term);
         let hint_term = self.state.term_at(hint).unwrap_or(0);
         let term = self.term();
@@ -72,7 +73,7 @@ impl Handler<'_> {
     /// Handles a refusal with pipelining: sets nextIndex back to where the logs can agree, and sends a single
     /// batch from there. Further entries wait until the follower has answered this batch. Otherwise, messages
     /// that overtake each other could be refused for ever.
-    pub(super) fn append_conflict(
+    pub(crate) fn append_conflict(
         &mut self,
         follower: Name,
         term: Term,
@@ -82,7 +83,7 @@ impl Handler<'_> {
         if term != self.term() {
             return;
         }
-        self.mark_answered(follower);
+        self.ext_mark_answered(follower);
         let possible = last_possible(self.state, hint, hint_term);
         let Role::Leader { next_index, match_index } = &mut self.state.role else { return };
         let next = &mut next_index[usize::from(follower.0)];

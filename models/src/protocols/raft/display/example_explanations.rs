@@ -3,16 +3,16 @@
 
 use checker::system::{Course, SystemState, Witness};
 
-use super::Cluster;
-use super::ghost_history::Commit;
-use super::labels::{command, configuration, entries, entry};
-use super::lease::has_lease;
-use super::state::{Configuration, Entry, Role, State};
+use crate::protocols::raft::Cluster;
+use crate::protocols::raft::extensions::lease::has_lease;
+use crate::protocols::raft::ghost_history::Commit;
+use crate::protocols::raft::labels::{command, configuration, entries, entry};
+use crate::protocols::raft::state::{Configuration, Entry, Role, State};
 use crate::protocols::shared::reached;
 
 type Run<'a> = Course<'a, Cluster>;
 
-pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
+pub(crate) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
     match property {
         "a leader is elected" => server(run, State::is_leader, |state| {
             format!("was elected in term {}", state.persistent.current_term)

@@ -3,12 +3,12 @@
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose, Restart, Timeout};
 
-use super::scopes::{Bounds, Effect, Reading, S1, S2, S3, S4, election};
+use super::{Bounds, Effect, Reading, S1, S2, S3, S4, election};
 use crate::registry::Scope;
 
 const S5: usize = 4;
 
-pub(super) fn scopes() -> Vec<Scope<Bounds>> {
+pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let calm = Bounds { crashes: 0, restarts: 0, ..Bounds::default() };
     let by_index = Bounds { reads: 1, reading: Reading::Index, blank: 1, ..calm.clone() };
     let mut scopes = majorities(&calm, &by_index);

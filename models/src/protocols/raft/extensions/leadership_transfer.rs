@@ -2,34 +2,34 @@
 //! date, and tells it to stand for election at once. Voters answer the successor even if they still receive
 //! messages from the old leader.
 
-use super::algorithm::Handler;
-use super::bugs::SeededBug;
-use super::state::{Message, Name, Role, Term, Timer};
+use crate::protocols::raft::algorithm::Handler;
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::state::{Message, Name, Role, Term, Timer};
 
 impl Handler<'_> {
     /// Returns whether a leader refuses new commands. A leader does so while it hands over to a successor, and
     /// after it has been removed from the cluster that it still leads.
-    pub(super) fn refuses_commands(&self) -> bool {
+    pub(crate) fn ext_refuses_commands(&self) -> bool {
         self.transferee().is_some()
-            || self.server.configures_when_applied()
-                && !self.members().everybody().contains(self.me)
+            || self.server.ext_configures_when_applied()
+                && !self.ext_members().everybody().contains(self.me)
     }
 
     /// Returns the successor to which this leader is handing over, if any.
-    pub(super) fn transferee(&self) -> Option<Name> {
+    pub(crate) fn transferee(&self) -> Option<Name> {
         self.state.contact()?.transferee
     }
 
     /// Returns whether this leader can now start to hand over its leadership to the server `to`.
-    pub(super) fn may_transfer(&self, to: Name) -> bool {
+    pub(crate) fn may_transfer(&self, to: Name) -> bool {
         self.state.is_leader()
             && self.transferee().is_none()
             && to != self.me
-            && self.members().electors().contains(to)
+            && self.ext_members().electors().contains(to)
     }
 
     /// Sets a timer for each server to which this leader could hand over now, and cancels all others.
-    pub(super) fn update_transfer_timers(&mut self) {
+    pub(crate) fn update_transfer_timers(&mut self) {
         if !self.server.parts.transfers {
             return;
         }
@@ -39,19 +39,19 @@ impl Handler<'_> {
     }
 
     /// Starts to hand over the leadership to the server `to`, as an operator has asked.
-    pub(super) fn transfer(&mut self, to: Name) {
+    pub(crate) fn transfer(&mut self, to: Name) {
         if !self.may_transfer(to) {
             return;
         }
         if let Some(contact) = self.state.parts.get_mut().and_then(|a| a.contact.get_mut()) {
             contact.transferee = Some(to);
         }
-        self.hand_over(to);
+        self.ext_hand_over(to);
     }
 
     /// Continues a transfer of leadership if `to` is the chosen successor. If the successor's log is complete,
     /// tells the successor to stand for election; otherwise sends the entries that are missing there.
-    pub(super) fn hand_over(&mut self, to: Name) {
+    pub(crate) fn ext_hand_over(&mut self, to: Name) {
         let Role::Leader { match_index, .. } = &self.state.role else { return };
         if self.transferee() != Some(to) {
             return;
@@ -66,7 +66,7 @@ impl Handler<'_> {
     }
 
     /// Stands for election at once, because the leader has chosen this server as its successor.
-    pub(super) fn time_out_now(&mut self, term: Term) {
+    pub(crate) fn time_out_now(&mut self, term: Term) {
         let may_lead = self.server.may_lead(self.me, self.state);
         if term == self.term() && !self.state.is_leader() && may_lead {
             self.start_election(true);

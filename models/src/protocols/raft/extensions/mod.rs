@@ -5,13 +5,25 @@
 //! Parts do not change the rules of `algorithm.rs`. They see the messages and changes that a handler has
 //! produced, and decide which messages leave the server, and when.
 
+pub(crate) mod disk;
+pub(crate) mod leader_contact;
+pub(crate) mod leadership_transfer;
+pub(crate) mod lease;
+pub(crate) mod members;
+pub(crate) mod network_partition;
+pub(crate) mod pipeline;
+pub(crate) mod prevote;
+pub(crate) mod reads;
+pub(crate) mod sessions;
+pub(crate) mod snapshots;
+
 use std::borrow::Cow;
 
 use stateright::actor::{Command, Id, Out};
 
+use self::leader_contact::hears_leader;
 use super::algorithm::{Handler, Server};
-use super::leader_contact::hears_leader;
-use super::lease;
+
 use super::scopes::Parts;
 use super::state::{
     Contact, Disk, Link, Message, Name, PartStates, Persistent, Reads, Role, State, Timer,
@@ -21,7 +33,7 @@ use crate::protocols::shared::{ANY_TIME, Optional, Stable};
 impl Server {
     /// Creates the state of the optional parts for a server that starts with `stored` on its disk. The
     /// state is absent if the scope turns no part on.
-    pub(super) fn initial_parts(
+    pub(super) fn ext_initial_parts(
         &self,
         stored: &Persistent,
         out: &mut Out<Server>,
@@ -43,7 +55,13 @@ impl Server {
 
     /// Returns whether the server handles this message now. Nothing happens if the link is cut, or if the
     /// server must not answer a candidate because it still follows a leader. The message may then arrive later.
-    pub(super) fn handles_now(&self, me: Id, state: &State, from: Id, message: &Message) -> bool {
+    pub(super) fn ext_handles_now(
+        &self,
+        me: Id,
+        state: &State,
+        from: Id,
+        message: &Message,
+    ) -> bool {
         let is_vote = matches!(message, Message::RequestVote { .. } | Message::PreVote { .. });
         self.is_connected(Name::of(me), state, Name::of(from))
             && !(is_vote && lease::is_bound(state))
@@ -53,7 +71,7 @@ impl Server {
     /// Returns whether the server ignores this timer. A server ignores an election timeout if it still hears
     /// its leader, if it has promised a leader to start no election, if it may not be a candidate, or if the
     /// questions of its last pre-vote can still arrive.
-    pub(super) fn ignores_timer(&self, me: Name, state: &State, timer: Timer) -> bool {
+    pub(super) fn ext_ignores_timer(&self, me: Name, state: &State, timer: Timer) -> bool {
         let has_asked = matches!(state.role, Role::PreCandidate { .. }) && !self.parts.rounds;
         let has_reason = || {
             lease::is_bound(state) || hears_leader(state) || !self.may_lead(me, state) || has_asked
@@ -63,7 +81,7 @@ impl Server {
 
     /// Runs a handler of the algorithm, and sends those of its messages that may leave the server now.
     /// Messages that wait for the disk or for the link are kept.
-    pub(super) fn run_handler_with_parts(
+    pub(super) fn ext_run_handler_with_parts(
         &self,
         me: Name,
         state: &mut Cow<'_, State>,
@@ -115,7 +133,7 @@ impl Server {
 
 impl Handler<'_> {
     /// Handles a timer that Figure 2 does not have, such as that of a disk write.
-    pub(super) fn handle_part_timer(&mut self, timer: Timer) {
+    pub(super) fn ext_handle_part_timer(&mut self, timer: Timer) {
         match timer {
             Timer::Disk => self.write(),
             Timer::Cut => self.set_link_cut(true),
@@ -124,7 +142,7 @@ impl Handler<'_> {
             Timer::Transfer(to) => self.transfer(to),
             Timer::Asked(request) => self.change_members(request),
             Timer::Compact => self.compact(),
-            Timer::Silence => self.set_hears_leader(false),
+            Timer::Silence => self.ext_set_hears_leader(false),
             Timer::Check => self.check_quorum(),
             Timer::Apply => self.apply_later(),
             Timer::Election | Timer::Heartbeat | Timer::Retry => {}
@@ -151,7 +169,7 @@ impl Handler<'_> {
     }
 
     /// Handles a message that Figure 2 does not have, such as a pre-vote or a snapshot.
-    pub(super) fn handle_part_message(&mut self, from: Name, message: &Message) {
+    pub(super) fn ext_handle_part_message(&mut self, from: Name, message: &Message) {
         match *message {
             Message::PreVote { term, last_log_index, last_log_term } => {
                 self.pre_vote(from, term, (last_log_index, last_log_term));

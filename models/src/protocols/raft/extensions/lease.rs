@@ -19,23 +19,23 @@
 //! - *The members change.* New members have promised nothing. Therefore the leader gives up its lease when it appends a
 //!   new configuration, and takes the next one only after a majority has confirmed again that it leads.
 
-use super::Cluster;
-use super::algorithm::{Handler, Server};
-use super::bugs::SeededBug;
-use super::state::{Clock, Name, Persistent, State};
+use crate::protocols::raft::Cluster;
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::state::{Clock, Name, Persistent, State};
 use crate::protocols::shared::{Optional, Stable};
 
 /// The length of an election timeout, in ticks.
-pub(super) const ELECTION_TIMEOUT: u8 = 3;
+pub(crate) const ELECTION_TIMEOUT: u8 = 3;
 
 /// Returns the time on the server's clock, in ticks; 0 if the scope has no clocks.
-pub(super) fn now(state: &State) -> u8 {
+pub(crate) fn now(state: &State) -> u8 {
     state.clock().map_or(0, |clock| clock.now)
 }
 
 /// Returns the name of the bound `drift` if the clocks of these servers differ by more than the bound allows,
 /// otherwise `None`. The search does not explore the successors of a state that exceeds a bound.
-pub(super) fn exceeded_drift(cluster: &Cluster, servers: &[&State]) -> Option<&'static str> {
+pub(crate) fn exceeded_drift(cluster: &Cluster, servers: &[&State]) -> Option<&'static str> {
     let clocks = || servers.iter().map(|state| now(state));
     let apart = clocks().max()? - clocks().min()?;
     (apart > cluster.bounds.drift).then_some("drift")
@@ -43,19 +43,19 @@ pub(super) fn exceeded_drift(cluster: &Cluster, servers: &[&State]) -> Option<&'
 
 /// Returns whether the server is still bound by its promise to a leader. Until the promise ends, the server
 /// neither votes nor stands for election (4.2.3).
-pub(super) fn is_bound(state: &State) -> bool {
+pub(crate) fn is_bound(state: &State) -> bool {
     state.clock().is_some_and(|clock| clock.now < clock.bound_until)
 }
 
 /// Returns whether a leader may answer reads without asking other servers.
-pub(super) fn has_lease(state: &State) -> bool {
+pub(crate) fn has_lease(state: &State) -> bool {
     state.clock().is_some_and(|clock| clock.now < clock.lease_until && clock.successor.is_absent())
 }
 
 impl Server {
     /// Creates the clock of a server that starts with `stored` on its disk. If the server has run before, it may have
     /// forgotten a promise to a leader. Therefore it behaves as if it had just made one.
-    pub(super) fn started_clock(&self, stored: &Persistent) -> Clock {
+    pub(crate) fn started_clock(&self, stored: &Persistent) -> Clock {
         let now = stored.clock.get().copied().unwrap_or_default();
         let has_run = stored.current_term > 0 && !self.has(SeededBug::PromiseLostByRestart);
         let bound_until = if has_run { now + ELECTION_TIMEOUT } else { 0 };
@@ -70,7 +70,7 @@ impl Handler<'_> {
 
     /// Advances the server's clock by one tick. The clock of the machine shows the same time. Unlike other data, this
     /// time is never lost in a crash, and no disk has to write it.
-    pub(super) fn tick(&mut self) {
+    pub(crate) fn tick(&mut self) {
         let Some(clock) = self.clock() else { return };
         clock.now += 1;
         let time = Optional::when(self.server.parts.crashes, || now(self.state));
@@ -83,7 +83,7 @@ impl Handler<'_> {
 
     /// Begins or extends this server's promise to the leader whose message has just arrived: the server will
     /// vote for no other candidate until one election timeout has passed.
-    pub(super) fn promise(&mut self) {
+    pub(crate) fn promise(&mut self) {
         if let Some(clock) = self.clock() {
             clock.bound_until = clock.now + ELECTION_TIMEOUT;
         }
@@ -92,7 +92,7 @@ impl Handler<'_> {
     /// Begins or extends the leader's lease, after a majority has confirmed that it still leads. `asked_at`
     /// is the tick of the leader's clock at which it asked the other servers. The lease counts from that
     /// tick, because their promises cannot have begun earlier.
-    pub(super) fn take_lease(&mut self, asked_at: u8) {
+    pub(crate) fn take_lease(&mut self, asked_at: u8) {
         let drift =
             if self.has(SeededBug::LeaseOutlivesDrift) { 0 } else { self.server.parts.drift };
         let length = ELECTION_TIMEOUT.saturating_sub(2 * drift);
@@ -102,21 +102,21 @@ impl Handler<'_> {
     }
 
     /// Gives up the lease until the term ends, because this leader tells `successor` to stand for election.
-    pub(super) fn give_up_lease(&mut self, successor: Name) {
+    pub(crate) fn give_up_lease(&mut self, successor: Name) {
         if let Some(clock) = self.clock() {
             clock.successor = Optional::when(true, || successor);
         }
     }
 
     /// Ends the lease until a majority confirms again that this server leads, because the members change.
-    pub(super) fn interrupt_lease(&mut self) {
+    pub(crate) fn ext_interrupt_lease(&mut self) {
         if let Some(clock) = self.clock() {
             clock.lease_until = 0;
         }
     }
 
     /// Ends the lease, because the server does not lead any more.
-    pub(super) fn end_lease(&mut self) {
+    pub(crate) fn end_lease(&mut self) {
         if let Some(clock) = self.clock() {
             (clock.lease_until, clock.successor) = (0, Optional::default());
         }

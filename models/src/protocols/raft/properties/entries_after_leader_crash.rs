@@ -4,19 +4,19 @@
 
 use checker::system::{Cause, Condition, Course, Property, Step, Witness};
 
-use super::Cluster;
-use super::disk::is_written;
-use super::ghost_history::{Commit, Fates, History, Leadership, Stored};
-use super::labels::{entries, entry};
-use super::scopes::{Bounds, Fate};
-use super::state::{Entry, Message, Name, Servers};
+use crate::protocols::raft::Cluster;
+use crate::protocols::raft::extensions::disk::is_written;
+use crate::protocols::raft::ghost_history::{Commit, Fates, History, Leadership, Stored};
+use crate::protocols::raft::labels::{entries, entry};
+use crate::protocols::raft::scopes::{Bounds, Fate};
+use crate::protocols::raft::state::{Entry, Message, Name, Servers};
 
 /// The entry that the leader of term 1 creates for the first command.
 const FIRST: Entry = Entry::command(1, 1);
 
 /// Records which commands leaders have received, and which servers have stored an entry during the term in
 /// which it was created.
-pub(super) fn record(cluster: &Cluster, fates: &mut Fates, step: &Step<'_, Cluster>) {
+pub(crate) fn record(cluster: &Cluster, fates: &mut Fates, step: &Step<'_, Cluster>) {
     let Some(after) = step.after else { return };
     if let Cause::Message { message: Message::ClientCommand { command }, .. } = step.cause
         && let Err(position) = fates.taken.binary_search(command)
@@ -45,7 +45,7 @@ pub(super) fn record(cluster: &Cluster, fates: &mut Fates, step: &Step<'_, Clust
 }
 
 /// Returns the properties about the entries of crashed leaders.
-pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
+pub(crate) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
     if bounds.fate == Fate::Any {
         return Vec::new();
     }
@@ -108,7 +108,7 @@ fn applied_untaken(history: &History) -> Option<Entry> {
 }
 
 /// Explains a violation of a property of this file: names the server that lacks the entry or applied it.
-pub(super) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
+pub(crate) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
     match property {
         "what a majority has stored is kept" => {
             let (stored, leader) = missing_entry(run.aux())?;

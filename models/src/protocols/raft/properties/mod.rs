@@ -5,6 +5,7 @@
 //! Every property has a result for every state, even for states that only a seeded bug can produce.
 
 pub(super) mod conduct;
+pub(crate) mod entries_after_leader_crash;
 pub(super) mod membership;
 mod progress;
 mod promises;
@@ -14,12 +15,11 @@ mod recovery;
 use checker::system::{Condition, Course, Property, Witness};
 use stateright::actor::Id;
 
+use super::extensions::{leader_contact, network_partition, sessions};
 use super::ghost_history::{Commit, History, Leadership, NotableEvent};
 use super::scopes::Fate;
 use super::state::{Entry, Index, Role, State};
-use super::{
-    Bounds, Cluster, entries_after_leader_crash, leader_contact, network_partition, sessions,
-};
+use super::{Bounds, Cluster};
 
 /// Returns the properties that scopes with these bounds are checked for. A `sometimes` property is left out
 /// if the bounds make it unreachable.

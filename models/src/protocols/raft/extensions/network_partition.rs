@@ -7,16 +7,16 @@
 use checker::system::{Cause, Condition, Course, Property, Step, Witness};
 use stateright::actor::Out;
 
-use super::algorithm::{Handler, Server};
-use super::ghost_history::{Commit, CutOff, History};
-use super::labels::entry;
-use super::state::{Entry, Index, Link, Message, Name, Servers, State, Timer};
-use super::{Bounds, Cluster};
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::ghost_history::{Commit, CutOff, History};
+use crate::protocols::raft::labels::entry;
+use crate::protocols::raft::state::{Entry, Index, Link, Message, Name, Servers, State, Timer};
+use crate::protocols::raft::{Bounds, Cluster};
 use crate::protocols::shared::ANY_TIME;
 
 impl Link {
     /// Creates a working link, which may be cut at any time.
-    pub(super) fn connected(out: &mut Out<Server>) -> Link {
+    pub(crate) fn connected(out: &mut Out<Server>) -> Link {
         out.set_timer(Timer::Cut, ANY_TIME);
         Link::default()
     }
@@ -24,7 +24,7 @@ impl Link {
 
 impl Server {
     /// Returns whether messages from `me` to `to` have to wait while the link of `me` is cut.
-    pub(super) fn is_across_cut(&self, me: Name, to: Name) -> bool {
+    pub(crate) fn is_across_cut(&self, me: Name, to: Name) -> bool {
         to.0 < self.cluster && !self.are_cut_off_together(me, to)
     }
 
@@ -34,14 +34,14 @@ impl Server {
     }
 
     /// Returns whether a message from `from` can arrive now. Messages from clients always can.
-    pub(super) fn is_connected(&self, me: Name, state: &State, from: Name) -> bool {
+    pub(crate) fn is_connected(&self, me: Name, state: &State, from: Name) -> bool {
         !is_cut_off(state) || from.0 >= self.cluster || self.are_cut_off_together(me, from)
     }
 }
 
 impl Handler<'_> {
     /// Cuts the link, or heals it, and sets the timer for the opposite event.
-    pub(super) fn set_link_cut(&mut self, is_cut: bool) {
+    pub(crate) fn set_link_cut(&mut self, is_cut: bool) {
         let link = self.state.parts.get_mut().and_then(|parts| parts.link.as_mut());
         let Some(link) = link else { return };
         link.is_cut = is_cut;
@@ -59,13 +59,13 @@ fn are_cut_off_together(together: u8, one: Name, other: Name) -> bool {
 }
 
 /// Returns whether the server's link is cut now.
-pub(super) fn is_cut_off(state: &State) -> bool {
+pub(crate) fn is_cut_off(state: &State) -> bool {
     state.link().is_some_and(|link| link.is_cut)
 }
 
 /// Records which commands leaders accept while cut links keep them from hearing a majority, and whether the
 /// entries of these commands are committed later. `committed` are the commits before this step.
-pub(super) fn record(
+pub(crate) fn record(
     cluster: &Cluster,
     cut_off: &mut CutOff,
     committed: &[Commit],
@@ -136,7 +136,7 @@ fn cut_off(history: &History) -> Option<&CutOff> {
 }
 
 /// Returns the properties about servers that can be cut off from the others.
-pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
+pub(crate) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
     // A single server is a majority by itself, and a cut link changes nothing for it.
     if bounds.cuts == 0 || bounds.servers == 1 {
         return Vec::new();
@@ -167,7 +167,7 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
 }
 
 /// Explains a violation of a property of this file: names the server that committed the entry.
-pub(super) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
+pub(crate) fn witness(property: &str, run: &Course<'_, Cluster>) -> Option<Witness> {
     match property {
         "a leader that is cut off commits nothing new" => {
             let latest = &cut_off(run.aux())?.latest;

@@ -6,10 +6,10 @@ use std::time::Duration;
 use checker::system::{Timed, Wait};
 use stateright::actor::Id;
 
-use super::Bounds;
-use super::algorithm::Server;
-use super::scopes::Parts;
-use super::state::{State, Timer};
+use crate::protocols::raft::Bounds;
+use crate::protocols::raft::algorithm::Server;
+use crate::protocols::raft::scopes::Parts;
+use crate::protocols::raft::state::{State, Timer};
 use crate::registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
 
 /// The simulation of a leader's crash and the elections after it.

@@ -1,6 +1,13 @@
 //! Scopes of Raft: the finite instances that can be checked, the bounds that define them, and the scripts of
 //! events with which some of them begin.
 
+pub(crate) mod cluster_operation_scopes;
+pub(crate) mod combined_scopes;
+pub(crate) mod disk_scopes;
+pub(crate) mod leader_crash_scopes;
+pub(crate) mod leader_scopes;
+pub(crate) mod network_scopes;
+
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose, Restart, Timeout};
 
 use crate::bounds;

@@ -3,19 +3,19 @@
 
 use checker::system::{Course, Place, Witness};
 
-use super::ghost_history::{Leadership, rewrites_as_leader};
-use super::labels::{entries, entry};
-use super::properties::{
+use crate::protocols::raft::extensions::{leader_contact, network_partition, sessions};
+use crate::protocols::raft::ghost_history::{Leadership, rewrites_as_leader};
+use crate::protocols::raft::labels::{entries, entry};
+use crate::protocols::raft::properties::entries_after_leader_crash;
+use crate::protocols::raft::properties::{
     applied_differently, commits_alone, log_matching, lost_commit, two_leaders_of_a_term,
 };
-use super::state::{Entry, Index, State};
-use super::{
-    Cluster, entries_after_leader_crash, leader_contact, network_partition, properties, sessions,
-};
+use crate::protocols::raft::state::{Entry, Index, State};
+use crate::protocols::raft::{Cluster, properties};
 
 type Run<'a> = Course<'a, Cluster>;
 
-pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
+pub(crate) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {
     match property {
         "election safety" => election_safety(run),
         "leader append-only" => leader_append_only(run),

@@ -6,10 +6,12 @@
 //! committed. In etcd-io/raft and TiKV's `raft`, a server acts by the newest configuration that it has
 //! applied. The model has both variants.
 
-use super::algorithm::{Handler, Server};
-use super::bugs::SeededBug;
-use super::scopes::{Effect, Membership};
-use super::state::{Configuration, Entry, Index, Name, Request, Servers, State, Timer};
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::scopes::{Effect, Membership};
+use crate::protocols::raft::state::{
+    Configuration, Entry, Index, Name, Request, Servers, State, Timer,
+};
 use crate::protocols::shared::majority;
 
 impl Configuration {
@@ -39,13 +41,13 @@ impl Configuration {
 }
 
 /// Returns the newest configuration in a log, with its index; `None` if the log has none.
-pub(super) fn newest(log: &[Entry]) -> Option<(Index, Configuration)> {
+pub(crate) fn newest(log: &[Entry]) -> Option<(Index, Configuration)> {
     let known = (1..).zip(log).filter_map(|(index, entry)| Some((index, entry.members?)));
     known.last()
 }
 
 /// Returns the index of the newest configuration among the first `end` entries of a log; 0 if there is none.
-pub(super) fn newest_up_to(end: Index, log: &[Entry]) -> Index {
+pub(crate) fn newest_up_to(end: Index, log: &[Entry]) -> Index {
     newest(log.get(..usize::from(end)).unwrap_or(log)).map_or(0, |(index, _)| index)
 }
 
@@ -66,7 +68,7 @@ impl Membership {
 
 impl Server {
     /// Returns the configuration by which a server acts now.
-    pub(super) fn configuration(&self, state: &State) -> Configuration {
+    pub(crate) fn configuration(&self, state: &State) -> Configuration {
         let Some(membership) = self.parts.membership else {
             return Configuration::of(Servers::up_to(self.cluster));
         };
@@ -79,7 +81,7 @@ impl Server {
     }
 
     /// Returns whether a configuration takes effect only when it is applied.
-    pub(super) fn configures_when_applied(&self) -> bool {
+    pub(crate) fn ext_configures_when_applied(&self) -> bool {
         self.parts.membership.is_some_and(|membership| membership.effect == Effect::Applied)
     }
 
@@ -89,7 +91,7 @@ impl Server {
     /// If a configuration takes effect when it is applied, a server first applies all configurations that it
     /// knows to be committed. Otherwise, it could count votes by members that are two changes old, and a
     /// majority of them need not have a server in common with a majority of the present members.
-    pub(super) fn may_lead(&self, me: Name, state: &State) -> bool {
+    pub(crate) fn may_lead(&self, me: Name, state: &State) -> bool {
         let is_elector = |members: Configuration| members.electors().contains(me);
         let Some(membership) = self.parts.membership else { return true };
         let log = &state.persistent.log;
@@ -115,13 +117,13 @@ impl Server {
 
 impl Handler<'_> {
     /// Returns the configuration by which this server acts now.
-    pub(super) fn members(&self) -> Configuration {
+    pub(crate) fn ext_members(&self) -> Configuration {
         self.server.configuration(self.state)
     }
 
     /// Returns the other servers that a candidate asks for votes.
-    pub(super) fn electors(&self) -> impl Iterator<Item = Name> + use<> {
-        self.members().electors().without(self.me).iter()
+    pub(crate) fn ext_electors(&self) -> impl Iterator<Item = Name> + use<> {
+        self.ext_members().electors().without(self.me).iter()
     }
 
     /// Returns whether a leader may change the membership now. Only one change can be in progress, and the
@@ -130,7 +132,7 @@ impl Handler<'_> {
     /// With `Effect::Applied`, the rule is that of etcd-io/raft: the leader only waits until it has applied
     /// all entries that were in its log at its election, and needs no committed entry of its own. That is
     /// safe, because a change then takes effect only after the old members have committed it.
-    pub(super) fn may_change(&self, effect: Effect) -> bool {
+    pub(crate) fn may_change(&self, effect: Effect) -> bool {
         let State { persistent, commit_index, last_applied, .. } = &*self.state;
         let log = &persistent.log;
         let pending = newest(log).map_or(0, |(index, _)| index);
@@ -153,10 +155,10 @@ impl Handler<'_> {
         membership: Membership,
         request: Request,
     ) -> Option<Configuration> {
-        let now = self.members();
+        let now = self.ext_members();
         let Configuration { voters, outgoing, learners } = now;
         let is_asked = (membership.goal > 0) == (request == Request::Replace);
-        if outgoing.len() > 0 || !is_asked || self.refuses_commands() {
+        if outgoing.len() > 0 || !is_asked || self.ext_refuses_commands() {
             return None;
         }
         let changed = match request {
@@ -189,7 +191,7 @@ impl Handler<'_> {
     }
 
     /// Appends the configuration that an operator asks for, if the change is possible now.
-    pub(super) fn change_members(&mut self, request: Request) {
+    pub(crate) fn change_members(&mut self, request: Request) {
         let Some(membership) = self.server.parts.membership else { return };
         if !self.may_change(membership.effect) {
             return;
@@ -201,7 +203,7 @@ impl Handler<'_> {
 
     /// Saves the index of the newest committed configuration, so that a restarted server acts by this
     /// configuration or a newer one.
-    pub(super) fn save_configured(&mut self) {
+    pub(crate) fn ext_save_configured(&mut self) {
         let State { persistent, commit_index, .. } = &mut *self.state;
         if let Some(configured) = persistent.configured.get_mut() {
             *configured = newest_up_to(*commit_index, &persistent.log);
@@ -209,20 +211,20 @@ impl Handler<'_> {
     }
 
     /// Applies the entries that were committed before, in an event of its own.
-    pub(super) fn apply_later(&mut self) {
+    pub(crate) fn apply_later(&mut self) {
         self.apply();
-        self.conclude_change();
+        self.ext_conclude_change();
     }
 
     /// Sets the timer for this event while committed entries wait to be applied, and cancels it otherwise. Entries
     /// wait after a restart, and if the scope lets servers apply them late.
-    pub(super) fn update_apply_timer(&mut self) {
+    pub(crate) fn update_apply_timer(&mut self) {
         let waits = self.state.commit_index > self.state.last_applied;
         self.set_or_cancel(Timer::Apply, waits);
     }
 
     /// Sets a timer for each request of an operator that would be possible now, and cancels all others.
-    pub(super) fn update_change_timers(&mut self) {
+    pub(crate) fn update_change_timers(&mut self) {
         let Some(membership) = self.server.parts.membership else { return };
         let may_change = self.may_change(membership.effect);
         for request in requests(self.server.cluster, membership) {
@@ -234,14 +236,14 @@ impl Handler<'_> {
     /// Completes a membership change once its configuration is committed. If this is a joint configuration, the
     /// leader then appends a configuration that has only the new voters. A leader that has removed itself steps
     /// down (4.2.2, 4.3). In TiKV's `raft`, and by default in etcd-io/raft, such a leader continues to lead.
-    pub(super) fn conclude_change(&mut self) {
+    pub(crate) fn ext_conclude_change(&mut self) {
         let Some((index, members)) = newest(&self.state.persistent.log) else { return };
         if !self.state.is_leader() || index > self.state.last_applied {
             return;
         }
         if members.outgoing.len() > 0 {
             self.append(Entry::members(self.term(), Configuration::of(members.voters)));
-        } else if !members.voters.contains(self.me) && !self.server.configures_when_applied() {
+        } else if !members.voters.contains(self.me) && !self.server.ext_configures_when_applied() {
             self.become_follower();
         } else {
             // With fewer members, a smaller majority may be enough to commit more entries.

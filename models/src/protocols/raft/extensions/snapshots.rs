@@ -6,13 +6,13 @@
 //! entries that a snapshot replaces, in the log and in the message, so that properties can refer to them.
 //! The rules of a server use these entries only to compute that state.
 
-use super::algorithm::{Handler, Server};
-use super::bugs::SeededBug;
-use super::state::{Entry, Index, Message, Name, Snapshot, Term, Timer};
+use crate::protocols::raft::algorithm::{Handler, Server};
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::state::{Entry, Index, Message, Name, Snapshot, Term, Timer};
 
 impl Handler<'_> {
     /// Writes a snapshot that replaces all applied entries.
-    pub(super) fn compact(&mut self) {
+    pub(crate) fn compact(&mut self) {
         let index = self.state.last_applied;
         let term = self.state.term_at(index).unwrap_or(0);
         let term = if self.has(SeededBug::SnapshotTermForgotten) { 0 } else { term };
@@ -22,7 +22,7 @@ impl Handler<'_> {
     }
 
     /// Sets the timer for a snapshot if the snapshot would shorten the log, and cancels it otherwise.
-    pub(super) fn update_snapshot_timer(&mut self) {
+    pub(crate) fn update_snapshot_timer(&mut self) {
         if self.server.parts.snapshots {
             self.set_or_cancel(
                 Timer::Compact,
@@ -34,7 +34,7 @@ impl Handler<'_> {
     /// Sends the snapshot to a follower, and returns the index of its last entry. "The leader must
     /// occasionally send snapshots to followers that lag behind. This happens when the leader has already
     /// discarded the next log entry that it needs to send to a follower" (§7).
-    pub(super) fn send_snapshot(&mut self, to: Name) -> Index {
+    pub(crate) fn ext_send_snapshot(&mut self, to: Name) -> Index {
         let Some(Snapshot { index, term: last_term, .. }) = self.state.snapshot() else { return 0 };
         let entries = self.state.persistent.log[..usize::from(index)].to_vec();
         self.send(to, Message::InstallSnapshot { term: self.term(), index, last_term, entries });
@@ -44,7 +44,7 @@ impl Handler<'_> {
     /// InstallSnapshot RPC, receiver implementation, as in etcd-io/raft. A snapshot of entries that are
     /// already committed changes nothing. If the snapshot is a prefix of the log, "entries following the
     /// snapshot are still valid and must be retained" (§7). Otherwise the snapshot replaces the log.
-    pub(super) fn install_snapshot(
+    pub(crate) fn install_snapshot(
         &mut self,
         leader: Name,
         term: Term,
@@ -63,7 +63,7 @@ impl Handler<'_> {
             if !is_prefix || self.has(SeededBug::SnapshotDropsSuffix) {
                 self.state.persistent.log = entries.to_vec();
                 let snapshot = Snapshot { index, term: last_term, forgotten: 0 };
-                let snapshot = self.server.loaded(snapshot);
+                let snapshot = self.server.ext_loaded(snapshot);
                 if let Some(known) = self.state.persistent.snapshot.get_mut() {
                     *known = snapshot;
                 }
@@ -79,7 +79,7 @@ impl Handler<'_> {
 impl Server {
     /// Returns the snapshot as a state machine loads it: unchanged, unless a seeded bug forgets the
     /// executed requests.
-    pub(super) fn loaded(&self, snapshot: Snapshot) -> Snapshot {
+    pub(crate) fn ext_loaded(&self, snapshot: Snapshot) -> Snapshot {
         match self.has(SeededBug::SnapshotWithoutSessions) {
             true => Snapshot { forgotten: snapshot.index, ..snapshot },
             false => snapshot,

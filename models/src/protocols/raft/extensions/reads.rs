@@ -2,10 +2,12 @@
 //! majority whether it still leads, and answers when a majority has confirmed that. A follower that
 //! receives a read asks the leader for the commit index, and answers when it has applied that index.
 
-use super::algorithm::Handler;
-use super::bugs::SeededBug;
 use super::lease;
-use super::state::{Index, Message, Name, Reads, Role, Servers, Term, Unconfirmed, Waiting};
+use crate::protocols::raft::algorithm::Handler;
+use crate::protocols::raft::bugs::SeededBug;
+use crate::protocols::raft::state::{
+    Index, Message, Name, Reads, Role, Servers, Term, Unconfirmed, Waiting,
+};
 
 impl Handler<'_> {
     fn reads(&mut self) -> Option<&mut Reads> {
@@ -14,7 +16,7 @@ impl Handler<'_> {
 
     /// Handles a client's read. The leader starts to confirm its leadership, and a follower asks the leader
     /// which index it must have applied before it answers.
-    pub(super) fn client_read(&mut self, read: u8) {
+    pub(crate) fn client_read(&mut self, read: u8) {
         if self.state.is_leader() {
             self.read_index(read, None);
         } else if self.server.parts.anywhere {
@@ -40,7 +42,7 @@ impl Handler<'_> {
     /// "If the leader has not yet marked an entry from its current term committed, it waits until it has done
     /// so", because only then it knows all committed entries. In the model, the leader ignores the read until
     /// then, and the read can arrive later.
-    pub(super) fn read_index(&mut self, read: u8, follower: Option<Name>) {
+    pub(crate) fn read_index(&mut self, read: u8, follower: Option<Name>) {
         let (term, index) = (self.term(), self.state.commit_index);
         let knows_all = self.state.term_at(index) == Some(term);
         if !self.state.is_leader() || !(knows_all || self.has(SeededBug::ReadsBeforeOwnEntry)) {
@@ -67,7 +69,7 @@ impl Handler<'_> {
 
     /// Asks the servers that have not answered yet once more whether this server still leads, as etcd-io/raft does with
     /// each heartbeat.
-    pub(super) fn repeat_questions(&mut self) {
+    pub(crate) fn ext_repeat_questions(&mut self) {
         let (term, others) = (self.term(), self.others());
         let unconfirmed = self.reads().map(|reads| reads.unconfirmed.clone()).unwrap_or_default();
         for other in others {
@@ -79,7 +81,7 @@ impl Handler<'_> {
 
     /// Answers a leader that asks whether it still leads. The answer has the receiver's term, which is
     /// later if the leader has been replaced.
-    pub(super) fn read_heartbeat(&mut self, leader: Name, term: Term, context: u8) {
+    pub(crate) fn read_heartbeat(&mut self, leader: Name, term: Term, context: u8) {
         if term == self.term() {
             // Gives up a pre-vote, because a late answer to it would otherwise start an election in spite of the promise.
             if matches!(self.state.role, Role::PreCandidate { .. }) {
@@ -93,11 +95,11 @@ impl Handler<'_> {
     /// Counts the answer of the server `from` as a confirmation that this server still leads. `context` is the
     /// number of the ReadHeartbeat that `from` has answered, and the confirmation counts only for the reads for
     /// which that message was sent.
-    pub(super) fn read_heartbeat_reply(&mut self, from: Name, term: Term, context: u8) {
+    pub(crate) fn read_heartbeat_reply(&mut self, from: Name, term: Term, context: u8) {
         if term != self.term() || !self.state.is_leader() {
             return;
         }
-        self.mark_answered(from);
+        self.ext_mark_answered(from);
         let Some(reads) = self.reads() else { return };
         for read in reads.unconfirmed.iter_mut().filter(|read| read.context == context) {
             read.heard = read.heard.with(from);
@@ -107,8 +109,8 @@ impl Handler<'_> {
 
     /// Finds the reads for which a majority has confirmed that this server still leads, and lets them be
     /// answered.
-    pub(super) fn count_confirmations(&mut self) {
-        let (members, is_half_enough) = (self.members(), self.has(SeededBug::QuorumTooSmall));
+    pub(crate) fn count_confirmations(&mut self) {
+        let (members, is_half_enough) = (self.ext_members(), self.has(SeededBug::QuorumTooSmall));
         let Some(reads) = self.reads() else { return };
         let is_confirmed = |read: &mut Unconfirmed| members.is_majority(read.heard, is_half_enough);
         let confirmed: Vec<_> = reads.unconfirmed.extract_if(.., is_confirmed).collect();
@@ -129,7 +131,7 @@ impl Handler<'_> {
 
     /// Records the index that this server must have applied before it answers the read `read`, as the leader
     /// has told it.
-    pub(super) fn read_index_reply(&mut self, read: u8, index: Index) {
+    pub(crate) fn read_index_reply(&mut self, read: u8, index: Index) {
         let Some(reads) = self.reads() else { return };
         for waiting in reads.waiting.iter_mut().filter(|waiting| waiting.read == read) {
             waiting.index.get_or_insert(index);
@@ -138,7 +140,7 @@ impl Handler<'_> {
 
     /// Answers the reads whose index is applied. A server that does not lead any more drops the reads for
     /// which it was still asking others whether it leads.
-    pub(super) fn answer_reads(&mut self) {
+    pub(crate) fn answer_reads(&mut self) {
         let (applied, leads) =
             (self.state.last_applied, matches!(self.state.role, Role::Leader { .. }));
         let Some(reads) = self.reads() else { return };

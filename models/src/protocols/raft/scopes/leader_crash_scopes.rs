@@ -2,13 +2,13 @@
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose};
 
-use super::scopes::{Bounds, Fate, S1, S2, S3, election};
+use super::{Bounds, Fate, S1, S2, S3, election};
 use crate::registry::Scope;
 
 /// Scopes that begin when the leader has just crashed. They differ in how far the leader's first command was
 /// replicated before the crash. The messages that were in flight at the crash are lost, except for those from
 /// S1 to S3 in `leader-crash-6`.
-pub(super) fn scopes() -> Vec<Scope<Bounds>> {
+pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let base = Bounds { terms: 3, resends: 1, downtime: 1, ..Bounds::default() };
     let kept = Bounds { fate: Fate::Sure, ..base.clone() };
     // The client sends another command, because an entry that its own command replaces does not look lost.

@@ -2,10 +2,10 @@
 //! single part does not show that. Each scope begins when S1 leads.
 
 use super::disk_scopes::elected_on_disk;
-use super::scopes::{Bounds, Effect, Reading, S1, S2, S3, election};
+use super::{Bounds, Effect, Reading, S1, S2, S3, election};
 use crate::registry::Scope;
 
-pub(super) fn scopes() -> Vec<Scope<Bounds>> {
+pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let calm = Bounds { terms: 1, crashes: 0, restarts: 0, progress: 1, ..Bounds::default() };
     let rounds = Bounds { rounds: 1, rejections: 1, ..calm.clone() };
     let disk = Bounds { servers: 2, disk: 1, ..calm.clone() };

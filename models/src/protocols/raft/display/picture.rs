@@ -1,15 +1,19 @@
 //! The picture of a state for the explorer: the logs of all servers side by side, as in the figures of the
 //! paper.
 
-use super::Cluster;
-use super::disk::is_written;
-use super::labels::{self, command, content};
-use super::lease::has_lease;
-use super::network_partition::is_cut_off;
-use super::state::{Entry, Name, Persistent, Role, State};
+use crate::protocols::raft::Cluster;
+use crate::protocols::raft::extensions::disk::is_written;
+use crate::protocols::raft::extensions::lease::has_lease;
+use crate::protocols::raft::extensions::network_partition::is_cut_off;
+use crate::protocols::raft::labels;
+use crate::protocols::raft::labels::{command, content};
+use crate::protocols::raft::state::{Entry, Name, Persistent, Role, State};
 use crate::registry::{LogEntry, LogOf, Picture, SystemStateOf};
 
-pub(super) fn picture(cluster: &Cluster, state: &SystemStateOf<super::Raft>) -> Picture {
+pub(crate) fn picture(
+    cluster: &Cluster,
+    state: &SystemStateOf<crate::protocols::raft::Raft>,
+) -> Picture {
     let blank = Persistent::default();
     let servers = (0..).map(Name).zip(&state.locals).map(|(name, local)| {
         let running = local.running.as_ref().map(|running| &running.state);
