@@ -50,6 +50,9 @@ pub use runs::question_keys::QuestionKeys;
 pub use runs::run_without_faults::Returning;
 pub use runs::single_steps::SingleStep;
 pub use runs::timed_simulation::{Timed, Wait};
+// For the properties of built-in protocols.
+#[doc(hidden)]
+pub use runs::quiescence::{Quiesce, Restless};
 pub use state::{Local, Running, SystemState};
 pub use violation_explanation::{Course, Piece, Place, Witness};
 

@@ -6,13 +6,7 @@ use std::collections::VecDeque;
 use super::handlers::{Handlers, Input, Message, Row, Timer, Timers, Undecided};
 use super::untyped_actors::Actors;
 use crate::search::common::untyped_values::Part;
-use crate::system::{Links, MOST_LINKED, Pace};
-
-/// Highest number of messages that arrive in one step. With more, the actors are assumed never to come to rest.
-const MOST_DELIVERIES: usize = 10_000;
-
-/// Highest number of turns in a rest. In each turn, every fast timer fires once.
-const MOST_TURNS: usize = 64;
+use crate::system::{Links, MOST_LINKED, Pace, Quiesce, Restless};
 
 /// Order of the events within a rest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -205,16 +199,7 @@ impl<'a> Cluster<'a> {
 
     /// Delivers all messages and fires the fast timers, until nothing changes any more.
     pub(super) fn rest(&mut self) -> Result<Row, Undecided> {
-        self.deliver()?;
-        for _ in 0..MOST_TURNS {
-            let (before, sent) = (self.row, self.sent.len());
-            self.turn()?;
-            if self.row == before {
-                self.sent.truncate(sent);
-                return Ok(before);
-            }
-        }
-        Err(Undecided::Restless)
+        self.quiesce().map(|()| self.row)
     }
 
     /// Fires each fast timer once.
@@ -244,22 +229,6 @@ impl<'a> Cluster<'a> {
         Ok(is_set)
     }
 
-    fn deliver(&mut self) -> Result<(), Undecided> {
-        while let Some(message) = self.in_flight.pop_front() {
-            let to = usize::from(message.to);
-            let arrives = self.links.has(message.from.into(), to) && self.row[to] != self.down[to];
-            self.sent.push((message, arrives));
-            self.deliveries += 1;
-            if self.deliveries > MOST_DELIVERIES {
-                return Err(Undecided::Restless);
-            }
-            if arrives {
-                self.react(to, Input::Message(message.number))?;
-            }
-        }
-        Ok(())
-    }
-
     fn react(&mut self, slot: usize, input: Input) -> Result<(), Undecided> {
         let reaction = self.handlers.react(self.row[slot], input)?;
         self.row[slot] = reaction.local;
@@ -281,5 +250,41 @@ impl<'a> Cluster<'a> {
             return self.sent.push((message, false));
         }
         self.in_flight.push_back(message);
+    }
+}
+
+impl From<Restless> for Undecided {
+    fn from(_: Restless) -> Undecided {
+        Undecided::Restless
+    }
+}
+
+impl Quiesce for Cluster<'_> {
+    type Error = Undecided;
+
+    const MOST_TURNS: usize = 64;
+
+    fn deliveries(&mut self) -> &mut usize {
+        &mut self.deliveries
+    }
+
+    fn deliver_next(&mut self) -> Result<usize, Undecided> {
+        let Some(message) = self.in_flight.pop_front() else { return Ok(0) };
+        let to = usize::from(message.to);
+        let arrives = self.links.has(message.from.into(), to) && self.row[to] != self.down[to];
+        self.sent.push((message, arrives));
+        if arrives {
+            self.react(to, Input::Message(message.number))?;
+        }
+        Ok(1)
+    }
+
+    fn take_turn(&mut self) -> Result<bool, Undecided> {
+        let (before, sent) = (self.row, self.sent.len());
+        self.turn()?;
+        if self.row == before {
+            self.sent.truncate(sent);
+        }
+        Ok(self.row != before)
     }
 }

@@ -7,18 +7,14 @@
 use rustc_hash::FxHashSet;
 use stateright::actor::{Actor, Id};
 
+use super::quiescence::{Quiesce, Restless};
 use crate::system::event::Cause;
 use crate::system::model::System;
-use crate::system::model::next_state::MOST_DELIVERIES;
 use crate::system::model::reaction::{Input, Reaction, react};
 use crate::system::network::Network;
 use crate::system::property::View;
 use crate::system::state::SystemState;
 use crate::system::{Envelope, Pending, Protocol};
-
-/// Highest number of turns in a run without faults. In each turn, the timers of all actors fire once. Without this
-/// limit, a run in which each timeout changes the state would never end.
-const MOST_TURNS: usize = 32;
 
 /// Whether crashed actors start again before a calm, which is a run without further faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,14 +73,8 @@ impl<P: Protocol> View<'_, P> {
         if returning == Returning::Everybody {
             calm.restart();
         }
-        calm.deliver();
-        for _ in 0..MOST_TURNS {
-            let before = calm.state.locals.clone();
-            calm.take_turns();
-            if calm.state.locals == before {
-                break;
-            }
-        }
+        // A run that does not end is judged by the state in which it was stopped.
+        let _ = calm.quiesce();
         calm.state
     }
 }
@@ -122,39 +112,8 @@ impl<P: Protocol> Calm<'_, P> {
         }
     }
 
-    /// Delivers messages until no message in flight would change anything, or until [`MOST_DELIVERIES`] are
-    /// delivered.
-    fn deliver(&mut self) {
-        let mut has_changed = true;
-        while has_changed && self.deliveries < MOST_DELIVERIES {
-            has_changed = false;
-            for envelope in self.state.network.deliverable() {
-                if self.idle.contains(&envelope) {
-                    continue;
-                }
-                let reaction = answer(&self.actors, &self.state, &envelope);
-                // On an ordered link, reads even messages that have no effect, because they block the messages
-                // behind them.
-                let is_read = matches!(self.state.network, Network::Ordered(_));
-                if reaction.is_none() && !is_read {
-                    self.idle.insert(envelope);
-                    continue;
-                }
-                if !self.state.network.take(&envelope) {
-                    continue;
-                }
-                has_changed = true;
-                self.deliveries += 1;
-                if let Some(reaction) = reaction {
-                    let Envelope { from, to, message } = &envelope;
-                    self.becomes(*to, reaction, Cause::Message { from: *from, message });
-                }
-            }
-        }
-    }
-
     /// Lets each actor in turn make its open random choices and fire its timers, each of them once.
-    fn take_turns(&mut self) {
+    fn fire_timers(&mut self) {
         for id in (0..self.actors.len()).map(Id::from) {
             let Some(running) = self.state.locals[usize::from(id)].running.clone() else {
                 continue;
@@ -179,7 +138,8 @@ impl<P: Protocol> Calm<'_, P> {
         let index = usize::from(id);
         if let Some(reaction) = react(&self.actors, id, &self.state.locals[index], input) {
             self.becomes(id, reaction, cause);
-            self.deliver();
+            // `quiesce` notices if the messages have no end.
+            let _ = self.deliver();
         }
     }
 
@@ -191,5 +151,48 @@ impl<P: Protocol> Calm<'_, P> {
                 self.state.network.send_or_close(envelope, |message| self.protocol.closes(message));
             }
         }
+    }
+}
+
+impl<P: Protocol> Quiesce for Calm<'_, P> {
+    type Error = Restless;
+
+    const MOST_TURNS: usize = 32;
+
+    fn deliveries(&mut self) -> &mut usize {
+        &mut self.deliveries
+    }
+
+    /// Delivers each message that can arrive now, and would change something.
+    fn deliver_next(&mut self) -> Result<usize, Restless> {
+        let mut count = 0;
+        for envelope in self.state.network.deliverable() {
+            if self.idle.contains(&envelope) {
+                continue;
+            }
+            let reaction = answer(&self.actors, &self.state, &envelope);
+            // On an ordered link, reads even messages that have no effect, because they block the messages
+            // behind them.
+            let is_read = matches!(self.state.network, Network::Ordered(_));
+            if reaction.is_none() && !is_read {
+                self.idle.insert(envelope);
+                continue;
+            }
+            if !self.state.network.take(&envelope) {
+                continue;
+            }
+            count += 1;
+            if let Some(reaction) = reaction {
+                let Envelope { from, to, message } = &envelope;
+                self.becomes(*to, reaction, Cause::Message { from: *from, message });
+            }
+        }
+        Ok(count)
+    }
+
+    fn take_turn(&mut self) -> Result<bool, Restless> {
+        let before = self.state.locals.clone();
+        self.fire_timers();
+        Ok(self.state.locals != before)
     }
 }

@@ -8,7 +8,7 @@
 use std::borrow::Cow;
 use std::collections::VecDeque;
 
-use checker::system::{Condition, Course, Property, SystemState, View, Witness};
+use checker::system::{Condition, Course, Property, Quiesce, Restless, SystemState, View, Witness};
 use stateright::actor::{Actor, Command, Id, Out};
 
 use crate::protocols::raft::Cluster;
@@ -51,6 +51,30 @@ struct Calm<'a> {
     servers: Vec<Option<(State, Vec<Timer>)>>,
     /// Messages in flight, each with its sender and its receiver.
     travelling: VecDeque<(Name, Name, Message)>,
+    deliveries: usize,
+}
+
+impl Quiesce for Calm<'_> {
+    type Error = Restless;
+
+    const MOST_TURNS: usize = MOST_EVENTS;
+    const MOST_DELIVERIES: usize = MOST_EVENTS;
+
+    fn deliveries(&mut self) -> &mut usize {
+        &mut self.deliveries
+    }
+
+    fn deliver_next(&mut self) -> Result<usize, Restless> {
+        let Some((from, to, message)) = self.travelling.pop_front() else { return Ok(0) };
+        self.run(to, |server, state, out| server.on_msg(to.id(), state, from.id(), message, out));
+        Ok(1)
+    }
+
+    fn take_turn(&mut self) -> Result<bool, Restless> {
+        let timers = [Timer::Heal, Timer::Disk, Timer::Apply];
+        let mut names = (0..self.server.cluster).map(Name);
+        Ok(names.any(|name| timers.iter().any(|timer| self.fire(name, *timer))))
+    }
 }
 
 impl Calm<'_> {
@@ -72,7 +96,13 @@ impl Calm<'_> {
                 .then(|| state.unwrap_or_else(|| start(name, &local.storage)))
         });
         let servers = servers.collect();
-        Calm { bounds: &view.protocol.bounds, server, servers, travelling: VecDeque::new() }
+        Calm {
+            bounds: &view.protocol.bounds,
+            server,
+            servers,
+            travelling: VecDeque::new(),
+            deliveries: 0,
+        }
     }
 
     fn state(&self, name: Name) -> Option<&State> {
@@ -122,21 +152,9 @@ impl Calm<'_> {
     /// Delivers all messages. Servers also write to their disks, apply entries and reconnect, which happens without
     /// any message.
     fn settle(&mut self) {
-        for _ in 0..MOST_EVENTS {
-            if let Some((from, to, message)) = self.travelling.pop_front() {
-                self.run(to, |server, state, out| {
-                    server.on_msg(to.id(), state, from.id(), message, out);
-                });
-                continue;
-            }
-            let names = (0..self.server.cluster).map(Name);
-            let mut timers = names.flat_map(|name| {
-                [Timer::Heal, Timer::Disk, Timer::Apply].map(|timer| (name, timer))
-            });
-            if !timers.any(|(name, timer)| self.fire(name, timer)) {
-                return;
-            }
-        }
+        self.deliveries = 0;
+        // Servers that never rest are judged by the state in which they were stopped.
+        let _ = self.quiesce();
     }
 
     /// Returns the leader of the latest term.
