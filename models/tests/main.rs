@@ -1,6 +1,7 @@
 //! Tests of the protocols, compiled into one program. `cargo test --test models contract` runs only the tests
 //! of `contract.rs`. The tests of `long.rs` run only on request, as described there.
 
+mod added_bounds;
 mod at_scale;
 mod basic_paxos;
 mod changed_bounds;

@@ -23,6 +23,7 @@ mod view;
 
 #[doc(hidden)]
 pub use bounds::BoundSetting as Setting;
+pub use bounds::added_bounds::AddedBounds;
 pub use bounds::{BoundSet, BoundSetting, BoundSpec, BoundValue, NamedValue};
 pub use instance::judgement::Judgement;
 pub use instance::{CheckReport, Instance};

@@ -7,13 +7,12 @@ use checker::search::guarded;
 use checker::search::liveness::GoalInfo;
 use checker::system::{Protocol, System};
 
-use super::bounds::{BoundSet, BoundSetting, BoundSpec};
+use super::bounds::BoundSpec;
+use super::bounds::added_bounds::AllBounds;
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
-use super::protocol_description::{
-    Bug, Describe, LivenessBug, PropertyInfo, Scope, ScopeInfo, Variant,
-};
-use super::request::{Request, RequestError, resolve, unknown};
+use super::protocol_description::{Bug, Describe, LivenessBug, PropertyInfo, ScopeInfo, Variant};
+use super::request::{FullScope, Request, RequestError, protocol, resolve, scopes, unknown};
 use crate::bounds::bounds_behind_limits::{BoundsBehindLimits, limits};
 use crate::paths::saved_counterexample::SavedCounterexample;
 use crate::request::system_from_request::build;
@@ -105,26 +104,28 @@ impl<D: Describe> Listed for D {
     }
 
     fn bounds(&self) -> &'static [BoundSpec] {
-        D::Bounds::SPECS
+        AllBounds { released: D::Bounds::default(), added: self.added_bounds("default") }.specs()
     }
 
     fn scopes(&self) -> Vec<ScopeInfo> {
-        let info = |scope: Scope<D::Bounds>| ScopeInfo {
+        let info = |scope: FullScope<D>| ScopeInfo {
             name: scope.name,
             summary: scope.summary,
-            part: self.part(&scope.bounds),
-            bounds: named_settings(&scope.bounds),
+            part: self.part(&scope.bounds.released),
+            bounds: scope.bounds.named_settings(),
             prefix_steps: scope.script.len(),
         };
-        Describe::scopes(self).into_iter().map(info).collect()
+        scopes(self).into_iter().map(info).collect()
     }
 
     fn properties(&self) -> Vec<PropertyInfo> {
-        let mut scopes = Describe::scopes(self);
+        let mut scopes = scopes(self);
         scopes.sort_by_key(|scope| scope.name != "default");
         let mut properties: Vec<PropertyInfo> = Vec::new();
         for scope in scopes {
-            for property in self.protocol(&scope.bounds, None).properties() {
+            for property in
+                protocol(self, &scope.bounds, None).map_or(Vec::new(), |one| one.properties())
+            {
                 if properties.iter().all(|known| known.name != property.name) {
                     properties.push(PropertyInfo::of(&property));
                 }
@@ -167,14 +168,14 @@ impl<D: Describe> Listed for D {
 
 fn any_instance<D: Describe>(
     description: &'static D,
-    scope: &Scope<D::Bounds>,
+    scope: &FullScope<D>,
     bug: Option<Bug>,
     system: System<D::Protocol>,
 ) -> AnyInstance {
-    let bounds = named_settings(&scope.bounds);
-    let scopes = Describe::scopes(description);
+    let bounds = scope.bounds.named_settings();
+    let scopes = scopes(description);
     let defined = scopes.iter().find(|defined| defined.name == scope.name);
-    let defined = defined.map_or_else(Vec::new, |defined| named_settings(&defined.bounds));
+    let defined = defined.map_or_else(Vec::new, |defined| defined.bounds.named_settings());
     let same = scope.clone();
     let without_bug = move || {
         let system = bug.and_then(|_| build(description, &same, None).ok())?;
@@ -192,7 +193,7 @@ fn any_instance<D: Describe>(
         bounds,
         bug,
         sources: description.sources(),
-        known_violation: description.known_violation(&scope.bounds),
+        known_violation: description.known_violation(&scope.bounds.released),
         questions: Vec::new(),
         system: Box::new(TypedSystem::new(description, system)),
     }
@@ -202,14 +203,17 @@ fn any_instance<D: Describe>(
 /// `commands` is its limit on commands.
 fn bounds_behind_limits<D: Describe>(
     description: &D,
-    bounds: &D::Bounds,
+    bounds: &AllBounds<D::Bounds>,
     bug: Option<Bug>,
     commands: u8,
 ) -> BoundsBehindLimits {
     // Catches panics, because a protocol need not work with values that nobody has asked for.
-    let limits_of = |bounds: &D::Bounds| {
-        let create = || description.protocol(bounds, bug.map(|bug| bug.name));
-        guarded(|| description.validate(bounds).ok().map(|()| limits(&create(), commands))).ok()?
+    let limits_of = |bounds: &AllBounds<D::Bounds>| {
+        let create = |()| protocol(description, bounds, bug);
+        guarded(|| {
+            Some(limits(&description.validate(&bounds.released).and_then(create).ok()?, commands))
+        })
+        .ok()?
     };
     let limits_with = |index, value| {
         let mut changed = bounds.clone();
@@ -217,15 +221,7 @@ fn bounds_behind_limits<D: Describe>(
         limits_of(&changed)
     };
     let own = limits_of(bounds).unwrap_or_default();
-    BoundsBehindLimits::find((D::Bounds::SPECS, &named_settings(bounds)), &own, &limits_with)
-}
-
-/// Returns the name and value of each bound.
-fn named_settings<B: BoundSet>(bounds: &B) -> Vec<(&'static str, BoundSetting)> {
-    let settings = B::SPECS.iter().zip(bounds.values());
-    settings
-        .map(|(spec, number)| (spec.name, BoundSetting { number, name: spec.name_of(number) }))
-        .collect()
+    BoundsBehindLimits::find((bounds.specs(), &bounds.named_settings()), &own, &limits_with)
 }
 
 /// Finds a protocol by name.

@@ -1,6 +1,7 @@
 //! Bounds of a protocol: limits that keep the number of states finite, such as the number of crashes, and
 //! switches that select a variant of the protocol.
 
+pub(crate) mod added_bounds;
 pub(crate) mod bounds_behind_limits;
 
 use std::fmt;

@@ -7,6 +7,7 @@ use checker::system::{self, Cue, Kind};
 use serde::Serialize;
 use stateright::actor::Actor;
 
+use super::bounds::added_bounds::AddedBounds;
 use super::bounds::{BoundSet, BoundSetting};
 use super::measure::Experiment;
 use crate::view::default_texts;
@@ -165,6 +166,27 @@ pub trait Describe: Send + Sync + 'static {
     /// Creates the algorithm with these bounds, and with a seeded bug if `bug` is a name from
     /// [`Describe::bugs`].
     fn protocol(&self, bounds: &Self::Bounds, bug: Option<&'static str>) -> Self::Protocol;
+
+    /// Returns further bounds, with their values in the scope of this name. A new field in a public struct breaks the
+    /// literals and patterns of its users, so a released protocol gains its bounds here. Users set them like all others.
+    /// The value 0 has to mean the earlier behaviour, because older saved files lack the bound.
+    fn added_bounds(&self, scope: &str) -> AddedBounds {
+        let _ = scope;
+        AddedBounds::default()
+    }
+
+    /// Applies the values of [`Describe::added_bounds`] to the result of [`Describe::protocol`].
+    ///
+    /// # Errors
+    /// The reason why the bounds are impossible together, as a sentence for users.
+    fn apply_added_bounds(
+        &self,
+        protocol: &mut Self::Protocol,
+        added: &AddedBounds,
+    ) -> Result<(), String> {
+        let _ = (protocol, added);
+        Ok(())
+    }
 
     /// Checks whether these bounds are possible together.
     ///

@@ -5,6 +5,7 @@ pub(crate) mod system_from_request;
 use base::nearest_name::has_word;
 use checker::system::CONTRADICTS_ITSELF;
 
+use super::bounds::added_bounds::AllBounds;
 use super::bounds::{BoundSet, BoundSpec};
 use super::protocol_description::{Bug, Describe, Scope};
 
@@ -117,11 +118,33 @@ pub(super) fn unknown<'a>(
     }
 }
 
+/// A scope with the added bounds of its protocol.
+pub(super) type FullScope<D> = Scope<AllBounds<<D as Describe>::Bounds>>;
+
+pub(super) fn scopes<D: Describe>(protocol: &D) -> Vec<FullScope<D>> {
+    let full = |Scope { name, summary, bounds, script }| {
+        let bounds = AllBounds { released: bounds, added: protocol.added_bounds(name) };
+        Scope { name, summary, bounds, script }
+    };
+    protocol.scopes().into_iter().map(full).collect()
+}
+
+/// Creates the algorithm with these bounds, or says why they are impossible together.
+pub(super) fn protocol<D: Describe>(
+    description: &D,
+    bounds: &AllBounds<D::Bounds>,
+    bug: Option<Bug>,
+) -> Result<D::Protocol, String> {
+    let mut protocol = description.protocol(&bounds.released, bug.map(|bug| bug.name));
+    description.apply_added_bounds(&mut protocol, &bounds.added)?;
+    Ok(protocol)
+}
+
 /// Finds the scope and the seeded bug that a request names, and sets the requested bounds in the scope.
 pub(super) fn resolve<D: Describe>(
     protocol: &D,
     request: &Request,
-) -> Result<(Scope<D::Bounds>, Option<Bug>), RequestError> {
+) -> Result<(FullScope<D>, Option<Bug>), RequestError> {
     let of_liveness = Describe::liveness_bugs(protocol).iter().map(|found| &found.bug);
     let bugs: Vec<Bug> = Describe::bugs(protocol).iter().chain(of_liveness).copied().collect();
     let bug = match &request.bug {
@@ -132,7 +155,7 @@ pub(super) fn resolve<D: Describe>(
         }
     };
     let name = request.scope.as_deref().or(bug.map(|bug| bug.scope)).unwrap_or("default");
-    let scopes = Describe::scopes(protocol);
+    let scopes = scopes(protocol);
     let mut scope = scopes
         .iter()
         .find(|scope| scope.name == name)
@@ -142,20 +165,27 @@ pub(super) fn resolve<D: Describe>(
     for (name, value) in &request.set {
         let index = set_bound(&mut scope.bounds, name, value)?;
         if set.contains(&index) {
-            return Err(RequestError::Twice(D::Bounds::SPECS[index].name));
+            return Err(RequestError::Twice(scope.bounds.specs()[index].name));
         }
         set.push(index);
     }
-    protocol.validate(&scope.bounds).map_err(|reason| RequestError::Impossible { reason })?;
+    protocol
+        .validate(&scope.bounds.released)
+        .map_err(|reason| RequestError::Impossible { reason })?;
     Ok((scope, bug))
 }
 
-fn set_bound<B: BoundSet>(bounds: &mut B, name: &str, value: &str) -> Result<usize, RequestError> {
-    let index = B::SPECS
+fn set_bound<B: BoundSet>(
+    bounds: &mut AllBounds<B>,
+    name: &str,
+    value: &str,
+) -> Result<usize, RequestError> {
+    let specs = bounds.specs();
+    let index = specs
         .iter()
         .position(|spec| spec.name == name)
-        .ok_or_else(|| unknown("bound", name, B::SPECS.iter().map(|spec| spec.name)))?;
-    let spec = &B::SPECS[index];
+        .ok_or_else(|| unknown("bound", name, specs.iter().map(|spec| spec.name)))?;
+    let spec = &specs[index];
     let number = spec.value_of(value).ok_or_else(|| no_such_value(spec, value.to_owned()))?;
     bounds.set(index, number);
     Ok(index)

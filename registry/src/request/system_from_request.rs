@@ -3,8 +3,8 @@
 
 use checker::system::System;
 
-use super::{Request, RequestError, resolve};
-use crate::protocol_description::{Bug, Describe, Scope};
+use super::{FullScope, Request, RequestError, protocol, resolve};
+use crate::protocol_description::{Bug, Describe};
 
 /// Creates the system of actors that a request describes. The system is a [`stateright::Model`], so that
 /// every engine for such models can explore it, even one that does not know systems of actors.
@@ -23,10 +23,11 @@ pub fn system<D: Describe>(
 /// script.
 pub(crate) fn build<D: Describe>(
     description: &D,
-    scope: &Scope<D::Bounds>,
+    scope: &FullScope<D>,
     bug: Option<Bug>,
 ) -> Result<System<D::Protocol>, RequestError> {
-    System::new(description.protocol(&scope.bounds, bug.map(|bug| bug.name)))
+    let protocol = protocol(description, &scope.bounds, bug);
+    System::new(protocol.map_err(|reason| RequestError::Impossible { reason })?)
         .and_then(|system| system.behind(&scope.script))
         .map_err(|error| RequestError::Impossible { reason: error.to_string() })
 }
