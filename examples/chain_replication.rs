@@ -1,9 +1,9 @@
 //! Chain replication (van Renesse and Schneider, OSDI 2004): puts travel from the head of a chain of servers to its
 //! tail, which answers all clients. A master removes crashed servers. `docs/first-protocol.md` explains the program.
 
-use quorate::checker::system::{Condition, Environment, NetworkKind, Property, Protocol, Step};
-use quorate::models::clients::{Call, History, Register, SendToClient};
-use quorate::models::registry::{Bug, Describe, Scope};
+use quorate::protocol::clients::{Call, History, Register, SendToClient};
+use quorate::protocol::{Condition, Environment, NetworkKind, Property, Protocol, Step};
+use quorate::registry::{Bug, Describe, Scope};
 use quorate::serde::Serialize;
 use quorate::stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -29,7 +29,7 @@ enum State {
     Server { chain: Vec<Id>, log: Vec<u8> },
 }
 
-quorate::models::bounds! {
+quorate::registry::bounds! {
     /// Bounds of a scope.
     pub struct Bounds {
         /// servers in the chain

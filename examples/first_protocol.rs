@@ -4,8 +4,8 @@
 use std::borrow::Cow;
 use std::process::ExitCode;
 
-use quorate::checker::system::{Condition, Environment, Property, Protocol, View};
-use quorate::models::registry::{Bug, Describe, Listed, Scope};
+use quorate::protocol::{Condition, Environment, Property, Protocol, View};
+use quorate::registry::{Bug, Describe, Listed, Scope};
 use quorate::serde::Serialize;
 use quorate::stateright::actor::{Actor, Id, Out};
 
@@ -53,7 +53,7 @@ impl Actor for Person {
     }
 }
 
-quorate::models::bounds! {
+quorate::registry::bounds! {
     /// Bounds of a scope, which make the number of states finite.
     pub struct Bounds {
         /// guests who want a ticket

@@ -5,11 +5,10 @@
 
 use std::process::ExitCode;
 
-use quorate::checker::linearize::Object;
-use quorate::models::judge::{
-    Judge, Misuse, Of, Recorded, Translated, has_failed, has_result, key, operations_with,
+use quorate::history::{History, Operation, Value};
+use quorate::linearizability::{
+    Judge, Misuse, Object, Of, Recorded, Translated, has_failed, has_result, key, operations_with,
 };
-use quorate::traces::{History, Operation, Value};
 
 // ---- An account --------------------------------------------------------------------------------
 
@@ -60,7 +59,7 @@ impl Recorded for Account {
     const NAME: &'static str = "account";
     const SUMMARY: &'static str =
         "a bank account with deposits and withdrawals, whose balance is never negative";
-    const FUNCTIONS: &'static [quorate::traces::Function] = &[];
+    const FUNCTIONS: &'static [quorate::history::Function] = &[];
     const NAMED_FUNCTIONS: &'static [&'static str] = &["deposit", "withdraw", "balance"];
 
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
@@ -122,7 +121,7 @@ impl Recorded for FencedStore {
     const NAME: &'static str = "fenced-store";
     const SUMMARY: &'static str =
         "a store that refuses a write if an earlier write had a greater fencing token";
-    const FUNCTIONS: &'static [quorate::traces::Function] = &[];
+    const FUNCTIONS: &'static [quorate::history::Function] = &[];
     const NAMED_FUNCTIONS: &'static [&'static str] = &["lease", "write-with"];
 
     fn translate(history: &History) -> Result<Translated<Self>, Misuse> {
@@ -162,11 +161,11 @@ fn number(history: &History, value: Value) -> Result<i64, String> {
 }
 
 /// The objects that the command `validate` of this program knows: the two above, and a register that comes with
-/// Quorate. The module `quorate::models::objects` has more objects.
+/// Quorate. The module `quorate::linearizability::objects` has more objects.
 static OBJECTS: [&dyn Judge; 3] = [
     &Of::<Account>::new(),
     &Of::<FencedStore>::new(),
-    &Of::<quorate::models::objects::Register>::new(),
+    &Of::<quorate::linearizability::objects::Register>::new(),
 ];
 
 fn main() -> ExitCode {

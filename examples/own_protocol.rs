@@ -3,8 +3,8 @@
 
 use std::{borrow::Cow, error::Error, sync::Arc};
 
-use quorate::checker::system::{Condition, Environment, Property, Protocol, System};
-use quorate::checker::{Options, Watch, search};
+use quorate::model_checking::{Options, Watch, search};
+use quorate::protocol::{Condition, Environment, Property, Protocol, System};
 use quorate::stateright::actor::{Actor, Id, Out};
 
 struct Counter;

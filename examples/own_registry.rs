@@ -16,8 +16,8 @@ use std::ops::Range;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use quorate::checker::system::{Condition, Cue, Environment, Property, Protocol, Step};
-use quorate::models::registry::{Bug, Describe, Listed, Scope};
+use quorate::protocol::{Condition, Cue, Environment, Property, Protocol, Step};
+use quorate::registry::{Bug, Describe, Listed, Scope};
 use quorate::stateright::actor::{Actor, Id, Out};
 use serde::Serialize;
 
@@ -28,7 +28,7 @@ fn main() -> ExitCode {
     quorate::main(REGISTRY)
 }
 
-quorate::models::bounds! {
+quorate::registry::bounds! {
     /// Bounds of a scope, which make the number of states finite.
     pub struct Bounds {
         /// clients that want the lock

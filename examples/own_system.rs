@@ -7,7 +7,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::process::ExitCode;
 
-use quorate::recorder::{
+use quorate::recording::{
     Call, Client, Contact, Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError,
     System, record_with,
 };

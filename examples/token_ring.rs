@@ -11,8 +11,8 @@
 use std::borrow::Cow;
 use std::process::ExitCode;
 
-use quorate::checker::system::{Condition, Environment, Property, Protocol};
-use quorate::models::registry::{Bug, Describe, Listed, Scope};
+use quorate::protocol::{Condition, Environment, Property, Protocol};
+use quorate::registry::{Bug, Describe, Listed, Scope};
 use quorate::stateright::actor::{Actor, Id, Out};
 use serde::Serialize;
 
@@ -23,7 +23,7 @@ fn main() -> ExitCode {
     quorate::main(REGISTRY)
 }
 
-quorate::models::bounds! {
+quorate::registry::bounds! {
     /// Bounds of a scope. The number of states is infinite, because the token is passed on for ever, but a
     /// search ends when it finds the violation.
     pub struct Bounds {

@@ -1,23 +1,101 @@
-//! Quorate: checks models of consensus protocols, and judges recorded histories, from one command line.
+//! Quorate is a model checker for consensus protocols, and a checker of what real clusters did.
 //!
-//! [`checker`] explores state spaces, [`models`] describes protocols, and this crate is the command line on
-//! top of both. In this workspace, only this crate prints, reads arguments or exits.
+//! # Check a model
 //!
-//! A crate with its own protocols gets the whole command line for them:
+//! A test runs one interleaving; a model checker runs all of them. Describe the states and steps of your system as a
+//! [`stateright::Model`], state an invariant, and call [`quorate`](Quorate::quorate). If the invariant can be violated,
+//! the report has a shortest counterexample.
 //!
-//! ```no_run
-//! # static MY_PROTOCOLS: &[&dyn quorate::models::registry::Listed] = &[];
-//! fn main() -> std::process::ExitCode {
-//!     quorate::main(MY_PROTOCOLS)
+//! ```
+//! use quorate::Quorate;
+//! use quorate::stateright::{Model, Property};
+//!
+//! /// Two clients increment a counter: each reads it, and later writes what it read plus one.
+//! struct Increments;
+//!
+//! #[derive(Clone, Debug, Default, Hash, PartialEq)]
+//! struct State {
+//!     counter: usize,
+//!     read: [Option<usize>; 2],
+//!     done: Vec<usize>,
 //! }
+//!
+//! impl Model for Increments {
+//!     type State = State;
+//!     type Action = usize; // the client that takes a step
+//!
+//!     fn init_states(&self) -> Vec<State> {
+//!         vec![State::default()]
+//!     }
+//!
+//!     fn actions(&self, state: &State, clients: &mut Vec<usize>) {
+//!         clients.extend((0..2).filter(|client| !state.done.contains(client)));
+//!     }
+//!
+//!     fn next_state(&self, state: &State, client: usize) -> Option<State> {
+//!         let mut next = state.clone();
+//!         match state.read[client] {
+//!             None => next.read[client] = Some(state.counter),
+//!             Some(value) => {
+//!                 next.counter = value + 1;
+//!                 next.done.push(client);
+//!             }
+//!         }
+//!         Some(next)
+//!     }
+//!
+//!     fn properties(&self) -> Vec<Property<Self>> {
+//!         vec![Property::always("no lost update", |_, state: &State| state.counter == state.done.len())]
+//!     }
+//! }
+//!
+//! let report = Increments.quorate().report()?;
+//! let (invariant, path) = report.counterexample().expect("both clients can read 0");
+//! assert_eq!((invariant, path.len()), ("no lost update", 4));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! `examples/own_registry.rs` is a small example of such a crate.
+//! # Check a history
 //!
-//! The verbs `bench`, `explore` and `record` are features with the same names, and enabled by default.
-//! Disabling `record` saves a good part of the dependencies. The feature `processes` adds searches in several
-//! processes to `check`, and the feature `tls` adds TLS to `record`.
+//! A history lists what clients called, when, and what they got back. It is linearizable if a single copy of the data
+//! could have given these answers. Here, a read returns 1 although the write of 2 had already returned:
+//!
+//! ```
+//! use quorate::history::{self, ReadOptions, Source};
+//! use quorate::linearizability::{self, Answer, Limits};
+//!
+//! let lines = r#"
+//!     {"process":0,"f":"write","value":1,"type":"ok","invoke":0,"return":10}
+//!     {"process":0,"f":"write","value":2,"type":"ok","invoke":20,"return":30}
+//!     {"process":1,"f":"read","type":"ok","result":1,"invoke":40,"return":50}
+//! "#;
+//! let mut history = history::read([Source::bytes("example", lines)], &ReadOptions::default())?;
+//! let judgement = linearizability::check(&mut history, &Limits::default())?;
+//! assert!(matches!(judgement.answer, Answer::NotLinearizable(_)));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! # Where to go next
+//!
+//! | to | see |
+//! |---|---|
+//! | set limits, choose an engine, read a report | [`model_checking`] |
+//! | write a protocol as actors, with crashes and a faulty network | [`protocol`] |
+//! | check a built-in protocol, or give yours scopes, seeded bugs and the command line | [`registry`], [`main`] |
+//! | read and write histories, also those of Jepsen and Porcupine | [`history`] |
+//! | check linearizability, also of your own data type | [`linearizability`] |
+//! | check the isolation of transactions | [`isolation`] |
+//! | record a cluster under fault injection | `recording` |
+//!
+//! These modules are the supported API. Paths of earlier versions, such as `quorate::checker`, keep compiling.
+//!
+//! # Features
+//!
+//! All of these are on by default. `bench`, `explore` and `record` add the commands of these names; disabling `record`
+//! saves a good part of the dependencies. `processes` adds searches in several processes to `check`, and `tls` adds TLS
+//! to `record`.
 
+mod api;
 mod args;
 mod command_dispatch;
 mod commands;
@@ -26,15 +104,27 @@ mod output;
 mod progress;
 mod runtime;
 
-pub use ::bench::suite_types as suite;
-pub use checker::{CheckerBuilder, Engine, Quorate, QuorateActors, Verdict, search};
-pub use {checker, models, serde, stateright, traces};
+#[cfg(feature = "record")]
+pub use api::recording;
+pub use api::{history, isolation, linearizability, model_checking, protocol, registry};
+#[doc(inline)]
+pub use checker::{Quorate, QuorateActors};
+pub use {serde, stateright};
 
 #[cfg(feature = "record")]
 pub use command_dispatch::main_with_systems;
 pub use command_dispatch::{main, main_with_objects, main_with_suite};
+
+// Paths that released programs use.
+#[doc(hidden)]
+pub use ::bench::suite_types as suite;
+#[doc(hidden)]
+pub use checker::{CheckerBuilder, Engine, Verdict, search};
 #[cfg(feature = "record")]
+#[doc(hidden)]
 pub use recorder;
+#[doc(hidden)]
+pub use {checker, models, traces};
 
 /// Runs the examples of `docs/stateright.md` as tests.
 #[cfg(doctest)]

@@ -15,8 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::sync::Arc;
 
-use quorate::checker::search::ActorReport;
-use quorate::checker::{Declared, Options, SearchError, Watch, search_actors};
+use quorate::model_checking::{ActorReport, Declared, Options, SearchError, Watch, search_actors};
 use quorate::stateright::Expectation;
 use quorate::stateright::actor::register::{RegisterActor, RegisterMsg};
 use quorate::stateright::actor::{

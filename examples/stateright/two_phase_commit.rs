@@ -12,7 +12,7 @@
 use std::error::Error;
 use std::sync::Arc;
 
-use quorate::checker::{Options, Report, Watch, search};
+use quorate::model_checking::{Options, Report, Watch, search};
 use quorate::stateright::{Model, Property};
 
 /// A transaction among some resource managers.

@@ -11,13 +11,16 @@ use super::{
 };
 
 /// The reason why a recording cannot be judged.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum Refusal {
     /// There is no object with this name.
+    #[error("there is no object `{0}`")]
     Unknown(String),
     /// No object has all the functions that the recording uses.
+    #[error("no object has all the functions that the recording uses")]
     Unfit,
     /// The object with this name does not allow one of the recorded operations.
+    #[error("the object `{0}` does not allow an operation: {1}")]
     Misused(&'static str, Misuse),
 }
 

@@ -1,0 +1,51 @@
+//! Checks whether a [`History`] is linearizable.
+//!
+//! [`check`] chooses among the built-in [`objects`]; [`judge_as`] also takes the object and a weaker [`Level`]. For a data
+//! type of your own, implement [`Object`] and [`Recorded`], as `examples/own_object.rs` does.
+//!
+//! ```
+//! use quorate::history::{ReadOptions, Source, read};
+//! use quorate::linearizability::{Answer, Limits, check};
+//!
+//! // The read begins first, and takes effect after the write.
+//! let lines = r#"
+//!     {"process":0,"f":"read","type":"ok","result":1,"invoke":0,"return":30}
+//!     {"process":1,"f":"write","value":1,"type":"ok","invoke":10,"return":20}
+//! "#;
+//! let mut history = read([Source::bytes("example", lines)], &ReadOptions::default())?;
+//! let answer = check(&mut history, &Limits::default())?.answer;
+//! assert!(matches!(answer, Answer::Linearizable(orders) if orders == [[1, 0]]));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+use std::time::Duration;
+
+use traces::History;
+
+#[doc(inline)]
+pub use checker::linearize::{Attention, Core, Level, Limits, Object, Reason};
+#[doc(inline)]
+pub use models::judge::{
+    Answer, Judge, JudgeOptions, Judgement, Misuse, Of, Recorded, Refusal, Translated, has_failed,
+    has_result, judge_as, key, operations_with,
+};
+#[doc(inline)]
+pub use models::{OBJECTS, objects};
+
+/// Time for shrinking a violation, and again for the weaker levels.
+const EXPLAIN_TIME: Duration = Duration::from_millis(500);
+
+/// Checks a history against the object that it names, or else the first of [`OBJECTS`] that has all its functions.
+///
+/// # Errors
+/// No object fits the operations of the history.
+pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusal> {
+    let options = JudgeOptions {
+        level: Level::Linearizable,
+        limits,
+        core_time: EXPLAIN_TIME,
+        weaker_time: EXPLAIN_TIME,
+        attention: &Attention::default(),
+    };
+    judge_as(OBJECTS, None, history, &options).map(|(_, judgement)| judgement)
+}

@@ -1,0 +1,10 @@
+//! The supported API: a module for each job. Items are listed one by one, so that nothing joins it by accident.
+
+pub mod history;
+pub mod isolation;
+pub mod linearizability;
+pub mod model_checking;
+pub mod protocol;
+#[cfg(feature = "record")]
+pub mod recording;
+pub mod registry;
