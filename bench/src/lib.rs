@@ -12,6 +12,10 @@ mod judges;
 #[cfg(feature = "figures")]
 pub mod models;
 
+/// Whether this build has optimised the engines and judges that Quorate is compared with.
+#[doc(hidden)]
+pub const IS_OPTIMISED: bool = cfg!(optimised);
+
 // The name under which programs import the types. `quorate` exports it as well.
 #[doc(hidden)]
 pub use suite_types as suite;

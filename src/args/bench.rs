@@ -1,14 +1,22 @@
 //! The arguments of `bench`, and of the hidden verbs `workload` and `judge`, which `bench` runs.
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use checker::Engine;
 use clap::Args;
 
-use super::{Format, engine_help, parse_bound, parse_positive, parse_size, parse_threads};
+use super::shared::{MemoryArg, OutputArg, ThreadsArg, TimeArg};
+use super::{engine_help, parse_bound, parse_positive};
 
 #[derive(Debug, Args)]
+#[command(mut_arg("time_limit", |arg| arg.default_value("20s").help(
+    "Stop a judge that needs more time than this for a comparison"
+)))]
+#[command(mut_arg("memory_limit", |arg| arg.help(
+    "Stop a judge that uses more memory than this [default: 4GiB, or three quarters of the available memory if \
+     that is less]"
+)))]
+#[command(mut_arg("threads", |arg| arg.help("Worker threads of each engine [default: one per core]")))]
 pub(crate) struct BenchArgs {
     /// Run only this comparison, which is one of those listed below; can be repeated
     #[arg(long, value_name = "LINE", conflicts_with_all = ["protocol", "scope", "threads"])]
@@ -20,13 +28,10 @@ pub(crate) struct BenchArgs {
     /// Compare the judges, which are programs that check linearizability, on all recordings in this directory
     #[arg(long, value_name = "DIR", conflicts_with_all = ["only", "quick", "protocol", "scope", "threads"])]
     pub(crate) histories: Option<PathBuf>,
-    /// Stop a judge that needs more time than this for a comparison
-    #[arg(long, value_name = "TIME", default_value = "20s", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Duration,
-    /// Stop a judge that uses more memory than this [default: 4GiB, or three quarters of the available memory
-    /// if that is less]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) memory_limit: Option<u64>,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
     /// Explore this protocol with each exhaustive engine, and compare their time and memory
     #[arg(long, value_name = "PROTOCOL")]
     pub(crate) protocol: Option<String>,
@@ -43,16 +48,14 @@ pub(crate) struct BenchArgs {
     /// With --scale, explore every state
     #[arg(long, requires = "scale")]
     pub(crate) no_symmetry: bool,
-    /// Worker threads of each engine [default: one per core]
-    #[arg(long, value_name = "N", value_parser = parse_threads)]
-    pub(crate) threads: Option<usize>,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
     /// Number of runs of each engine or judge; the results are the medians of these runs [default: 5, or 3 with
     /// --scale]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) runs: Option<u32>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
@@ -64,18 +67,20 @@ pub(crate) struct WorkloadArgs {
     pub(crate) size: u8,
     #[arg(long, value_name = "ENGINE", default_value = Engine::Quorate.name(), help = engine_help())]
     pub(crate) engine: String,
-    /// Worker threads [default: one per core]
-    #[arg(long, value_name = "N", value_parser = parse_threads)]
-    pub(crate) threads: Option<usize>,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
     /// Stop after this many distinct states
     #[arg(long, value_name = "N", value_parser = parse_positive)]
     pub(crate) max_states: Option<u64>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("time_limit", |arg| arg.default_value("20s").help("Stop after this time")))]
+#[command(mut_arg("memory_limit", |arg| arg.default_value("4GiB").help(
+    "Stop when the process uses this much memory"
+)))]
 pub(crate) struct JudgeArgs {
     /// Name of the comparison in the benchmark suite; its generated history is judged
     #[arg(required_unless_present = "histories")]
@@ -89,13 +94,10 @@ pub(crate) struct JudgeArgs {
     /// Name of the judge, which is a program that checks linearizability
     #[arg(long, value_name = "JUDGE")]
     pub(crate) by: String,
-    /// Stop after this time
-    #[arg(long, value_name = "TIME", default_value = "20s", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Duration,
-    /// Stop when the process uses this much memory
-    #[arg(long, value_name = "SIZE", default_value = "4GiB", value_parser = parse_size)]
-    pub(crate) memory_limit: u64,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }

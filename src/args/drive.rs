@@ -7,21 +7,20 @@ use std::time::Duration;
 use clap::Args;
 use driver::Walks;
 
-use super::{Format, parse_bound, parse_size};
+use super::shared::{InstanceArgs, MemoryArg, OutputArg, TimeArg};
 
 #[derive(Debug, Args)]
+#[command(mut_arg("scope", |arg| arg.help(
+    "The scope whose questions are asked [default: the scope of the bug, or `default`]"
+)))]
+#[command(mut_arg("bug", |arg| arg.conflicts_with_all(["command", "export"]).help(
+    "Instead of an adapter, let the model with this seeded bug play the servers"
+)))]
 pub(crate) struct DriveArgs {
     /// The protocol that your servers implement; `list` shows all protocols
     pub(crate) protocol: String,
-    /// The scope whose questions are asked [default: the scope of the bug, or `default`]
-    #[arg(long, value_name = "SCOPE")]
-    pub(crate) scope: Option<String>,
-    /// Change one bound of the scope; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
-    pub(crate) set: Vec<(String, String)>,
-    /// Instead of an adapter, let the model with this seeded bug play the servers
-    #[arg(long, value_name = "BUG", conflicts_with_all = ["command", "export"])]
-    pub(crate) bug: Option<String>,
+    #[command(flatten)]
+    pub(crate) instance: InstanceArgs,
     /// Read rules from this file that say which messages may be missing or extra, and which fields to ignore
     #[arg(long, value_name = "FILE")]
     pub(crate) allow: Option<PathBuf>,
@@ -41,16 +40,12 @@ pub(crate) struct DriveArgs {
     /// Seed for the random walks, and for the choice among servers that differ only in their names
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub(crate) seed: u64,
-    /// Stop after this time, for example 60s or 5min
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Option<Duration>,
-    /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
-    /// the available memory]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) memory_limit: Option<u64>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
     #[command(flatten)]
     pub(crate) adapter: AdapterArgs,
 }

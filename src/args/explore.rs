@@ -5,27 +5,26 @@ use std::time::Duration;
 
 use clap::Args;
 
-use super::{ClockArg, Format, ValidateArgs, levels, parse_bound, parse_size, recorded_formats};
+use super::shared::{InstanceArgs, MemoryArg, OutputArg};
+use super::{ClockArg, ValidateArgs, levels, recorded_formats};
 
 /// Time for the work after the verdict on a recording. Longer than in `validate`, because people look at a page
 /// for a while.
 const EXPLAIN_TIME: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
+#[command(mut_arg("memory_limit", |arg| arg.help(
+    "Stop a check when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of \
+     the available memory]"
+)))]
+#[command(mut_arg("format", |arg| arg.help("Print the address as text for people, or as JSON for programs")))]
 pub(crate) struct ExploreArgs {
     /// The protocol, counterexample or recording to open: a name from `list`, a file that `check --save`
     /// wrote, or a file or directory with a recording
     #[arg(value_name = "PROTOCOL or FILE")]
     pub(crate) what: Option<String>,
-    /// The scope of the protocol [default: the scope of the bug, or `default`]
-    #[arg(long, value_name = "SCOPE")]
-    pub(crate) scope: Option<String>,
-    /// Change one bound of the scope; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
-    pub(crate) set: Vec<(String, String)>,
-    /// Switch on a seeded bug, which is a deliberate mistake in the protocol
-    #[arg(long, value_name = "BUG")]
-    pub(crate) bug: Option<String>,
+    #[command(flatten)]
+    pub(crate) instance: InstanceArgs,
     /// Read the file or directory as logs of servers, and hold them against the model of this protocol
     #[arg(long, value_name = "PROTOCOL", requires = "what")]
     pub(crate) protocol: Option<String>,
@@ -48,13 +47,10 @@ pub(crate) struct ExploreArgs {
     /// Listen on this port, or on any free port for 0 [default: 4747, or any free port if 4747 is in use]
     #[arg(long, value_name = "PORT")]
     pub(crate) port: Option<u16>,
-    /// Stop a check when the process uses this much memory, for example 8GiB or 500MB [default: three
-    /// quarters of the available memory]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) memory_limit: Option<u64>,
-    /// Print the address as text for people, or as JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }
 
 impl ExploreArgs {
@@ -66,7 +62,7 @@ impl ExploreArgs {
             input_format: self.input_format.clone(),
             clock: self.clock,
             level: self.level.clone(),
-            memory_limit: self.memory_limit,
+            memory: self.memory,
             explain_time: Some(self.explain_time.unwrap_or(EXPLAIN_TIME)),
             ..ValidateArgs::default()
         }

@@ -3,7 +3,7 @@
 use checker::search::liveness::MAX_DISTANCE;
 use clap::{Args, ValueEnum};
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct LivenessArgs {
     /// Also judge liveness: does the protocol recover if the faults end, and this network lasts? One of full, one-down,
     /// quorum-loss, constrained-election and chained; or the pairs that reach each other, as in S1-S2,S1-S3; or

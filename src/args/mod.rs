@@ -14,6 +14,7 @@ mod parser_with_help_examples;
 #[cfg(feature = "record")]
 mod record;
 mod scale;
+mod shared;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -26,6 +27,7 @@ use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use models::isolation;
 
+use self::shared::{InstanceArgs, MemoryArg, OutputArg, ThreadsArg};
 use crate::runtime::missing_features;
 
 #[cfg(feature = "bench")]
@@ -41,6 +43,7 @@ pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
 pub(crate) use record::{RecordArgs, all_demonstrations, all_systems, object_names};
 pub(crate) use scale::ScaleArgs;
+pub(crate) use shared::{TimeArg, limits};
 
 /// The parsed command line: one verb with its arguments.
 #[derive(Debug, Parser)]
@@ -126,43 +129,34 @@ pub(crate) struct ListArgs {
     /// Show only the seeded bugs of the protocol, a line for each
     #[arg(long, requires = "protocol")]
     pub(crate) bugs: bool,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("scope", |arg| arg.help(
+    "The scope to explore, which is a finite instance of the protocol. `all` explores every scope, each for at \
+     most a minute unless --time-limit is given [default: the scope of the bug, or `default`]"
+)))]
 pub(crate) struct CheckArgs {
     /// The protocol to check; `list` shows all protocols
     pub(crate) protocol: String,
-    /// The scope to explore, which is a finite instance of the protocol. `all` explores every scope, each for
-    /// at most a minute unless --time-limit is given [default: the scope of the bug, or `default`]
-    #[arg(long, value_name = "SCOPE")]
-    pub(crate) scope: Option<String>,
-    /// Change one bound of the scope; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
-    pub(crate) set: Vec<(String, String)>,
-    /// Switch on a seeded bug, which is a deliberate mistake in the protocol
-    #[arg(long, value_name = "BUG")]
-    pub(crate) bug: Option<String>,
+    #[command(flatten)]
+    pub(crate) instance: InstanceArgs,
     #[arg(long, value_name = "ENGINE", default_value = Engine::Quorate.name(), help = engine_help())]
     pub(crate) engine: String,
-    /// Worker threads [default: one per core]
-    #[arg(long, value_name = "N", value_parser = parse_threads)]
-    pub(crate) threads: Option<usize>,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
     /// Stop after this many distinct states
     #[arg(long, value_name = "N", value_parser = parse_positive)]
     pub(crate) max_states: Option<u64>,
     /// Explore only paths of at most this many steps
     #[arg(long, value_name = "N")]
     pub(crate) max_depth: Option<u32>,
-    /// Stop after this time, for example 60s or 5min
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Option<Duration>,
-    /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
-    /// the available memory]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) memory_limit: Option<u64>,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
     /// Continue after the first violation
     #[arg(long)]
     pub(crate) keep_going: bool,
@@ -192,9 +186,8 @@ pub(crate) struct CheckArgs {
     /// Write the verdict on each property to this file, as a JUnit report for CI systems
     #[arg(long, value_name = "FILE")]
     pub(crate) junit: Option<PathBuf>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
     #[command(flatten, next_help_heading = "Large searches")]
     pub(crate) scale: ScaleArgs,
     #[command(flatten, next_help_heading = "Liveness")]
@@ -202,6 +195,9 @@ pub(crate) struct CheckArgs {
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("time_limit", |arg| arg.help(
+    "Stop exploring a scope after this time, for example 60s or 5min [default: a minute]"
+)))]
 pub(crate) struct CompareArgs {
     /// The protocol to check; `list` shows all protocols
     pub(crate) protocol: String,
@@ -211,19 +207,18 @@ pub(crate) struct CompareArgs {
     /// Change one bound of every scope; can be repeated
     #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
     pub(crate) set: Vec<(String, String)>,
-    /// Stop exploring a scope after this time, for example 60s or 5min [default: a minute]
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Option<Duration>,
-    /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
-    /// the available memory]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) memory_limit: Option<u64>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("time_limit", |arg| arg.help(
+    "Stop after this time, for example 60s or 5min [default: a minute]"
+)))]
 pub(crate) struct MeasureArgs {
     /// The protocol to simulate; `list` shows all protocols
     pub(crate) protocol: String,
@@ -241,18 +236,15 @@ pub(crate) struct MeasureArgs {
     /// Seed for random numbers; the same seed gives the same runs
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub(crate) seed: u64,
-    /// Worker threads [default: one per core]
-    #[arg(long, value_name = "N", value_parser = parse_threads)]
-    pub(crate) threads: Option<usize>,
-    /// Stop after this time, for example 60s or 5min [default: a minute]
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Option<Duration>,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
     /// Write the results to this file, as a page for a browser
     #[arg(long, value_name = "FILE")]
     pub(crate) report: Option<PathBuf>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
@@ -262,14 +254,16 @@ pub(crate) struct ReplayArgs {
     /// Write the counterexample to this file, as a page for a browser
     #[arg(long, value_name = "FILE")]
     pub(crate) report: Option<PathBuf>,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
     #[command(flatten, next_help_heading = "For a file of `drive`")]
     pub(crate) adapter: AdapterArgs,
 }
 
 #[derive(Debug, Default, Args)]
+#[command(mut_arg("time_limit", |arg| arg.help(
+    "Stop judging a recording after this time, for example 60s or 5min"
+)))]
 pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read
     /// as parts of one recording. A directory or a tar archive can contain one recording, as `record` writes it, or
@@ -321,17 +315,14 @@ pub(crate) struct ValidateArgs {
     /// separate lines [default: order]
     #[arg(long, value_name = "WHAT", value_enum)]
     pub(crate) clock: Option<ClockArg>,
-    /// Stop judging a recording after this time, for example 60s or 5min
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(crate) time_limit: Option<Duration>,
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
     /// Time for all work after a verdict: the reason, other conventions, and weaker levels [default: as long as
     /// judging took, or half a second if that is more]
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(crate) explain_time: Option<Duration>,
-    /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
-    /// the available memory]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) memory_limit: Option<u64>,
+    #[command(flatten)]
+    pub(crate) memory: MemoryArg,
     #[arg(long, value_name = "LEVEL", value_parser = levels(), help = LEVEL_HELP)]
     pub(crate) level: Option<String>,
     /// Assume this about the order of the values that transactions write to a register; can be repeated [default:

@@ -7,8 +7,8 @@ use std::time::Duration;
 use clap::Args;
 use recorder::{Demonstration, Program, System};
 
-use super::Format;
 use super::credentials::CredentialArgs;
+use super::shared::OutputArg;
 use crate::runtime::command_context::Systems;
 
 #[derive(Clone, Debug, Args)]
@@ -97,9 +97,8 @@ pub(crate) struct RecordArgs {
     /// operation
     #[arg(long, conflicts_with_all = ["system", "demonstrations"])]
     pub(crate) cost: bool,
-    /// Print text for people, or JSON for programs
-    #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
     /// For the system `command`: the program that answers lines of JSON, with its arguments
     #[arg(last = true, value_name = "CLIENT")]
     pub(crate) client: Vec<OsString>,

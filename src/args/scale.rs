@@ -4,15 +4,20 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
+#[command(group = clap::ArgGroup::new("saved").multiple(true))]
 pub(crate) struct ScaleArgs {
     /// Save each complete level of the search in this directory. A later run continues from there
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", group = "saved")]
     pub(crate) checkpoint: Option<PathBuf>,
     /// Keep the visited states in this directory, and not in memory. The directory is also the checkpoint, unless
     /// --checkpoint names another one
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", group = "saved")]
     pub(crate) disk: Option<PathBuf>,
+    /// Continue a checkpoint that another version of the program has written. Saved states are not checked again, so
+    /// the protocol and its properties must be unchanged
+    #[arg(long, requires = "saved")]
+    pub(crate) trust_checkpoint: bool,
     /// Divide the states among this many processes on this machine. They share --memory-limit, and each has --threads
     /// threads
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]

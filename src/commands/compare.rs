@@ -5,12 +5,11 @@ use checker::{Limits, Options};
 use models::registry::{Request, find};
 
 use super::check::DEFAULT_TIME_LIMIT;
-use crate::args::CompareArgs;
+use crate::args::{CompareArgs, limits};
 use crate::output::compare::ComparedScope;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::interrupt::Watches;
-use crate::runtime::memory;
 use crate::{output, progress};
 
 pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure> {
@@ -25,9 +24,8 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
     // All scopes are looked up first, so that a wrong name is reported before anything is explored.
     let instances: Vec<_> = args.scopes.iter().map(instance).collect::<Result<_, _>>()?;
     let limits = Limits {
-        time: args.time_limit.or(Some(DEFAULT_TIME_LIMIT)),
-        memory: memory::limit(args.memory_limit),
-        ..Limits::default()
+        time: args.time.limit.or(Some(DEFAULT_TIME_LIMIT)),
+        ..limits(args.time, args.memory)
     };
     // The search continues after a violation, because the table needs a verdict on every property.
     let options = Options { keep_going: true, limits, ..Options::default() };
@@ -46,11 +44,11 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
     let set: String =
         args.set.iter().map(|(name, value)| format!(" --set {name}={value}")).collect();
     let check = format!("{} check {}{set}", context.program(), protocol.name());
-    let text = match args.format.is_json() {
+    let text = match args.output.format.is_json() {
         true => output::compare::json(protocol, &compared)?,
         false => output::compare::table(protocol, &compared, &check),
     };
-    output::print_report(&text, args.format)?;
+    output::print_report(&text, args.output.format)?;
     Ok(exit(&compared, args.scopes.len()))
 }
 

@@ -27,7 +27,7 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
         objects: context.objects,
         words: html_report::WORDS,
         opened,
-        memory: memory::limit(args.memory_limit),
+        memory: memory::limit(args.memory.limit),
     };
     let internal = |error| Failure::new(Kind::Internal, format!("the server failed: {error}"));
     let mut server = Server::new(listener, config).map_err(internal)?;
@@ -37,7 +37,7 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
     let stop = server.stop();
     interrupt::on_first_ctrl_c(move || stop.stop())?;
     let address = format!("http://{}/", server.address());
-    let text = if args.format.is_json() {
+    let text = if args.output.format.is_json() {
         output::json::address(&address)?
     } else {
         format!("{address}\n")
@@ -99,7 +99,8 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
 /// Fails if the user gave options that are only possible with a protocol. `why` completes the error with the
 /// reason why there is no protocol.
 fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
-    if args.scope.is_some() || args.bug.is_some() || !args.set.is_empty() {
+    if args.instance.scope.is_some() || args.instance.bug.is_some() || !args.instance.set.is_empty()
+    {
         let message = format!("--scope, --set and --bug need a protocol, but {why}");
         return Err(Failure::new(Kind::Usage, message));
     }
@@ -108,9 +109,9 @@ fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
 
 fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened, Failure> {
     let instance = find(context.registry, name)?.instance(&Request {
-        scope: args.scope.clone(),
-        set: args.set.clone(),
-        bug: args.bug.clone(),
+        scope: args.instance.scope.clone(),
+        set: args.instance.set.clone(),
+        bug: args.instance.bug.clone(),
     })?;
     Ok(Opened::Protocol(Subject::of(context.registry, &*instance)))
 }

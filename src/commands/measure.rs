@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use checker::Options;
 use explorer::MeasuredView;
 use models::registry::find;
 use models::registry::measure::{self, Plan, WrongSetting};
@@ -33,13 +32,13 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
     let plan = Plan {
         runs: args.runs,
         seed: args.seed,
-        threads: args.threads.unwrap_or(Options::default().threads),
-        until: began.checked_add(args.time_limit.unwrap_or(DEFAULT_TIME_LIMIT)),
+        threads: args.threads.or_all_cores(),
+        until: began.checked_add(args.time.limit.unwrap_or(DEFAULT_TIME_LIMIT)),
     };
     let stop = interrupt::flag()?;
     let measured = progress::measuring(|| measure::measure_each(experiment, &cases, &plan, &stop))?;
     let view = MeasuredView::new(protocol.name(), experiment, &plan, &cases, &measured);
-    output::print(&match args.format.is_json() {
+    output::print(&match args.output.format.is_json() {
         true => output::json::text(&view)?,
         false => output::measure::table(&view, &plan, began.elapsed()),
     })?;

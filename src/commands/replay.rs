@@ -51,13 +51,13 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
     let file = shell_word(&args.file.to_string_lossy());
     let next = output::next_steps::in_browser(&program, &file, args.report.is_some());
     let text = match &lasso {
-        _ if args.format.is_json() => {
+        _ if args.output.format.is_json() => {
             output::json::replay(&args.file, &*instance, (&replayed, repeats), &executed)?
         }
         Some(lasso) => output::liveness::text::replay_report(&*instance, lasso) + &next,
         None => output::check::replay_report(&*instance, &replayed) + &next,
     };
-    output::print_report(&text, args.format)?;
+    output::print_report(&text, args.output.format)?;
     // An example that was confirmed is no violation: a `sometimes` property should be reached. Nor is a loop
     // with a way out.
     Ok(match replayed.property.kind {

@@ -124,7 +124,7 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         verdict: property.verdict.name(),
         steps: property.path.as_ref().map(|path| path.len() - run.checked.prefix_steps),
     };
-    let set = run.args.set.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    let set = run.asked.request.set.iter().map(|(name, value)| (name.as_str(), value.as_str()));
     let explained = run.saved.map(|saved| instance.explained(saved));
     let is_counterexample = report.counterexample().is_some() || run.liveness.is_some();
     Check {
@@ -150,13 +150,13 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         total_seconds: run.total_seconds,
         states_per_second: run.states_per_second(),
         peak_memory_bytes: run.peak_memory,
-        memory_limit_bytes: memory::limit(run.args.memory_limit),
+        memory_limit_bytes: memory::limit(run.asked.memory_limit),
         collision_probability: report.collision_probability,
         exact: report.exact,
         scale: check_scale::json(run),
         bounds_reached: &run.checked.bounds_reached,
         ignored: super::check::ignored(instance),
-        coverage: run.args.coverage.then_some(&*run.checked.coverage),
+        coverage: run.asked.coverage.then_some(&*run.checked.coverage),
         counterexample: explained.clone().filter(|_| is_counterexample),
         example: explained.filter(|_| !is_counterexample),
         liveness: run.liveness.map(liveness),

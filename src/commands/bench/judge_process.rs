@@ -48,7 +48,7 @@ pub(crate) fn run(context: &Context, args: &JudgeArgs) -> Result<Exit, Failure> 
         })?);
     }
     measure(prepared, args, &interrupted, &mut judgements)?;
-    crate::output::print(&if args.format.is_json() {
+    crate::output::print(&if args.output.format.is_json() {
         output::judgements_json(args, &judgements)?
     } else {
         output::judgements(args, &judgements)
@@ -120,9 +120,9 @@ fn collect_verdicts(
         let elapsed = judgements.elapsed + began.elapsed();
         let limit = if interrupted.load(Ordering::Relaxed) {
             "interrupt"
-        } else if elapsed > args.time_limit {
+        } else if args.time.limit.is_some_and(|most| elapsed > most) {
             "time"
-        } else if memory::resident() > args.memory_limit {
+        } else if args.memory.limit.is_some_and(|most| memory::resident() > most) {
             "memory"
         } else {
             continue;

@@ -49,6 +49,11 @@ pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> 
         return scale::run(context, args, protocol);
     }
     let tasks = tasks::tasks(context, args)?;
+    if !bench::IS_OPTIMISED {
+        crate::output::note(
+            "this build does not optimise Quorate's rivals; fair ratios need `cargo run --profile dist`",
+        );
+    }
     let runs = args.runs.unwrap_or(if args.quick { 1 } else { DEFAULT_RUNS });
     let interrupted = interrupt::flag()?;
     let competitors: usize = tasks.iter().map(|task| task.competitors.len()).sum();
@@ -60,7 +65,7 @@ pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> 
     steps.finish();
     let is_interrupted = interrupted.load(Ordering::Relaxed);
     let measured = Measured { comparisons, runs, is_interrupted, left_out };
-    let text = if args.format.is_json() {
+    let text = if args.output.format.is_json() {
         output::json(&measured)?
     } else {
         output::human(&context.program(), &measured)

@@ -73,7 +73,7 @@ pub(super) fn run(context: &Context, args: &BenchArgs, protocol: &str) -> Result
     steps.finish();
     let is_interrupted = interrupted.load(Ordering::Relaxed);
     let command = subject.command.join(" ");
-    crate::output::print(&match args.format.is_json() {
+    crate::output::print(&match args.output.format.is_json() {
         true => json(&command, &rows, is_interrupted)?,
         false => human(&format!("{} {command}", context.program()), &rows),
     })?;
@@ -119,7 +119,7 @@ impl Subject<'_> {
     /// Returns the limit on memory for a run on disk: the one that the user has given, or else the program's own memory
     /// and a tenth of what the search takes in memory. `None` for the other ways.
     fn limit(&self, way: &str, in_memory: Option<Run>) -> Result<Option<String>, NoMeasurement> {
-        let limit = match (self.args.memory_limit, in_memory) {
+        let limit = match (self.args.memory.limit, in_memory) {
             _ if way != "disk" => return Ok(None),
             (Some(limit), _) => limit,
             (None, None) => {

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use checker::{Engine, Options};
+use checker::Engine;
 use models::registry::{Listed, Request, RequestError, find, nearest};
 
 use crate::args::BenchArgs;
@@ -68,7 +68,7 @@ pub(super) fn tasks(context: &Context, args: &BenchArgs) -> Result<Vec<Task>, Fa
     if let Some(directory) = &args.histories {
         return directory_task(suite, directory, args).map(|task| vec![task]);
     }
-    let is_asked = args.protocol.is_some() || args.scope.is_some() || args.threads.is_some();
+    let is_asked = args.protocol.is_some() || args.scope.is_some() || args.threads.count.is_some();
     for name in &args.only {
         if !suite.names().any(|(known, _)| known == name) {
             return Err(unknown_comparison(name, suite));
@@ -101,7 +101,7 @@ fn protocol_task(
     let scope = args.scope.as_deref().unwrap_or("default");
     // A wrong scope is reported here, before it makes every engine fail.
     protocol.instance(&Request { scope: Some(scope.to_owned()), ..Default::default() })?;
-    let threads = args.threads.unwrap_or(Options::default().threads);
+    let threads = args.threads.or_all_cores();
     // Random walks never end, so they cannot be compared. Quorate takes part with its default engine only.
     let is_compared = |engine: &Engine| !engine.is_random() && *engine != Engine::QuorateDfs;
     let engines = Engine::ALL.into_iter().filter(is_compared);
@@ -190,12 +190,13 @@ fn directory_task(suite: &Suite, directory: &Path, args: &BenchArgs) -> Result<T
 /// Creates a task in which all judges run with the arguments `subject`. Adds the time limit and the memory
 /// limit to these arguments.
 fn judges_task(suite: &Suite, name: &str, mut subject: Vec<String>, args: &BenchArgs) -> Task {
-    let time = humantime::format_duration(args.time_limit).to_string().replace(' ', "");
+    let time = args.time.limit.expect("the option has a default");
+    let time = humantime::format_duration(time).to_string().replace(' ', "");
     let limits = ["--time-limit".to_owned(), time, "--memory-limit".to_owned()];
     const GIB: u64 = 1 << 30;
     let usual =
         crate::runtime::memory::limit(None).map_or(4 * GIB, |available| available.min(4 * GIB));
-    let memory = match args.memory_limit.unwrap_or(usual) {
+    let memory = match args.memory.limit.unwrap_or(usual) {
         whole if whole.is_multiple_of(GIB) => format!("{}GiB", whole / GIB),
         bytes => format!("{bytes}B"),
     };

@@ -28,7 +28,7 @@ pub(crate) fn run(context: &Context, args: &WorkloadArgs) -> Result<Exit, Failur
     })?;
     let options = Options {
         engine,
-        threads: args.threads.unwrap_or(Options::default().threads),
+        threads: args.threads.or_all_cores(),
         limits: Limits {
             states: args.max_states,
             memory: memory::limit(None),
@@ -41,7 +41,7 @@ pub(crate) fn run(context: &Context, args: &WorkloadArgs) -> Result<Exit, Failur
         (model.check)(args.size, &options, &watch)
     })?;
     let peak = memory::peak();
-    crate::output::print(&if args.format.is_json() {
+    crate::output::print(&if args.output.format.is_json() {
         output::workload_json(args, &report, peak)?
     } else {
         output::workload(args, &report, peak)

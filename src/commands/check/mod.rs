@@ -2,24 +2,29 @@
 
 mod liveness;
 mod network_table;
+mod plan;
 #[cfg(feature = "processes")]
 mod processes;
 mod scale;
 mod scope_all;
 
-pub(crate) use self::scope_all::{ALL_SCOPES, DEFAULT_TIME_LIMIT};
+pub(crate) use self::plan::ALL_SCOPES;
+#[cfg(feature = "bench")]
+pub(crate) use self::plan::parse_engine;
+pub(crate) use self::scope_all::DEFAULT_TIME_LIMIT;
 
 use std::ffi::OsString;
 use std::time::Instant;
 
 use checker::search::Path;
 use checker::system::Kind as PropertyKind;
-use checker::{Engine, Limits, Options, Verdict};
+use checker::{Limits, Options, Verdict};
 use models::registry::{
     CheckReport, EventView, Instance, Listed, Network, PropertyInfo, Request, RequestError,
-    SavedCounterexample, StateView, find, instance_with_property, nearest,
+    SavedCounterexample, StateView, instance_with_property, nearest,
 };
 
+use self::plan::{Plan, Task};
 use crate::args::CheckArgs;
 use crate::files::ResultFile;
 use crate::files::{html_report, junit};
@@ -27,73 +32,52 @@ use crate::output::check::result_data::{CheckRun, NetworkRun};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::SavedPath;
 use crate::runtime::command_context::Context;
-use crate::runtime::error::{Exit, Failure, Kind};
-use crate::runtime::{interrupt, memory, missing_features};
+use crate::runtime::error::{Exit, Failure};
+use crate::runtime::{interrupt, memory};
 use crate::{files, output, progress};
 
 pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
-    let options = options(args)?;
-    if let Some(failure) = scale::conflict(args, options.engine, false) {
-        return Err(failure);
-    }
-    let table = |protocols| {
-        let (verdict, written) = network_table::run(context, args, &options, protocols)?;
-        Ok(exit(verdict, [written]))
-    };
-    let protocol = match find(context.registry, &args.protocol) {
-        Err(_) if args.protocol == network_table::ALL && args.liveness.network.is_some() => {
-            return table(context.registry);
+    let plan = &Plan::new(context, args)?;
+    let request = &plan.asked.request;
+    match plan.task {
+        Task::Scope(protocol) => {
+            let instance =
+                instance_with_property(protocol, request, plan.asked.example.as_deref())?;
+            check_one(plan, protocol, (&*instance, None))
         }
-        found => found?,
-    };
-    let request = request(args);
-    match (liveness::network_name(protocol, args)?, scope_all::wants_all_scopes(protocol, args)) {
-        (None, true) => match scale::conflict(args, options.engine, true) {
-            Some(failure) => Err(failure),
-            None => scope_all::run(context, args, &options, protocol),
-        },
-        (None, false) => {
-            let instance = instance_with_property(protocol, &request, args.example.as_deref())?;
-            check_one(context, (args, options), protocol, (&*instance, None))
-        }
-        (Some(_), true) => Err(Failure::new(
-            Kind::Usage,
-            "liveness is judged in one scope, and not with `--scope all`",
-        )
-        .hint("leave --scope out, or name one scope")),
-        (Some(network_table::ALL), false) => table(&[protocol]),
-        (Some(name), false) => {
+        Task::AllScopes(protocol) => scope_all::run(plan, protocol),
+        Task::Network(protocol, name) => {
             let (instance, network) =
-                liveness::instance_and_network(protocol, (&request, name), args)?;
-            check_one(context, (args, options), protocol, (&*instance, Some(network)))
+                liveness::instance_and_network(protocol, (request, name), plan)?;
+            check_one(plan, protocol, (&*instance, Some(network)))
+        }
+        Task::Table(ref protocols, ref networks) => {
+            let (verdict, written) = network_table::run(plan, protocols, networks.clone())?;
+            Ok(exit(verdict, [written]))
         }
     }
-}
-
-fn request(args: &CheckArgs) -> Request {
-    Request { scope: args.scope.clone(), set: args.set.clone(), bug: args.bug.clone() }
 }
 
 /// Checks one instance. If it is safe and there is a network, also judges its liveness.
 fn check_one(
-    context: &Context,
-    (args, mut options): (&CheckArgs, Options),
+    plan: &Plan<'_>,
     protocol: &'static dyn Listed,
     (instance, network): (&dyn Instance, Option<Network>),
 ) -> Result<Exit, Failure> {
     let example =
-        args.example.as_deref().map(|name| find_example(protocol, (instance, args), name));
+        plan.asked.example.as_deref().map(|name| find_example(protocol, (instance, plan), name));
     let example = example.transpose()?;
+    let mut options = plan.options.clone();
     // Goes on after a violation that is expected, or that is not the one which the user wants to see.
     let is_expected = instance.known_violation().is_some();
     options.keep_going |=
         example.is_some_and(|one| is_expected || one.kind == PropertyKind::Always);
-    check_output_files(args)?;
-    note_endless_walks(args, &options);
+    check_output_files(plan)?;
+    note_endless_walks(plan, &options);
 
     let (watch, began) = (interrupt::watch()?, Instant::now());
-    let (checked, scaled) = match args.scale.given_option() {
-        Some(_) => scale::check(context, (args, &options), instance, &watch)?,
+    let (checked, scaled) = match plan.asked.scale.given_option() {
+        Some(_) => scale::check((plan, &options), instance, &watch)?,
         None => (
             progress::searching(&watch, &options.limits, || instance.check(&options, &watch))?,
             None,
@@ -109,7 +93,7 @@ fn check_one(
     }
     let judged = match network.filter(|_| judgement.verdict == Verdict::Holds) {
         Some(network) => {
-            liveness::judge(instance, vec![network], args, (&options, &watch, began))?.pop()
+            liveness::judge(instance, vec![network], plan, (&options, &watch, began))?.pop()
         }
         None => None,
     };
@@ -122,37 +106,37 @@ fn check_one(
     let example = example.filter(|_| options.keep_going || violation.is_none());
     let shown = example.and_then(|example| path_to_example(&checked, example)).or(violation);
     let saved = shown.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
-    let stored = save_counterexample(args, saved.as_ref().map(|saved| (instance, saved)));
-    let reported = write_page(context, args, saved.as_ref());
+    let stored = save_counterexample(plan, saved.as_ref().map(|saved| (instance, saved)));
+    let reported = write_page(plan, saved.as_ref());
     let run = CheckRun {
         instance,
         scopes: protocol.scopes().len(),
-        args,
+        asked: &plan.asked,
         options: &options,
         checked: &checked,
         judgement,
         liveness: judged.as_ref(),
-        total_seconds: context.began.elapsed().as_secs_f64(),
+        total_seconds: plan.context.began.elapsed().as_secs_f64(),
         peak_memory: memory::peak() + scaled.as_ref().map_or(0, |scaled| scaled.peak_of_others),
         scale: scaled.as_ref().map(|scaled| &scaled.facts),
         shown,
         saved: saved.as_ref(),
-        replay: Some(saved_path(context, args, stored.is_ok())),
+        replay: Some(saved_path(plan, stored.is_ok())),
     };
     let text = match &judged {
-        _ if args.format.is_json() => output::json::check(&run)?,
+        _ if plan.format.is_json() => output::json::check(&run)?,
         Some(judged) => output::liveness::text::report(&run, judged),
         None => output::check::report(&run),
     };
-    output::print_report(&text, args.format)?;
-    let told = args.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
+    output::print_report(&text, plan.format)?;
+    let told = plan.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
     Ok(exit(run.verdict(), [Some(stored), Some(reported), told]))
 }
 
 /// Tells the user if a random walk may never end because the user set no limit. The default memory limit is ignored
 /// here, because random walks hardly ever reach it.
-fn note_endless_walks(args: &CheckArgs, options: &Options) {
-    let asked = Limits { memory: args.memory_limit, ..options.limits.clone() };
+fn note_endless_walks(plan: &Plan<'_>, options: &Options) {
+    let asked = Limits { memory: plan.asked.memory_limit, ..options.limits.clone() };
     if options.engine.is_random() && asked == Limits::default() {
         output::note(
             "random walks end only at a violation or a limit, and no limit is set: Ctrl-C stops them",
@@ -173,79 +157,18 @@ pub(crate) fn exit<const N: usize>(
 }
 
 /// Checks that the result files can be written, before a long search.
-fn check_output_files(args: &CheckArgs) -> Result<(), Failure> {
+fn check_output_files(plan: &Plan<'_>) -> Result<(), Failure> {
     files::check_all_writable(&[
-        (&args.save, ResultFile::Counterexample),
-        (&args.report, ResultFile::Page),
-        (&args.junit, ResultFile::Junit),
+        (&plan.save, ResultFile::Counterexample),
+        (&plan.report, ResultFile::Page),
+        (&plan.junit, ResultFile::Junit),
     ])
-}
-
-fn options(args: &CheckArgs) -> Result<Options, Failure> {
-    let engine = parse_engine(&args.engine)?;
-    if let Some(failure) = conflicting_options(args, engine) {
-        return Err(failure);
-    }
-    let (default, processes) = (Options::default(), args.scale.local_processes());
-    let threads = args.threads.unwrap_or((default.threads / processes).max(1));
-    Ok(Options {
-        engine,
-        threads: if engine.is_sequential() { 1 } else { threads },
-        keep_going: args.keep_going,
-        exact: args.exact,
-        symmetry: !args.no_symmetry,
-        coverage: args.coverage,
-        seed: args.seed.unwrap_or(default.seed),
-        limits: Limits {
-            states: args.max_states,
-            depth: args.max_depth,
-            time: args.time_limit,
-            memory: memory::limit(args.memory_limit).map(|all| all / processes as u64),
-        },
-        ..default
-    })
-}
-
-/// Returns the engine with this name. Fails if the program was built without it.
-pub(crate) fn parse_engine(name: &str) -> Result<Engine, Failure> {
-    let engine: Engine = name.parse().map_err(|_| unknown_engine(name))?;
-    if engine.is_built() { Ok(engine) } else { Err(missing_features::missing_engine(engine)) }
-}
-
-/// Returns an error if the user gave an option that the engine does not support.
-fn conflicting_options(args: &CheckArgs, engine: Engine) -> Option<Failure> {
-    let ours = Engine::Quorate;
-    let (message, other) = if args.seed.is_some() && !engine.is_random() {
-        let message = "--seed is of no use to the engine `{}`, which does not walk at random";
-        (message, Engine::QuorateSimulation)
-    } else if args.exact && !engine.is_ours() {
-        ("--exact is not possible with the engine `{}`, which keeps fingerprints only", ours)
-    } else if args.coverage && !engine.is_ours() {
-        ("--coverage is not possible with the engine `{}`, which does not count events", ours)
-    } else if args.threads.is_some_and(|threads| threads > 1) && engine.is_sequential() {
-        ("--threads is of no use to the engine `{}`, which explores on one thread", ours)
-    } else {
-        return None;
-    };
-    let failure = Failure::new(Kind::Usage, message.replace("{}", engine.name()));
-    Some(failure.hint(format!("leave it out, or choose --engine {other}")))
-}
-
-fn unknown_engine(name: &str) -> Failure {
-    let names = missing_features::built_engines();
-    RequestError::Unknown {
-        what: "engine",
-        name: name.to_owned(),
-        known: names.join(", "),
-        nearest: nearest(name, names.iter().copied()).map(str::to_owned),
-    }
-    .into()
 }
 
 /// Finds the property or question for `--example`.
 fn find_example(
     protocol: &'static dyn Listed,
-    (instance, args): (&dyn Instance, &CheckArgs),
+    (instance, plan): (&dyn Instance, &Plan<'_>),
     name: &str,
 ) -> Result<PropertyInfo, Failure> {
     if let Some(found) = instance.properties().into_iter().find(|property| property.name == name) {
@@ -253,7 +176,7 @@ fn find_example(
     }
     let properties =
         |request| protocol.questioned(&request).map_or(Vec::new(), |one| one.properties());
-    let mut sometimes = properties(request(args));
+    let mut sometimes = properties(plan.asked.request.clone());
     sometimes.retain(|property| property.kind == PropertyKind::Sometimes);
     let quoted: Vec<_> = sometimes.iter().map(|property| format!("`{}`", property.name)).collect();
     let failure = Failure::from(RequestError::Unknown {
@@ -290,10 +213,10 @@ fn path_to_example(
 
 /// Writes the file of `--save`, or prints a note if there is nothing to save.
 fn save_counterexample(
-    args: &CheckArgs,
+    plan: &Plan<'_>,
     saved: Option<(&dyn Instance, &SavedCounterexample)>,
 ) -> Result<(), Failure> {
-    match (&args.save, saved) {
+    match (&plan.save, saved) {
         (Some(path), Some((instance, saved))) => {
             files::write_json(path, &instance.explained(saved))
         }
@@ -309,14 +232,10 @@ fn save_counterexample(
 }
 
 /// Writes the page of `--report`, or prints a note if there is nothing to show.
-fn write_page(
-    context: &Context,
-    args: &CheckArgs,
-    saved: Option<&SavedCounterexample>,
-) -> Result<(), Failure> {
-    match (&args.report, saved) {
+fn write_page(plan: &Plan<'_>, saved: Option<&SavedCounterexample>) -> Result<(), Failure> {
+    match (&plan.report, saved) {
         (Some(path), Some(saved)) => {
-            html_report::write_counterexample(path, context.registry, saved)
+            html_report::write_counterexample(path, plan.context.registry, saved)
         }
         (Some(path), None) => {
             output::note(&format!(
@@ -330,10 +249,10 @@ fn write_page(
 }
 
 /// Says where the path of this check is saved. `stored` says whether the file of `--save` could be written.
-fn saved_path(context: &Context, args: &CheckArgs, stored: bool) -> SavedPath {
-    let program = context.program();
-    let arguments = without_output_options(context.command.iter().skip(1)).join(" ");
-    let file = args.save.as_ref().filter(|_| stored);
+fn saved_path(plan: &Plan<'_>, stored: bool) -> SavedPath {
+    let program = plan.context.program();
+    let arguments = without_output_options(plan.context.command.iter().skip(1)).join(" ");
+    let file = plan.save.as_ref().filter(|_| stored);
     let file = file.map(|path| shell_word(&path.to_string_lossy()));
     SavedPath { check: format!("{program} {arguments}"), program, file }
 }

@@ -1,45 +1,29 @@
 //! `check --network all` and `check all --network …`: judges the variants of protocols in several networks.
 
+use checker::Verdict;
 use checker::search::Cut;
-use checker::{Options, Verdict};
-use models::registry::{
-    Listed, NETWORKS, NetworkError, NetworkGroup, Request, Variant, group_by_scope,
-};
+use models::registry::{Listed, NetworkError, NetworkGroup, Request, Variant, group_by_scope};
 
 use super::liveness::{instance_and_network, judge};
-use crate::args::CheckArgs;
+use super::plan::Plan;
 use crate::files::ResultFile;
 use crate::files::junit;
 use crate::output::check::result_data::{Cell, NetworkTable, TableRow};
-use crate::runtime::command_context::Context;
-use crate::runtime::error::{Failure, Kind};
+use crate::runtime::error::Failure;
 use crate::runtime::interrupt::Watches;
 use crate::{files, output, progress};
 
-/// Name that stands for all named networks, and for all protocols.
-pub(super) const ALL: &str = "all";
-
 /// Prints the table, and returns the worst verdict in it with the result of writing the file of `--junit`.
 pub(super) fn run(
-    context: &Context,
-    args: &CheckArgs,
-    options: &Options,
+    plan: &Plan<'_>,
     protocols: &[&'static dyn Listed],
+    networks: Vec<&str>,
 ) -> Result<(Verdict, Option<Result<(), Failure>>), Failure> {
-    if args.save.is_some() || args.report.is_some() || args.coverage {
-        let message =
-            "--save, --report and --coverage need one protocol and one network, and not a table";
-        return Err(Failure::new(Kind::Usage, message).hint("name the network with --network"));
-    }
-    files::check_all_writable(&[(&args.junit, ResultFile::Junit)])?;
-    let networks = match args.liveness.network.as_deref() {
-        Some(ALL) | None => NETWORKS.to_vec(),
-        Some(one) => vec![one],
-    };
+    files::check_all_writable(&[(&plan.junit, ResultFile::Junit)])?;
     let (mut planned, mut refusal) = (Vec::new(), None);
     for protocol in protocols {
-        for (title, request) in rows(*protocol, args) {
-            match groups(*protocol, (&request, &networks), args) {
+        for (title, request) in rows(*protocol, plan) {
+            match groups(*protocol, (&request, &networks), plan) {
                 Ok(groups) => planned.push((title, groups)),
                 Err(error) => refusal = refusal.or(Some(error)),
             }
@@ -54,30 +38,28 @@ pub(super) fn run(
     for (title, groups) in planned {
         let mut cells: Vec<Option<Cell>> = table.networks.iter().map(|_| None).collect();
         for group in groups {
-            for (column, cell) in
-                judge_group(group, (context, args, options), (&watches, &mut is_interrupted))?
-            {
+            for (column, cell) in judge_group(group, plan, (&watches, &mut is_interrupted))? {
                 cells[column] = Some(cell);
             }
         }
         table.rows.push(TableRow { title, cells });
     }
-    table.seconds = context.began.elapsed().as_secs_f64();
-    let text = match args.format.is_json() {
+    table.seconds = plan.context.began.elapsed().as_secs_f64();
+    let text = match plan.format.is_json() {
         true => output::liveness::json::table(&table)?,
-        false => output::liveness::table::text(&table, args, &context.program()),
+        false => output::liveness::table::text(&table, &plan.asked, &plan.context.program()),
     };
-    output::print_report(&text, args.format)?;
+    output::print_report(&text, plan.format)?;
     Ok((
         table.verdict(),
-        args.junit.as_ref().map(|path| junit::write(path, &output::junit::networks(&table))),
+        plan.junit.as_ref().map(|path| junit::write(path, &output::junit::networks(&table))),
     ))
 }
 
 /// Returns the title and the request of each row of a protocol. If the user chooses a scope, bounds or a bug, this
 /// choice is the only row.
-fn rows(protocol: &dyn Listed, args: &CheckArgs) -> Vec<(String, Request)> {
-    let chosen = super::request(args);
+fn rows(protocol: &dyn Listed, plan: &Plan<'_>) -> Vec<(String, Request)> {
+    let chosen = plan.asked.request.clone();
     if chosen != Request::default() || protocol.variants().is_empty() {
         return vec![(protocol.name().to_owned(), chosen)];
     }
@@ -93,11 +75,11 @@ fn rows(protocol: &dyn Listed, args: &CheckArgs) -> Vec<(String, Request)> {
 fn groups(
     protocol: &'static dyn Listed,
     (request, networks): (&Request, &[&str]),
-    args: &CheckArgs,
+    plan: &Plan<'_>,
 ) -> Result<Vec<NetworkGroup>, NetworkError> {
     let (mut columns, mut refusal) = (Vec::new(), None);
     for (column, name) in networks.iter().enumerate() {
-        match instance_and_network(protocol, (request, name), args) {
+        match instance_and_network(protocol, (request, name), plan) {
             Ok(defined) => columns.push((column, defined)),
             Err(error) => refusal = refusal.or(Some(error)),
         }
@@ -110,12 +92,12 @@ fn groups(
 /// Checks the safety of an instance, and then judges it in its networks. After Ctrl-C, every search ends at once.
 fn judge_group(
     (instance, networks): NetworkGroup,
-    (context, args, options): (&Context, &CheckArgs, &Options),
+    plan: &Plan<'_>,
     (watches, is_interrupted): (&Watches, &mut bool),
 ) -> Result<Vec<(usize, Cell)>, Failure> {
-    let (watch, mut options) = (watches.next(), options.clone());
+    let (watch, mut options) = (watches.next(), plan.options.clone());
     options.limits.time =
-        options.limits.time.map(|time| time.saturating_sub(context.began.elapsed()));
+        options.limits.time.map(|time| time.saturating_sub(plan.context.began.elapsed()));
     if *is_interrupted {
         watch.interrupt();
     }
@@ -125,7 +107,7 @@ fn judge_group(
     let (columns, networks): (Vec<_>, Vec<_>) = networks.into_iter().unzip();
     let safety = instance.judge(&checked).verdict;
     let mut runs = match safety {
-        Verdict::Holds => judge(&*instance, networks, args, (&options, &watch, began))?.into_iter(),
+        Verdict::Holds => judge(&*instance, networks, plan, (&options, &watch, began))?.into_iter(),
         _ => Vec::new().into_iter(),
     };
     *is_interrupted = watch.stopped() == Some(Cut::Interrupt);

@@ -5,16 +5,19 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
-use checker::{Engine, Options, Watch};
+use checker::{Options, Watch};
 use models::registry::{CheckReport, Instance};
 
 #[cfg(feature = "processes")]
+use super::plan::Plan;
 use super::processes::Group;
-use crate::args::CheckArgs;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
 use crate::runtime::memory;
 use crate::{files, output, progress};
+
+/// Name of the build in the identity of a search.
+const PROGRAM: &str = "the version of the program";
 
 /// Facts about a check with one of these options, beside its report.
 pub(super) struct Scaled {
@@ -25,47 +28,25 @@ pub(super) struct Scaled {
     pub(super) peak_of_others: u64,
 }
 
-/// Returns an error if the user gave an option that such a search does not support.
-pub(super) fn conflict(args: &CheckArgs, engine: Engine, all_scopes: bool) -> Option<Failure> {
-    let given = args.scale.given_option()?;
-    let (message, hint) = match args.scale.inexact_option() {
-        _ if engine != Engine::Quorate => (
-            format!("{given} is not possible with the engine `{engine}`"),
-            format!("leave it out, or choose --engine {}", Engine::Quorate),
-        ),
-        _ if args.liveness.network.is_some() => (
-            format!("{given} is not possible with --network, because liveness is judged in memory"),
-            "leave one of them out".to_owned(),
-        ),
-        _ if all_scopes => (
-            format!("{given} is for one scope, and not for `--scope all`"),
-            "name one scope".to_owned(),
-        ),
-        Some(option) if args.exact => (
-            format!("--exact is not possible with {option}, which keeps fingerprints only"),
-            "leave one of them out".to_owned(),
-        ),
-        _ => return None,
-    };
-    Some(Failure::new(Kind::Usage, message).hint(hint))
-}
-
 /// Checks an instance. Always returns the facts about the checkpoint, the disk and the processes.
 pub(super) fn check(
-    context: &Context,
-    (args, options): (&CheckArgs, &Options),
+    (plan, options): (&Plan<'_>, &Options),
     instance: &dyn Instance,
     watch: &Watch,
 ) -> Result<(CheckReport, Option<Scaled>), Failure> {
     let mut scale = Scale::default();
-    scale.identity = identity(context, instance)?;
+    scale.identity = identity(plan.context, instance)?;
+    if plan.asked.scale.trust_checkpoint {
+        scale.trusted.push(PROGRAM.to_owned());
+    }
     let mut locks = Vec::new();
     let mut prepare = |index: usize| {
-        scale.checkpoint = args.scale.checkpoint.as_deref().map(|path| of_process(path, index));
-        scale.disk = args.scale.disk.as_deref().map(|path| of_process(path, index));
+        scale.checkpoint =
+            plan.asked.scale.checkpoint.as_deref().map(|path| of_process(path, index));
+        scale.disk = plan.asked.scale.disk.as_deref().map(|path| of_process(path, index));
         lock_all([&scale.checkpoint, &scale.disk]).map(|all| locks = all)
     };
-    let group = Group::form(context, args, watch, &mut prepare)?;
+    let group = Group::form(plan, watch, &mut prepare)?;
     scale.peers = group.as_ref().map(Group::peers);
     let is_first = scale.peers.is_none_or(|peers| peers.index() == 0);
     let search = || instance.check_at_scale(options, &scale, watch);
@@ -107,7 +88,7 @@ fn identity(context: &Context, instance: &dyn Instance) -> Result<Vec<(String, S
         Failure::new(Kind::File, format!("{} cannot read its own file: {error}", context.program()))
     })?;
     let version = format!("{} (build {build:08x})", env!("CARGO_PKG_VERSION"));
-    identity.push(("the version of the program".to_owned(), version));
+    identity.push((PROGRAM.to_owned(), version));
     Ok(identity)
 }
 
@@ -174,6 +155,12 @@ fn failure(error: ScaleError) -> Failure {
     let message = error.to_string();
     match error {
         ScaleError::Search(error) => error.into(),
+        ScaleError::OtherCheckpoint { difference, .. } if difference.starts_with(PROGRAM) => {
+            Failure::new(Kind::File, message).hint(
+                "the checkpoint is unchanged; if the protocol and its properties are the same in both versions, \
+                 continue with --trust-checkpoint, and otherwise choose another directory",
+            )
+        }
         ScaleError::OtherCheckpoint { .. } => Failure::new(Kind::File, message)
             .hint("the checkpoint is unchanged; choose another directory, or delete this one to begin again"),
         ScaleError::OtherProcess { .. } => {
@@ -191,12 +178,11 @@ enum Group {}
 #[cfg(not(feature = "processes"))]
 impl Group {
     fn form(
-        _: &Context,
-        args: &CheckArgs,
+        plan: &Plan<'_>,
         _: &Watch,
         prepare: &mut dyn FnMut(usize) -> Result<(), Failure>,
     ) -> Result<Option<Group>, Failure> {
-        match args.scale.local_processes() > 1 || args.scale.hosts.is_some() {
+        match plan.asked.scale.local_processes() > 1 || plan.asked.scale.hosts.is_some() {
             true => Err(crate::runtime::missing_features::failure(
                 "a search in several processes",
                 "processes",

@@ -8,18 +8,14 @@ use models::registry::{
     self, CheckReport, Covered, Instance, Listed, Request, RequestError, SavedCounterexample,
 };
 
+use super::plan::Plan;
 use super::{check_output_files, exit, save_counterexample, saved_path, write_page};
-use crate::args::CheckArgs;
 use crate::files::junit;
 use crate::output::check::result_data::{CheckRun, ImpossibleScope};
-use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::interrupt::Watches;
 use crate::runtime::memory;
 use crate::{output, progress};
-
-/// Value of `--scope` that stands for all scopes.
-pub(crate) const ALL_SCOPES: &str = "all";
 
 /// Time limit for each scope if several are explored and the user sets no limit.
 pub(crate) const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
@@ -33,37 +29,19 @@ struct Explored {
     peak_memory: u64,
 }
 
-/// Whether the user asked for all scopes. If the protocol has a scope with the name `all`, only that one is
-/// meant.
-pub(super) fn wants_all_scopes(protocol: &dyn Listed, args: &CheckArgs) -> bool {
-    let is_one = |name: &str| protocol.scopes().iter().any(|scope| scope.name == name);
-    args.scope.as_deref() == Some(ALL_SCOPES) && !is_one(ALL_SCOPES)
-}
-
-pub(super) fn run(
-    context: &Context,
-    args: &CheckArgs,
-    options: &Options,
-    protocol: &'static dyn Listed,
-) -> Result<Exit, Failure> {
-    if args.example.is_some() {
-        let failure = Failure::new(
-            Kind::Usage,
-            "--example needs one scope, so it is not possible with `--scope all`",
-        );
-        return Err(failure.hint("name the scope with --scope"));
-    }
-    check_output_files(args)?;
+pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit, Failure> {
+    check_output_files(plan)?;
+    let options = &plan.options;
     let time = options.limits.time.or(Some(DEFAULT_TIME_LIMIT));
     let limits = Limits { time, ..options.limits.clone() };
     let options = Options { limits, coverage: options.engine.is_ours(), ..options.clone() };
-    let (instances, impossible) = instances(args, protocol)?;
+    let (instances, impossible) = instances(plan, protocol)?;
     let names = protocol.scopes().iter().map(|scope| scope.name.len()).max().unwrap_or(0);
     let watches = Watches::new()?;
 
     let mut explored: Vec<Explored> = Vec::new();
     let scopes = protocol.scopes().len();
-    let is_for_people = !args.format.is_json();
+    let is_for_people = !plan.format.is_json();
     for instance in instances {
         let watch = watches.next();
         let check = || instance.check(&options, &watch);
@@ -71,16 +49,16 @@ pub(super) fn run(
         let checked = checked.map_err(|error| in_scope(instance.scope(), error.into()))?;
         let saved = checked.report.counterexample();
         let saved = saved.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
-        let total_seconds = context.began.elapsed().as_secs_f64();
+        let total_seconds = plan.context.began.elapsed().as_secs_f64();
         let peak_memory = memory::peak();
         let one = Explored { instance, checked, saved, total_seconds, peak_memory };
         if is_for_people {
             output::print_report(
-                &output::check::scope_all::line(&one.run(args, &options, scopes), names),
-                args.format,
+                &output::check::scope_all::line(&one.run(plan, &options, scopes), names),
+                plan.format,
             )?;
         }
-        let goes_on = !one.is_wrong() || args.keep_going;
+        let goes_on = !one.is_wrong() || plan.options.keep_going;
         let is_interrupted = one.checked.report.cut == Some(Cut::Interrupt);
         explored.push(one);
         if !goes_on || is_interrupted {
@@ -91,11 +69,11 @@ pub(super) fn run(
         for (scope, reason) in &impossible {
             output::print_report(
                 &output::check::scope_all::impossible(scope, reason, names),
-                args.format,
+                plan.format,
             )?;
         }
     }
-    finish(context, args, &options, (protocol, &explored, &impossible))
+    finish(plan, &options, (protocol, &explored, &impossible))
 }
 
 type Instances = Vec<Box<dyn Instance>>;
@@ -104,13 +82,12 @@ type Instances = Vec<Box<dyn Instance>>;
 /// has the scopes for which this is impossible, each with the reason. For example, a scope can begin with a
 /// script of events that cannot happen with this bug.
 fn instances(
-    args: &CheckArgs,
+    plan: &Plan<'_>,
     protocol: &'static dyn Listed,
 ) -> Result<(Instances, Vec<ImpossibleScope>), Failure> {
     let (mut possible, mut impossible) = (Vec::new(), Vec::new());
     for scope in protocol.scopes() {
-        let (set, bug) = (args.set.clone(), args.bug.clone());
-        let request = Request { scope: Some(scope.name.to_owned()), set, bug };
+        let request = Request { scope: Some(scope.name.to_owned()), ..plan.asked.request.clone() };
         match protocol.instance(&request) {
             Ok(instance) => possible.push(instance),
             Err(error) if error.is_contradiction() => {
@@ -154,8 +131,7 @@ fn never_fired(explored: &[Explored], scopes: usize) -> Vec<Covered> {
 /// Writes the result files, prints the summary of all scopes, and returns the exit code. Files and summary
 /// show the first scope with an unexpected violation, if there is one.
 fn finish(
-    context: &Context,
-    args: &CheckArgs,
+    plan: &Plan<'_>,
     options: &Options,
     (protocol, explored, impossible): (&dyn Listed, &[Explored], &[ImpossibleScope]),
 ) -> Result<Exit, Failure> {
@@ -163,20 +139,20 @@ fn finish(
     let wrong_one = wrong.map(|index| &explored[index]);
     let saved = wrong_one.and_then(|one| one.saved.as_ref());
     let scopes = protocol.scopes().len();
-    let stored = save_counterexample(args, wrong_one.map(|one| &*one.instance).zip(saved));
-    let reported = write_page(context, args, saved);
+    let stored = save_counterexample(plan, wrong_one.map(|one| &*one.instance).zip(saved));
+    let reported = write_page(plan, saved);
     let mut runs: Vec<CheckRun<'_>> =
-        explored.iter().map(|one| one.run(args, options, scopes)).collect();
+        explored.iter().map(|one| one.run(plan, options, scopes)).collect();
     let never_fired = never_fired(explored, scopes);
     let verdict = verdict(explored, scopes, &never_fired);
-    let text = match args.format.is_json() {
+    let text = match plan.format.is_json() {
         true => output::json::scopes(protocol.name(), verdict, &runs, impossible, &never_fired)?,
         false => {
             if let Some(index) = wrong {
-                runs[index].replay = Some(saved_path(context, args, stored.is_ok()));
+                runs[index].replay = Some(saved_path(plan, stored.is_ok()));
             }
             output::check::scope_all::summary(
-                (&context.program(), protocol),
+                (&plan.context.program(), protocol),
                 verdict,
                 &runs,
                 wrong,
@@ -184,9 +160,9 @@ fn finish(
             )
         }
     };
-    output::print_report(&text, args.format)?;
+    output::print_report(&text, plan.format)?;
     let junit = |path| junit::write(path, &output::junit::checks(&runs, &never_fired));
-    let told = args.junit.as_deref().map(junit);
+    let told = plan.junit.as_deref().map(junit);
     Ok(exit(verdict, [Some(stored), Some(reported), told]))
 }
 
@@ -210,11 +186,11 @@ impl Explored {
 
     /// Converts the result for one scope to the form that the output needs. `scopes` is the number of scopes
     /// of the protocol.
-    fn run<'a>(&'a self, args: &'a CheckArgs, options: &'a Options, scopes: usize) -> CheckRun<'a> {
+    fn run<'a>(&'a self, plan: &'a Plan<'_>, options: &'a Options, scopes: usize) -> CheckRun<'a> {
         CheckRun {
             instance: &*self.instance,
             scopes,
-            args,
+            asked: &plan.asked,
             options,
             checked: &self.checked,
             liveness: None,

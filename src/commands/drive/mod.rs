@@ -5,7 +5,7 @@ mod transcript;
 
 use std::path::Path;
 
-use checker::{Limits, Watch};
+use checker::Watch;
 use driver::{Adapter, Allowed, ModelAdapter, Process, Report, Rule, SavedFailure};
 use models::registry::{Instance, Request, find};
 use traces::{Source, TextLines};
@@ -13,7 +13,7 @@ use traces::{Source, TextLines};
 use self::broken_adapter::explain;
 use self::transcript::Transcribed;
 use super::check;
-use crate::args::{AdapterArgs, DriveArgs, Format, ReplayArgs};
+use crate::args::{AdapterArgs, DriveArgs, Format, ReplayArgs, limits};
 use crate::files::ResultFile;
 use crate::output::drive::DriveRun;
 use crate::output::formatting::shell_word;
@@ -23,16 +23,11 @@ use crate::runtime::{interrupt, memory};
 use crate::{files, output, progress};
 
 pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> {
-    let request =
-        Request { scope: args.scope.clone(), set: args.set.clone(), bug: args.bug.clone() };
+    let request = args.instance.request();
     let models = Models::new(context, &args.protocol, request)?;
     let mut options = driver::Options::default();
     options.allowed = args.allow.as_deref().map(read_rules).transpose()?.unwrap_or_default();
-    options.limits = Limits {
-        time: args.time_limit,
-        memory: memory::limit(args.memory_limit),
-        ..Limits::default()
-    };
+    options.limits = limits(args.time, args.memory);
     (options.suggest, options.walks, options.seed) =
         (args.suggest.is_some(), args.walks, args.seed);
     options.thorough = args.thorough;
@@ -56,7 +51,7 @@ pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> 
     run.suggested = args.suggest.as_deref().filter(|_| matches!(suggested, Some(Ok(()))));
     run.seed = args.walks.map(|_| args.seed);
     let exported = export(&report, &args.adapter);
-    print(&run, args.format)?;
+    print(&run, args.output.format)?;
     Ok(check::exit(report.verdict(), [stored, suggested, exported]))
 }
 
@@ -80,7 +75,7 @@ pub(crate) fn replay(
     })?;
     let run = DriveRun { is_replay: true, ..models.describe(context, &report, &saved.allowed) };
     let exported = export(&report, &args.adapter);
-    print(&run, args.format)?;
+    print(&run, args.output.format)?;
     Ok(check::exit(report.verdict(), [exported]))
 }
 

@@ -40,7 +40,7 @@ pub(super) fn run(
         let name = args.demo.as_deref().map(|name| format!(" `{name}`")).unwrap_or_default();
         return Err(Failure::new(Kind::UnknownName, format!("there is no demonstration{name}")));
     }
-    let text = if args.format.is_json() {
+    let text = if args.output.format.is_json() {
         output::record::demonstrations_json(&rows, &absent)?
     } else {
         output::record::demonstrations(&rows, &absent)

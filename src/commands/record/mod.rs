@@ -13,7 +13,7 @@ use std::time::Duration;
 use recorder::{Program, System, Watch};
 
 use super::validate;
-use crate::args::{RecordArgs, ValidateArgs, all_systems};
+use crate::args::{RecordArgs, TimeArg, ValidateArgs, all_systems};
 use crate::output;
 use crate::output::record::RecordReport;
 use crate::runtime::command_context::Context;
@@ -77,7 +77,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let (exit, judged) = match args.validate {
         false => (Exit::Holds, None),
         true => {
-            let (exit, report) = judge(context, &directory, args.format.is_json())?;
+            let (exit, report) = judge(context, &directory, args.output.format.is_json())?;
             (exit, Some(report))
         }
     };
@@ -95,7 +95,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         refusals: watch.refusals(),
         judged,
     };
-    let text = if args.format.is_json() {
+    let text = if args.output.format.is_json() {
         output::record::json(&shown)?
     } else {
         output::record::human(&shown)
@@ -121,7 +121,7 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
         Failure::new(Kind::File, format!("no temporary directory can be created: {error}"))
     })?;
     let cost = recorder::cost(folder.path())?;
-    output::print(&if args.format.is_json() {
+    output::print(&if args.output.format.is_json() {
         output::record::cost_json(&cost)?
     } else {
         output::record::cost(&cost)
@@ -133,7 +133,12 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
 fn judge(context: &Context, directory: &Path, is_json: bool) -> Result<(Exit, String), Failure> {
     let format = if is_json { vec!["json".to_owned()] } else { Vec::new() };
     let (files, time_limit) = (vec![directory.to_owned()], Some(JUDGING_TIME_LIMIT));
-    let args = ValidateArgs { files, format, time_limit, ..ValidateArgs::default() };
+    let args = ValidateArgs {
+        files,
+        format,
+        time: TimeArg { limit: time_limit },
+        ..ValidateArgs::default()
+    };
     let judged = validate::judge_all(&validate::Plan::new(context, &args))?;
     Ok((judged.exit, judged.text))
 }

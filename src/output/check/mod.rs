@@ -28,7 +28,7 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
     text += "\n";
     text += &properties(run);
     text += "\n";
-    if run.args.coverage {
+    if run.asked.coverage {
         text += &coverage(run);
         text += "\n";
     }
@@ -53,12 +53,12 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
 pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     let Some(path) = &run.replay else { return String::new() };
     if run.shown.is_some() {
-        return path.advice(run.args.report.is_some());
+        return path.advice(run.asked.has_page);
     }
     let mut properties = run.checked.report.properties.iter();
     let reached = properties.find(|property| property.verdict == PropertyVerdict::Reached);
     let reached =
-        reached.filter(|_| run.args.example.is_none() && run.args.liveness.network.is_none());
+        reached.filter(|_| run.asked.example.is_none() && run.asked.liveness.network.is_none());
     reached.map_or_else(String::new, |property| {
         let command = format!("{} --example {}", path.check, shell_word(property.name));
         next_steps::commands("To see how a property is reached", &[command])
@@ -253,7 +253,7 @@ fn coverage(run: &CheckRun<'_>) -> String {
 fn cost(run: &CheckRun<'_>) -> String {
     let report = &run.checked.report;
     let threads = counted(report.threads as u64, "thread");
-    let limit = memory::limit(run.args.memory_limit);
+    let limit = memory::limit(run.asked.memory_limit);
     let seed = run.seed().map_or_else(String::new, |seed| format!(", seed {seed}"));
     [
         format!(

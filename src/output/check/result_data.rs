@@ -6,11 +6,25 @@ use checker::search::{Path, PropertyReport, PropertyVerdict};
 use checker::{Options, Verdict};
 use models::registry::{
     BoundSetting, CheckReport, EventView, GoalView, Instance, Judgement, LassoView, Network,
-    SavedCounterexample, StateView,
+    Request, SavedCounterexample, StateView,
 };
 
-use crate::args::CheckArgs;
+use crate::args::{LivenessArgs, ScaleArgs};
 use crate::output::next_steps::SavedPath;
+
+/// The choices of the user that a report repeats, or on which its advice depends.
+pub(crate) struct Asked {
+    pub(crate) request: Request,
+    /// The property whose path is to be shown.
+    pub(crate) example: Option<String>,
+    /// Whether to show the coverage. A search may count events without that.
+    pub(crate) coverage: bool,
+    pub(crate) has_page: bool,
+    /// The user's own limit, for all processes together.
+    pub(crate) memory_limit: Option<u64>,
+    pub(crate) scale: ScaleArgs,
+    pub(crate) liveness: LivenessArgs,
+}
 
 /// Name of a scope that cannot be explored with the given bounds or bug, and the reason.
 pub(crate) type ImpossibleScope = (&'static str, String);
@@ -20,7 +34,7 @@ pub(crate) struct CheckRun<'a> {
     pub(crate) instance: &'a dyn Instance,
     /// Number of scopes that the protocol has, of which this check covers one.
     pub(crate) scopes: usize,
-    pub(crate) args: &'a CheckArgs,
+    pub(crate) asked: &'a Asked,
     pub(crate) options: &'a Options,
     pub(crate) checked: &'a CheckReport,
     /// Verdict on the protocol, which `checked` alone does not decide.

@@ -23,7 +23,7 @@ pub(crate) fn cost(run: &CheckRun<'_>) -> String {
             bytes(sent)
         ));
     }
-    if let Some(directory) = run.args.scale.resumes_from() {
+    if let Some(directory) = run.asked.scale.resumes_from() {
         let (size, each) = (bytes(facts.disk_bytes), per_state(facts.disk_bytes));
         lines.push(format!("{size} on disk, {each:.1} bytes for each explored state"));
         if facts.restored_levels > 0 {
@@ -64,10 +64,10 @@ pub(crate) fn advice(accident: &Accident) -> String {
 /// Says what the disk can do for a search that has reached its limit on memory. `None` for other searches.
 pub(crate) fn about_memory(run: &CheckRun<'_>) -> Option<String> {
     let report = &run.checked.report;
-    let text = match run.args.scale.disk {
+    let text = match run.asked.scale.disk {
         _ if report.cut != Some(Cut::Memory)
             || report.engine != Engine::Quorate
-            || run.args.exact =>
+            || run.options.exact =>
         {
             return None;
         }
@@ -82,7 +82,7 @@ pub(crate) fn about_memory(run: &CheckRun<'_>) -> Option<String> {
 /// Says whether a search that has ended early can be continued. `None` for a search without these options.
 pub(crate) fn continuation(run: &CheckRun<'_>) -> Option<String> {
     run.scale?;
-    Some(match run.args.scale.resumes_from() {
+    Some(match run.asked.scale.resumes_from() {
         Some(directory) => format!(
             "The same command continues from the last complete level in {}, also with other limits.",
             directory.display()

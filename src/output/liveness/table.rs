@@ -4,14 +4,14 @@ use checker::Verdict;
 use checker::search::liveness::Outlook;
 
 use super::text::headline;
-use crate::args::{CheckArgs, FromArg};
-use crate::output::check::result_data::{Cell, NetworkTable};
+use crate::args::FromArg;
+use crate::output::check::result_data::{Asked, Cell, NetworkTable};
 use crate::output::formatting::{
     BOLD, counted, fitted_table, paragraph, seconds, shell_word, width,
 };
 use crate::output::next_steps;
 
-pub(crate) fn text(networks: &NetworkTable<'_>, args: &CheckArgs, program: &str) -> String {
+pub(crate) fn text(networks: &NetworkTable<'_>, asked: &Asked, program: &str) -> String {
     let head =
         std::iter::once("").chain(networks.networks.iter().copied()).map(str::to_owned).collect();
     let rows = networks.rows.iter().map(|row| {
@@ -44,19 +44,19 @@ pub(crate) fn text(networks: &NetworkTable<'_>, args: &CheckArgs, program: &str)
     let cells = networks.rows.iter().flat_map(|row| row.cells.iter().zip(&networks.networks));
     let mut failed = cells.filter_map(|(cell, network)| Some((cell.as_ref()?, network)));
     if let Some((cell, network)) = failed.find(|(cell, _)| cell.verdict() == Verdict::Violated) {
-        let command = format!("{program} check {}", options(cell, network, args).join(" "));
+        let command = format!("{program} check {}", options(cell, network, asked).join(" "));
         text += &next_steps::commands("To see why one of them fails", &[command]);
     }
     text
 }
 
 /// Returns the arguments of `check` that ask the question of one cell again.
-fn options(cell: &Cell, network: &str, args: &CheckArgs) -> Vec<String> {
+fn options(cell: &Cell, network: &str, asked: &Asked) -> Vec<String> {
     let mut words = vec![format!("{} --scope {}", cell.protocol, cell.scope)];
     words.extend(cell.set.iter().map(|(name, value)| format!("--set {name}={value}")));
-    words.extend(args.bug.iter().map(|bug| format!("--bug {bug}")));
+    words.extend(asked.request.bug.iter().map(|bug| format!("--bug {bug}")));
     words.push(format!("--network {}", shell_word(network)));
-    let liveness = &args.liveness;
+    let liveness = &asked.liveness;
     words.extend((liveness.from == Some(FromArg::Any)).then(|| "--from any".to_owned()));
     words.extend(liveness.surely.then(|| "--surely".to_owned()));
     words.extend(liveness.max_distance.map(|most| format!("--max-distance {most}")));

@@ -57,6 +57,7 @@ impl Checkpoint {
         context: &Context<'_>,
         directory: &Path,
         identity: &Identity,
+        trusted: &[String],
     ) -> Result<Result<Checkpoint, ScaleError>, Halt> {
         let other =
             |difference| ScaleError::OtherCheckpoint { directory: directory.into(), difference };
@@ -65,8 +66,8 @@ impl Checkpoint {
         let first = journal.read()?;
         match first
             .as_deref()
-            .map(postcard::from_bytes)
-            .map(|there| Ok(identity.difference(&there?)))
+            .map(postcard::from_bytes::<Identity>)
+            .map(|there| Ok(identity.clone().without(trusted).difference(&there?.without(trusted))))
         {
             Some(Ok(Some(difference))) => return Ok(Err(other(difference))),
             Some(Err::<_, postcard::Error>(_)) => return Ok(Err(unreadable())),

@@ -3,6 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
+pub(super) const VERSION: &str = "the version of the checker";
+
 /// Names and values that identify a search.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Identity(pub(super) Vec<(String, String)>);
@@ -10,6 +12,12 @@ pub(super) struct Identity(pub(super) Vec<(String, String)>);
 impl Identity {
     pub(super) fn with(mut self, name: &str, value: impl ToString) -> Identity {
         self.0.push((name.to_owned(), value.to_string()));
+        self
+    }
+
+    /// Removes the trusted values, and with them the version of this crate.
+    pub(super) fn without(mut self, trusted: &[String]) -> Identity {
+        self.0.retain(|(name, _)| trusted.iter().all(|one| name != one && name != VERSION));
         self
     }
 

@@ -140,7 +140,7 @@ fn explore(
     let levels = Levels {
         context: &context,
         storage,
-        checkpoint: open(&context, &identity)?,
+        checkpoint: open(&context, &identity, &scale.trusted)?,
         run,
         shown: vec![None; plan.expectations.len()],
         depth: 0,
@@ -156,7 +156,7 @@ fn identity(context: &Context<'_>, machine: &dyn Machine, scale: &Scale<'_>) -> 
     let switch = |is: bool| if is { "on" } else { "off" };
     let properties: Vec<_> = machine.shape().properties.iter().map(|(name, _)| *name).collect();
     Identity(scale.identity.clone())
-        .with("the version of the checker", env!("CARGO_PKG_VERSION"))
+        .with(identity::VERSION, env!("CARGO_PKG_VERSION"))
         .with("the number of processes", context.exchange.count)
         .with(
             "the place of the visited states",
@@ -185,10 +185,14 @@ fn agree(context: &Context<'_>, identity: &Identity) -> Result<u64, ScaleError> 
 }
 
 /// Opens the checkpoint, if the search has one. Fails in all processes if it fails in one.
-fn open(context: &Context<'_>, identity: &Identity) -> Result<Option<Checkpoint>, ScaleError> {
+fn open(
+    context: &Context<'_>,
+    identity: &Identity,
+    trusted: &[String],
+) -> Result<Option<Checkpoint>, ScaleError> {
     let (Some(directory), Some(disk)) = (context.checkpoint, context.disk) else { return Ok(None) };
     let made = std::fs::create_dir_all(disk).map_err(|error| Halt::of_file(disk, &error));
-    let opened = made.and_then(|()| Checkpoint::open(context, directory, identity));
+    let opened = made.and_then(|()| Checkpoint::open(context, directory, identity, trusted));
     let opened = opened.unwrap_or_else(|halt| Err(not_begun(halt)));
     let own = opened.as_ref().map(drop).map_err(|error| Halt::Refused(error.to_string()));
     let agreed = context.exchange.gather(own);

@@ -20,6 +20,9 @@ pub struct Scale<'a> {
     /// Names and values that identify the system and the program, such as `("the scope", "small")`. The
     /// search refuses a checkpoint or a process with other values.
     pub identity: Vec<(String, String)>,
+    /// Names in `identity` whose values may differ in a checkpoint, because the caller knows that the system is the same.
+    /// With any such name, the version of this crate may differ too.
+    pub trusted: Vec<String>,
 }
 
 /// Connections of one process to the other processes of a search. Messages from one process to another arrive in the

@@ -15,7 +15,7 @@ use checker::search::scale::Peers;
 
 use self::connecting::Member;
 use self::transport::Transport;
-use crate::args::CheckArgs;
+use super::plan::Plan;
 use crate::output;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
@@ -52,13 +52,12 @@ impl Group {
     /// Connects this process with all others. Returns `None` if it works alone. Calls `prepare` with the index of
     /// this process, as soon as the index is known.
     pub(super) fn form(
-        context: &Context,
-        args: &CheckArgs,
+        plan: &Plan<'_>,
         watch: &Watch,
         prepare: &mut dyn FnMut(usize) -> Result<(), Failure>,
     ) -> Result<Option<Group>, Failure> {
-        let (count, mut children) = (args.scale.local_processes(), Children::default());
-        let (index, listener, members) = match &args.scale.hosts {
+        let (count, mut children) = (plan.asked.scale.local_processes(), Children::default());
+        let (index, listener, members) = match &plan.asked.scale.hosts {
             Some(path) => {
                 let members = hosts::read(path)?;
                 let (index, listener) = hosts::listen(path, &members)?;
@@ -75,7 +74,7 @@ impl Group {
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).map_err(not_started)?;
                 let own = listener.local_addr().map_err(not_started)?;
                 let addresses = match index {
-                    0 => start_others(context, (own, count), &mut children)?,
+                    0 => start_others(plan.context, (own, count), &mut children)?,
                     _ => ask_first(own).map_err(not_started)?,
                 };
                 (index, listener, addresses.into_iter().map(Member::at).collect())
@@ -84,7 +83,7 @@ impl Group {
         if members.len() == 1 {
             return Ok(None);
         }
-        let patience = args.time_limit.filter(|_| args.scale.hosts.is_some());
+        let patience = plan.options.limits.time.filter(|_| plan.asked.scale.hosts.is_some());
         let patience = patience.map_or(PATIENCE, |limit| limit.min(PATIENCE));
         let sockets = connecting::connect((index, &members), &listener, patience, watch)?;
         let names = members.into_iter().map(|member| member.name).collect();
