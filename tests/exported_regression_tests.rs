@@ -9,9 +9,13 @@ use std::sync::Arc;
 use checker::{Options, Watch};
 use explorer::{Form, Subject, TraceRequest, export, trace};
 
-/// A test that an earlier version has generated. Users have such tests in their code, so they must still
+/// Tests that earlier versions have generated. Users have such tests in their code, so they must still
 /// compile.
-const RELEASED: &str = include_str!("released/1aa4676/exported.rs");
+const RELEASED: [&str; 3] = [
+    include_str!("released/1aa4676/exported.rs"),
+    include_str!("released/12c8fef/exported.rs"),
+    include_str!("released/35d1bf45/exported.rs"),
+];
 
 /// Returns the compiled libraries of `quorate`, the latest first. Cargo keeps one for each set of options
 /// with which the library was ever built, and the generated tests can be linked only with some of them.
@@ -93,7 +97,9 @@ fn generated_tests_fail_with_the_bug_and_pass_without_it() {
         ("fast-paxos", "votes-twice"),
         ("zab", "accepted-epoch-not-persisted"),
     ];
-    let mut all = module("released", RELEASED);
+    let released =
+        (0..).zip(RELEASED).map(|(index, text)| module(&format!("released_{index}"), text));
+    let mut all: String = released.collect();
     for (index, (protocol, bug)) in bugs.into_iter().enumerate() {
         let wrong = generated(protocol, bug);
         let with = format!("const BUG: Option<&str> = Some({bug:?});");
@@ -119,11 +125,11 @@ fn generated_tests_fail_with_the_bug_and_pass_without_it() {
         assert!(line("right").ends_with("ok"), "{protocol} {bug}: {text}");
         assert!(line("apart").ends_with("FAILED"), "{protocol} {bug}: {text}");
     }
-    let released = text.lines().find(|line| line.starts_with("test released::"));
-    assert!(released.is_some_and(|line| line.ends_with("FAILED")), "{text}");
+    let released = text.lines().filter(|line| line.starts_with("test released_"));
+    assert_eq!(released.filter(|line| line.ends_with("FAILED")).count(), RELEASED.len(), "{text}");
     // Counts the generated tests that print this text as the reason for their result.
     let count = |said: &str| text.matches(said).count();
-    assert_eq!(count("` is broken after step "), bugs.len() + 1, "{text}");
+    assert_eq!(count("` is broken after step "), bugs.len() + RELEASED.len(), "{text}");
     assert_eq!(count("\nrefused: step ") + count("\nharmless: every step "), bugs.len(), "{text}");
     assert_eq!(count("the path is interrupted at step 1: "), bugs.len(), "{text}");
 }

@@ -31,6 +31,7 @@ mod recordings;
 mod recordings_end;
 mod recordings_of_other_tools;
 mod released;
+mod released_paths;
 mod server_logs;
 mod transactions;
 mod transcripts;

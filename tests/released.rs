@@ -68,10 +68,11 @@ fn recordings_get_the_same_verdict_as_in_released_versions() {
     for (version, directory) in versions() {
         let validate = |(command, _): &(String, Value)| command.starts_with("quorate validate");
         let judged: Vec<_> = reports(directory.path()).into_iter().filter(validate).collect();
-        assert_eq!(judged.len(), 3, "{version}");
+        assert!(judged.len() >= 3, "{version}");
         for (command, then) in judged {
             let (_, now) = report(&command, directory.path());
-            for field in ["verdict", "operations", "pending", "keys", "faults", "weaker"] {
+            for field in ["verdict", "operations", "pending", "keys", "faults", "weaker", "levels"]
+            {
                 assert_eq!(now[field], then[field], "{version}: {command}: {field}");
             }
         }
@@ -88,6 +89,52 @@ fn fault_schedules_of_released_versions_are_repeated() {
         let read = |name: &str| std::fs::read_to_string(directory.path().join(name));
         let [then, now] = ["recording", "again"].map(|name| read(&format!("{name}/schedule.json")));
         assert_eq!(then.expect("a schedule"), now.expect("a schedule"), "{version}");
+    }
+}
+
+/// Returns the versions that have checkpoints, liveness, adapters and logs of servers: all but the first two.
+fn later_versions() -> Vec<(String, tempfile::TempDir)> {
+    let mut versions = versions();
+    versions.retain(|(version, _)| version != "1aa4676" && version != "12c8fef");
+    assert!(!versions.is_empty());
+    versions
+}
+
+#[test]
+fn searches_of_released_versions_continue_if_they_are_trusted() {
+    for (version, directory) in later_versions() {
+        for place in ["checkpoint", "disk"] {
+            let command =
+                format!("quorate check raft --scope small --{place} {place} --format json");
+            let (code, refused) = report(&command, directory.path());
+            assert!(
+                code == Some(2) && refused.to_string().contains("--trust-checkpoint"),
+                "{refused}"
+            );
+            let trusted = format!("{command} --trust-checkpoint");
+            let (code, other) = report(&format!("{trusted} --set terms=1"), directory.path());
+            assert!(code == Some(2) && other.to_string().contains("the bound `terms`"), "{other}");
+            let (code, now) = report(&trusted, directory.path());
+            assert_eq!(code, Some(0), "{version}: {now}");
+            assert_eq!(now["distinct_states"], 48_594, "{version}: {now}");
+            assert_eq!(now["scale"]["restored_levels"], 7, "{version}: {now}");
+        }
+    }
+}
+
+#[test]
+fn loops_and_differences_of_released_versions_are_confirmed() {
+    let adapter = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/small_raft_adapter.py");
+    for (version, directory) in later_versions() {
+        let (code, now) = report("quorate replay loop.json --format json", directory.path());
+        assert!(code == Some(1) && now["verdict"] == "confirmed", "{version}: {now}");
+        for (bug, expected) in [("counts-old-votes", 1), ("", 0)] {
+            let command = format!(
+                "quorate replay difference.json --format json -- python3 '{adapter}' {bug}"
+            );
+            let (code, now) = report(&command, directory.path());
+            assert_eq!(code, Some(expected), "{version}: {now}");
+        }
     }
 }
 
@@ -119,17 +166,7 @@ fn reports_still_have_every_field_of_released_versions() {
             is_slow && !slow_test_sample::selects(&(&version, command), 4)
         };
         for (command, then) in reports.into_iter().filter(|(command, _)| !is_left_out(command)) {
-            // In about one of ten runs, a small search uses no more memory than a search of one state, and
-            // then the report has no ratio of memory. Therefore a field is lost only if it is missing in
-            // every run.
-            let mut now = report(&command, directory).1;
-            for _ in 0..5 {
-                if lost_fields(&then, &now, "").is_empty() {
-                    break;
-                }
-                now = report(&command, directory).1;
-            }
-            compare(&command, &then, &now);
+            compare(&command, &then, &report(&command, directory).1);
         }
         for (name, command) in [
             ("counterexample", "replay multi-paxos.json"),
@@ -157,6 +194,8 @@ fn lost_fields(then: &Value, now: &Value, place: &str) -> Vec<String> {
         (Value::Null, _)
         | (Value::String(_), Value::String(_))
         | (Value::Bool(_), Value::Bool(_)) => Vec::new(),
+        // A small search may use no more memory than a search of one state, and then has no ratio.
+        (_, Value::Null) if place.ends_with(".memory_ratio") => Vec::new(),
         (Value::Number(then), Value::Number(now)) if now.is_u64() || !then.is_u64() => Vec::new(),
         (Value::Object(then), Value::Object(now)) => {
             let field = |(name, then): (&String, &Value)| {

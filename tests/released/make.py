@@ -46,6 +46,10 @@ REPORTS = {
     "bench-histories": "bench --quick --only register-small",
     "record": "record raft-rs --seconds 2 --out run --validate",
     "record-costs": "record --cost",
+    "check-liveness": "check raft --bug no-heartbeats",
+    "drive": "drive raft --bug votes-twice",
+    "validate-server-logs": "validate --protocol raft recording/servers.jsonl.gz",
+    "validate-transactions": "validate transactions.jsonl",
     "error": "check rafd",
 }
 
@@ -69,6 +73,14 @@ def save_recordings():
     wait_for(pathlib.Path("killed/history.jsonl"))
     process.send_signal(signal.SIGKILL)
     process.wait()
+
+
+def save_searches():
+    for place in ("checkpoint", "disk"):
+        quorate(f"check raft --scope small --max-depth 6 --{place} {place}")
+    quorate("check raft --bug no-heartbeats --save loop.json")
+    adapter = "python3 -B ../../../examples/small_raft_adapter.py counts-old-votes"
+    quorate(f"drive raft --scope small --save difference.json -- {adapter}")
 
 
 def save_exported(saved, name):
@@ -114,6 +126,8 @@ def main():
     example = "--scope small --example 'a leader is elected' --save example.json"
     quorate(f"check raft {example}")
     save_recordings()
+    save_searches()
+    quorate("generate --object rw-register --operations 200 --keys 5 --level snapshot-isolation --save transactions.jsonl")
     save_exported("multi-paxos.json", "exported.rs")
     save_page("replay multi-paxos.json", "page-of-counterexample.json")
     save_page("validate recording", "page-of-recording.json")
