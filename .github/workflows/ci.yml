@@ -1,0 +1,39 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * 0"
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    container:
+      # The scripts install Debian's packages.
+      image: rust:1.95-bookworm
+      # One test mounts a tmpfs, others wait until killed servers are reaped, and Chromium needs shared memory.
+      options: --privileged --init --shm-size 2g
+    steps:
+      - name: Install what the scripts expect
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends npm python3-venv
+          rustup component add clippy rustfmt
+          git config --global --add safe.directory '*'
+      - uses: actions/checkout@v4
+        with:
+          # `.ci/api` and `.ci/lint` compare with an earlier commit.
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: github.event_name != 'schedule'
+        run: .ci/run
+      - if: github.event_name == 'schedule'
+        run: .ci/thorough
