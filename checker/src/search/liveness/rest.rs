@@ -239,7 +239,7 @@ impl<'a> Cluster<'a> {
         Ok(())
     }
 
-    /// Puts a message in flight, by the rules of connections in `system/connection.rs`.
+    /// Puts a message in flight, by the rules of connections in `system/network/connection.rs`.
     fn send(&mut self, message: Message) {
         let is_back = |other: &Message| (other.to, other.from) == (message.from, message.to);
         if message.closes {

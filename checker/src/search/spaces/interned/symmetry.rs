@@ -4,7 +4,7 @@
 //! the sum of the hashes of a state's components is the hash of the renamed state. The key of a state is the least
 //! of these sums over all renamings. Therefore all renamings of a state have the same key. The search keeps the
 //! row that it has found first, with its real names, so every path is a path of the real system. Components
-//! themselves are never renamed, see `system/renaming.rs`.
+//! themselves are never renamed, see `system/renaming/`.
 //!
 //! A row represents all distinct states that result from renaming its actors. Their number follows from the
 //! sums: each distinct sum occurs equally often, namely once for each renaming that leaves the state
