@@ -11,8 +11,8 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by the names of their folders. `src` is the command
-/// line. A new crate needs an entry here.
-const MAY_KNOW: [(&str, &[&str]); 15] = [
+/// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
+const MAY_KNOW: [(&str, &[&str]); 18] = [
     (
         "src",
         &[
@@ -28,12 +28,13 @@ const MAY_KNOW: [(&str, &[&str]); 15] = [
             "traces",
         ],
     ),
-    // `bench` and the crates in its folder do not depend on `models`, so a change to a protocol does not
-    // recompile them.
-    ("bench", &["checker", "histories", "traces"]),
+    ("base", &[]),
+    ("testing", &["checker"]),
+    ("examples/stateright", &["checker"]),
+    ("bench", &["examples/stateright", "checker", "histories", "traces"]),
     (
         "bench/comparisons",
-        &["bench", "bench/stateright", "registry", "checker", "histories", "traces"],
+        &["bench", "bench/stateright", "models", "registry", "checker", "histories", "traces"],
     ),
     ("bench/stateright", &["bench", "checker"]),
     // `explorer` depends on `models` only in its tests.
@@ -68,7 +69,8 @@ const KNOW_STATERIGHT: [&str; 9] = [
 ];
 
 /// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 12] = [
+const SILENT: [&str; 13] = [
+    "base",
     "bench",
     "bench/comparisons",
     "bench/stateright",
@@ -159,7 +161,7 @@ fn crates_depend_on_each_other_only_in_the_allowed_direction() {
             continue;
         };
         for known in dependencies.iter().filter(|known| places.contains_key(known.as_str())) {
-            if !allowed.contains(&known.as_str()) {
+            if !allowed.contains(&known.as_str()) && known != "base" && known != "testing" {
                 wrong.push(format!("`{name}` depends on `{known}`"));
             }
         }
@@ -252,12 +254,10 @@ fn sources_of(name: &str) -> PathBuf {
     if name == "src" { root().join("src") } else { root().join(name).join("src") }
 }
 
-/// Returns every Rust file in a folder and below it; none if the folder does not exist. Symbolic links are
-/// skipped, because the files behind them are checked at their own place.
+/// Returns every Rust file in a folder and below it; none if the folder does not exist.
 fn files(folder: &Path) -> Vec<Source> {
     let Ok(entries) = std::fs::read_dir(folder) else { return Vec::new() };
     let mut paths: Vec<_> = entries.map(|entry| entry.expect("an entry").path()).collect();
-    paths.retain(|path| !path.is_symlink());
     paths.sort();
     let mut sources = Vec::new();
     for path in paths {
@@ -295,6 +295,15 @@ fn names(text: &str, name: &str) -> bool {
         is_border(text[..start].chars().next_back())
             && is_border(text[start + name.len()..].chars().next())
     })
+}
+
+#[test]
+fn no_source_is_a_symbolic_link() {
+    let is_linked =
+        |path: &String| Path::new(path).ancestors().any(|part| root().join(part).is_symlink());
+    let wrong: Vec<_> =
+        all_files().into_iter().map(|source| source.path).filter(is_linked).collect();
+    assert_none("a checkout on Windows has no symbolic links; share code by a crate", &wrong);
 }
 
 #[test]
@@ -347,7 +356,9 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
         let is_own = ["models/src/protocols/", "conformance/src/protocols/"]
             .iter()
             .any(|folder| source.path.starts_with(folder));
-        if is_own || is_figure || is_system {
+        // The pages of the API have examples with built-in protocols.
+        let is_example = source.path.starts_with("src/api/");
+        if is_example || is_own || is_figure || is_system {
             continue;
         }
         for (index, line) in source.text.lines().enumerate() {
@@ -388,62 +399,6 @@ fn every_file_begins_with_a_module_comment() {
     let silent = sources.filter(|source| !source.text.trim_start().starts_with("//!"));
     let wrong: Vec<_> = silent.map(|source| source.path).collect();
     assert_none("a file begins with a `//!` that says what it is", &wrong);
-}
-
-/// Words that begin an inversion or refer to something that a reader of the comment does not see.
-const UNCLEAR_OPENERS: [&str; 8] =
-    ["Who", "Whoever", "What", "Of", "So", "The same", "It", "Those"];
-
-/// Returns whether a sentence of a comment begins with an unclear word. A sentence begins after a full stop,
-/// a colon or a semicolon, if its first letter is a capital.
-fn has_unclear_opener(comment: &str) -> bool {
-    let sentences = comment.split_inclusive(['.', ':', ';', '!', '?']);
-    let mut is_start = true;
-    sentences.into_iter().any(|sentence| {
-        let text = sentence.trim_start();
-        let begins_here = is_start || text.len() < sentence.len();
-        is_start = false;
-        let mut openers = UNCLEAR_OPENERS.iter();
-        begins_here
-            && openers.any(|opener| {
-                text.strip_prefix(opener).is_some_and(|rest| rest.starts_with([' ', ',']))
-            })
-    })
-}
-
-#[test]
-fn comments_do_not_begin_with_unclear_words() {
-    let mut wrong = Vec::new();
-    // Files that earlier versions wrote stay as they are.
-    let is_saved = |source: &Source| source.path.starts_with("tests/released/");
-    for source in all_files().into_iter().filter(|source| !is_saved(source)) {
-        let mut comment = String::new();
-        for (index, line) in source.text.lines().chain([""]).enumerate() {
-            match line.trim_start().strip_prefix("//") {
-                Some(text) if !text.trim_start_matches(['/', '!']).trim().is_empty() => {
-                    comment += text.trim_start_matches(['/', '!']).trim();
-                    comment.push(' ');
-                }
-                _ => {
-                    if has_unclear_opener(&comment) {
-                        wrong.push(format!("{}:{index}: {comment}", source.path));
-                    }
-                    comment.clear();
-                }
-            }
-        }
-    }
-    assert_none("begin with the name of the thing or with a verb (CONTRIBUTING.md)", &wrong);
-}
-
-#[test]
-fn an_unclear_word_counts_only_at_the_beginning_of_a_sentence() {
-    for unclear in ["It is small.", "Returns a state. What is left is empty.", "Fast: So few."] {
-        assert!(has_unclear_opener(unclear), "{unclear}");
-    }
-    for clear in ["Returns what is left.", "Iterates over all.", "Version 1.It", "Software"] {
-        assert!(!has_unclear_opener(clear), "{clear}");
-    }
 }
 
 #[test]

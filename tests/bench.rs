@@ -25,6 +25,7 @@ const LINES: [(&str, u64, usize); 13] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn engines_agree_on_every_model_of_the_benchmark_suite() {
     // Always tests the comparison `raft`, and a sample of the others.
     let is_selected =

@@ -54,6 +54,7 @@ fn the_python_example_answers_all_questions_within_the_promised_paths_and_steps(
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_mistake_of_the_python_example_is_found_saved_replayed_and_exported() {
     let mistakes = [
         ("forgets-vote", "small", 3, "has `voted_for` = null, but the model has \"S"),
@@ -91,6 +92,7 @@ fn each_mistake_of_the_python_example_is_found_saved_replayed_and_exported() {
 
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 #[test]
+#[ignore = "slow"]
 fn tikv_differs_only_as_its_list_allows_and_planted_mistakes_are_found() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let commands = u8::from(is_everything());

@@ -29,6 +29,7 @@ fn chain_replication_is_as_short_as_its_page_says() {
 
 /// Raises each bound that feeds the environment. The report has to name exactly those that add states.
 #[test]
+#[ignore = "slow"]
 fn chain_replication_holds_with_other_bounds_and_names_those_that_cut() {
     let check = |bounds: [(&str, u8); 4]| {
         let set = bounds.map(|(name, value)| format!("--set={name}={value}"));
@@ -82,6 +83,7 @@ fn printed(name: &str, arguments: &[&str]) -> String {
 /// Compares the counts with those of other model checkers on the same protocol, action by action. The depth
 /// counts steps, while other checkers count the states of a path.
 #[test]
+#[ignore = "slow"]
 fn two_phase_commit_has_the_counts_that_other_checkers_find() {
     let text = |managers: &str| printed("two_phase_commit", &[managers]);
     assert_eq!(

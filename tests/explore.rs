@@ -241,6 +241,7 @@ fn validate_writes_a_recording_as_an_html_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn explore_opens_a_directory_written_by_record_with_its_faults() {
     let directory = tempfile::tempdir().expect("a directory");
     let run = directory.path().join("run");

@@ -87,6 +87,7 @@ fn module(name: &str, text: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn generated_tests_fail_with_the_bug_and_pass_without_it() {
     let bugs = [
         ("raft", "vote-not-persisted"),

@@ -1,17 +1,14 @@
 //! Judges recordings with known verdicts. The recordings belong to others and are not part of Quorate, so
-//! they are in a folder beside the checkout. Without that folder, the test prints that it is skipped.
+//! they are in a folder beside the checkout.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Returns the folder of recordings, or `None` if it does not exist.
-fn recordings() -> Option<PathBuf> {
+/// Returns the folder of recordings.
+fn recordings() -> PathBuf {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/histories");
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    println!("skipped: there are no recordings in {}", folder.display());
-    None
+    assert!(folder.is_dir(), "there is no folder {}", folder.display());
+    folder
 }
 
 /// Returns the files in a folder whose names end in `.` and `ending`, sorted.
@@ -48,8 +45,9 @@ fn wrong(file: &Path, is_linearizable: bool) -> Option<String> {
 }
 
 #[test]
+#[ignore = "needs recordings that are not ours to ship"]
 fn every_external_recording_gets_its_known_verdict() {
-    let Some(folder) = recordings() else { return };
+    let folder = recordings();
     let mut judged: Vec<(PathBuf, bool)> = Vec::new();
     let verdicts = std::fs::read_to_string(folder.join("porcupine-etcd/verdicts.tsv"));
     for line in verdicts.unwrap_or_default().lines() {

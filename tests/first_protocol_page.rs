@@ -34,6 +34,7 @@ exec ./tickets "$@"
 "#;
 
 #[test]
+#[ignore = "slow"]
 fn the_page_works_with_the_compiled_examples() {
     let tools = tempfile::tempdir().expect("a folder");
     let cargo = tools.path().join("cargo");

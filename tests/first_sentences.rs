@@ -37,6 +37,7 @@ fn with_wrong_read(folder: &Path, seed: u32) -> (Vec<String>, usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ten_histories_with_repeated_values_begin_with_their_reason() {
     let folder = tempfile::tempdir().expect("a folder");
     let folder = folder.path();

@@ -70,15 +70,12 @@ fn ctrl_c_ends_validate_with_a_report() {
 /// Checks on a terminal that `validate` shows its progress, and that Ctrl-C ends it with a report.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs `script`, which makes a terminal"]
 fn validate_shows_its_progress_on_a_terminal_and_ends_with_ctrl_c() {
     use std::io::{Read, Write};
     use std::sync::mpsc::RecvTimeoutError;
     use std::time::Duration;
 
-    if Command::new("script").arg("--version").output().is_err() {
-        println!("skipped: there is no `script`, which makes a terminal");
-        return;
-    }
     let folder = tempfile::tempdir().expect("a temporary directory");
     write_hard_recording(&folder.path().join("hard.jsonl"));
     let quorate = common::quorate();

@@ -86,6 +86,7 @@ fn assert_refused(output: &Output, reason: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_that_is_killed_a_hundred_times_is_right_in_the_end() {
     let expected = results(&report(SMALL, directory().path()));
     for (seed, way) in slow_test_sample::part((0..).zip(WAYS), 25, |way| *way) {
@@ -127,6 +128,7 @@ fn damage(path: &Path, random: &mut fastrand::Rng) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_damaged_file_costs_at_most_one_level() {
     let expected = results(&report(SMALL, directory().path()));
     for (seed, way) in slow_test_sample::part((0..).zip(WAYS), 3, |way| *way) {
@@ -238,17 +240,11 @@ fn options_that_do_not_fit_together_are_refused() {
 }
 
 #[test]
+#[ignore = "needs `unshare` and a tmpfs"]
 fn a_full_disk_is_inconclusive_and_the_search_continues_on_a_larger_one() {
     let directory = directory();
-    if !shell("unshare --map-root-user --mount mount -t tmpfs none .", directory.path())
-        .status
-        .success()
-    {
-        assert!(std::env::var_os("QUORATE_SERVERS").is_none(), "`unshare` cannot mount a tmpfs");
-        return slow_test_sample::say_left_out(
-            "a full disk, because `unshare` cannot mount a tmpfs",
-        );
-    }
+    let mounted = shell("unshare --map-root-user --mount mount -t tmpfs none .", directory.path());
+    assert!(mounted.status.success(), "`unshare` cannot mount a tmpfs: {}", mounted.stderr);
     let expected = results(&report(SMALL, directory.path()));
     for way in slow_test_sample::part(WAYS, 3, |way| *way) {
         let check = format!("quorate {SMALL} {way} --format json");
@@ -334,6 +330,7 @@ fn a_second_search_cannot_use_a_directory_at_the_same_time() {
 
 /// The limit on memory makes each batch of candidates so small that a level has several.
 #[test]
+#[ignore = "slow"]
 fn a_level_of_several_batches_has_the_right_counts_and_at_most_24_bytes_for_a_state() {
     let (directory, command) = (directory(), "check raft --no-symmetry --max-depth 11 --threads 2");
     let found = report(&format!("{command} --disk saved --memory-limit 160MiB"), directory.path());

@@ -39,6 +39,7 @@ fn confined(program: &Path, arguments: &[&str], folder: &Path) -> (i32, Value) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn validate_ends_within_the_available_memory() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     write_hard_recording(&folder.path().join("hard.jsonl"));
@@ -49,6 +50,7 @@ fn validate_ends_within_the_available_memory() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn check_ends_within_the_available_memory() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let check = [&LONG_CHECK[..], &["--time-limit", "60s"]].concat();

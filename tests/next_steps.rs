@@ -59,6 +59,7 @@ fn a_check_leads_to_examples_and_to_violations_after_the_first() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_command_below_a_table_of_networks_asks_the_same_question() {
     let folder = tempfile::tempdir().expect("a folder");
     let table = "quorate check raft --bug no-heartbeats --network all --from any --surely";
@@ -103,6 +104,7 @@ fn a_counterexample_with_a_byte_order_mark_is_recognised_and_replayed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_line_of_list_and_check_is_longer_than_the_terminal() {
     let mut commands = vec!["list".to_owned(), "check omni-paxos --network chained".to_owned()];
     for protocol in models::PROTOCOLS {

@@ -1,8 +1,7 @@
 //! Tests the command `record` from end to end: with the cluster in the recorder's own process, and with real
 //! servers where they are installed.
 //!
-//! A test without its servers prints that it is skipped. With `QUORATE_SERVERS=required`, as in `.ci/run`, it
-//! fails instead.
+//! Tests with real servers are ignored by `cargo test`, and run by `.ci/run`.
 
 #![cfg(target_os = "linux")]
 
@@ -13,7 +12,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use crate::common::record_command::{
-    at_once, begin, is_installed, lines_of, read, record, recorded, run_of, signal, until,
+    at_once, begin, lines_of, read, record, recorded, require, run_of, signal, until,
 };
 use crate::common::servers::Server;
 use crate::common::{self, json, quorate};
@@ -22,6 +21,7 @@ use serde_json::Value;
 // ---- The cluster in the recorder's process ----------------------------------------------------
 
 #[test]
+#[ignore = "slow"]
 fn equal_seeds_give_equal_recordings() {
     let arguments = ["raft-rs", "--seconds", "20", "--seed", "7"];
     let (first, report, one) = record(&arguments);
@@ -42,6 +42,7 @@ fn equal_seeds_give_equal_recordings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cluster_without_seeded_bugs_is_linearizable_under_every_fault() {
     for object in ["register", "set"] {
         for seed in ["1", "2", "3"] {
@@ -62,6 +63,7 @@ fn a_cluster_without_seeded_bugs_is_linearizable_under_every_fault() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn seeded_bugs_make_recordings_not_linearizable() {
     for bug in ["vote-not-persisted", "acknowledged-entry-dropped", "stale-reads"] {
         let (code, report, _) =
@@ -226,9 +228,7 @@ fn do_servers_conform(run: &Path) -> bool {
 /// little. But a demonstration that should be linearizable must never violate linearizability. The exception is
 /// ZooKeeper, which does not guarantee that a read after a `sync` is linearizable.
 fn assert_demonstration(system: &str, (demo, seconds, verdict): (&str, &str, &str)) {
-    if !is_installed(system) {
-        return;
-    }
+    require(system);
     let mut report = Value::Null;
     for seed in ["1", "2", "3", "4", "5", "6"] {
         let arguments =
@@ -251,6 +251,7 @@ fn assert_demonstration(system: &str, (demo, seconds, verdict): (&str, &str, &st
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn demonstrations_of_etcd_have_their_verdicts() {
     let demonstrations = [
         ("linearizable-reads", "4", "linearizable"),
@@ -262,6 +263,7 @@ fn demonstrations_of_etcd_have_their_verdicts() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn demonstrations_of_zookeeper_have_their_verdicts() {
     let demonstrations =
         [("sync-reads", "5", "linearizable"), ("cut-off-follower", "7", "not-linearizable")];
@@ -269,6 +271,7 @@ fn demonstrations_of_zookeeper_have_their_verdicts() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn demonstrations_of_redis_have_their_verdicts() {
     let demonstrations =
         [("primary-reads", "4", "linearizable"), ("delayed-replica", "5", "not-linearizable")];
@@ -276,10 +279,9 @@ fn demonstrations_of_redis_have_their_verdicts() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn an_operation_that_times_out_stays_pending_and_ends_its_process() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let schedule = directory.path().join("pause.json");
     let text =
@@ -309,10 +311,9 @@ fn an_operation_that_times_out_stays_pending_and_ends_its_process() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn faults_in_an_existing_cluster_are_caused_by_commands() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let redis = Server::redis(directory.path(), &[]);
     let process = redis.child.id();
@@ -355,10 +356,9 @@ fn faults_in_an_existing_cluster_are_caused_by_commands() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn refused_writes_are_recorded_as_failed_with_their_error() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     // This server has no replicas, so the option makes it refuse all writes.
     let redis = Server::redis(directory.path(), &["--min-replicas-to-write", "1"]);
@@ -384,10 +384,9 @@ fn refused_writes_are_recorded_as_failed_with_their_error() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn refused_connections_are_recorded_as_failed() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let schedule = directory.path().join("kill.json");
     let text =
@@ -438,10 +437,9 @@ fn record_with_lost_data(system: &str, target: &str) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn an_etcd_member_that_has_lost_its_data_is_replaced() {
-    if !is_installed("etcd") {
-        return;
-    }
+    require("etcd");
     let expected = [
         ("leader", "removed from the cluster, and added as a new member"),
         ("all", "all nodes had lost their data, and started a new cluster"),
@@ -454,10 +452,11 @@ fn an_etcd_member_that_has_lost_its_data_is_replaced() {
 
 /// Checks that the second of two wipes in a row waits until the first node is back, so that a quorum remains.
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn a_fault_waits_for_the_return_of_a_wiped_node() {
     at_once(&["raft-rs", "etcd"], |system| {
-        if system == "etcd" && !is_installed(system) {
-            return;
+        if system == "etcd" {
+            require(system);
         }
         let directory = tempfile::tempdir().expect("a directory");
         let (out, schedule) = (directory.path().join("run"), directory.path().join("wipes.json"));
@@ -490,6 +489,7 @@ fn a_fault_waits_for_the_return_of_a_wiped_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_raft_rs_node_that_has_lost_its_data_is_replaced() {
     for (nodes, target) in [("3", "leader"), ("3", "random"), ("5", "minority")] {
         let arguments = ["raft-rs", "--seconds", "30", "--faults", "wipe", "--nodes", nodes];
@@ -521,10 +521,9 @@ fn a_raft_rs_node_that_has_lost_its_data_is_replaced() {
 const SHORT_SESSIONS: &str = "maxSessionTimeout=1000";
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn zookeeper_sessions_stay_open_if_clients_call_rarely() {
-    if !is_installed("zookeeper") {
-        return;
-    }
+    require("zookeeper");
     let directory = tempfile::tempdir().expect("a directory");
     let server = Server::zookeeper(directory.path(), SHORT_SESSIONS, &[]);
     // Eight clients share two calls per second, so each client calls every four seconds.
@@ -546,10 +545,9 @@ fn zookeeper_sessions_stay_open_if_clients_call_rarely() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn an_expired_zookeeper_session_is_reported_and_replaced() {
-    if !is_installed("zookeeper") {
-        return;
-    }
+    require("zookeeper");
     let directory = tempfile::tempdir().expect("a directory");
     let server = Server::zookeeper(directory.path(), SHORT_SESSIONS, &[]);
     let (out, said) = (directory.path().join("run"), directory.path().join("said"));
@@ -577,6 +575,7 @@ fn an_expired_zookeeper_session_is_reported_and_replaced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_cost_of_recording_is_reported() {
     let (code, report) = json(&quorate(), &["record", "--cost", "--format", "json"]);
     assert_eq!(code, 0, "{report}");
@@ -591,10 +590,9 @@ fn the_cost_of_recording_is_reported() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn record_shows_the_log_of_a_node_that_cannot_start() {
-    if !is_installed("etcd") {
-        return;
-    }
+    require("etcd");
     // This script replaces the program `etcd`: a server that prints a reason and fails to start.
     let directory = tempfile::tempdir().expect("a directory");
     let program = directory.path().join("etcd");
@@ -624,10 +622,9 @@ fn record_shows_the_log_of_a_node_that_cannot_start() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn record_names_the_port_that_is_already_in_use() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = listener.local_addr().expect("an address").port().to_string();
     let (code, report, _) = record(&["redis", "--seconds", "1", "--base-port", &port]);

@@ -47,6 +47,7 @@ fn record_in(program: &Path, directory: &Path, arguments: &[&str]) -> (Option<i3
 }
 
 #[test]
+#[ignore = "starts live servers"]
 fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
     let correct = format!("'{}' '{STORE}'", python());
     let mistaken = format!("{correct} --cache");
@@ -76,6 +77,7 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
 }
 
 #[test]
+#[ignore = "starts live servers"]
 fn a_fault_for_the_leader_waits_for_a_slow_client_and_lasts_its_whole_time() {
     let python = python();
     let cases = [
@@ -113,6 +115,7 @@ fn a_fault_for_the_leader_waits_for_a_slow_client_and_lasts_its_whole_time() {
 }
 
 #[test]
+#[ignore = "starts live servers"]
 fn logs_of_nodes_and_clients_have_no_password_and_all_processes_end() {
     let directory = tempfile::tempdir().expect("a directory");
     let out = directory.path().join("run");
@@ -176,6 +179,7 @@ for line in sys.stdin:
 "#;
 
 #[test]
+#[ignore = "starts live servers"]
 fn a_client_gets_addresses_credentials_and_operations_on_sets_and_queues() {
     at_once(&["set", "queue"], |object| {
         let directory = tempfile::tempdir().expect("a directory");
@@ -203,6 +207,7 @@ fn a_client_gets_addresses_credentials_and_operations_on_sets_and_queues() {
 }
 
 #[test]
+#[ignore = "starts live servers"]
 fn a_broken_client_is_named_instead_of_being_judged() {
     let opened = r#"read _; echo '{"type":"ok"}'; read _;"#;
     let tried = format!(r#"{opened} echo '{{"type":"ok","result":null}}'; read _;"#);

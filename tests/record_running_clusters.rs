@@ -9,7 +9,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use crate::common::record_command::{
-    at_once, begin, is_installed, lines_of, record, recorded, run_of, until,
+    at_once, begin, lines_of, record, recorded, require, run_of, until,
 };
 use crate::common::servers::{Server, free_port};
 use crate::common::{self, json, quorate};
@@ -57,10 +57,9 @@ fn documented_deletion() -> String {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn redis_in_cluster_mode_is_recorded_and_cleaned() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let servers = migrating_cluster(directory.path());
     let is_empty =
@@ -127,10 +126,9 @@ fn redis_in_cluster_mode_is_recorded_and_cleaned() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn valkey_alone_is_enough_and_has_its_own_name_and_version() {
-    if !is_installed("valkey") {
-        return;
-    }
+    require("valkey");
     let directory = tempfile::tempdir().expect("a directory");
     let links = "ln -s $(command -v sh) $(command -v valkey-server) . && valkey-server --version";
     let installed =
@@ -149,10 +147,9 @@ fn valkey_alone_is_enough_and_has_its_own_name_and_version() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn nodes_are_reached_by_name_and_by_ipv6() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     // Some containers have no ::1. The IPv6 form of 127.0.0.1 takes the same way through the recorder.
     let ip = if TcpListener::bind("[::1]:0").is_ok() { "::1" } else { "::ffff:127.0.0.1" };
@@ -166,6 +163,7 @@ fn nodes_are_reached_by_name_and_by_ipv6() {
 }
 
 #[test]
+#[ignore = "depends on the clock"]
 fn nodes_that_never_answer_are_reported_within_five_seconds() {
     let silent = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
     let all = silent
@@ -212,10 +210,9 @@ fn addresses_of_other_systems_are_refused_before_any_connection() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn a_gateway_of_etcd_that_is_off_is_named_with_its_option() {
-    if !is_installed("etcd") {
-        return;
-    }
+    require("etcd");
     let directory = tempfile::tempdir().expect("a directory");
     let etcd = Server::etcd(directory.path(), None, &["--enable-grpc-gateway=false"]);
     let (code, report, _) = record(&["etcd", "--endpoints", &etcd.endpoint]);

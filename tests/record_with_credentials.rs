@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::common::record_command::{
-    assert_nowhere, at_once, begin, is_installed, lines_of, recorded, run_of, signal, until,
+    assert_nowhere, at_once, begin, lines_of, recorded, require, run_of, signal, until,
 };
 use crate::common::servers::{Server, answer, free_port, post};
 use crate::common::{self, certificates, quorate};
@@ -38,14 +38,14 @@ struct Ran {
 }
 
 impl Place {
-    /// Returns `None` if the servers of the system or `openssl` are missing.
-    fn new(system: &str) -> Option<Place> {
-        let place = (is_installed(system) && is_installed("openssl")).then(tempfile::tempdir)?;
-        let place = Place(place.expect("a directory"));
+    fn new(system: &str) -> Place {
+        require(system);
+        require("openssl");
+        let place = Place(tempfile::tempdir().expect("a directory"));
         certificates::make(place.path());
         place.write("password", format!("{PASSWORD}\n"));
         place.write("wrong", "guess\n");
-        Some(place)
+        place
     }
 
     fn path(&self) -> &Path {
@@ -176,8 +176,9 @@ impl Place {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn etcd_is_recorded_with_tls_and_a_user() {
-    let Some(place) = Place::new("etcd") else { return };
+    let place = Place::new("etcd");
     let port = free_port();
     // Tokens expire after two seconds, so that clients have to log in again.
     let options = "--cert-file node.pem --key-file node.key --trusted-ca-file ca.pem --client-cert-auth \
@@ -216,8 +217,9 @@ fn etcd_is_recorded_with_tls_and_a_user() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn redis_is_recorded_with_tls_and_a_user() {
-    let Some(place) = Place::new("redis") else { return };
+    let place = Place::new("redis");
     let (redis, port) = place.redis("node", &[]);
     let errors = [
         (format!("redis --endpoints 127.0.0.1:{port}"), "begin its address with rediss://"),
@@ -243,8 +245,9 @@ fn redis_is_recorded_with_tls_and_a_user() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn zookeeper_is_recorded_with_tls_and_a_user() {
-    let Some(place) = Place::new("zookeeper") else { return };
+    let place = Place::new("zookeeper");
     let port = free_port();
     let module = "org.apache.zookeeper.server.auth.DigestLoginModule";
     place
@@ -272,8 +275,9 @@ fn zookeeper_is_recorded_with_tls_and_a_user() {
 /// Checks the scheme `digest`, which accepts any password, below a path that only one user may use. That path belongs
 /// to another recording.
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn zookeeper_without_sasl_is_recorded_with_digest_below_a_path() {
-    let Some(place) = Place::new("zookeeper") else { return };
+    let place = Place::new("zookeeper");
     let (server, out) = (Server::zookeeper(place.path(), "", &[]), place.path().join("theirs"));
     let user = format!("tester:{PASSWORD}");
     let mut theirs = begin(
@@ -317,8 +321,9 @@ fn zookeeper_without_sasl_is_recorded_with_digest_below_a_path() {
 /// Checks certificates that no client accepts. The handshake fails before any request, so one server stands for all
 /// systems.
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn an_expired_certificate_and_a_wrong_name_are_refused_with_their_reasons() {
-    let Some(place) = Place::new("redis") else { return };
+    let place = Place::new("redis");
     let ((_expired, port), (_self_signed, other)) =
         (place.redis("expired", &[]), place.redis("self-signed", &[]));
     let (_both, third) = place.redis("expired-self-signed", &[]);
@@ -373,8 +378,9 @@ except OSError:
 "#;
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn passwords_and_certificates_are_read_from_all_their_sources() {
-    let Some(place) = Place::new("redis") else { return };
+    let place = Place::new("redis");
     let (redis, port) = place.redis("node", &[]);
     let utf16 = |text: &str| {
         format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()
@@ -431,8 +437,9 @@ fn passwords_and_certificates_are_read_from_all_their_sources() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn unusable_credentials_are_refused_with_the_reason() {
-    let Some(place) = Place::new("openssl") else { return };
+    let place = Place::new("openssl");
     place.write("empty", "");
     place.write("cut.pem", &std::fs::read(place.path().join("ca.pem")).expect("bytes")[..100]);
     let others = "openssl pkey -in client.key -aes128 -passout pass:word > locked.key;

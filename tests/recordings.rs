@@ -82,6 +82,7 @@ fn recordings_of_users_get_the_expected_verdict() {
 
 /// Checks that explanations name the real cause of a violation, and that the options which they suggest help.
 #[test]
+#[ignore = "slow"]
 fn explanations_name_the_cause_and_suggest_options_that_help() {
     let argument = |arguments: &str| {
         let judged = report(arguments).1;

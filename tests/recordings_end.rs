@@ -6,7 +6,7 @@
 use std::process::{Command, Stdio};
 
 use crate::common::record_command::{
-    at_once, begin, is_installed, processes, read, record, recorded, run_of, signal, until,
+    at_once, begin, processes, read, record, recorded, require, run_of, signal, until,
 };
 use crate::common::servers::{Server, answer, post};
 use crate::common::{json, quorate};
@@ -19,6 +19,7 @@ const REDIS: [&str; 5] = ["redis", "--seconds", "3600", "--faults", "pause"];
 /// raft-rs, which is a cluster inside the program, writes in blocks, and can be killed between two blocks or
 /// in the middle of one.
 #[test]
+#[ignore = "slow"]
 fn a_killed_recording_of_raft_rs_shows_no_false_violation() {
     for seed in ["1", "2", "3", "4"] {
         let directory = tempfile::tempdir().expect("a directory");
@@ -42,10 +43,9 @@ fn a_killed_recording_of_raft_rs_shows_no_false_violation() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn all_servers_end_after_the_recorder_is_killed() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let out = directory.path().join("run");
     let mut child = begin(&REDIS, &out);
@@ -69,10 +69,9 @@ fn all_servers_end_after_the_recorder_is_killed() {
 /// slow follower, other clients read a written value long before the write returns. The recorder can be
 /// killed between such a read and the return of the write.
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn a_killed_recording_of_etcd_shows_no_false_violation() {
-    if !is_installed("etcd") {
-        return;
-    }
+    require("etcd");
     let directory = tempfile::tempdir().expect("a directory");
     let schedule = directory.path().join("delay.json");
     let text = r#"{"schema":1,"steps":
@@ -93,10 +92,9 @@ fn a_killed_recording_of_etcd_shows_no_false_violation() {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn a_recording_without_a_completed_operation_is_an_error() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     // The server lets clients read only strings, so it passes the trial, and then refuses every operation on a set.
     let user = ["--user", "default", "on", "nopass", "~*", "-@all", "+ping", "+info", "+get"];
@@ -141,10 +139,9 @@ fn outlives_its_terminal() -> bool {
 }
 
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn signals_end_recordings_with_complete_files_and_no_running_server() {
-    if !is_installed("redis") {
-        return;
-    }
+    require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let mut signals = vec!["INT", "TERM", "HUP"];
     if outlives_its_terminal() {
@@ -219,11 +216,10 @@ fn keys(system: &str, endpoint: &str) -> u64 {
 /// Checks that a recording removes its keys from a cluster that it has not started. In this test, that
 /// cluster belongs to another recording, which makes hardly any calls.
 #[test]
+#[ignore = "needs the servers of `.ci/servers`"]
 fn an_existing_cluster_is_left_unchanged() {
     at_once(&["redis", "etcd", "zookeeper"], |system| {
-        if !is_installed(system) {
-            return;
-        }
+        require(system);
         let directory = tempfile::tempdir().expect("a directory");
         let out = directory.path().join("theirs");
         let quiet = ["--seconds", "3600", "--faults", "none", "--rate", "1", "--clients", "1"];

@@ -140,6 +140,7 @@ fn each_run_of_a_store_is_judged_once_also_in_an_archive() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_large_store_has_one_line_for_each_run_that_is_not_linearizable() {
     let texts = [GOOD_RUN, BAD_RUN, "nil-read.edn", "reads-of-empty.edn"].map(text_of);
     let names: Vec<_> = (0..200).map(|run| format!("store/test/{run:03}/history.edn")).collect();

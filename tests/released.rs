@@ -147,6 +147,7 @@ fn page_content(command: &str, directory: &Path) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reports_still_have_every_field_of_released_versions() {
     let mut wrong = Vec::new();
     for (version, directory) in versions() {

@@ -17,6 +17,7 @@ use crate::common::shell::normalised;
 use regex::Regex;
 
 #[test]
+#[ignore = "slow"]
 fn sessions_print_what_the_transcripts_show() {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/transcripts");
     let mut files: Vec<_> = std::fs::read_dir(&directory)

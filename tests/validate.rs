@@ -142,6 +142,7 @@ fn the_worst_of_several_recordings_decides_the_exit_code() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn histories_of_every_object_can_be_generated_and_judged() {
     let folder = folder();
     for object in ["register", "cas-register", "kv", "set", "queue", "stack"] {
@@ -283,6 +284,7 @@ fn options_decide_the_meaning_of_keys_and_times() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_core_says_whether_it_consists_of_elements_or_operations() {
     let folder = folder();
     for (object, by_element) in [("queue", true), ("register", false)] {

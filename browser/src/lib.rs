@@ -1,8 +1,7 @@
 //! Tools for testing the explorer's page: a Chromium browser that is controlled by the test, and a running
 //! `quorate explore`. The tests use the page in the browser, as a user does.
 //!
-//! If no browser is installed, a test prints that it is skipped, and passes. With `QUORATE_BROWSER=required`,
-//! as in continuous integration, it fails instead.
+//! A test fails if no browser is installed. `cargo test` leaves this crate out, and `.ci/browser` runs it.
 
 mod browser;
 mod explorer;
@@ -12,14 +11,10 @@ pub use explorer::{Explorer, program, run_program};
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
-/// Runs a test with a new browser. If none is installed, prints that the test is skipped.
+/// Runs a test with a new browser. Panics if none is installed.
 pub fn with_browser(test: impl AsyncFnOnce(&Browser)) {
     if let Some(missing) = browser::missing() {
-        assert!(!is_required(), "{missing}, and QUORATE_BROWSER=required");
-        eprintln!(
-            "skipped, because {missing}; on Debian: apt-get install chromium chromium-driver"
-        );
-        return;
+        panic!("{missing}; on Debian: apt-get install chromium chromium-driver");
     }
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -36,7 +31,7 @@ pub fn with_browser(test: impl AsyncFnOnce(&Browser)) {
     }
 }
 
-/// Whether a test must fail if its browser or tools are missing.
+/// Whether a test must fail if axe-core is missing.
 pub fn is_required() -> bool {
     std::env::var("QUORATE_BROWSER").is_ok_and(|value| value == "required")
 }

@@ -41,6 +41,7 @@ fn engines_agree_on_models_with_no_actor_or_one_idle_actor() {
 /// Two tokens travel along the links between twelve actors. These are 66 links, so a word of 64
 /// bits cannot represent each link by a bit.
 #[test]
+#[ignore = "slow"]
 fn engines_agree_on_a_model_with_more_than_64_links() {
     fn tour(step: u32) -> (usize, usize) {
         let pairs = (0..12usize).flat_map(|a| (a + 1..12).map(move |b| (a, b)));
@@ -111,6 +112,7 @@ fn engines_agree_on_models_with_more_than_64_properties() {
 
 /// One state has 16,000 successors, so the search has to divide the next level into many groups of states.
 #[test]
+#[ignore = "slow"]
 fn engines_agree_on_a_level_with_16000_states() {
     let chooser = Node {
         start: |_, out| {
@@ -153,6 +155,7 @@ fn engines_agree_when_rows_widen_within_a_chunk() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_violation_at_depth_100000_is_found_with_its_path() {
     let model = nodes([COUNTER])
         .property(Expectation::Always, "small", |_, state| *state.actor_states[0] < 100_000);
@@ -218,6 +221,7 @@ fn exactly(model: &Nodes) {
 /// The search reaches these limits on the number of states at different moments: at the first level, within a level
 /// or at its end, within a group of states that it processes together, and at the last state.
 #[test]
+#[ignore = "slow"]
 fn a_state_limit_cuts_a_search_only_below_the_number_of_states() {
     let model = square(29);
     let moments = [0, 1, 2, 3, 4, 5, 6, 7, 255, 256, 257, 434, 435, 436, 464, 465, 466, 511, 512];

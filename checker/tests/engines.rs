@@ -25,6 +25,7 @@ fn engines_agree_on_hand_written_tables() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn engines_agree_on_random_tables() {
     for seed in 0..150 {
         let mut random = Random::new(seed);
@@ -36,6 +37,7 @@ fn engines_agree_on_random_tables() {
 /// stateright's threads share their work in blocks of 1,500 states, so only large tables keep several
 /// threads busy.
 #[test]
+#[ignore = "slow"]
 fn engines_agree_on_random_tables_that_keep_several_threads_busy() {
     for seed in 0..4 {
         let mut random = Random::new(1_000 + seed);
@@ -48,6 +50,7 @@ fn engines_agree_on_random_tables_that_keep_several_threads_busy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_that_stops_at_a_violation_has_a_shortest_path_to_it() {
     for seed in 0..60 {
         let mut random = Random::new(2_000 + seed);

@@ -146,6 +146,7 @@ fn moving_an_element_to_the_next_container_makes_another_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn moving_an_element_makes_another_state_in_large_models_too() {
     for case in slow_test_sample::seeds("equal hashes in a large space", 4, 4) {
         match case {
@@ -197,6 +198,7 @@ impl Model for Walk {
 }
 
 #[test]
+#[ignore = "slow"]
 fn states_that_differ_only_in_fields_left_out_of_the_hash_are_equal() {
     let theirs = Walk.checker().spawn_bfs().join().unique_state_count();
     for threads in [1, 2] {

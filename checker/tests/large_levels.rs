@@ -85,6 +85,7 @@ fn a_search_that_recomputes_states_agrees_with_the_oracle() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn states_behind_more_than_65536_actions_are_recomputed() {
     let model = Counters { crowd: 70_000, ..Counters::default() };
     let truth = checker::oracle::explore(&model, 1_000_000).expect("at most a million states");

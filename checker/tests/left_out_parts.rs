@@ -108,6 +108,7 @@ fn a_wrong_system_whose_actor_leaves_out_a_part_is_violated() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_right_system_whose_actor_leaves_out_a_part_holds() {
     let checking = book(PARTY).quorate().spawn_bfs().join();
     checking.assert_properties();
@@ -133,7 +134,7 @@ fn every_kind_of_search_notices_a_part_that_debug_leaves_out_too() {
         ];
         for (number, search) in searches.into_iter().enumerate() {
             if number < 2
-                || slow_test_sample::runs(&format!("left-out pages {number} {has_bug}"), 4)
+                || slow_test_sample::selects(&format!("left-out pages {number} {has_bug}"), 4)
             {
                 let checking = search().join();
                 assert_eq!(checking.discoveries().len(), usize::from(has_bug), "search {number}");
@@ -230,10 +231,8 @@ impl Dial for Switch {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_ends_although_only_the_hash_of_an_actor_omits_its_steps() {
-    if !slow_test_sample::runs("steps that an actor's hash omits", 4) {
-        return;
-    }
     let checking = turners::<Switch>(1).quorate().spawn_bfs().join();
     checking.assert_properties();
     assert_eq!(checking.unique_state_count(), 64);

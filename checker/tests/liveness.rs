@@ -122,6 +122,7 @@ fn assert_repeats(protocol: Elections, goal: usize, lasso: &Lasso<Way>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_protocols_have_the_verdicts_of_the_plain_judge() {
     let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
     for seed in slow_test_sample::seeds("liveness", 8_000, 10) {

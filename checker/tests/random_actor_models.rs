@@ -300,6 +300,7 @@ fn agrees_with_whole_states(seed: u64, model: &Arc<Scenario>, found: &Found<Scri
 const MOST_STATES: usize = 1_200;
 
 #[test]
+#[ignore = "slow"]
 fn searches_by_rows_and_by_whole_states_agree_on_random_actor_models() {
     let (mut compared, mut states, mut with_stateright) = (0, 0, 0);
     let mut met = BTreeMap::new();

@@ -212,6 +212,7 @@ fn office(seed: u64) -> Office {
 }
 
 #[test]
+#[ignore = "slow"]
 fn models_whose_types_leave_out_a_part_have_the_results_of_whole_states() {
     let mut met = BTreeMap::new();
     for seed in slow_test_sample::seeds("random left-out parts", 1_200, 4) {

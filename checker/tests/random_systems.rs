@@ -308,6 +308,7 @@ impl Protocol for Scenario {
 const MOST_STATES: u64 = 2_500;
 
 #[test]
+#[ignore = "slow"]
 fn every_engine_agrees_with_the_oracle_on_random_systems() {
     let (mut compared, mut states) = (0, 0);
     let mut met = BTreeMap::new();

@@ -450,6 +450,7 @@ fn actors_that_differ_in_the_initial_state_are_not_interchanged() {
 /// that differ only in the names of actors. This happens in most systems but not in all. The author of
 /// a protocol therefore remains responsible for the claim that actors are interchangeable.
 #[test]
+#[ignore = "slow"]
 fn most_properties_that_name_a_certain_actor_are_detected() {
     const NAME: &str = "the last one rests";
     let length = |report: &checker::Report<_, _>| {

@@ -78,6 +78,7 @@ const PROPERTIES: [(&str, Condition); 10] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn skipped_evaluations_of_a_property_change_no_result() {
     for (name, condition) in PROPERTIES {
         let model = || register().property(Expectation::Always, name, condition);

@@ -141,6 +141,7 @@ fn broken_rule(lines: &[Value], changed: &Value) -> Option<&'static str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_log_with_one_changed_field_is_refused_or_possible() {
     let mutants =
         seeds("mutated logs", 100, 50).flat_map(|seed| (0..100).map(move |mutant| (seed, mutant)));

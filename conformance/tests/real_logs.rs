@@ -94,11 +94,9 @@ fn write_ahead_logs_of_too_few_members_are_unknown() {
 }
 
 #[test]
+#[ignore = "needs recordings that are not ours to ship"]
 fn the_public_example_of_etcd_raft_conforms() {
     let path = data("../../../shared/traces/etcd-raft-beginning.ndjson.gz");
-    if !path.exists() {
-        return eprintln!("skipped: the example of etcd-io/raft is not ours to ship");
-    }
     let report = &reports("raft", path)[0];
     assert_eq!((report.format, report.verdict), ("etcd-raft-trace", Verdict::Conforms));
 }

@@ -51,6 +51,7 @@ fn text(lines: &[Line], view: View) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn good_logs_conform_however_little_they_show() {
     let wrong: Vec<_> = seeds("good logs", 1000, 40)
         .into_par_iter()

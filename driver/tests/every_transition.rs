@@ -87,6 +87,7 @@ fn asks_the_questions_of_the_oracle<D: Describe>(description: &D, scope: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_questions_are_those_of_all_transitions() {
     // The scopes have symmetry, connections, rounds, and random choices in a graph with cycles.
     asks_the_questions_of_the_oracle(&Raft, "vote-on-disk");
@@ -111,6 +112,7 @@ fn finds_the_bugs_of_the_oracle<D: Describe>(description: &D) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_bug_that_some_transition_shows_is_found() {
     finds_the_bugs_of_the_oracle(&Raft);
     finds_the_bugs_of_the_oracle(&BasicPaxos);

@@ -27,6 +27,7 @@ fn small_scopes() -> Vec<(&'static str, String)> {
 
 /// Half of the scopes get no `id`, so that the adapter has to find each message by its content.
 #[test]
+#[ignore = "slow"]
 fn every_model_does_the_same_as_itself_in_all_questions() {
     for (protocol, scope) in part(small_scopes(), 16, Clone::clone) {
         let model = instance(protocol, &request(&scope, None)).expect("an instance");

@@ -77,6 +77,7 @@ fn every_message_arrow_runs_from_sending_to_delivery() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_arrow_ends_in_the_step_that_delivers_copies_or_drops_it() {
     let names = |trace: &Trace, lane: usize| trace.lanes[lane].name.clone();
     each(|found, trace| {
@@ -151,6 +152,7 @@ fn patches_only_add_remove_and_replace() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_along_a_path_equal_those_of_replay() {
     each(|found, trace| {
         let actions = found.actions();
@@ -179,6 +181,7 @@ fn verdicts_along_a_path_equal_those_of_replay() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn possible_events_equal_those_of_explore_and_include_the_next_step() {
     each(|found, trace| {
         let actions = found.actions();
@@ -208,6 +211,7 @@ fn possible_events_equal_those_of_explore_and_include_the_next_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_edited_link_is_refused_with_the_step_that_no_longer_exists() {
     each(|found, trace| {
         let mut actions = found.actions();

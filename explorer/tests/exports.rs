@@ -12,6 +12,7 @@ fn exported(form: Form, found: &FoundPath, trace: &Trace) -> explorer::Exported 
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_json_export_is_a_counterexample_that_can_be_replayed() {
     for found in FOUND.iter() {
         let exported = exported(Form::Json, found, &found.trace());

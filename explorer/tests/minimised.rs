@@ -26,6 +26,7 @@ fn minimised(found: &FoundPath) -> Trace {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_step_of_a_minimised_path_can_be_left_out() {
     for found in FOUND.iter() {
         let trace = minimised(found);

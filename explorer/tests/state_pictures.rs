@@ -22,6 +22,7 @@ fn texts(list: &Value) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_state_has_the_logs_ballots_or_epochs_view_of_its_protocol() {
     for found in FOUND.iter() {
         let trace = found.trace();
@@ -124,6 +125,7 @@ fn the_table_of_a_protocol_has_a_whole_row_for_each_actor_in_every_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_bug_shows_in_a_step_before_which_all_fields_are_right() {
     let mut shown = 0;
     for found in FOUND.iter() {

@@ -187,6 +187,7 @@ fn judge<T: Recorded>(history: &History, told: &str) -> (usize, bool) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_on_random_texts_and_logs_agree_with_brute_force() {
     for words in [Words::Distinct, Words::Few, Words::Unclear] {
         for is_log in [false, true] {

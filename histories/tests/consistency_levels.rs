@@ -362,6 +362,7 @@ fn verdicts_on_sequential_queues_agree_with_brute_force() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn session_guarantees_match_their_definitions() {
     let (cell, seeds) = (Cell { initial: 0 }, seeds("session guarantees"));
     for level in &Level::ALL[2..] {

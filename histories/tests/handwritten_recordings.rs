@@ -165,6 +165,7 @@ fn operations_of_one_process_stay_in_order_at_equal_times() {
 /// linearizable with the initial value 0 must be judged linearizable. A recording that is judged linearizable
 /// must be linearizable with at least one of the two values.
 #[test]
+#[ignore = "slow"]
 fn verdicts_with_an_inferred_initial_value_hold_for_0_or_nil() {
     let mut random = fastrand::Rng::with_seed(19);
     let mut inferred = 0;

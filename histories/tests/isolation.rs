@@ -107,6 +107,7 @@ fn is_minimal(sample: &Sample, report: &Report) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lists_have_the_verdicts_of_a_search_through_all_orders() {
     let found = agrees_with_the_oracle(true, false);
     for name in [
@@ -125,6 +126,7 @@ fn lists_have_the_verdicts_of_a_search_through_all_orders() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn registers_have_the_verdicts_of_a_search_through_all_orders() {
     let found = agrees_with_the_oracle(false, false);
     for name in ["G1a", "G1b", "G1c", "G-single", "G2-item", "G-single-realtime", "lost-update"] {
@@ -133,11 +135,13 @@ fn registers_have_the_verdicts_of_a_search_through_all_orders() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn registers_with_repeated_values_have_the_verdicts_of_a_search_through_all_orders() {
     agrees_with_the_oracle(false, true);
 }
 
 #[test]
+#[ignore = "slow"]
 fn renamed_keys_and_values_change_nothing() {
     for seed in 0..SAMPLES / 2 {
         let sample = Sample::random(&mut Rng::with_seed(seed), seed % 2 == 0, seed % 4 == 1);
@@ -409,6 +413,7 @@ fn limits_lead_to_no_verdict() {
 
 /// Compare-and-sets of unknown outcome become transactions with conditions. The judge of registers knows these, too.
 #[test]
+#[ignore = "slow"]
 fn conditions_have_the_verdicts_of_the_judge_of_registers() {
     let mut kept = 0;
     for seed in 0..SAMPLES {

@@ -343,6 +343,7 @@ fn with_other_keys(history: &History) -> History {
 }
 
 #[test]
+#[ignore = "slow"]
 fn equivalent_histories_of_every_object_get_the_same_verdict() {
     let mut engines = BTreeSet::new();
     for &object in OBJECTS {

@@ -89,6 +89,7 @@ fn core(history: &mut History) -> Option<Vec<u32>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn writes_that_return_the_previous_value_have_the_verdict_of_all_orders() {
     let line = |(process, call): (usize, &Call)| {
         let fields = match call.kind {
@@ -127,6 +128,7 @@ fn writes_that_return_the_previous_value_have_the_verdict_of_all_orders() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn puts_with_versions_have_the_verdict_of_all_orders() {
     let text = |value: u8| if value == 0 { String::new() } else { format!("v{value}") };
     let line = |(client, call): (usize, &Call)| {

@@ -106,11 +106,13 @@ fn compare_all(most: u64, share: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_way_finds_the_verdicts_counts_and_paths_of_an_ordinary_search() {
     compare_all(if slow_test_sample::is_everything() { FAST } else { 20_000 }, 60);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_that_was_cut_at_any_depth_continues_with_the_same_results() {
     let ways = WAYS.into_iter().filter(|(_, place)| *place != Place::Memory);
     let all = ways.flat_map(|way| models::PROTOCOLS.iter().map(move |protocol| (*protocol, way)));

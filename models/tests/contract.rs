@@ -131,11 +131,13 @@ fn every_bug_is_shown_with_the_line_that_it_changes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn correct_protocols_satisfy_their_properties() {
     protocol_contract::scopes_hold(Fast);
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_declared_event_has_an_effect_in_some_scope() {
     protocol_contract::every_event_fires_in_some_scope();
 }
@@ -151,26 +153,31 @@ fn saved_counterexamples_replay_only_with_their_bug() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn counts_do_not_depend_on_threads() {
     protocol_contract::counts_do_not_depend_on_threads(Fast);
 }
 
 #[test]
+#[ignore = "slow"]
 fn small_scopes_have_the_counts_of_the_oracle() {
     protocol_contract::counts_agree_with_the_oracle();
 }
 
 #[test]
+#[ignore = "slow"]
 fn all_search_options_agree_with_the_oracle() {
     protocol_contract::all_options_agree_with_the_oracle();
 }
 
 #[test]
+#[ignore = "slow"]
 fn small_scopes_have_the_counts_of_stateright() {
     protocol_contract::counts_agree_with_engine(Engine::StaterightBfs);
 }
 
 #[test]
+#[ignore = "slow"]
 fn exact_and_depth_first_searches_agree_with_the_default_search() {
     protocol_contract::exact_and_depth_first_searches_agree();
 }
@@ -186,6 +193,7 @@ fn counts_match_the_golden_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn counterexamples_match_the_golden_files() {
     golden_counterexamples::check(Fast);
 }
@@ -198,6 +206,7 @@ fn golden_files_have_no_obsolete_lines() {
 /// Verifies that every value of every bound gives an instance or an error, and never a panic. Errors are expected:
 /// some scopes begin after a script of events, and these events can be impossible with other bounds.
 #[test]
+#[ignore = "slow"]
 fn every_bound_value_gives_an_instance_or_an_error() {
     for protocol in models::PROTOCOLS {
         for scope in

@@ -108,6 +108,7 @@ fn broken(text: &str, rng: &mut Rng) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_counterexamples_never_cause_a_panic() {
     let (mut tried, mut read) = (0, 0);
     for (protocol, scope, bug) in COUNTEREXAMPLES {

@@ -51,6 +51,7 @@ fn explore(
         let covered = instance.coverage_with_script(&checked);
         (!instance.is_wrong(&checked)).then_some((checked.report.verdict, covered))
     });
+    let explored = explored.inspect_err(|reason| println!("{reason}"));
     let Ok(Some((verdict, events))) = explored else { return Outcome::Wrong };
     covered.extend(events);
     match verdict {

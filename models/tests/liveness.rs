@@ -30,6 +30,7 @@ fn judged(instance: &dyn Instance, network: Network) -> Vec<GoalView> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_are_the_expected_ones() {
     // Samples the protocols, because the test of `docs/partial-connectivity.md` judges all of them.
     let chosen =
@@ -56,6 +57,7 @@ fn larger_distances_between_terms_change_no_verdict() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn seeded_bugs_break_only_liveness_and_their_loops_can_be_replayed() {
     for protocol in with_goals() {
         let has_leader = instance(protocol, "default", None, &[]).has_leader();
@@ -119,6 +121,7 @@ const RESTLESS: [(&str, &str); 2] = [("totem", "leave"), ("totem", "orphans")];
 /// Judges every small scope, because the optional parts of a protocol are on in different scopes. With all links and
 /// all servers, a correct protocol has to reach its goals from every state.
 #[test]
+#[ignore = "slow"]
 fn correct_protocols_recover_in_every_scope_if_all_links_work() {
     let scopes = with_goals().flat_map(|protocol| {
         protocol.scopes().into_iter().map(move |scope| (protocol, scope.name))
@@ -149,6 +152,7 @@ fn correct_protocols_recover_in_every_scope_if_all_links_work() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_removed_server_of_raft_disrupts_the_cluster_unless_voters_are_loyal() {
     for scope in slow_test_sample::part(
         ["learner", "few-members", "unapplied-change", "together-9"],
@@ -165,6 +169,7 @@ fn a_removed_server_of_raft_disrupts_the_cluster_unless_voters_are_loyal() {
 
 /// Compares the verdicts with a simulation in time, which has neither rounds nor renumbering.
 #[test]
+#[ignore = "slow"]
 fn simulations_of_raft_agree_with_the_verdicts() {
     let raft = raft();
     let experiment =

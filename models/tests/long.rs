@@ -15,7 +15,6 @@ use crate::common::specifications::paxos::Paxos;
 use crate::common::specifications::transaction_commit::TwoPhase;
 use crate::common::{golden_counterexamples, golden_counts, protocol_contract, symmetry};
 use checker::Engine;
-use testing::slow_test_sample;
 
 /// Limit on the distinct states of a search without a reduction. A search that stays below this limit is
 /// compared with the same search with the reduction.
@@ -105,9 +104,6 @@ fn symmetry_reduction_changes_no_result() {
 #[test]
 #[ignore = "minutes"]
 fn larger_specifications_have_the_published_number_of_states() {
-    if !slow_test_sample::runs("larger specifications", 6) {
-        return;
-    }
     assert_eq!(counted(TwoPhase { managers: 7 }).0, 296_448);
     assert_eq!(counted(Paxos::new(3, 0..=2, 2)).0, 185_369);
 }
@@ -115,9 +111,6 @@ fn larger_specifications_have_the_published_number_of_states() {
 #[test]
 #[ignore = "minutes"]
 fn fast_paxos_with_two_coordinators_reaches_the_votes_of_paxos() {
-    if !slow_test_sample::runs("two coordinators", 6) {
-        return;
-    }
     compare_votes_of_fast_paxos(3);
     compare_votes_of_fast_paxos_after_accepted_values(3);
 }

@@ -151,6 +151,7 @@ const SEARCHES: u64 = 200;
 const SHARE: u64 = 50;
 
 #[test]
+#[ignore = "slow"]
 fn correct_protocols_are_never_violated_with_random_bounds() {
     let seeds = slow_test_sample::seeds("random bounds", SEARCHES, SHARE);
     let trials = models::PROTOCOLS
@@ -177,6 +178,7 @@ const REGRESSIONS: [(&str, &str); 6] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn correct_protocols_are_not_violated_with_bounds_that_were_once_wrong() {
     let wrong = REGRESSIONS.iter().filter_map(|(name, set)| {
         let protocol = models::PROTOCOLS.iter().find(|protocol| protocol.name() == *name)?;
@@ -194,9 +196,7 @@ fn correct_protocols_are_not_violated_with_bounds_that_were_once_wrong() {
 fn long_search_with_random_bounds() {
     let variable = |name| std::env::var(name).ok();
     let number = |name| variable(name).map(|text| text.parse::<u64>().expect(name));
-    let Some(seconds) = number("QUORATE_SECONDS") else {
-        return slow_test_sample::say_left_out("random bounds; `QUORATE_SECONDS` is not set");
-    };
+    let seconds = number("QUORATE_SECONDS").unwrap_or(60);
     let only = variable("QUORATE_ONLY").filter(|name| !name.is_empty());
     let mut protocols = models::PROTOCOLS.to_vec();
     protocols.retain(|protocol| only.as_ref().is_none_or(|name| name == protocol.name()));

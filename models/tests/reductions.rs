@@ -6,11 +6,13 @@ use crate::common::reductions::{self, DOWNTIME, PURGE};
 use crate::common::{FAST, symmetry};
 
 #[test]
+#[ignore = "slow"]
 fn no_verdict_changes_if_obsolete_messages_are_kept() {
     reductions::verdicts_do_not_change(PURGE, FAST);
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_bug_is_hidden_by_removing_obsolete_messages() {
     reductions::bugs_are_still_found(PURGE, FAST);
 }
@@ -21,11 +23,13 @@ fn no_verdict_changes_if_actors_continue_while_another_is_down() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_bug_is_hidden_by_restarting_crashed_actors_at_once() {
     reductions::bugs_are_still_found(DOWNTIME, FAST);
 }
 
 #[test]
+#[ignore = "slow"]
 fn symmetry_reduction_changes_no_result() {
     symmetry::changes_nothing(Fast);
 }

@@ -64,6 +64,7 @@ fn fast_paxos_reaches_the_votes_of_paxos_after_a_value_was_accepted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn basic_paxos_reaches_the_votes_of_paxos() {
     claims::compare_votes_of_basic_paxos(1, 2);
     claims::compare_votes_of_basic_paxos(2, 2);

@@ -127,6 +127,7 @@ fn violated(instance: &dyn Instance) -> Vec<(PropertyInfo, String)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_violation_names_the_responsible_actors() {
     let protocols = slow_test_sample::part(models::PROTOCOLS, 6, |protocol| protocol.name());
     for protocol in protocols {
@@ -157,6 +158,7 @@ fn every_violation_names_the_responsible_actors() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_example_of_raft_totem_and_gossip_has_a_sentence_of_its_own() {
     for name in ["raft", "totem", "gossip"] {
         let protocol = models::registry::find(models::PROTOCOLS, name).expect("a protocol");

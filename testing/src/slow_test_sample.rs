@@ -1,10 +1,7 @@
 //! Selects the part of a slow test that runs. `cargo test` runs a sample, and `.ci/thorough` runs everything.
 //!
 //! The environment variable `QUORATE_TESTS` decides: `all` selects everything, and any other value determines
-//! which sample is selected. `.ci/run` sets the variable to the commit, so a series of commits covers
-//! everything.
-
-#![allow(dead_code, reason = "every test program that includes this file uses another part of it")]
+//! which sample is selected. Without the variable, as in `.ci/run`, the sample is always the same.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::Write;
@@ -38,15 +35,6 @@ pub fn part<T, K: Hash>(
         items.truncate(1);
     }
     items
-}
-
-/// Whether this run performs a test that belongs to one sample in `share`. If it does not, says so on stderr.
-pub fn runs(test: &str, share: u64) -> bool {
-    let is_selected = selects(&test, share);
-    if !is_selected {
-        say_left_out(test);
-    }
-    is_selected
 }
 
 /// Says on stderr that this run leaves out a test.

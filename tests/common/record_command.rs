@@ -1,6 +1,5 @@
 //! Helpers for tests that start `quorate record`, watch the recording, and end it.
 
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -25,9 +24,8 @@ pub fn read(directory: &tempfile::TempDir, name: &str) -> Vec<u8> {
     std::fs::read(directory.path().join("run").join(name)).expect("a file of the recording")
 }
 
-/// Returns whether the servers of a system are installed on this machine. If they are not, prints that the
-/// test is skipped, or panics with `QUORATE_SERVERS=required`.
-pub fn is_installed(system: &str) -> bool {
+/// Panics unless the servers of a system are installed on this machine.
+pub fn require(system: &str) {
     let present = match system {
         "zookeeper" => Path::new("/usr/share/java/zookeeper.jar").exists() && runs("java"),
         "redis" => runs("redis-server"),
@@ -35,12 +33,7 @@ pub fn is_installed(system: &str) -> bool {
         "openssl" => runs("openssl"),
         _ => runs("etcd"),
     };
-    if !present {
-        let is_required = std::env::var("QUORATE_SERVERS").is_ok_and(|value| value == "required");
-        assert!(!is_required, "{system} is not installed, and QUORATE_SERVERS=required");
-        let _ = writeln!(std::io::stderr(), "skipped: {system} is not installed here");
-    }
-    present
+    assert!(present, "{system} is not installed; `.ci/servers` installs it");
 }
 
 fn runs(program: &str) -> bool {

@@ -1,20 +1,16 @@
 //! Reads recordings of other projects, and Quorate's own recordings of real clusters. The recordings are
-//! not part of the repository. If their folder is not beside the checkout, these tests only print that they
-//! were skipped.
+//! not part of the repository, but in a folder beside the checkout.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use traces::{FailedCas, Format, History, NilRead, Options, Source, Value, WarningKind, read};
 
-/// Returns the folder with the recordings, if it exists.
-fn folder() -> Option<PathBuf> {
+/// Returns the folder of recordings.
+fn folder() -> PathBuf {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/histories");
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    eprintln!("skipped: there is no folder {}", folder.display());
-    None
+    assert!(folder.is_dir(), "there is no folder {}", folder.display());
+    folder
 }
 
 /// Returns the files in a folder that have this extension, sorted by name.
@@ -39,8 +35,9 @@ fn lines_with(path: &Path, part: &str) -> usize {
 }
 
 #[test]
+#[ignore = "needs recordings that are not ours to ship"]
 fn recordings_of_quorate_are_read_completely() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     let mut reused = BTreeMap::new();
     for path in files(&folder.join("recorded"), "jsonl") {
         let history = history(&path);
@@ -59,8 +56,9 @@ fn recordings_of_quorate_are_read_completely() {
 }
 
 #[test]
+#[ignore = "needs recordings that are not ours to ship"]
 fn logs_of_jepsen_are_read_completely() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     let files = files(&folder.join("porcupine-etcd"), "log");
     assert_eq!(files.len(), 51);
     for path in files {
@@ -73,8 +71,9 @@ fn logs_of_jepsen_are_read_completely() {
 }
 
 #[test]
+#[ignore = "needs recordings that are not ours to ship"]
 fn logs_of_porcupine_are_read_completely() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     for path in files(&folder.join("porcupine-kv"), "txt") {
         let history = history(&path);
         assert_eq!(history.format, Format::PorcupineKv);
@@ -86,8 +85,9 @@ fn logs_of_porcupine_are_read_completely() {
 }
 
 #[test]
+#[ignore = "needs recordings that are not ours to ship"]
 fn histories_of_knossos_are_read_completely() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     let mut faults = 0;
     for part in ["good", "bad"] {
         for path in files(&folder.join("knossos-cas-register").join(part), "edn") {

@@ -7,6 +7,7 @@ use flate2::{Compression, write::GzEncoder};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use proptest::test_runner::RngSeed;
 use testing::slow_test_sample;
 use traces::{
     Clock, Error, Format, Function, History, Keys, Operation, Options, Outcome, Problem, Source,
@@ -79,12 +80,14 @@ const FILES: [(&str, Format); 9] = [
 ];
 
 /// Returns a configuration with `most` cases if this run tests everything, and a fifth of them otherwise.
-/// `PROPTEST_CASES` sets another number. Each run tries other cases.
+/// `PROPTEST_CASES` sets another number. Only a run of everything tries new cases each time.
 fn cases(most: u32) -> ProptestConfig {
     let asked = std::env::var("PROPTEST_CASES").ok().and_then(|asked| asked.parse().ok());
     let usual = if slow_test_sample::is_everything() { most } else { most / 5 };
     let cases = asked.unwrap_or(usual);
-    ProptestConfig { failure_persistence: None, cases, ..ProptestConfig::default() }
+    let rng_seed =
+        if slow_test_sample::is_everything() { RngSeed::Random } else { RngSeed::Fixed(0) };
+    ProptestConfig { failure_persistence: None, cases, rng_seed, ..ProptestConfig::default() }
 }
 
 /// Reads a file. If that fails, checks that the error names an existing line.
@@ -225,6 +228,7 @@ proptest! {
     #![proptest_config(cases(2000))]
 
     #[test]
+    #[ignore = "slow"]
     fn random_bytes_cause_no_panic(bytes in vec(any::<u8>(), 0..200)) {
         for options in every_way() {
             let _ = try_read(&bytes, &options);
@@ -232,6 +236,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn random_punctuation_causes_no_panic(bytes in vec(select(b"{}[]()\"\\#_;:,\n\t 0-9aN{{[[((".to_vec()), 0..200)) {
         for options in every_way() {
             let _ = try_read(&bytes, &options);
@@ -239,6 +244,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn changed_files_cause_no_panic(number in 0..FILES.len(), changes in vec(change(), 1..4)) {
         let bytes = changed(FILES[number].0, &changes);
         for options in every_way() {
@@ -247,6 +253,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn files_joined_from_two_formats_cause_no_panic(
         numbers in (0..FILES.len(), 0..FILES.len()),
         places in (0.0..1.0, 0.0..1.0),
@@ -269,6 +276,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn numbers_of_any_size_cause_no_panic(
         file in 0..FILES.len(),
         which in 0_usize..40,
@@ -301,6 +309,7 @@ proptest! {
 }
 
 #[test]
+#[ignore = "slow"]
 fn deep_nesting_does_not_overflow_the_stack() {
     for open in ["[", "(", "#{", "#_", "#a ", "#_[", "{:a ", "{\"a\":", "[{"] {
         for before in [

@@ -97,12 +97,14 @@ fn explored(scope: Scope, bug: Option<SeededBug>) -> Result<usize, &'static str>
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_property_breaks_in_small_scopes() {
     let states: Vec<_> = SCOPES.par_iter().map(|scope| explored(scope, None)).collect();
     assert_eq!(states, [1645, 101_957, 230_714].map(Ok));
 }
 
 #[test]
+#[ignore = "slow"]
 fn most_seeded_bugs_break_a_property_in_small_scopes() {
     // Each bug with the number of a scope that suffices for it.
     let bugs = [
