@@ -8,8 +8,8 @@ use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::{Options, Watch};
 use models::registry::{CheckReport, Instance};
 
-#[cfg(feature = "processes")]
 use super::plan::Plan;
+#[cfg(feature = "processes")]
 use super::processes::Group;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
