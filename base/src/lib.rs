@@ -5,4 +5,5 @@ pub mod limits;
 #[cfg(feature = "process")]
 pub mod line_process;
 pub mod nearest_name;
+pub mod sort;
 pub mod strong_components;

@@ -3,6 +3,7 @@
 
 use std::cmp::Reverse;
 
+use base::sort::SharedSort;
 use rayon::prelude::*;
 
 use crate::error::Error;
@@ -183,10 +184,10 @@ impl<'a, P: Protocol> Case<'a, P> {
         }
         let mut suspects: Vec<_> = tried.into_iter().filter_map(|(suspect, _)| suspect).collect();
         // Among equals, a bug that could have struck more often than it did is less likely, and is named later.
-        suspects.sort_by_key(|(occasions, _)| *occasions);
+        suspects.sort_cold_by_key(|(occasions, _)| *occasions);
         let mut suspects: Vec<_> = suspects.into_iter().map(|(_, suspect)| suspect).collect();
         let merit = |suspect: &Suspect| (Reverse(suspect.explained), suspect.flawed_steps);
-        suspects.sort_by_key(merit);
+        suspects.sort_cold_by_key(merit);
         let mut named = std::collections::HashSet::new();
         suspects.retain(|suspect| named.insert(suspect.bug));
         for index in 0..suspects.len() {

@@ -3,6 +3,8 @@
 
 use std::collections::VecDeque;
 
+use base::sort::SharedSort;
+
 use crate::error::Error;
 use crate::judge::Case;
 use crate::protocol::{Protocol, Run, Setup};
@@ -91,7 +93,7 @@ fn excerpt_in<P: Protocol>(
         is_complete = end.map_or(window.len() == EXCERPT, |end| place == end);
     })?;
     let mut servers: Vec<Server> = case.logs.names.all().iter().collect();
-    servers.sort_by_key(|server| case.logs.names.of(*server));
+    servers.sort_cold_by_key(|server| case.logs.names.of(*server));
     let snapshot = |run: &P::Run<'_>| Snapshot {
         fields: servers.iter().map(|server| run.fields(*server)).collect(),
         picture: run.picture(&servers),

@@ -1,6 +1,7 @@
 //! Searches for the steps that a server took between two of its lines. The search is not trusted: a protocol only
 //! proposes steps to it, and the protocol's kernel decides whether each step is possible, and where it leads.
 
+use base::sort::SharedSort;
 use smallvec::SmallVec;
 
 use crate::spool::Place;
@@ -129,7 +130,7 @@ pub(crate) fn reach<S: Steps>(
         }
     }
     if !keeps_all {
-        found[known..].sort_by_key(|path| path.flaws);
+        found[known..].sort_cold_by_key(|path| path.flaws);
         found.truncate(known + 1);
     }
 }
@@ -151,7 +152,7 @@ fn extend<S: Steps>(
 /// Reduces the states that a server may be in to a few different ones. States with fewer flawed steps come first.
 pub(crate) fn prune<State: PartialEq, Step, Said>(paths: &mut Vec<Path<State, Step, Said>>) {
     if paths.len() > 1 {
-        paths.sort_by_key(|path| path.flaws.steps);
+        paths.sort_cold_by_key(|path| path.flaws.steps);
         for index in (1..paths.len()).rev() {
             if paths[..index].iter().any(|path| path.state == paths[index].state) {
                 paths.remove(index);

@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+use base::sort::SharedSort;
+
 /// Text that stands in the place of a password.
 pub const MASK: &str = "***";
 
@@ -30,7 +32,7 @@ impl Passwords {
     pub fn add(&mut self, password: &str) {
         if !["", MASK].contains(&password) && self.known.iter().all(|known| known != password) {
             self.known.push(password.to_owned());
-            self.known.sort_by_key(|known| std::cmp::Reverse(known.len()));
+            self.known.sort_cold_by_key(|known| std::cmp::Reverse(known.len()));
         }
     }
 

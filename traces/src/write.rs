@@ -4,6 +4,7 @@
 use std::fmt::Write as _;
 use std::io::{self, Write};
 
+use base::sort::SharedSort;
 use serde_json::json;
 
 use crate::calls_and_returns::NEMESIS;
@@ -273,7 +274,7 @@ enum Content {
 fn in_order(history: &History) -> io::Result<Vec<Event>> {
     let operations = &history.operations;
     let mut order: Vec<usize> = (0..operations.len()).collect();
-    order.sort_by_key(|number| (operations[*number].process, operations[*number].call));
+    order.sort_cold_by_key(|number| (operations[*number].process, operations[*number].call));
     let mut events = Vec::with_capacity(2 * operations.len() + history.faults.len());
     let faults = history.faults.iter().enumerate();
     events.extend(faults.map(|(number, fault)| Event {

@@ -2,6 +2,7 @@
 //! sentence names the responsible actors, each with the step by which it contributed. The last state alone
 //! does not show these steps: a step may have happened long before, at an actor that has crashed since.
 
+use base::sort::SharedSort;
 use stateright::actor::{Actor, Id};
 
 use super::property::{Condition, Kind, Property};
@@ -56,7 +57,7 @@ impl Witness {
     /// "A did this, and B and C did that". Each party consists of the actors and the text that follows their
     /// names.
     pub fn each(mut parties: [(Vec<Place>, String); 2]) -> Witness {
-        parties.sort_by_key(|(places, _)| places.iter().map(|place| place.state).min());
+        parties.sort_cold_by_key(|(places, _)| places.iter().map(|place| place.state).min());
         let [(one, of_one), (other, of_other)] = parties;
         let first = Witness::all(one).say(format!(" {of_one}, and "));
         first.and_all(other).say(format!(" {of_other}"))
@@ -77,7 +78,7 @@ impl Witness {
     /// Appends several actors, in the order of their steps.
     pub fn and_all(mut self, places: impl IntoIterator<Item = Place>) -> Witness {
         let mut places: Vec<_> = places.into_iter().collect();
-        places.sort_by_key(|place| place.state);
+        places.sort_cold_by_key(|place| place.state);
         let last = places.len().saturating_sub(1);
         for (index, place) in places.into_iter().enumerate() {
             match index {

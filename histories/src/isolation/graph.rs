@@ -4,6 +4,7 @@
 //! then orders only the reader's beginning before the writer's commit, so that two such dependencies in a row make no
 //! path. Further nodes, the *junctions*, connect many transactions with many others by few edges.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::level::{Isolation, Level, Timing};
@@ -161,7 +162,7 @@ impl Graph {
         };
         let mut by_time: Vec<(u64, u32)> =
             (0..self.earlier.nodes() as u32).map(|node| (time(node), node)).collect();
-        by_time.sort_by_key(|(time, _)| *time);
+        by_time.sort_by_number(|(time, _)| *time);
         let (mut is_open, mut is_done) = (vec![false; by_time.len()], vec![false; by_time.len()]);
         let (mut order, mut stack) = (Vec::with_capacity(by_time.len()), Vec::new());
         for (_, root) in by_time {
@@ -297,7 +298,7 @@ impl Builder<'_> {
         }
         let all = &self.observed.transactions;
         let mut by_call: Vec<u32> = (0..all.len() as u32).collect();
-        by_call.sort_by_key(|&one| (all[one as usize].call, all[one as usize].end));
+        by_call.sort_cold_by_key(|&one| (all[one as usize].call, all[one as usize].end));
         // The returned transactions of each process that no later one of the process is known to follow.
         let mut latest: FxHashMap<u32, Vec<u32>> = FxHashMap::default();
         for &index in &by_call {

@@ -4,6 +4,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
+use base::sort::SharedSort;
 use traces::{History, Key};
 
 use super::explanation::explain;
@@ -197,7 +198,7 @@ pub fn judge(history: &History, options: &Options, interrupt: &AtomicBool) -> Re
     let verdicts: Vec<_> = Level::all().map(|level| (level, verdict(level))).collect();
     let is_kept = verdicts.contains(&(options.level, Verdict::Kept));
     work.findings.retain(|_| doubt.is_none());
-    work.findings.sort_by_key(|finding| (finding.level, finding.anomaly));
+    work.findings.sort_cold_by_key(|finding| (finding.level, finding.anomaly));
     let [registers, lists] = inferred.kinds_of_keys;
     Report {
         verdicts,

@@ -16,6 +16,7 @@ mod weaker_levels;
 
 use std::time::{Duration, Instant};
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 use traces::{Function, History, Outcome};
 
@@ -359,7 +360,7 @@ impl<'a> Numbered<'a> {
                 let of = |place: &u32| &self.history.operations[*place as usize];
                 let mut operations = members.clone();
                 operations.retain(|place| of(place).outcome != Outcome::Pending);
-                operations.sort_by_key(|place| (of(place).call, *place));
+                operations.sort_cold_by_key(|place| (of(place).call, *place));
                 operations.dedup();
                 contradiction = Some(Contradiction { members, suspects });
                 Answer::NotLinearizable(Core {

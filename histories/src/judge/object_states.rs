@@ -3,6 +3,7 @@
 
 use std::time::Instant;
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 use traces::{History, Outcome, Value};
 
@@ -121,7 +122,7 @@ fn merged(history: &History, orders: &[Vec<u32>]) -> Vec<u32> {
             timed.push((time, place));
         }
     }
-    timed.sort_by_key(|(time, _)| *time);
+    timed.sort_by_number(|(time, _)| *time);
     timed.into_iter().map(|(_, place)| place).collect()
 }
 

@@ -3,6 +3,7 @@
 //! module adds the ignored operations to the orders, because people who read an order expect to find every
 //! operation that returned.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use crate::linearize::{Entry, RequiredOrder, Untyped};
@@ -25,7 +26,7 @@ pub(super) fn with_silent_operations(
     if silent.is_empty() {
         return orders;
     }
-    silent.sort_by_key(|&place| entries[place as usize].call);
+    silent.sort_by_number(|&place| entries[place as usize].call);
     let is_by_key = required == RequiredOrder::Time
         && entries.iter().all(|entry| object.key(entry.operation).is_some());
     let key = |place: u32| object.key(entries[place as usize].operation).filter(|_| is_by_key);
@@ -71,7 +72,7 @@ fn insert_silent(
         (own.max(others), place)
     };
     let mut placed: Vec<(usize, u32)> = silent.iter().map(place_of).collect();
-    placed.sort_by_key(|&(position, _)| position);
+    placed.sort_cold_by_key(|&(position, _)| position);
     let mut placed = placed.into_iter().peekable();
     let mut whole = Vec::with_capacity(order.len() + silent.len());
     for position in 0..=order.len() {

@@ -9,6 +9,7 @@
 //! next. In this way, the engine has to explain only few results at a time, and every selected operation is
 //! related to the earlier ones.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 
 use super::history::Entry;
@@ -46,7 +47,7 @@ impl<'a> Remaining<'a> {
         history: &'a [Entry<u32>],
         mut places: Vec<u32>,
     ) -> Remaining<'a> {
-        places.sort_by_key(|&place| std::cmp::Reverse(history[place as usize].call));
+        places.sort_cold_by_key(|&place| std::cmp::Reverse(history[place as usize].call));
         let mut is_remaining = vec![false; history.len()];
         places.iter().for_each(|&place| is_remaining[place as usize] = true);
         Remaining { object, history, places, is_remaining }

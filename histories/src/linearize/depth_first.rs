@@ -24,6 +24,7 @@
 
 use std::hash::{BuildHasher, Hasher};
 
+use base::sort::SharedSort;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::budget::{Allowance, Reason, STEPS_BETWEEN_CHECKS};
@@ -107,11 +108,11 @@ impl<'a> Search<'a> {
         let is_read = |place: u32| object.is_read_only(of(place).operation);
         let mut places: Vec<u32> = members.to_vec();
         places.retain(|&place| !(of(place).is_pending() && is_read(place)));
-        places.sort_by_key(|&place| of(place).call);
+        places.sort_by_number(|&place| of(place).call);
         let call: Vec<u64> = places.iter().map(|&place| of(place).call).collect();
         let end: Vec<u64> = places.iter().map(|&place| of(place).end).collect();
         let mut by_end: Vec<u32> = (0..places.len() as u32).collect();
-        by_end.sort_by_key(|&operation| end[operation as usize]);
+        by_end.sort_by_number(|&operation| end[operation as usize]);
         let (slot, width) = assign_slots(&call, &end, &by_end);
         let words = width.div_ceil(64);
         let operations: Vec<u32> = places.iter().map(|&place| of(place).operation).collect();

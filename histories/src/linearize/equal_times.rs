@@ -33,6 +33,7 @@
 
 use std::iter::once;
 
+use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::history::Entry;
@@ -48,7 +49,7 @@ pub(super) struct Sequences<'a> {
 impl<'a> Sequences<'a> {
     pub(super) fn new(history: &[Entry<u32>], processes: &'a [u32]) -> Sequences<'a> {
         let mut order: Vec<u32> = (0..history.len() as u32).collect();
-        order.sort_by_key(|&place| history[place as usize].turn());
+        order.sort_cold_by_key(|&place| history[place as usize].turn());
         let mut free_at: FxHashMap<u32, u64> = FxHashMap::default();
         let mut hasty = FxHashSet::default();
         for place in order {
@@ -196,7 +197,7 @@ impl<'a> Ties<'a> {
                 Assumed::One(round) => vec![tied[round % tied.len()]],
                 _ => tied.clone(),
             };
-            believed.sort_by_key(|&process| places.get(&(time, process)));
+            believed.sort_cold_by_key(|&process| places.get(&(time, process)));
             ranks.extend(
                 believed.into_iter().zip(0..).map(|(process, rank)| ((time, process), rank)),
             );

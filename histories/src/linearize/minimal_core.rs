@@ -15,6 +15,7 @@
 
 use std::time::{Duration, Instant};
 
+use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::budget::{Budget, Limits};
@@ -90,7 +91,7 @@ pub(crate) fn core_untyped(
     let candidates = search.candidates(&contradiction.suspects);
     search.members = search.relevant(&candidates);
     let mut operations = search.needed(&[], false, &candidates);
-    operations.sort_by_key(|&place| (history[place as usize].call, place));
+    operations.sort_cold_by_key(|&place| (history[place as usize].call, place));
     Core { operations, is_minimal: search.is_certain, is_by_element: false }
 }
 
@@ -166,7 +167,7 @@ impl CoreSearch<'_> {
         if suspected.is_empty() || !self.contradict(&suspected) {
             self.elements.extend(others);
         }
-        self.elements.sort_by_key(|group| group[0]);
+        self.elements.sort_cold_by_key(|group| group[0]);
         true
     }
 
@@ -176,7 +177,7 @@ impl CoreSearch<'_> {
         let needed = self.needed(&[], false, &candidates);
         let places = needed.iter().flat_map(|&element| &self.elements[element as usize]);
         let mut operations: Vec<u32> = places.copied().collect();
-        operations.sort_by_key(|&place| (self.history[place as usize].call, place));
+        operations.sort_cold_by_key(|&place| (self.history[place as usize].call, place));
         Core { operations, is_minimal: self.is_certain, is_by_element: true }
     }
 
@@ -224,7 +225,7 @@ impl CoreSearch<'_> {
         let is_complete = |place: &u32| !self.history[*place as usize].is_pending();
         let suspects: Vec<u32> = suspects.iter().copied().filter(is_complete).collect();
         let mut all: Vec<u32> = self.members.iter().copied().filter(is_complete).collect();
-        all.sort_by_key(|&place| (end(place), place));
+        all.sort_cold_by_key(|&place| (end(place), place));
         let mut found = suspects;
         if !self.contradict(&found) {
             let suspected = all.iter().position(|place| found.contains(place)).unwrap_or(0);
@@ -232,7 +233,7 @@ impl CoreSearch<'_> {
             found = self.grown(&all).unwrap_or(all);
         }
         self.is_certain = true;
-        found.sort_by_key(|&place| (self.history[place as usize].call, place));
+        found.sort_cold_by_key(|&place| (self.history[place as usize].call, place));
         found.dedup();
         found
     }

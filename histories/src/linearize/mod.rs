@@ -40,6 +40,7 @@ mod verify;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
+use base::sort::SharedSort;
 use rayon::prelude::*;
 use rustc_hash::FxHashMap;
 
@@ -270,7 +271,7 @@ fn judge_by_time(
     attention: &Attention,
 ) -> Report {
     let (mut parts, is_by_key) = independent_parts::split(object, history);
-    parts.sort_by_key(|part| std::cmp::Reverse(part.len()));
+    parts.sort_cold_by_key(|part| std::cmp::Reverse(part.len()));
     attention.all_parts.store(parts.len() as u64, Relaxed);
     attention.operations.store(0, Relaxed);
     attention.parts.store(0, Relaxed);

@@ -1,5 +1,7 @@
 //! Faults with their beginning and end. In some formats, the end of a fault is a line of its own.
 
+use base::sort::SharedSort;
+
 use crate::{Clock, Fault, History};
 
 /// A fault that lasted for some time.
@@ -50,7 +52,7 @@ impl FaultPeriod<'_> {
                 None => groups.push((vec![node], dropped)),
             }
         }
-        groups.sort_by_key(|(nodes, _)| nodes.len());
+        groups.sort_cold_by_key(|(nodes, _)| nodes.len());
         let drops = |one: &&str, other: &&str| {
             groups.iter().any(|(nodes, dropped)| nodes.contains(one) && dropped.contains(other))
         };
@@ -188,7 +190,7 @@ impl History {
             }
         }
         over.extend(lasting);
-        over.sort_by_key(|one| one.from);
+        over.sort_cold_by_key(|one| one.from);
         over
     }
 

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use base::sort::SharedSort;
+
 use crate::{LeftOut, Operation, Outcome, Warning, WarningKind, Weakened};
 
 /// A set of numbers. Successive numbers, which are usual for IDs, need almost no memory.
@@ -102,7 +104,7 @@ impl Sequences {
         let numbered = operations.iter().enumerate();
         let mut unordered: Vec<usize> =
             numbered.filter(|(_, o)| is_unordered(o)).map(|(number, _)| number).collect();
-        unordered.sort_by_key(|number| operations[*number].call);
+        unordered.sort_by_number(|number| operations[*number].call);
         for process in self.processes.iter_mut().filter(|process| process.is_unordered) {
             *process = Sequence::default();
         }

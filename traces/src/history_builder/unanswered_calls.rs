@@ -1,6 +1,7 @@
 //! Calls that a recorder wrote before their answers were known. If the recorder is killed, these calls stay
 //! in its files. Without them, a read may return a value that no operation in the history has written.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use crate::{Function, History, Key, Operation, Value};
@@ -43,7 +44,7 @@ impl UnansweredCalls {
             history.operations.extend(&operations[begin..end]);
             let of_file = std::iter::from_fn(|| calls.next_if(|(other, _)| *other == file));
             history.operations.extend(of_file.map(|(_, call)| call));
-            history.operations[span.first_operation..].sort_by_key(|operation| operation.line);
+            history.operations[span.first_operation..].sort_cold_by_key(|operation| operation.line);
             begin = end;
         }
         true

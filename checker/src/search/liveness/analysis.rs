@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use base::sort::SharedSort;
 use base::strong_components::Components;
 use rustc_hash::FxHashMap;
 
@@ -156,7 +157,7 @@ impl<'g> Analysis<'g> {
             Some((start, [stem, cycle].concat()))
         };
         let mut lassos: Vec<_> = nodes.filter_map(lasso).take(CANDIDATES).collect();
-        lassos.sort_by_key(|(_, edges)| edges.len());
+        lassos.sort_cold_by_key(|(_, edges)| edges.len());
         lassos
     }
 

@@ -3,6 +3,7 @@
 use std::hash::Hash;
 use std::rc::Rc;
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::untyped_actors::{Actors, Effect};
@@ -163,7 +164,7 @@ impl<'a> Handlers<'a> {
             .actors
             .timers(&state)
             .ok_or(Undecided::Unsupported("actors that choose at random"))?;
-        set.sort_by_key(|(_, pace)| *pace);
+        set.sort_cold_by_key(|(_, pace)| *pace);
         let mut timers = Vec::new();
         for (timer, pace) in set.into_iter().filter(|(_, pace)| *pace != Pace::Never) {
             let bit = if pace == Pace::Often { 0 } else { self.bit(slot, &timer)? };
@@ -190,7 +191,7 @@ impl<'a> Handlers<'a> {
         let after = self.local(slot, after);
         let sent: Vec<_> = sent.iter().map(|envelope| self.message(envelope)).collect();
         let mut reversed = sent.clone();
-        reversed.sort_by_key(|message| std::cmp::Reverse(message.to));
+        reversed.sort_cold_by_key(|message| std::cmp::Reverse(message.to));
         let timers = self.timers(after)?;
         let is_restarted = |timer: &&Timer| restarted.contains(&self.timer(**timer));
         let restarted = timers.iter().filter(is_restarted).fold(0, |all, timer| all | timer.bit);

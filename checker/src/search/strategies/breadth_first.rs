@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::vec::IntoIter;
 
+use base::sort::SharedSort;
 use crossbeam_utils::CachePadded;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
@@ -219,7 +220,7 @@ impl<'a, S: Space> Search<'a, S> {
 
         let mut next = Frontier(Vec::new());
         let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
-        results.sort_by_key(|(thread, _)| *thread);
+        results.sort_cold_by_key(|(thread, _)| *thread);
         for (thread, result) in results {
             let (found, seen) = result?;
             merge(shown, seen);

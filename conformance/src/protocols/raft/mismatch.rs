@@ -1,5 +1,6 @@
 //! Describes a line that no step explains: the reason, the fields that differ, and the nearest steps.
 
+use base::sort::SharedSort;
 use models::registry::compact;
 
 use super::goal::Goal;
@@ -212,7 +213,7 @@ fn nearest(run: &mut Run<'_>, me: Server, mut state: State, goal: &Goal) -> Vec<
         }
         (state, before) = (after, format!("{before}{}, then ", labels::step(step, run.names)));
     }
-    near.sort_by_key(|(rank, _)| *rank);
+    near.sort_cold_by_key(|(rank, _)| *rank);
     near.into_iter().map(|(_, step)| step).take(NEAREST).collect()
 }
 

@@ -2,6 +2,8 @@
 //! acknowledgements, and its transaction logs do not even name the leaders. This file chooses a leader and a quorum
 //! that agree with the next lines of all servers; the kernel then takes their steps, or refuses them.
 
+use base::sort::SharedSort;
+
 use super::kernel::Step;
 use super::line::{Epoch, Event, Line, Standing, Zxid};
 use super::run::Run;
@@ -102,7 +104,7 @@ impl Helping<'_, '_> {
         let mut leaders: Vec<_> =
             known.map_or(self.run.names.all(), Servers::only).iter().collect();
         // A server without a log is the likeliest leader of an epoch of which no log tells.
-        leaders.sort_by_key(|leader| {
+        leaders.sort_cold_by_key(|leader| {
             let (state, has_log) =
                 (self.run.state(*leader), self.run.survey.servers[usize::from(*leader)].lines > 0);
             (
@@ -244,7 +246,7 @@ impl Helping<'_, '_> {
             }
             let mut servers = self.others(leader, Servers::NONE);
             // Servers that follow already come first, so that no other one has to enter the epoch.
-            servers.sort_by_key(|server| self.run.state(*server).current != epoch);
+            servers.sort_cold_by_key(|server| self.run.state(*server).current != epoch);
             self.take(leader, Step::Commit(index))
                 || [leader].into_iter().chain(servers).any(|server| {
                     let may_follow =

@@ -4,6 +4,7 @@
 //! server may give up at any time, and a transaction may reach the disk later than the memory. A server acknowledges
 //! only what its disk has. `tests.rs` explores all steps together.
 
+use base::sort::SharedSort;
 use models::protocols::zab::single_step::{
     self as model, Input, Learner, Message, Phase, SeededBug, Timer,
 };
@@ -189,7 +190,9 @@ impl Kernel {
         let mut promises: Vec<_> =
             followers().filter_map(|(follower, said)| Some((follower, said.promise?))).collect();
         // The answers of servers that are ahead may arrive after a quorum is complete.
-        promises.sort_by_key(|(_, (current, history))| (*current, last_zxid(&self.tree, *history)));
+        promises.sort_cold_by_key(|(_, (current, history))| {
+            (*current, last_zxid(&self.tree, *history))
+        });
         let (epochs, histories): (Vec<_>, Vec<_>) =
             promises.iter().map(|(_, promise)| *promise).unzip();
         let numbering = Numbering::new(&self.tree, (me, state), &epochs, &[], &histories);

@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 use traces::Key;
 
@@ -251,7 +252,7 @@ impl<'a> Facts<'a> {
             }
         }
         // Among few transactions, adds only the best order, so that the argument derives no more than it needs.
-        found.sort_by_key(|(.., evidence)| match evidence {
+        found.sort_cold_by_key(|(.., evidence)| match evidence {
             Evidence::Path(path) | Evidence::PathToReader(path, _) => path.len(),
             _ => 0,
         });

@@ -11,6 +11,7 @@ use super::observed::Observed;
 use super::search::{Decision, decide};
 use super::words::Words;
 use crate::linearize::budget::Budget;
+use base::sort::SharedSort;
 use facts::Facts;
 
 /// Largest number of transactions among which a cycle is searched for an argument. The time grows with its cube.
@@ -76,7 +77,7 @@ fn shrink(
 
 /// Explains why `observed`, which was restricted to `places`, breaks a level and no weaker one.
 fn finding(words: Words<'_>, observed: &Observed, mut places: Vec<u32>, level: Level) -> Finding {
-    places.sort_by_key(|&place| words.0.operations[place as usize].call);
+    places.sort_by_number(|&place| words.0.operations[place as usize].call);
     let is_small = places.len() <= MOST_IN_AN_ARGUMENT;
     let facts = is_small.then(|| Facts::until_a_cycle(observed, &places, level)).flatten();
     let cycle =

@@ -1,6 +1,7 @@
 //! Derives orders of a register's values from the assumptions that the user has named. Values with several possible
 //! writers get no order.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::key_steps::{Collector, KeyStep, by_transaction};
@@ -27,7 +28,7 @@ pub(super) fn infer(steps: &[KeyStep], assumptions: &[Assumption], collector: &m
         return;
     }
     let mut visits = visits(steps, collector);
-    visits.sort_by_key(|visit| (visit.transaction.call, visit.transaction.end));
+    visits.sort_cold_by_key(|visit| (visit.transaction.call, visit.transaction.end));
     for &assumption in assumptions {
         let mut add = |earlier, later| add_order([earlier, later], assumption, collector);
         match assumption {
@@ -56,7 +57,7 @@ pub(super) fn infer(steps: &[KeyStep], assumptions: &[Assumption], collector: &m
 /// sorted by their calls.
 fn in_real_time<'a>(visits: &[Visit<'a>], mut add: impl FnMut(Seen<'a>, Seen<'a>)) {
     let mut by_end: Vec<&Visit<'a>> = visits.iter().collect();
-    by_end.sort_by_key(|visit| visit.transaction.end);
+    by_end.sort_by_number(|visit| visit.transaction.end);
     let mut returned = by_end.into_iter().peekable();
     let mut latest: Vec<&Visit<'a>> = Vec::new();
     for visit in visits {

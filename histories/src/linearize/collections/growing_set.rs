@@ -19,6 +19,7 @@
 //! first operation that was called after this return. If a read without the element comes even later, there
 //! is no order.
 
+use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::super::history::Entry;
@@ -57,7 +58,9 @@ pub(crate) fn decide(
             Growth::Read(elements) => reads.push((elements, place)),
         }
     }
-    reads.sort_by_key(|&(elements, place)| (elements.len(), history[place as usize].call, place));
+    reads.sort_cold_by_key(|&(elements, place)| {
+        (elements.len(), history[place as usize].call, place)
+    });
     let (order, block) = match blocks(&adds, &reads, history) {
         Err(suspects) => return Some(Outcome::Violation(suspects)),
         Ok(known) => known,
@@ -190,7 +193,7 @@ fn extend(
     number: usize,
     history: &[Entry<u32>],
 ) {
-    adds.sort_by_key(|&add| (history[add as usize].call, add));
+    adds.sort_cold_by_key(|&add| (history[add as usize].call, add));
     block.extend(adds.iter().map(|&add| (add, number)));
     order.extend(adds);
 }

@@ -32,6 +32,8 @@
 //! are enough lost takes, and each was called in time. Otherwise `stack_with_pending_takes.rs` looks for
 //! another order.
 
+use base::sort::SharedSort;
+
 use super::super::history::{Entry, PENDING};
 use super::{Element, Transfers};
 
@@ -49,7 +51,7 @@ impl Transfers {
     pub(super) fn assign_lost_takes(&mut self) {
         let mut idle: Vec<&mut Element> =
             self.elements.iter_mut().filter(|element| element.is_idle()).collect();
-        idle.sort_by_key(|element| element.stored);
+        idle.sort_by_number(|element| element.stored);
         for (element, &(call, place)) in idle.into_iter().zip(&self.lost) {
             element.take = place;
             element.wanted = element.called.max(call);

@@ -24,6 +24,7 @@ mod segment_trees;
 pub(super) mod stack;
 mod stack_with_pending_takes;
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::budget::Budget;
@@ -208,7 +209,7 @@ impl Transfers {
         }
         let mut there: Vec<&Element> =
             self.elements.iter().filter(|e| e.stored < e.wanted).collect();
-        there.sort_by_key(|element| element.stored);
+        there.sort_by_number(|element| element.stored);
         // Times at which some element is certainly present, as open intervals that do not overlap. The third
         // field is the index in `there` of the element with which the interval begins.
         let mut busy: Vec<(u64, u64, usize)> = Vec::new();

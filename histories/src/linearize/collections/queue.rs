@@ -28,12 +28,14 @@
 //! the last gap is over as well, and its take by the time e is gone. Both take effect by the next gap,
 //! because all these elements are called and wanted by then. The result is therefore a valid order.
 
+use base::sort::SharedSort;
+
 use super::{Element, NONE, Peeling, Transfers};
 
 /// Returns an order of all operations, or, as an error, operations that contradict each other. Both are lists
 /// of indices in the history.
 pub(super) fn order(transfers: &mut Transfers) -> Result<Vec<u32>, Vec<u32>> {
-    transfers.elements.sort_by_key(|element| element.wanted);
+    transfers.elements.sort_by_number(|element| element.wanted);
     let mut elements = &transfers.elements[..];
     let mut empties = &transfers.empties[..];
     let mut order = Vec::with_capacity(2 * elements.len() + empties.len());

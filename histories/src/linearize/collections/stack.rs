@@ -43,6 +43,8 @@
 
 use std::collections::BinaryHeap;
 
+use base::sort::SharedSort;
+
 use super::super::budget::{Budget, Reason, STEPS_BETWEEN_CHECKS};
 use super::super::outcome::Outcome;
 use super::segment_trees::{CoverTree, MinimumTree};
@@ -75,7 +77,7 @@ fn sorted(transfers: &mut Transfers, budget: &Budget<'_>) -> Result<Vec<u32>, Ou
             }
         })
     };
-    transfers.elements.sort_by_key(|element| element.wanted);
+    transfers.elements.sort_by_number(|element| element.wanted);
     let mut elements = &transfers.elements[..];
     let mut empties = &transfers.empties[..];
     let mut order = Vec::with_capacity(2 * elements.len() + empties.len());

@@ -20,6 +20,7 @@
 //! only a guess, with which the engine may miss an order. If it finds none, another engine therefore has to
 //! judge.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::super::budget::{Budget, Reason};
@@ -71,7 +72,7 @@ fn gaps(transfers: &Transfers, history: &[Entry<u32>]) -> Option<Vec<(u64, u32)>
     let (idle, mut known): (Vec<&Element>, Vec<&Element>) =
         transfers.elements.iter().partition(|element| element.is_idle());
     known.retain(|element| element.stored < element.wanted);
-    known.sort_by_key(|element| element.stored);
+    known.sort_by_number(|element| element.stored);
     // Times at which some element is present, as open intervals that do not overlap.
     let mut busy: Vec<(u64, u64)> = Vec::new();
     for element in known {
@@ -127,7 +128,7 @@ impl Room<'_> {
             if !self.assign_takes() {
                 return Ok(None);
             }
-            self.elements.sort_by_key(|element| element.wanted);
+            self.elements.sort_by_number(|element| element.wanted);
             match between_gaps(&self.elements, true, budget) {
                 Ok(order) => return Ok(Some((order, self.by.len()))),
                 Err(Stuck::Limit(reason)) => return Err(reason),
@@ -147,7 +148,7 @@ impl Room<'_> {
         let by = &self.by;
         let idle = self.elements.iter_mut().filter(|element| by.contains_key(&element.put));
         let mut idle: Vec<&mut Element> = idle.collect();
-        idle.sort_by_key(|idle| (by[&idle.put], idle.stored));
+        idle.sort_cold_by_key(|idle| (by[&idle.put], idle.stored));
         let is_enough = idle.len() <= self.takes.len();
         is_enough
             && idle.into_iter().zip(self.takes).all(|(idle, &(call, take))| {
@@ -228,7 +229,7 @@ fn ways(idle: &[Element], mut known: Vec<Element>) -> Vec<Way> {
     let mut times: Vec<u64> = all().map(|e| e.stored).filter(|&at| at >= first_wanted).collect();
     times.sort_unstable();
     times.dedup();
-    known.sort_by_key(|element| element.stored);
+    known.sort_by_number(|element| element.stored);
     // The loop below counts the elements without a known take that are stored before a time, but not removed
     // by then. `stored` has the times at which these elements are stored, and `taken` has the times at which
     // pending takes remove them.
@@ -245,6 +246,6 @@ fn ways(idle: &[Element], mut known: Vec<Element>) -> Vec<Way> {
         }
     }
     ways.retain(|way| way.takes > 0);
-    ways.sort_by_key(|way| (way.takes, u64::MAX - way.by));
+    ways.sort_cold_by_key(|way| (way.takes, u64::MAX - way.by));
     ways
 }

@@ -25,6 +25,7 @@
 //! cycle. A pending write took effect if a read returned its value. If this write is a compare-and-set, it
 //! has also read a value, and the search assigns a write to it as well.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::super::budget::{Budget, STEPS_BETWEEN_CHECKS};
@@ -132,7 +133,7 @@ impl Facts {
                 });
             }
         }
-        operations.sort_by_key(|operation| (operation.turn, operation.place));
+        operations.sort_cold_by_key(|operation| (operation.turn, operation.place));
         let mut facts = Facts {
             operations,
             keys: keys.len() as u32,

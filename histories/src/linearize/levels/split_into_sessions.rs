@@ -1,5 +1,6 @@
 //! Splits a history into sessions: sequences of operations whose order the weaker consistency levels keep.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::super::equal_times::Sequences;
@@ -18,7 +19,7 @@ pub(super) fn sessions(
     used: &[u32],
 ) -> Vec<Vec<u32>> {
     let mut by_call: Vec<u32> = used.to_vec();
-    by_call.sort_by_key(|&place| history[place as usize].turn());
+    by_call.sort_cold_by_key(|&place| history[place as usize].turn());
     let mut sessions: Vec<Vec<u32>> = Vec::new();
     // For each session, its last operation that is not pending. The next operation of the session must be
     // called after the return of this one.
@@ -40,6 +41,6 @@ pub(super) fn sessions(
             last[session] = Some(place);
         }
     }
-    sessions.sort_by_key(|session| session.first().map(|&place| processes[place as usize]));
+    sessions.sort_cold_by_key(|session| session.first().map(|&place| processes[place as usize]));
     sessions
 }

@@ -29,6 +29,8 @@
 
 use std::borrow::Cow;
 
+use base::sort::SharedSort;
+
 use super::super::outcome::Outcome;
 use super::{Effect, Operation, Register};
 
@@ -354,7 +356,7 @@ pub(super) fn with_failed(
     // Each failed compare-and-set has to come after the failed ones that had returned when it was called.
     // `returns` lists them in the order of their returns, to find the latest position among these.
     let mut returns: Vec<_> = (0..failed.len()).collect();
-    returns.sort_by_key(|&index| failed[index].end);
+    returns.sort_by_number(|&index| failed[index].end);
     let (mut returned, mut floor) = (0, 0);
     let mut placed: Vec<(usize, Operation)> = Vec::with_capacity(failed.len());
     for operation in failed {
@@ -373,7 +375,7 @@ pub(super) fn with_failed(
         }
         placed.push((position, *operation));
     }
-    placed.sort_by_key(|&(position, _)| position);
+    placed.sort_cold_by_key(|&(position, _)| position);
     let mut placed = placed.into_iter().peekable();
     let mut merged = Vec::with_capacity(order.len() + failed.len());
     for (position, operation) in order.into_iter().map(Some).chain([None]).enumerate() {

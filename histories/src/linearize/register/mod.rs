@@ -8,6 +8,7 @@ pub(super) mod order_by_version;
 mod texts_as_registers;
 pub(super) mod violations_in_unambiguous_values;
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::history::{Entry, PENDING};
@@ -152,7 +153,7 @@ impl Register {
     }
 
     fn of(mut operations: Vec<Operation>, initial: u32, values: u32) -> Register {
-        operations.sort_by_key(|operation| operation.call);
+        operations.sort_by_number(|operation| operation.call);
         Register { operations, initial, values, additions: Vec::new() }
     }
 

@@ -2,6 +2,8 @@
 
 use std::io::Read;
 
+use base::sort::SharedSort;
+
 use super::protobuf::Fields;
 use crate::error::Error;
 use crate::files::File;
@@ -164,6 +166,6 @@ pub(super) fn by_member<'a>(files: &[&'a File]) -> Result<Vec<(u64, Vec<&'a File
             known.push(file);
         }
     }
-    members.iter_mut().for_each(|(_, files)| files.sort_by_key(|file| file.path.file_name()));
+    members.iter_mut().for_each(|(_, files)| files.sort_cold_by_key(|file| file.path.file_name()));
     Ok(members)
 }

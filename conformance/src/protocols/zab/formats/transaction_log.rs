@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::Path;
 
+use base::sort::SharedSort;
+
 use super::super::line::{Event, Line, Seen, Zxid};
 use crate::digests::digest;
 use crate::error::Error;
@@ -51,7 +53,7 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
         let mut snapshots: Vec<_> =
             beside.filter_map(|entry| zxid_in_name(&entry.path(), "snapshot.")).collect();
         snapshots.sort_unstable();
-        files.sort_by_key(|file| zxid_in_name(&file.path, "log."));
+        files.sort_cold_by_key(|file| zxid_in_name(&file.path, "log."));
         let mut history = History { server, snapshots, last: None };
         files.into_iter().try_for_each(|file| history.read(file, logs))?;
     }

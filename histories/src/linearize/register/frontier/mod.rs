@@ -31,6 +31,7 @@ mod configuration;
 mod order_from_steps;
 mod pending_counts;
 
+use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::super::budget::{Allowance, Reason, STEPS_BETWEEN_CHECKS};
@@ -78,7 +79,7 @@ fn search_with(
     };
     let (calls, ends) = (times(|operation| operation.call), times(|operation| operation.end));
     let mut by_end: Vec<u32> = (0..complete.len() as u32).collect();
-    by_end.sort_by_key(|&index| ends[index as usize]);
+    by_end.sort_by_number(|&index| ends[index as usize]);
     let (slots, width) = assign_slots(&calls, &ends, &by_end);
     let mut slot = vec![0; register.operations.len()];
     complete.iter().zip(slots).for_each(|(&operation, own)| slot[operation as usize] = own);

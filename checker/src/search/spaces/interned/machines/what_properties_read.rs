@@ -15,6 +15,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use base::sort::SharedSort;
 use derive_where::derive_where;
 use fastrand::Rng;
 use stateright::actor::{Actor, ActorModel, ActorModelState, Envelope, Network};
@@ -139,7 +140,7 @@ where
         // Sorts the states by depth. The first tests use only the first states, because evaluating a
         // condition takes less time near an initial state.
         let mut by_depth: Vec<_> = depths.into_iter().zip(samples.states).collect();
-        by_depth.sort_by_key(|(depth, _)| *depth);
+        by_depth.sort_cold_by_key(|(depth, _)| *depth);
         samples.states = by_depth.into_iter().map(|(_, state)| state).collect();
         let sent = samples.states.iter().flat_map(|state| in_flight(&state.network).0);
         samples.envelopes = sent.collect();

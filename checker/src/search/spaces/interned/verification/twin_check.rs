@@ -8,6 +8,7 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::mem::discriminant;
 
+use base::sort::SharedSort;
 use fastrand::Rng;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -104,7 +105,7 @@ fn in_turns(mut twins: Vec<Twin>) -> Vec<Twin> {
     let with_turn =
         |twin: Twin| (*turns.entry(twin.of).and_modify(|turn| *turn += 1).or_default(), twin);
     let mut twins: Vec<_> = twins.into_iter().map(with_turn).collect();
-    twins.sort_by_key(|(turn, _)| *turn);
+    twins.sort_cold_by_key(|(turn, _)| *turn);
     twins.into_iter().map(|(_, twin)| twin).collect()
 }
 
@@ -213,7 +214,7 @@ impl Interned<'_> {
         let sorted = |messages: &[Number]| {
             let mut messages = messages.to_vec();
             match self.shape.discipline {
-                Discipline::Queue => messages.sort_by_key(link),
+                Discipline::Queue => messages.sort_cold_by_key(link),
                 Discipline::Multiset | Discipline::Set => messages.sort_unstable(),
             }
             messages
