@@ -147,6 +147,8 @@ def build(root, crate_root, target, mistakes, arguments):
         program = None
         while program is None:
             program, wrong = compile_once(root, crate_root, target, files, numbered, arguments)
+            if outdated := [numbered[number]["name"] for number in wrong if numbered[number]["genre"] == "Realistic"]:
+                sys.exit(".ci/known_mistakes: these realistic mistakes do not compile:\n" + "\n".join(outdated))
             numbered = {number: mistake for number, mistake in numbered.items() if number not in wrong}
         return pathlib.Path(program), numbered
     finally:
