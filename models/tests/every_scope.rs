@@ -6,11 +6,14 @@
 //! `QUORATE_MISTAKE_IN` names the protocol with the mistake; without it, this test searches all protocols.
 //! `QUORATE_SCOPES` names the scopes to search, in this order, separated by commas; without it, this test searches all
 //! scopes. The name `liveness` in this list stands for the verdicts of `check PROTOCOL --network all`.
+//! `QUORATE_PROBES` holds the lines that this test printed without a mistake, and affects only the order.
 
 #[path = "common/liveness_verdicts.rs"]
 mod liveness_verdicts;
 #[path = "common/search_with_patience.rs"]
 mod search_with_patience;
+
+use std::time::Instant;
 
 use checker::search::liveness::MAX_DISTANCE;
 use checker::{Limits, Options, Verdict};
@@ -19,7 +22,11 @@ use models::registry::{Covered, Listed, Request, never_fired};
 /// Limits on the number of states in each scope. The test begins with the lowest limit, because few states are
 /// enough to find most mistakes. Without a mistake, no scope has more states than the last limit, except the
 /// scopes that take too long for `--scope all`.
-const STATES: [u64; 3] = [30_000, 500_000, 10_000_000];
+const STATES: [u64; 5] = [3_000, PROBE, 200_000, 1_000_000, MOST];
+const MOST: u64 = 10_000_000;
+
+/// Limit of the searches that decide in which order the larger scopes are searched.
+const PROBE: u64 = 30_000;
 
 /// Name of the scopes that take too long for `--scope all`.
 const LARGE: &str = "large";
@@ -32,7 +39,7 @@ const LIVENESS: &str = "liveness";
 enum Outcome {
     NothingWrong,
     Wrong,
-    Unfinished,
+    Unfinished { generated: u64 },
 }
 
 /// Explores a scope, and adds the events that happened there to `covered`.
@@ -49,13 +56,17 @@ fn explore(
         let options = Options { limits, threads, coverage: true, ..Options::default() };
         let checked = instance.check(&options, watch).ok()?;
         let covered = instance.coverage_with_script(&checked);
-        (!instance.is_wrong(&checked)).then_some((checked.report.verdict, covered))
+        (!instance.is_wrong(&checked)).then_some((
+            checked.report.verdict,
+            checked.report.generated,
+            covered,
+        ))
     });
     let explored = explored.inspect_err(|reason| println!("{reason}"));
-    let Ok(Some((verdict, events))) = explored else { return Outcome::Wrong };
+    let Ok(Some((verdict, generated, events))) = explored else { return Outcome::Wrong };
     covered.extend(events);
     match verdict {
-        Verdict::Inconclusive => Outcome::Unfinished,
+        Verdict::Inconclusive => Outcome::Unfinished { generated },
         Verdict::Holds | Verdict::Violated => Outcome::NothingWrong,
     }
 }
@@ -70,6 +81,35 @@ fn assert_liveness(protocol: &'static dyn Listed) {
     assert!(found == Ok(expected), "{} {LIVENESS}: {found:?}", protocol.name());
 }
 
+/// Asserts that no scope shows a mistake within a limit. Returns the scopes that have more states.
+///
+/// After a probe, those come first whose number of transitions the mistake has changed, and among them the fastest.
+fn assert_scopes(
+    protocol: &'static dyn Listed,
+    scopes: Vec<&'static str>,
+    (states, threads): (u64, usize),
+    covered: &mut Vec<Covered>,
+) -> Vec<&'static str> {
+    let correct = std::env::var("QUORATE_PROBES").unwrap_or_default();
+    let mut unfinished = Vec::new();
+    for scope in scopes {
+        let began = Instant::now();
+        let outcome = explore(protocol, scope, (states, threads), covered);
+        assert!(outcome != Outcome::Wrong, "{} {scope}: wrong", protocol.name());
+        if let Outcome::Unfinished { generated } = outcome {
+            assert!(states < MOST, "{} {scope}: the search does not end", protocol.name());
+            let rank = (states == PROBE).then(|| {
+                let probe = format!("probe {scope} {generated}");
+                println!("{probe}");
+                (correct.lines().any(|line| line == probe), began.elapsed())
+            });
+            unfinished.push((rank, scope));
+        }
+    }
+    unfinished.sort_by_key(|(rank, _)| *rank);
+    unfinished.into_iter().map(|(_, scope)| scope).collect()
+}
+
 #[test]
 #[ignore = "run by `.ci/mutants`"]
 fn every_scope_gives_the_expected_verdicts() {
@@ -78,6 +118,8 @@ fn every_scope_gives_the_expected_verdicts() {
     // `.ci/mutants` runs this program for several mistakes at the same time.
     let threads = if changed.is_some() { 1 } else { Options::default().threads };
     let is_asked = |name: &str| changed.as_ref().is_none_or(|changed| changed == name);
+    let is_correct = variable("QUORATE_MISTAKE").is_none_or(|number| number == "0");
+    let limits: &[u64] = if is_correct { &[PROBE, MOST] } else { &STATES };
     let selected = variable("QUORATE_SCOPES");
     let place = |name: &str| match &selected {
         Some(names) => names.split(',').position(|other| other == name),
@@ -89,20 +131,13 @@ fn every_scope_gives_the_expected_verdicts() {
             all.filter(|name| *name != LARGE).partition(|name| place(name).is_some());
         scopes.sort_by_key(|name| place(name));
         let mut covered = Vec::new();
-        for states in STATES {
-            scopes.retain(|scope| {
-                let outcome = explore(*protocol, scope, (states, threads), &mut covered);
-                let has_no_end = outcome == Outcome::Unfinished && Some(&states) == STATES.last();
-                let is_fine = outcome != Outcome::Wrong && !has_no_end;
-                assert!(is_fine, "{} {scope}: {outcome:?}", protocol.name());
-                outcome == Outcome::Unfinished
-            });
-            if states == STATES[0] && place(LIVENESS).is_some() && !protocol.goals().is_empty() {
+        for &states in limits {
+            scopes = assert_scopes(*protocol, scopes, (states, threads), &mut covered);
+            if states == PROBE && place(LIVENESS).is_some() && !protocol.goals().is_empty() {
                 assert_liveness(*protocol);
             }
         }
         // Without a mistake, `.ci/mutants` finds out which functions the selected scopes run, so no others may run.
-        let is_correct = variable("QUORATE_MISTAKE").is_none_or(|number| number == "0");
         if is_correct && !others.is_empty() {
             continue;
         }
