@@ -33,7 +33,8 @@ def make(root, protocol, mutants):
     """Makes each mistake that compiles. Returns those that `check --scope all` finds, and those that it misses."""
     file = FILES[protocol]
     name = pathlib.Path(file).stem
-    program, numbered = mistakes.build(root, file, name, mutants, ["build", f"--example={name}"])
+    arguments = ["build", f"--example={name}", "--config=.ci/slow_tests.toml"]
+    program, numbered = mistakes.build(root, file, name, mutants, arguments)
 
     def holds(number):
         command, selected = [program, "check", protocol, "--scope=all"], {"QUORATE_MISTAKE": str(number)}
