@@ -19,6 +19,7 @@ pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let by_lease = Bounds { reading: Reading::Lease, ..calm };
     scopes.extend(leases(&by_lease));
     scopes.extend(promises(&by_lease));
+    scopes.extend(promises_during_a_pre_vote(&by_lease));
     scopes.extend(late_messages(&by_lease));
     scopes
 }
@@ -353,26 +354,33 @@ fn promises(by_lease: &Bounds) -> Vec<Scope<Bounds>> {
                 Client(S1).with(&[S2]),
             ],
         },
+    ]
+}
+
+/// Scopes in which a server is asked to promise a lease while it waits for pre-votes.
+fn promises_during_a_pre_vote(by_lease: &Bounds) -> Vec<Scope<Bounds>> {
+    let read = Bounds { commands: 1, reads: 1, blank: 0, drift: 1, prevote: 1, ..by_lease.clone() };
+    let script = vec![
+        election(S1, &[S2, S3]),
+        Client(S1).with(&[S2, S3]),
+        Timeout(S2, "Silence"),
+        Timeout(S2, "Election"),
+        Lose(S2, S1, "PreVote"),
+        Deliver(S2, S3, "PreVote"),
+        Client(S1),
+    ];
+    vec![
         Scope {
             name: "promised-candidate",
             summary: "begins when S2 has asked S3 for a pre-vote: before the answer arrives, S2 can promise S1 a lease",
-            bounds: Bounds {
-                terms: 2,
-                commands: 1,
-                blank: 0,
-                prevote: 1,
-                progress: 0,
-                ..read.clone()
-            },
-            script: vec![
-                election(S1, &[S2, S3]),
-                Client(S1).with(&[S2, S3]),
-                Timeout(S2, "Silence"),
-                Timeout(S2, "Election"),
-                Lose(S2, S1, "PreVote"),
-                Deliver(S2, S3, "PreVote"),
-                Client(S1),
-            ],
+            bounds: Bounds { terms: 2, progress: 0, ..read.clone() },
+            script: script.clone(),
+        },
+        Scope {
+            name: "promise-in-pre-vote",
+            summary: "like `promised-candidate` with one term: the promise of S2 must last as long as the lease",
+            bounds: Bounds { terms: 1, progress: 1, ..read },
+            script,
         },
     ]
 }
@@ -443,6 +451,12 @@ fn busy_leaders(calm: &Bounds) -> Vec<Scope<Bounds>> {
                 election(S3, &[S2]),
                 Client(S3).with(&[S2]),
             ],
+        },
+        Scope {
+            name: "write-after-read",
+            summary: "begins when S1 leads: the numbers of requests do not rise along the log, and each must be executed",
+            bounds: Bounds { terms: 1, commands: 2, reads: 2, sessions: 1, ..rounds.clone() },
+            script: vec![elected.clone()],
         },
         Scope {
             name: "lease-check",
