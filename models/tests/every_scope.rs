@@ -110,6 +110,31 @@ fn assert_scopes(
     unfinished.into_iter().map(|(_, scope)| scope).collect()
 }
 
+/// Asserts that every event has an effect: in the scopes that `covered` is about, or in one of the `others`.
+fn assert_events_fire(
+    protocol: &'static dyn Listed,
+    mut others: Vec<&'static str>,
+    threads: usize,
+    mut covered: Vec<Covered>,
+) {
+    for states in STATES {
+        others.retain(|scope| {
+            if never_fired(covered.clone()).is_empty() {
+                return false;
+            }
+            let known = covered.len();
+            let outcome = explore(protocol, scope, (states, threads), &mut covered);
+            // More states help only in a scope that declares one of the missing events.
+            let missing = never_fired(covered.clone());
+            matches!(outcome, Outcome::Unfinished { .. })
+                && never_fired(covered[known..].to_vec())
+                    .iter()
+                    .any(|event| missing.contains(event))
+        });
+    }
+    assert_eq!(never_fired(covered), [], "{}: events without an effect", protocol.name());
+}
+
 #[test]
 #[ignore = "run by `.ci/mutants`"]
 fn every_scope_gives_the_expected_verdicts() {
@@ -141,15 +166,6 @@ fn every_scope_gives_the_expected_verdicts() {
         if is_correct && !others.is_empty() {
             continue;
         }
-        // An event may have its effect in a scope that is not selected.
-        for (states, scope) in
-            STATES.iter().flat_map(|states| others.iter().map(move |o| (states, o)))
-        {
-            if never_fired(covered.iter().cloned()).is_empty() {
-                break;
-            }
-            explore(*protocol, scope, (*states, threads), &mut covered);
-        }
-        assert_eq!(never_fired(covered), [], "{}: events without an effect", protocol.name());
+        assert_events_fire(*protocol, others, threads, covered);
     }
 }
