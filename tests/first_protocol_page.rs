@@ -2,7 +2,7 @@
 //! and compares the output of each command with the page.
 //!
 //! A real build of the new crate takes minutes, so `cargo test` replaces only that part of Cargo. The ignored test
-//! replaces nothing; `.ci/run` runs it for some commits, and `.ci/thorough` always.
+//! replaces nothing; `.ci/thorough` runs it.
 
 #![cfg(unix)]
 
