@@ -11,6 +11,8 @@ import mistakes
 
 # Source file of each protocol. Its algorithm ends where `impl Protocol` begins.
 FILES = {"chain": "examples/chain_replication.rs"}
+# Exit codes of `check`.
+HOLDS, INCONCLUSIVE = 0, 3
 
 
 def is_in_the_algorithm(root, mutant):
@@ -29,22 +31,25 @@ def listed(root, file):
         return json.loads(subprocess.check_output(["cargo", "mutants", "--list", "--json"], cwd=folder))
 
 
-def make(root, protocol, mutants):
-    """Makes each mistake that compiles. Returns those that `check --scope all` finds, and those that it misses."""
+def make(root, protocol, mutants, patience):
+    """Makes each mistake that compiles. Returns those that `check --scope all` finds within `patience` seconds, and
+    those that it misses.
+    """
     file = FILES[protocol]
     name = pathlib.Path(file).stem
     arguments = ["build", f"--example={name}", "--config=.ci/slow_tests.toml"]
     program, numbered = mistakes.build(root, file, name, mutants, arguments)
 
-    def holds(number):
+    def exit_code(number):
         command, selected = [program, "check", protocol, "--scope=all"], {"QUORATE_MISTAKE": str(number)}
-        return subprocess.run(command, env=os.environ | selected, capture_output=True).returncode == 0
+        command.append(f"--time-limit={patience}s")
+        return subprocess.run(command, env=os.environ | selected, capture_output=True).returncode
 
-    if not holds(0):
+    if exit_code(0) != HOLDS:
         raise SystemExit(f"{protocol}: the search fails without a mistake")
     found, missed = [], []
     for number, mutant in numbered.items():
-        (missed if holds(number) else found).append(mutant)
+        (missed if exit_code(number) in (HOLDS, INCONCLUSIVE) else found).append(mutant)
     for mutant in missed:
         print(f"missed: {mutant['name']}\n{mutant['diff']}", flush=True)
     return found, missed
