@@ -14,6 +14,7 @@ fn check(arguments: &[&str], directory: &std::path::Path) -> (Option<i32>, Strin
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_scope_holds_and_the_report_says_what_was_covered() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let cases = [

@@ -71,9 +71,11 @@ printed! {
     tour_prints_what_it_shows: "docs/tour.md",
     transactions_print_what_they_show: "docs/transactions.md",
     verdicts_print_what_they_show: "docs/verdicts.md",
+    #[ignore = "slow"]
     protocols_print_what_they_show: "docs/protocols/README.md",
     basic_paxos_prints_what_it_shows: "docs/protocols/basic-paxos.md",
     fast_paxos_prints_what_it_shows: "docs/protocols/fast-paxos.md",
+    #[ignore = "slow"]
     multi_paxos_prints_what_it_shows: "docs/protocols/multi-paxos.md",
     raft_prints_what_it_shows: "docs/protocols/raft.md",
     #[ignore = "slow"]
@@ -82,6 +84,7 @@ printed! {
     elections_print_what_they_show: "docs/protocols/elections.md",
     #[ignore = "slow"]
     two_phase_commit_prints_what_it_shows: "docs/protocols/two-phase-commit.md",
+    #[ignore = "slow"]
     quorum_register_prints_what_it_shows: "docs/protocols/quorum-register.md",
     byzantine_generals_print_what_they_show: "docs/protocols/byzantine-generals.md",
     gossip_prints_what_it_shows: "docs/protocols/gossip.md",

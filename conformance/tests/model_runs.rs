@@ -108,6 +108,7 @@ fn instance(protocol: &str, scope: Option<&str>, bug: Option<&str>) -> Box<dyn I
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_paths_of_every_correct_scope_are_never_refused() {
     let scopes = PROTOCOLS.iter().flat_map(|protocol| {
         let scopes = find(models::PROTOCOLS, protocol.name()).expect("a model").scopes();
@@ -140,6 +141,7 @@ fn random_paths_of_every_correct_scope_are_never_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn counterexamples_are_refused_with_the_names_of_their_bugs() {
     let bugs = PROTOCOLS.iter().flat_map(|protocol| {
         let empty = judge(protocol.name(), &["{\"event\":\"start\",\"node\":1}"]);

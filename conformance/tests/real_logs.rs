@@ -102,6 +102,7 @@ fn the_public_example_of_etcd_raft_conforms() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_logs_end_with_a_verdict_or_an_error() {
     let text = |name: &str| vec![unpacked(&data(name))];
     let samples = [

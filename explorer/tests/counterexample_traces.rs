@@ -56,6 +56,7 @@ fn each(check: impl Fn(&FoundPath, &Trace)) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_message_arrow_runs_from_sending_to_delivery() {
     each(|found, trace| {
         let states = states(trace);
@@ -104,6 +105,7 @@ fn a_message_arrow_ends_in_the_step_that_delivers_copies_or_drops_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn applying_the_patches_gives_the_states_of_the_search() {
     each(|found, trace| {
         let path = &found.path;

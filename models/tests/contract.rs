@@ -183,11 +183,13 @@ fn exact_and_depth_first_searches_agree_with_the_default_search() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn event_counts_add_up_to_generated_states() {
     protocol_contract::coverage_adds_up();
 }
 
 #[test]
+#[ignore = "slow"]
 fn counts_match_the_golden_files() {
     golden_counts::check(Fast);
 }

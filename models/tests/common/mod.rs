@@ -1,7 +1,7 @@
 //! Helpers for the tests that apply to every protocol in [`models::PROTOCOLS`]. This file names no protocol,
 //! because all of them have to keep the same contract.
 //!
-//! A search is fast if it has at most [`FAST`] distinct states according to the golden counts. `cargo test`
+//! A search is fast if it has at most [`FAST`] distinct states according to the golden counts. `contract.rs`
 //! runs the fast searches, and the tests of `long.rs` run all other searches. The scopes named [`LARGE`] take
 //! even longer. Only one test explores them, and this test has to be requested by name.
 
@@ -23,7 +23,7 @@ use models::registry::{
     Bug, CheckReport, EventView, Instance, Listed, Request, ScopeInfo, StateView,
 };
 
-/// Largest number of distinct states of a search that is part of `cargo test`.
+/// Largest number of distinct states of a fast search.
 pub const FAST: u64 = 120_000;
 
 /// Largest number of distinct states of a scope that the oracle and every engine explore.
