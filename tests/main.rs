@@ -1,5 +1,5 @@
 //! The tests of the command line, of the documents and of the source tree. They are one program, because
-//! linking takes longer than most of the tests. `cargo test --test quorate transcripts` runs only the tests
+//! linking takes longer than most of the tests. `cargo test --test quorate examples` runs only the tests
 //! of one file.
 
 mod architecture;

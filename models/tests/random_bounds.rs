@@ -146,7 +146,7 @@ impl Trial {
     }
 }
 
-/// Number of random searches of each protocol. `cargo test` runs one in [`SHARE`] of them, and `.ci/thorough` all.
+/// Number of random searches of each protocol. `.ci/run` runs one in [`SHARE`] of them, and `.ci/thorough` all.
 const SEARCHES: u64 = 200;
 const SHARE: u64 = 50;
 
