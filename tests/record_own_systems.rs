@@ -6,21 +6,29 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::LazyLock;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::common::record_command::{
-    assert_nowhere, at_once, lines_of, processes, recorded, run_of, until,
+    assert_nowhere, at_once, lines_of, processes, recorded, run_of, signal, until,
 };
 use crate::common::{self, example, quorate};
 
 const STORE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/small_store.py");
 const CLIENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/small_store_client.py");
 
-/// Faults of each kind that the store survives, if its mistake is not planted. The first one reveals the mistake.
-const SCHEDULE: &str = r#"{"schema":1,"steps":[
-    {"at_ms":1000,"for_ms":1500,"fault":"partition","target":"leader"},
-    {"at_ms":2600,"for_ms":200,"fault":"kill","target":"leader"},
-    {"at_ms":3400,"for_ms":200,"fault":"pause","target":"follower"}]}"#;
+/// Returns faults of each kind that the store survives, if its mistake is not planted. A partition reveals the mistake
+/// only if a read follows a write in time, so partitions repeat until the test ends the recording.
+fn schedule() -> Value {
+    let mut steps = vec![
+        json!({"at_ms": 1000, "for_ms": 1500, "fault": "partition", "target": "leader"}),
+        json!({"at_ms": 2600, "for_ms": 200, "fault": "kill", "target": "leader"}),
+        json!({"at_ms": 3400, "for_ms": 200, "fault": "pause", "target": "follower"}),
+    ];
+    steps.extend((2..60).map(
+        |round| json!({"at_ms": round * 3000, "for_ms": 1500, "fault": "partition", "target": "n1"}),
+    ));
+    json!({"schema": 1, "steps": steps})
+}
 
 /// Returns the path of the Python interpreter. The command `python3` can be the script of a version manager, which
 /// takes twice as long to start, and a recording starts a process for each connection.
@@ -57,22 +65,26 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
         (example("own_system"), vec!["small-store"], 1),
     ];
     at_once(&cases.each_ref(), |(program, system, expected)| {
-        // Tries again, because a busy machine can record too little for a violation.
-        let has_verdict = |_| {
-            let directory = tempfile::tempdir().expect("a directory");
-            std::fs::write(directory.path().join("faults.json"), SCHEDULE).expect("it is written");
-            let options = "--schedule faults.json --seconds 8 --clients 3 --sessions split --rate 60 --validate";
-            let (code, report) = record_in(
-                program,
-                directory.path(),
-                &[&options.split(' ').collect::<Vec<_>>()[..], system].concat(),
-            );
-            assert!(code == Some(0) || code == Some(*expected), "{system:?}: {report}");
-            let faults = lines_of(&directory.path().join("run"), "faults.jsonl");
-            assert_eq!(faults[0]["value"], "n1", "the client names the leader");
-            code == Some(*expected) && faults.len() == 3
-        };
-        assert!((0..4).any(has_verdict), "{system:?}");
+        let directory = tempfile::tempdir().expect("a directory");
+        let out = directory.path().join("run");
+        std::fs::write(directory.path().join("faults.json"), schedule().to_string())
+            .expect("it is written");
+        let recorder = Command::new(program)
+            .current_dir(directory.path())
+            .args("record --out run --schedule faults.json --seconds 200".split(' '))
+            .args("--clients 3 --rate 60 --validate --format json".split(' '))
+            .args(system)
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()
+            .expect("it runs");
+        let verdict = || common::run(&quorate(), &["validate", "history.jsonl"], &out).status;
+        until("each kind of fault is over", || lines_of(&out, "faults.jsonl").len() >= 3);
+        until("a read is stale", || *expected == 0 || verdict().code() == Some(1));
+        signal("INT", recorder.id());
+        let output = recorder.wait_with_output().expect("it ends");
+        assert_eq!(output.status.code(), Some(*expected), "{system:?}: {output:?}");
+        assert_eq!(lines_of(&out, "faults.jsonl")[0]["value"], "n1", "the client names the leader");
     });
 }
 
