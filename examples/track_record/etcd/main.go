@@ -148,7 +148,7 @@ func (s *server) handleReady() (sent []object) {
 			must(s.disk.SetHardState(hard))
 		}
 		for _, message := range ready.Messages {
-			sent = append(sent, object{"to": names[message.To-1], "message": object{message.Type.String(): message}})
+			sent = append(sent, object{"to": names[message.To-1], "message": brief(message)})
 		}
 		for _, entry := range ready.CommittedEntries {
 			if entry.Type == pb.EntryConfChange {
@@ -162,6 +162,19 @@ func (s *server) handleReady() (sent []object) {
 		s.node.Advance(ready)
 	}
 	return sent
+}
+
+// brief leaves out the empty fields of a message, which would fill the reports.
+func brief(message pb.Message) object {
+	var fields map[string]json.RawMessage
+	text, _ := json.Marshal(message)
+	must(json.Unmarshal(text, &fields))
+	for name, value := range fields {
+		if v := string(value); v == "0" || v == "false" || v == "null" || name == "snapshot" && message.Type != pb.MsgSnap {
+			delete(fields, name)
+		}
+	}
+	return object{message.Type.String(): fields}
 }
 
 func (s *server) restore(snapshot pb.Snapshot) {
@@ -186,7 +199,8 @@ func (s *server) show(sent []object) object {
 	first, _ := s.disk.FirstIndex()
 	state := object{
 		"current_term": status.Term, "role": strings.ToLower(strings.TrimPrefix(status.RaftState.String(), "State")),
-		"snapshot_index": first - 1, "log": entries, "commit_index": status.Commit, "voters": voters, "applied": s.applied,
+		"snapshot_index": first - 1, "log": entries, "commit_index": status.Commit,
+		"vote": status.Vote, "voters": voters, "applied": s.applied,
 	}
 	// Status lacks two fields that influence later steps.
 	private := reflect.ValueOf(s.node).Elem().FieldByName("raft").Elem()
