@@ -92,6 +92,8 @@ class Server(SyncObj):  # type: ignore
         elif question["do"] == "event":
             self._SyncObj__raftLog.onOneSecondTimer()
         self.doTick()
+        if question.get("repeated"):  # Quorate knows the answer.
+            return {}
         state = {
             "current_term": self._getTerm(),
             "role": ["follower", "candidate", "leader"][self._SyncObj__raftState],

@@ -2,6 +2,8 @@
 //
 //	GO111MODULE=off GOPATH=/usr/share/gocode go build -o etcd-adapter ./examples/track_record/etcd
 //	quorate check -- ./etcd-adapter [-events] [-forget-vote]
+//
+// The two events together have millions of states. `--set snapshot=0` or `--set membership=0` checks one of them.
 package main
 
 import (
@@ -32,6 +34,7 @@ type object = map[string]any
 type question struct {
 	Do, At, Timer, Event string
 	Servers              []string
+	Repeated             bool // Quorate knows the answer.
 	Message              map[string]json.RawMessage
 }
 
@@ -65,10 +68,12 @@ func answer(q question) (result object) {
 		for i, name := range names {
 			ids[name] = uint64(i + 1)
 		}
+		// A leader sends its entries at once, so commands need no heartbeats, which multiply the states.
 		if *events {
-			return object{"events": object{"snapshot": 1, "membership": 1}}
+			bounds := object{"heartbeats": 0, "elections": 1, "crashes": 0}
+			return object{"bounds": bounds, "events": object{"snapshot": 1, "membership": 1}}
 		}
-		return object{}
+		return object{"bounds": object{"heartbeats": 0}}
 	case "start":
 		// The library recommends a first snapshot as the way to name the voters.
 		first := pb.SnapshotMetadata{Index: 1, Term: 1}
@@ -85,7 +90,11 @@ func answer(q question) (result object) {
 	default:
 		servers[q.At].step(q)
 	}
-	return servers[q.At].show(servers[q.At].handleReady())
+	sent := servers[q.At].handleReady()
+	if q.Repeated {
+		return object{}
+	}
+	return servers[q.At].show(sent)
 }
 
 func start(id uint64, disk *raft.MemoryStorage) *server {
