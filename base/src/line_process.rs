@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 const MOST_BYTES: u64 = 1 << 20;
 /// Time between two checks whether the caller has stopped, or the process has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
+/// Number of lines that are read before the caller takes them.
+const READ_AHEAD: usize = 32;
 
 /// A running process. Dropping it ends the process and its children.
 pub struct LineProcess {
@@ -61,7 +63,8 @@ impl LineProcess {
         let mut child = command.spawn()?;
         let (mut input, output) =
             child.stdin.take().zip(child.stdout.take()).expect("both streams are piped");
-        let ((questions, asked), (answered, answers)) = (channel::<String>(), sync_channel(1));
+        let ((questions, asked), (answered, answers)) =
+            (channel::<String>(), sync_channel(READ_AHEAD));
         // Writes and reads on other threads, because both can block forever.
         std::thread::spawn(move || {
             asked.iter().try_for_each(|line| input.write_all(line.as_bytes()))
@@ -80,12 +83,29 @@ impl LineProcess {
         patience: Duration,
         is_stopped: &dyn Fn() -> bool,
     ) -> Result<Line, NoAnswer> {
-        let began = Instant::now();
-        self.is_waiting = true;
+        self.send(question);
+        self.receive(patience, is_stopped)
+    }
+
+    /// Sends one or more lines, without waiting for their answers.
+    pub fn send(&mut self, lines: &str) {
         if let Some(questions) = &self.questions {
             // Ignores an error: the process has closed its input then, and its last words can say more.
-            let _ = questions.send(format!("{question}\n"));
+            let _ = questions.send(format!("{lines}\n"));
         }
+    }
+
+    /// Waits for the next line of output.
+    ///
+    /// # Errors
+    /// See [`LineProcess::ask`].
+    pub fn receive(
+        &mut self,
+        patience: Duration,
+        is_stopped: &dyn Fn() -> bool,
+    ) -> Result<Line, NoAnswer> {
+        let began = Instant::now();
+        self.is_waiting = true;
         let mut has_failed = false;
         loop {
             match self
@@ -112,6 +132,17 @@ impl LineProcess {
     /// Takes a line that has arrived without a question.
     pub fn surplus_line(&mut self) -> Option<Line> {
         self.answers.try_recv().ok()
+    }
+
+    /// Says how a process that answers no more has ended, in words that continue its name.
+    pub fn describe_end(&mut self) -> String {
+        match self.wait_briefly() {
+            Some(status) => match status.code() {
+                Some(code) => format!("ended with exit code {code}"),
+                None => format!("was ended by {status}"),
+            },
+            None => "closed its standard output".to_owned(),
+        }
     }
 
     /// Waits for the end of the process; `None` if it still runs after its time of grace.
@@ -142,6 +173,14 @@ impl Drop for LineProcess {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Returns the beginning of a line for an error message, without control characters.
+pub fn excerpt(line: &str) -> String {
+    const MOST: usize = 200;
+    let mut characters = line.trim().chars().map(|c| if c.is_control() { '?' } else { c });
+    let beginning: String = characters.by_ref().take(MOST).collect();
+    if characters.next().is_some() { beginning + "…" } else { beginning }
 }
 
 /// Reads until the process has closed its output, or nobody waits for lines any more.

@@ -81,11 +81,3 @@ impl Error {
         )
     }
 }
-
-/// Returns the beginning of a line for an error message, without control characters.
-pub(crate) fn excerpt(line: &str) -> String {
-    const MOST: usize = 200;
-    let mut characters = line.trim().chars().map(|c| if c.is_control() { '?' } else { c });
-    let beginning: String = characters.by_ref().take(MOST).collect();
-    if characters.next().is_some() { beginning + "…" } else { beginning }
-}

@@ -66,7 +66,7 @@ impl Rule {
     pub fn parse(line: &str) -> Result<Option<Rule>, RuleError> {
         let words: Vec<&str> =
             line.split('#').next().unwrap_or_default().split_whitespace().collect();
-        let wrong = || RuleError(crate::adapter::excerpt(line));
+        let wrong = || RuleError(base::line_process::excerpt(line));
         let cause = |name: &str, is_stale| Some(Cause { name: name.to_owned(), is_stale });
         let (first, name, after) = match words[..] {
             [] => return Ok(None),

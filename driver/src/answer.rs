@@ -1,9 +1,10 @@
 //! The lines that go to and from an adapter: builds questions, and reads answers.
 
+use base::line_process::excerpt;
 use registry::{EventView, Instance};
 use serde_json::{Map, Value, json};
 
-use crate::adapter::{Fault, excerpt};
+use crate::adapter::Fault;
 
 /// Returns the question that starts all servers.
 pub(crate) fn begin(instance: &dyn Instance, servers: &[String]) -> Value {

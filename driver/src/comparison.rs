@@ -2,12 +2,12 @@
 
 use std::cmp::Reverse;
 
+use base::line_process::excerpt;
 use conformance::fields::{self, Comparison};
 use registry::{MessageView, compact};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::adapter::excerpt;
 use crate::allowed::{Allowed, Cause, Rule, Topic};
 use crate::answer::{Answer, Shown, as_word, kind_of};
 use crate::tally::Tally;

@@ -5,11 +5,11 @@ use std::ffi::OsString;
 use std::process::Stdio;
 use std::time::Duration;
 
-use base::line_process::{Line, LineProcess, NoAnswer};
+use base::line_process::{Line, LineProcess, NoAnswer, excerpt};
 use checker::Watch;
 use serde_json::Value;
 
-use crate::adapter::{Adapter, Fault, excerpt};
+use crate::adapter::{Adapter, Fault};
 
 /// Time that a process gets to end by itself, for example to write its coverage, before it is killed.
 const GRACE: Duration = Duration::from_secs(1);
@@ -53,7 +53,7 @@ impl Adapter for Process<'_> {
         match running.ask(&question.to_string(), self.patience, &|| self.watch.stopped().is_some())
         {
             Ok(line) => parse(&line),
-            Err(NoAnswer::Ended) => Err(ended(running)),
+            Err(NoAnswer::Ended) => Err(Fault::Ended(running.describe_end())),
             Err(NoAnswer::Silent) => Err(Fault::Silent(self.patience)),
             Err(NoAnswer::Stopped) => Err(Fault::Stopped),
         }
@@ -81,15 +81,4 @@ fn parse(Line { text, is_cut, rest }: &Line) -> Result<Value, Fault> {
         true => Ok(answer),
         false => Err(Fault::TwoLines(shown(text), shown(rest))),
     }
-}
-
-/// Describes a process that answers no more.
-fn ended(process: &mut LineProcess) -> Fault {
-    Fault::Ended(match process.wait_briefly() {
-        Some(status) => match status.code() {
-            Some(code) => format!("ended with exit code {code}"),
-            None => format!("was ended by {status}"),
-        },
-        None => "closed its standard output".to_owned(),
-    })
 }
