@@ -214,6 +214,13 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         true
     }
 
+    /// Whether a call of a handler is slow. A search then does not run handlers for events beyond a bound that it has
+    /// already reported as reached.
+    #[doc(hidden)]
+    fn has_slow_handlers(&self) -> bool {
+        false
+    }
+
     /// Returns what is needed to judge whether the protocol makes progress after its faults have ended; `None` if its
     /// liveness cannot be judged. A protocol that implements [`Liveness`] itself returns `Some(self)`.
     fn liveness(&self) -> Option<&dyn Liveness<Self>> {

@@ -18,6 +18,18 @@ impl AddedBounds {
         AddedBounds { specs: B::SPECS, values: bounds.values() }
     }
 
+    /// Creates bounds that are known only at run time, with a value for each description.
+    #[doc(hidden)]
+    pub fn listed(specs: &'static [BoundSpec], values: Vec<u8>) -> AddedBounds {
+        AddedBounds { specs, values }
+    }
+
+    /// Returns the values, in the order of their descriptions.
+    #[doc(hidden)]
+    pub fn values(&self) -> &[u8] {
+        &self.values
+    }
+
     /// Returns the values as the struct that [`AddedBounds::of`] was called with.
     ///
     /// # Panics

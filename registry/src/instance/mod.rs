@@ -161,6 +161,12 @@ pub trait Instance: Send + Sync {
         let _ = (property, actions);
         None
     }
+    /// Returns a test in Python that runs these steps, if the instance is real code that a test in Rust could not build.
+    #[doc(hidden)]
+    fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {
+        let _ = (property, actions);
+        None
+    }
     /// Returns the interface that executes the instance one handler at a time; `None` if this type of instance has no
     /// actors.
     fn stepper(&self) -> Option<&dyn Stepper> {

@@ -324,6 +324,11 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
             let spent = within(|spent| &mut spent.crashes, environment.crashes, "crashes");
             add(Input::Crash, spent);
         }
+        if self.system.protocol().has_slow_handlers() {
+            events.retain(|event| {
+                event.counters.as_ref().err().is_none_or(|bound| self.system.is_unnoted(bound))
+            });
+        }
         events
     }
 
