@@ -82,6 +82,7 @@
 //! | set limits, choose an engine, read a report | [`model_checking`] |
 //! | write a protocol as actors, with crashes and a faulty network | [`protocol`] |
 //! | check a built-in protocol, or give yours scopes, seeded bugs and the command line | [`registry`], [`main`] |
+//! | model-check your own servers in Rust, with no model to write | [`implementation`](mod@implementation) |
 //! | read and write histories, also those of Jepsen and Porcupine | [`history`] |
 //! | check linearizability, also of your own data type | [`linearizability`] |
 //! | check the isolation of transactions | [`isolation`] |
@@ -106,7 +107,9 @@ mod runtime;
 
 #[cfg(feature = "record")]
 pub use api::recording;
-pub use api::{history, isolation, linearizability, model_checking, protocol, registry};
+pub use api::{
+    history, implementation, isolation, linearizability, model_checking, protocol, registry,
+};
 #[doc(inline)]
 pub use checker::{Quorate, QuorateActors};
 pub use {serde, stateright};

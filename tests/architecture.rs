@@ -12,7 +12,7 @@ use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by the names of their folders. `src` is the command
 /// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
-const MAY_KNOW: [(&str, &[&str]); 18] = [
+const MAY_KNOW: [(&str, &[&str]); 19] = [
     (
         "src",
         &[
@@ -21,6 +21,7 @@ const MAY_KNOW: [(&str, &[&str]); 18] = [
             "conformance",
             "driver",
             "explorer",
+            "implementation",
             "recorder",
             "models",
             "checker",
@@ -43,6 +44,8 @@ const MAY_KNOW: [(&str, &[&str]); 18] = [
     ("conformance", &["models", "checker", "traces"]),
     // `driver` depends on `models` only in its tests.
     ("driver", &["conformance", "models", "registry", "checker"]),
+    // `implementation` depends on `models` only in its tests.
+    ("implementation", &["models", "registry", "checker"]),
     ("models", &["registry", "checker", "histories", "traces"]),
     ("registry", &["checker"]),
     ("checker", &["histories", "traces"]),
@@ -56,20 +59,21 @@ const MAY_KNOW: [(&str, &[&str]); 18] = [
 ];
 
 /// Crates that may depend on stateright. `src` does, because the library exports stateright to its users.
-const KNOW_STATERIGHT: [&str; 9] = [
+const KNOW_STATERIGHT: [&str; 10] = [
     "bench",
     "bench/comparisons",
     "bench/stateright",
     "checker",
     "checker/tests",
     "driver",
+    "implementation",
     "models",
     "registry",
     "src",
 ];
 
 /// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 13] = [
+const SILENT: [&str; 14] = [
     "base",
     "bench",
     "bench/comparisons",
@@ -79,6 +83,7 @@ const SILENT: [&str; 13] = [
     "driver",
     "explorer",
     "histories",
+    "implementation",
     "models",
     "recorder",
     "registry",

@@ -58,6 +58,8 @@ printed! {
     readme_prints_what_it_shows: "README.md",
     #[ignore = "slow"]
     check_your_implementation_prints_what_it_shows: "docs/check-your-implementation.md",
+    #[ignore = "slow"]
+    model_based_testing_prints_what_it_shows: "docs/model-based-testing.md",
     check_your_system_prints_what_it_shows: "docs/check-your-system.md",
     json_prints_what_it_shows: "docs/json.md",
     large_searches_print_what_they_show: "docs/large-searches.md",

@@ -12,13 +12,13 @@ use serde_json::{Value, json};
 use testing::http::Client;
 
 /// A running `quorate explore`. The process is killed at the end of the test, even if the test fails.
-struct Explorer {
+pub struct Explorer {
     process: Child,
-    client: Client,
+    pub client: Client,
 }
 
 impl Explorer {
-    fn new(arguments: &[&str], directory: &Path) -> Explorer {
+    pub fn new(arguments: &[&str], directory: &Path) -> Explorer {
         let mut process = Command::new(common::quorate())
             .arg("explore")
             .args(arguments)
@@ -37,7 +37,7 @@ impl Explorer {
         Explorer { process, client: Client(address) }
     }
 
-    fn opened(&self) -> Value {
+    pub fn opened(&self) -> Value {
         self.client.api("/opened")
     }
 

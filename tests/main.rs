@@ -23,6 +23,7 @@ mod limits;
 mod measure;
 mod next_steps;
 mod output_files;
+mod real_code;
 mod record;
 mod record_own_systems;
 mod record_running_clusters;

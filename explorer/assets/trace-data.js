@@ -328,7 +328,7 @@ export function changesOf(trace, row) {
     const hasRestarted = trace.state(row - 1).actors[lane].crashed;
     const fields = changedFields(actor, old).filter(([, text]) => text !== undefined);
     const texts = fields.map(([name, text, was]) => (hasRestarted && was !== undefined ? `${name} ${was} → ${text}` : `${name} ${text}`));
-    if (hasRestarted && !old.crashed && !texts.length) texts.push('as before the crash');
+    if (hasRestarted && !old.crashed && !texts.length) texts.push('shows no change');
     if (texts.length) parts.push(`${actor.name}: ${texts.join(' · ')}`);
   });
   return parts.join('; ');

@@ -22,12 +22,14 @@ const ENDINGS = { json: 'json', html: 'html', text: 'txt', svg: 'svg', mermaid: 
 /** Returns the formats that are possible for a trace, with descriptions that fit it. */
 export function formatsOf(trace, hasServer) {
   const ofExample = (format) => (format.id === 'json' && trace.isExample ? { ...format, what: 'the example, for quorate replay' } : format);
+  const ofCode = (format) => (format.id === 'rust' && trace.data.protocol === 'implementation'
+    ? { ...format, name: 'Python test', what: 'a regression test that runs the adapter' } : format);
   const told = (format) => (format.id === 'svg' && trace.rows > MOST_DRAWN
     ? { ...format, what: `the diagram, ${count(MOST_DRAWN)} steps around this one; JSON contains all steps` } : format);
   // Some formats are only possible for a trace that violates or reaches a property, because their file must
   // name the property.
   const isShown = trace.violation !== null && !trace.observed;
-  return FORMATS.filter((format) => (hasServer || !format.needsServer) && (isShown || !format.needsViolation) && !(trace.loop && format.id === 'rust')).map(told).map(ofExample);
+  return FORMATS.filter((format) => (hasServer || !format.needsServer) && (isShown || !format.needsViolation) && !(trace.loop && format.id === 'rust')).map(told).map(ofExample).map(ofCode);
 }
 
 /** Creates the file of a format and starts its download. */

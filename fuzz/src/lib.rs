@@ -110,3 +110,16 @@ pub fn adapter_answers(bytes: &[u8]) {
         assert!(rules.lines().all(|line| Rule::parse(line).is_ok()), "{rules}");
     }
 }
+
+/// Checks servers whose answers are the lines of the input, in a cycle. Only the adapter may be blamed for an error.
+#[cfg(feature = "all")]
+pub fn real_code_answers(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes).into_owned();
+    let check = implementation::Check::answering(move |_| {
+        let mut lines = text.lines().map(str::to_owned).collect::<Vec<_>>().into_iter().cycle();
+        Box::new(move |_| lines.next().unwrap_or_default())
+    });
+    let limits = checker::Limits { depth: Some(2), ..Default::default() };
+    let result = check.options(checker::Options { limits, threads: 1, ..Default::default() }).run();
+    assert!(!matches!(result, Err(implementation::Error::Search(_))), "{result:?}");
+}

@@ -40,10 +40,10 @@ pub(crate) struct BenchArgs {
     pub(crate) scope: Option<String>,
     /// Check the protocol in memory, with a checkpoint, on disk with a tenth of the memory (or with --memory-limit),
     /// and in two processes, and compare these ways
-    #[arg(long, requires = "protocol", conflicts_with = "threads")]
+    #[arg(long, requires = "protocol", conflicts_with = "threads", group = "single")]
     pub(crate) scale: bool,
-    /// With --scale, change one bound of the scope; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, requires = "scale")]
+    /// With --scale, change one bound of the scope, and with a command, one of your code; can be repeated
+    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, requires = "single")]
     pub(crate) set: Vec<(String, String)>,
     /// With --scale, explore every state
     #[arg(long, requires = "scale")]
@@ -51,11 +51,17 @@ pub(crate) struct BenchArgs {
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,
     /// Number of runs of each engine or judge; the results are the medians of these runs [default: 5, or 3 with
-    /// --scale]
+    /// --scale or a command]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) runs: Option<u32>,
     #[command(flatten)]
     pub(crate) output: OutputArg,
+    /// With a command, end both searches after this many distinct states [default: 10000000]
+    #[arg(long, value_name = "N", value_parser = parse_positive, requires = "command")]
+    pub(crate) max_states: Option<u64>,
+    /// An adapter, whose check is compared with that of --protocol
+    #[arg(last = true, value_name = "COMMAND", requires = "protocol", group = "single")]
+    pub(crate) command: Vec<std::ffi::OsString>,
 }
 
 #[derive(Debug, Args)]

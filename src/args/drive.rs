@@ -1,12 +1,11 @@
-//! The arguments of `drive`, and those of the adapter, which `replay` has too.
+//! The arguments of `drive`.
 
-use std::ffi::OsString;
 use std::path::PathBuf;
-use std::time::Duration;
 
 use clap::Args;
 use driver::Walks;
 
+use super::adapter::AdapterArgs;
 use super::shared::{InstanceArgs, MemoryArg, OutputArg, TimeArg};
 
 #[derive(Debug, Args)]
@@ -48,22 +47,6 @@ pub(crate) struct DriveArgs {
     pub(crate) output: OutputArg,
     #[command(flatten)]
     pub(crate) adapter: AdapterArgs,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct AdapterArgs {
-    /// Write the steps to a difference to this file, as a test in Python that runs the adapter without Quorate
-    #[arg(long, value_name = "FILE")]
-    pub(crate) export: Option<PathBuf>,
-    /// Write every question to the adapter and every answer to this file
-    #[arg(long, value_name = "FILE")]
-    pub(crate) transcript: Option<PathBuf>,
-    /// Time that the adapter has for each answer, including the first one
-    #[arg(long, value_name = "TIME", default_value = "10s", value_parser = humantime::parse_duration)]
-    pub(crate) answer_time: Duration,
-    /// The adapter: a program, with its arguments, that answers lines of JSON
-    #[arg(last = true, value_name = "COMMAND")]
-    pub(crate) command: Vec<OsString>,
 }
 
 fn parse_walks(text: &str) -> Result<Walks, String> {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::Args;
 
 use super::shared::{InstanceArgs, MemoryArg, OutputArg};
-use super::{ClockArg, ValidateArgs, levels, recorded_formats};
+use super::{AdapterArgs, ClockArg, SkipArg, ValidateArgs, levels, recorded_formats};
 
 /// Time for the work after the verdict on a recording. Longer than in `validate`, because people look at a page
 /// for a while.
@@ -18,6 +18,7 @@ const EXPLAIN_TIME: Duration = Duration::from_secs(5);
      the available memory]"
 )))]
 #[command(mut_arg("format", |arg| arg.help("Print the address as text for people, or as JSON for programs")))]
+#[command(mut_arg("export", |arg| arg.hide(true)))]
 pub(crate) struct ExploreArgs {
     /// The protocol, counterexample or recording to open: a name from `list`, a file that `check --save`
     /// wrote, or a file or directory with a recording
@@ -51,6 +52,10 @@ pub(crate) struct ExploreArgs {
     pub(crate) memory: MemoryArg,
     #[command(flatten)]
     pub(crate) output: OutputArg,
+    #[command(flatten, next_help_heading = "Your own code")]
+    pub(crate) skip: SkipArg,
+    #[command(flatten)]
+    pub(crate) adapter: AdapterArgs,
 }
 
 impl ExploreArgs {

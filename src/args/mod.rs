@@ -1,6 +1,7 @@
 //! The arguments of every verb, which is a command such as `check`. Doc comments on the fields and variants of
 //! these types are the help texts that `--help` prints.
 
+mod adapter;
 #[cfg(feature = "bench")]
 mod bench;
 #[cfg(feature = "record")]
@@ -30,11 +31,12 @@ use models::isolation;
 use self::shared::{InstanceArgs, MemoryArg, OutputArg, ThreadsArg};
 use crate::runtime::missing_features;
 
+pub(crate) use adapter::{AdapterArgs, SkeletonArgs, SkipArg};
 #[cfg(feature = "bench")]
 pub(crate) use bench::{BenchArgs, JudgeArgs, WorkloadArgs};
 #[cfg(feature = "record")]
 pub(crate) use credentials::CredentialArgs;
-pub(crate) use drive::{AdapterArgs, DriveArgs};
+pub(crate) use drive::DriveArgs;
 #[cfg(feature = "explore")]
 pub(crate) use explore::ExploreArgs;
 pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
@@ -71,8 +73,10 @@ const EXIT_CODES: &str = "Exit codes: 0 no violation, 1 violation, 2 wrong usage
 pub(crate) enum Verb {
     /// List the protocols, and the objects and formats of recordings
     List(ListArgs),
-    /// Explore every reachable state of a protocol within a scope
+    /// Explore every reachable state of a protocol, or of your own code, within a scope
     Check(CheckArgs),
+    /// Print an adapter to begin with, through which `check` runs your own code
+    Skeleton(SkeletonArgs),
     /// Explore several scopes of a protocol, and show their results side by side
     Compare(CompareArgs),
     /// Simulate a protocol many times, and estimate how fast it is and what it costs
@@ -139,8 +143,9 @@ pub(crate) struct ListArgs {
      most a minute unless --time-limit is given [default: the scope of the bug, or `default`]"
 )))]
 pub(crate) struct CheckArgs {
-    /// The protocol to check; `list` shows all protocols
-    pub(crate) protocol: String,
+    /// The protocol to check; `list` shows all protocols. For your own code, name an adapter behind `--` instead
+    #[arg(required_unless_present = "command")]
+    pub(crate) protocol: Option<String>,
     #[command(flatten)]
     pub(crate) instance: InstanceArgs,
     #[arg(long, value_name = "ENGINE", default_value = Engine::Quorate.name(), help = engine_help())]
@@ -192,6 +197,10 @@ pub(crate) struct CheckArgs {
     pub(crate) scale: ScaleArgs,
     #[command(flatten, next_help_heading = "Liveness")]
     pub(crate) liveness: LivenessArgs,
+    #[command(flatten, next_help_heading = "Your own code")]
+    pub(crate) skip: SkipArg,
+    #[command(flatten)]
+    pub(crate) adapter: AdapterArgs,
 }
 
 #[derive(Debug, Args)]
@@ -256,7 +265,7 @@ pub(crate) struct ReplayArgs {
     pub(crate) report: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) output: OutputArg,
-    #[command(flatten, next_help_heading = "For a file of `drive`")]
+    #[command(flatten, next_help_heading = "For a file of `drive`, or of `check -- COMMAND`")]
     pub(crate) adapter: AdapterArgs,
 }
 

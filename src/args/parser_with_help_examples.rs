@@ -112,7 +112,9 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
             format!("{name} --set {set} --time-limit 60s"),
             format!("{name} --bug {bug} --save counterexample.json"),
             format!("{name} --disk states --memory-limit 1GiB"),
+            "--set crashes=0 -- python3 adapter.py".to_owned(),
         ],
+        "skeleton" => vec!["python > adapter.py".to_owned()],
         "measure" => {
             let measured = registry.iter().find(|protocol| !protocol.experiments().is_empty());
             let name = measured.map_or("PROTOCOL", |protocol| protocol.name());
@@ -180,8 +182,8 @@ fn exit_codes(verb: &str) -> Option<String> {
         "check" => EXIT_CODES.to_owned(),
         "replay" => format!(
             "{EXIT_CODES}\n`replay` exits with 1 if the steps violate the property of a counterexample, with 0 if \
-             they reach the `sometimes` property of an example, and with 2 if they show neither. For a file of \
-             `drive`, the exit codes are those of `drive`."
+             they reach the `sometimes` property of an example, and with 2 if they show neither. With an adapter, it \
+             exits with 0 if the steps no longer violate the property. For a file of `drive`, the exit codes are those of `drive`."
         ),
         "drive" => "Exit codes: 0 the same as the model, 1 different, 2 wrong usage or a broken adapter, 3 a \
                     question was not reached, or nothing was compared for a kind of event."

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use explorer::{Config, Opened, Recording, Server, Subject};
 use models::registry::{Request, find, nearest};
 
+use super::real_code::{self, RealCode};
 use super::validate;
 use crate::args::ExploreArgs;
-use crate::files::{file_kinds, html_report};
+use crate::files::{ResultFile, file_kinds, html_report};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::{interrupt, memory};
@@ -21,7 +22,55 @@ const PORT: u16 = 4747;
 pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure> {
     // The port is opened first: if it is in use, the user should not have to wait for the verdict on a file.
     let listener = listener(args.port)?;
-    let (opened, recording) = opened(context, args)?;
+    if args.adapter.export.is_some() {
+        return Err(Failure::new(Kind::Usage, "--export is for `check` and `replay`")
+            .hint("the page has a menu for exports"));
+    }
+    if args.adapter.command.is_empty() {
+        if !args.skip.invariants.is_empty() || args.adapter.transcript.is_some() {
+            return Err(Failure::new(
+                Kind::Usage,
+                "--skip and --transcript need the command of an adapter",
+            ));
+        }
+        return serve(context, args, listener, opened(context, args)?);
+    }
+    let file =
+        args.what.as_deref().filter(|what| !real_code::is_named(context, what)).map(Path::new);
+    let request = match file.map(files::read_counterexample).transpose()? {
+        None => args.instance.request(),
+        Some(saved) if real_code::is_named(context, &saved.protocol) => {
+            no_protocol(args, "the command names a file")?;
+            real_code::request_of(&saved)
+        }
+        Some(_) => {
+            return Err(Failure::new(
+                Kind::Usage,
+                "the file is a counterexample of a model, which needs no adapter",
+            ));
+        }
+    };
+    files::check_all_writable(&[(&args.adapter.transcript, ResultFile::Transcript)])?;
+    let real = RealCode::connect(
+        context,
+        (&args.adapter, &args.skip.invariants),
+        &request,
+        Default::default(),
+    )?;
+    let opened = match file {
+        Some(path) => counterexample(&real.context, path),
+        None => protocol(&real.context, args, implementation::NAME),
+    };
+    let result = opened.and_then(|opened| serve(&real.context, args, listener, (opened, None)));
+    real.finish(result)
+}
+
+fn serve(
+    context: &Context,
+    args: &ExploreArgs,
+    listener: TcpListener,
+    (opened, recording): ToShow,
+) -> Result<Exit, Failure> {
     let config = Config {
         registry: context.registry,
         objects: context.objects,
@@ -118,6 +167,9 @@ fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened,
 
 fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
     let saved = files::read_counterexample(path)?;
+    if real_code::is_named(context, &saved.protocol) {
+        return Err(real_code::lacks_command("explore", path));
+    }
     let trace = explorer::saved_trace(context.registry, &saved, false)
         .map_err(|problem| Failure::from(problem).in_file(path))?;
     Ok(Opened::Trace(Box::new(trace)))

@@ -12,6 +12,7 @@ pub(crate) mod generate;
 pub(crate) mod list;
 pub(crate) mod manual;
 pub(crate) mod measure;
+pub(crate) mod real_code;
 #[cfg(feature = "record")]
 pub(crate) mod record;
 pub(crate) mod replay;

@@ -1,19 +1,21 @@
 //! `replay`: executes a saved counterexample, and reports whether it shows the violation that it claims.
 
+use checker::Verdict;
 use checker::system::Kind;
 use models::registry::{
-    Instance, LassoView, ReplayError, Replayed, Request, SavedCounterexample, find,
-    instance_with_property, missing_bound,
+    Instance, LassoView, ReplayError, Replayed, SavedCounterexample, find, instance_with_property,
+    missing_bound,
 };
 
-use super::drive;
+use super::real_code::{self, RealCode, request_of};
+use super::{check, drive};
 use crate::args::{AdapterArgs, ReplayArgs};
 use crate::files::{ResultFile, Saved};
 use crate::files::{file_kinds, html_report};
 use crate::output::formatting::shell_word;
 use crate::runtime::command_context::Context;
-use crate::runtime::error;
 use crate::runtime::error::{Exit, Failure};
+use crate::runtime::{error, interrupt};
 use crate::{files, output};
 
 pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
@@ -27,11 +29,14 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
         Saved::Counterexample(saved) => saved,
     };
     let AdapterArgs { command, export, transcript, .. } = &args.adapter;
+    if real_code::is_named(context, &saved.protocol) {
+        return on_real_code(context, args, &saved);
+    }
     if !command.is_empty() || export.is_some() || transcript.is_some() {
         let message = "is a counterexample of a model, for which no adapter is needed";
         return Err(Failure::new(error::Kind::Usage, message)
             .in_file(&args.file)
-            .hint("a command, --export and --transcript are for files that `drive --save` wrote"));
+            .hint("a command, --export and --transcript are for files of `drive` and of `check -- COMMAND`"));
     }
     let (instance, replayed, lasso) =
         execute(context, &saved).map_err(|failure| failure.in_file(&args.file))?;
@@ -49,10 +54,10 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
         html_report::write_counterexample(path, context.registry, &executed)?;
     }
     let file = shell_word(&args.file.to_string_lossy());
-    let next = output::next_steps::in_browser(&program, &file, args.report.is_some());
+    let next = output::next_steps::in_browser(&program, (&file, ""), args.report.is_some());
     let text = match &lasso {
         _ if args.output.format.is_json() => {
-            output::json::replay(&args.file, &*instance, (&replayed, repeats), &executed)?
+            output::json::replay(&args.file, &*instance, (&replayed, repeats), (&executed, None))?
         }
         Some(lasso) => output::liveness::text::replay_report(&*instance, lasso) + &next,
         None => output::check::replay_report(&*instance, &replayed) + &next,
@@ -67,6 +72,70 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
     })
 }
 
+fn on_real_code(
+    context: &Context,
+    args: &ReplayArgs,
+    saved: &SavedCounterexample,
+) -> Result<Exit, Failure> {
+    if args.adapter.command.is_empty() {
+        return Err(real_code::lacks_command("replay", &args.file));
+    }
+    files::check_all_writable(&[
+        (&args.report, ResultFile::Page),
+        (&args.adapter.export, ResultFile::CodeTest),
+        (&args.adapter.transcript, ResultFile::Transcript),
+    ])?;
+    let real =
+        RealCode::connect(context, (&args.adapter, &[]), &request_of(saved), interrupt::watch()?)?;
+    let result = rerun(&real, args, saved);
+    real.finish(result)
+}
+
+/// Runs the steps on code that may have been repaired since. It is no failure if they show no violation any more.
+fn rerun(
+    real: &RealCode<'_>,
+    args: &ReplayArgs,
+    saved: &SavedCounterexample,
+) -> Result<Exit, Failure> {
+    let instance = real.code.listed().instance(&request_of(saved));
+    let instance = instance.map_err(|error| Failure::from(error).in_file(&args.file))?;
+    let rerun = real.code.rerun(&*instance, saved, &real.watch)?;
+    let Replayed { property, path, .. } = &rerun.replayed;
+    if property.kind == Kind::Sometimes && !rerun.is_shown {
+        let error = ReplayError::NotShown { property: saved.property.clone(), sometimes: true };
+        return Err(unconfirmed(&*instance, &error).in_file(&args.file));
+    }
+    let executed = instance.save(property.name, 0, path);
+    let is_violated = rerun.is_shown && property.kind == Kind::Always;
+    if let Some(path) = &args.report {
+        html_report::write_counterexample(path, real.context.registry, &executed)?;
+    }
+    let exported = real.export(&*instance, is_violated.then_some(&executed));
+    let text = if args.output.format.is_json() {
+        output::json::replay(
+            &args.file,
+            &*instance,
+            (&rerun.replayed, None),
+            (&executed, Some(&rerun)),
+        )?
+    } else if rerun.is_shown {
+        output::check::real_code::deviations(&rerun)
+            .iter()
+            .for_each(|sentence| output::note(sentence));
+        let (program, file) = (real.context.program(), shell_word(&args.file.to_string_lossy()));
+        output::check::replay_report(&*instance, &rerun.replayed)
+            + &output::next_steps::in_browser(
+                &program,
+                (&file, &real.suffix()),
+                args.report.is_some(),
+            )
+    } else {
+        output::check::real_code::repaired(&*instance, &rerun)
+    };
+    output::print_report(&text, args.output.format)?;
+    Ok(check::exit(if is_violated { Verdict::Violated } else { Verdict::Holds }, [exported]))
+}
+
 /// An instance, the executed path, and its loop if the path is about liveness.
 type Executed = (Box<dyn Instance>, Replayed, Option<LassoView>);
 
@@ -77,10 +146,7 @@ fn execute(context: &Context, saved: &SavedCounterexample) -> Result<Executed, F
         return Err(Failure::new(error::Kind::File, message)
             .hint("expected every bound of the protocol, as `check --save` writes them"));
     }
-    let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
-    let request =
-        Request { scope: Some(saved.scope.clone()), set: set.collect(), bug: saved.bug.clone() };
-    let instance = instance_with_property(protocol, &request, Some(&saved.property))?;
+    let instance = instance_with_property(protocol, &request_of(saved), Some(&saved.property))?;
     let refused = |error| unconfirmed(&*instance, &error);
     let is_goal = instance.goals().iter().any(|goal| goal.name == saved.property);
     let lasso = is_goal.then(|| instance.replay_loop(saved)).transpose().map_err(refused)?;

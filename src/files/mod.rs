@@ -35,6 +35,8 @@ pub(crate) enum ResultFile {
     Rules,
     /// Test that `drive` exports.
     Test,
+    /// Test that `check` exports for real code.
+    CodeTest,
     /// Questions to an adapter, and its answers.
     Transcript,
 }
@@ -52,6 +54,7 @@ impl ResultFile {
             ResultFile::Difference => "\"driven\"",
             ResultFile::Rules => driver::SUGGESTED,
             ResultFile::Test => driver::EXPORTED,
+            ResultFile::CodeTest => implementation::EXPORTED,
             ResultFile::Transcript => "→ {\"do\":\"begin\"",
         }
     }

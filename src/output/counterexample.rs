@@ -171,7 +171,7 @@ fn changes_by_restart(memory: &ActorView, after: &ActorView) -> Vec<String> {
         (was != now).then(|| format!("{name} {was} → {now}"))
     });
     let pieces: Vec<_> = pairs.collect();
-    if pieces.is_empty() { vec!["as before the crash".to_owned()] } else { pieces }
+    if pieces.is_empty() { vec!["shows no change".to_owned()] } else { pieces }
 }
 
 /// Wraps pieces of text to lines of at most `width` columns. A piece is broken only if it is longer than a

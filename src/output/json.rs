@@ -65,6 +65,9 @@ struct Check<'a> {
     /// A sentence for each part of the protocol that has no effect. Absent if there is no such part.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     ignored: Vec<&'static str>,
+    /// Absent for a model.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    implementation: Option<&'a implementation::Facts>,
 }
 
 #[derive(Serialize)]
@@ -156,6 +159,7 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         scale: check_scale::json(run),
         bounds_reached: &run.checked.bounds_reached,
         ignored: super::check::ignored(instance),
+        implementation: run.real.as_ref(),
         coverage: run.asked.coverage.then_some(&*run.checked.coverage),
         counterexample: explained.clone().filter(|_| is_counterexample),
         example: explained.filter(|_| !is_counterexample),
@@ -178,15 +182,22 @@ struct Replay<'a> {
     steps: usize,
     #[serde(rename = "loop", skip_serializing_if = "Option::is_none")]
     repeats: Option<&'a LoopView>,
-    counterexample: Explained<'a>,
+    /// Null if real code does not violate the property any more.
+    counterexample: Option<Explained<'a>>,
+    /// Absent for a model, like `skipped_steps`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changed_steps: Option<&'a [usize]>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    skipped_steps: Option<&'a [usize]>,
 }
 
 pub(crate) fn replay(
     file: &Path,
     instance: &dyn Instance,
     (replayed, repeats): (&Replayed, Option<&LoopView>),
-    executed: &SavedCounterexample,
+    (executed, rerun): (&SavedCounterexample, Option<&implementation::Rerun>),
 ) -> Result<String, Failure> {
+    let is_shown = rerun.is_none_or(|rerun| rerun.is_shown);
     text(&Replay {
         schema: SCHEMA,
         file: file.display().to_string(),
@@ -197,10 +208,12 @@ pub(crate) fn replay(
         property: replayed.property.name,
         kind: repeats.map_or(replayed.property.kind.name(), |_| "liveness"),
         statement: replayed.property.statement,
-        verdict: "confirmed",
+        verdict: if is_shown { "confirmed" } else { "not violated" },
         steps: replayed.path.len() - replayed.prefix_steps,
         repeats,
-        counterexample: instance.explained(executed),
+        counterexample: is_shown.then(|| instance.explained(executed)),
+        changed_steps: rerun.map(|rerun| &*rerun.changed_steps),
+        skipped_steps: rerun.map(|rerun| &*rerun.skipped_steps),
     })
 }
 

@@ -114,6 +114,16 @@ fn status(run: &CheckRun<'_>, property: &PropertyReport<StateView, EventView>) -
         PropertyVerdict::Violated if run.instance.questions().contains(&property.name) => {
             skipped("a question, whose answer is no violation")
         }
+        _ if run.is_out_of_reach(property.name)
+            && run.judgement.verdict == Verdict::Inconclusive =>
+        {
+            problem(
+                NonSuccessKind::Error,
+                "inconclusive",
+                "not reached, so the invariants say little",
+                "",
+            )
+        }
         _ if run.is_out_of_reach(property.name) => {
             skipped("not reached: the changed bounds may be the reason")
         }

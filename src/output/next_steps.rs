@@ -11,6 +11,8 @@ pub(crate) struct SavedPath {
     pub(crate) check: String,
     /// The file that has the path, quoted for a shell; `None` if the path was not saved.
     pub(crate) file: Option<String>,
+    /// The end of every command, which names the adapter of real code; empty for a model.
+    pub(crate) adapter: String,
 }
 
 /// Name of the file in the commands that are suggested.
@@ -23,22 +25,23 @@ impl SavedPath {
 
     /// Returns the commands that execute the path again: `replay`, after a check with `--save` if there is no file.
     pub(crate) fn replay(&self) -> Vec<String> {
-        let save = self.file.is_none().then(|| format!("{} --save {FILE}", self.check));
-        save.into_iter().chain([format!("{} replay {}", self.program, self.file())]).collect()
+        let SavedPath { program, check, adapter, .. } = self;
+        let save = self.file.is_none().then(|| format!("{check} --save {FILE}{adapter}"));
+        save.into_iter().chain([format!("{program} replay {}{adapter}", self.file())]).collect()
     }
 
     /// Says how to execute the path again, and how to look at it. `has_page` says that a page is already written.
     pub(crate) fn advice(&self, has_page: bool) -> String {
         commands("To execute these steps again", &self.replay())
-            + &in_browser(&self.program, self.file(), has_page)
+            + &in_browser(&self.program, (self.file(), &self.adapter), has_page)
     }
 }
 
 /// Says how to look at a saved path in a browser, and how to write it as a page unless `has_page`.
-pub(crate) fn in_browser(program: &str, file: &str, has_page: bool) -> String {
+pub(crate) fn in_browser(program: &str, (file, adapter): (&str, &str), has_page: bool) -> String {
     let explore =
-        missing_features::is_built("explore").then(|| format!("{program} explore {file}"));
-    let page = (!has_page).then(|| format!("{program} replay {file} --report page.html"));
+        missing_features::is_built("explore").then(|| format!("{program} explore {file}{adapter}"));
+    let page = (!has_page).then(|| format!("{program} replay {file} --report page.html{adapter}"));
     let title = match (&explore, &page) {
         (None, None) => return String::new(),
         (Some(_), Some(_)) => "To look at them in a browser, or to write a page for others",

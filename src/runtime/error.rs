@@ -175,6 +175,19 @@ impl From<explorer::Problem> for Failure {
     }
 }
 
+impl From<implementation::Error> for Failure {
+    fn from(error: implementation::Error) -> Failure {
+        match error {
+            implementation::Error::Adapter { message, hint, .. } => {
+                Failure::new(Kind::Adapter, message).hint(hint)
+            }
+            implementation::Error::Request(error) => error.into(),
+            implementation::Error::Search(error) => error.into(),
+            error => Failure::new(Kind::Adapter, error.to_string()),
+        }
+    }
+}
+
 impl From<SearchError> for Failure {
     fn from(error: SearchError) -> Failure {
         let failure = Failure::new(Kind::Model, error.to_string());

@@ -73,7 +73,7 @@ func answer(q question) (result object) {
 			bounds := object{"heartbeats": 0, "elections": 1, "crashes": 0}
 			return object{"bounds": bounds, "events": object{"snapshot": 1, "membership": 1}}
 		}
-		return object{"bounds": object{"heartbeats": 0}}
+		return object{}
 	case "start":
 		// The library recommends a first snapshot as the way to name the voters.
 		first := pb.SnapshotMetadata{Index: 1, Term: 1}

@@ -34,8 +34,7 @@ fn answer(
     let event = question["do"].as_str().unwrap();
     if event == "begin" {
         config.voters = question["servers"].as_array().unwrap().iter().map(wire::id).collect();
-        // It takes three terms until an outdated log competes with a committed one.
-        return json!({"bounds": {"elections": 3, "heartbeats": 0, "commands": 0, "crashes": 0}});
+        return json!({});
     }
     let id = wire::id(&question["at"]);
     if event == "start" {

@@ -89,6 +89,16 @@ pub fn export(
     instance: &dyn Instance,
     trace: &Trace,
 ) -> Result<Exported, Problem> {
+    let actions: Vec<_> = trace.actions().collect();
+    if form == Form::Rust
+        && let Some(text) =
+            catch_panics(|| Ok(instance.python_test(shown_property(trace)?, &actions)))?
+    {
+        return Ok(Exported {
+            name: format!("{}.py", file_name(trace)),
+            text: text.map_err(Problem::Panicked)?,
+        });
+    }
     let text = catch_panics(|| {
         Ok(match form {
             Form::Json => counterexample::text(instance, trace)?,

@@ -5,7 +5,7 @@
 //! turns, so that a disturbance of the machine slows all of them down. The process runs `check`, or one of two
 //! hidden verbs: `workload_process.rs` explores a model, and `judge_process.rs` judges histories. `statistics.rs`
 //! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one
-//! check.
+//! check, and `real_code.rs` the check of real code with that of a model.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `bench/comparisons/`, which does not
@@ -14,6 +14,7 @@
 pub(crate) mod judge_process;
 mod output;
 mod process;
+mod real_code;
 mod scale;
 mod statistics;
 mod tasks;
@@ -47,6 +48,9 @@ const DEFAULT_RUNS: u32 = 5;
 pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> {
     if let (true, Some(protocol)) = (args.scale, &args.protocol) {
         return scale::run(context, args, protocol);
+    }
+    if let (false, Some(protocol)) = (args.command.is_empty(), &args.protocol) {
+        return real_code::run(context, args, protocol);
     }
     let tasks = tasks::tasks(context, args)?;
     if !bench::IS_OPTIMISED {

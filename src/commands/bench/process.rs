@@ -154,7 +154,9 @@ pub(super) fn run_for_report(
     let failed = |error: std::io::Error| NoMeasurement::Failed(error.to_string());
     let program = std::env::current_exe().map_err(failed)?;
     let mut command = Command::new(program);
-    command.args(subject).args(more).args(["--format", "json"]);
+    let (own, adapter) =
+        subject.split_at(subject.iter().position(|word| word == "--").unwrap_or(subject.len()));
+    command.args(own).args(more).args(["--format", "json"]).args(adapter);
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().map_err(failed)?;
 

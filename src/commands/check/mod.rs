@@ -25,6 +25,7 @@ use models::registry::{
 };
 
 use self::plan::{Plan, Task};
+use super::real_code::RealCode;
 use crate::args::CheckArgs;
 use crate::files::ResultFile;
 use crate::files::{html_report, junit};
@@ -37,7 +38,27 @@ use crate::runtime::{interrupt, memory};
 use crate::{files, output, progress};
 
 pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
-    let plan = &Plan::new(context, args)?;
+    if !plan::is_real_code(context, args)? {
+        return execute(&Plan::new(context, args, None)?);
+    }
+    files::check_all_writable(&[
+        (&args.save, ResultFile::Counterexample),
+        (&args.report, ResultFile::Page),
+        (&args.junit, ResultFile::Junit),
+        (&args.adapter.export, ResultFile::CodeTest),
+        (&args.adapter.transcript, ResultFile::Transcript),
+    ])?;
+    let adapter = (&args.adapter, &*args.skip.invariants);
+    let real = RealCode::connect(context, adapter, &args.instance.request(), interrupt::watch()?)?;
+    let result = Plan::new(&real.context, args, Some(&real)).and_then(|mut plan| {
+        let fit = || real.code.fit(&plan.asked.request, &mut plan.options, &real.watch);
+        let (code, request) = (real.code.listed(), progress::fitting(fit)?);
+        check_one(&plan, code, (&*code.instance(&request)?, None))
+    });
+    real.finish(result)
+}
+
+fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
     let request = &plan.asked.request;
     match plan.task {
         Task::Scope(protocol) => {
@@ -75,7 +96,8 @@ fn check_one(
     check_output_files(plan)?;
     note_endless_walks(plan, &options);
 
-    let (watch, began) = (interrupt::watch()?, Instant::now());
+    let watch = plan.real.map_or_else(interrupt::watch, |real| Ok(real.watch.clone()))?;
+    let began = Instant::now();
     let (checked, scaled) = match plan.asked.scale.given_option() {
         Some(_) => scale::check((plan, &options), instance, &watch)?,
         None => (
@@ -108,8 +130,13 @@ fn check_one(
     let saved = shown.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
     let stored = save_counterexample(plan, saved.as_ref().map(|saved| (instance, saved)));
     let reported = write_page(plan, saved.as_ref());
+    let is_violation =
+        |saved: &&SavedCounterexample| judgement.violated.contains(&&*saved.property);
+    let exported =
+        plan.real.and_then(|real| real.export(instance, saved.as_ref().filter(is_violation)));
     let run = CheckRun {
         instance,
+        real: plan.real.map(|real| real.code.facts(instance, &checked)),
         scopes: protocol.scopes().len(),
         asked: &plan.asked,
         options: &options,
@@ -123,14 +150,18 @@ fn check_one(
         saved: saved.as_ref(),
         replay: Some(saved_path(plan, stored.is_ok())),
     };
-    let text = match &judged {
-        _ if plan.format.is_json() => output::json::check(&run)?,
-        Some(judged) => output::liveness::text::report(&run, judged),
-        None => output::check::report(&run),
-    };
-    output::print_report(&text, plan.format)?;
+    print(plan, &run)?;
     let told = plan.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
-    Ok(exit(run.verdict(), [Some(stored), Some(reported), told]))
+    Ok(exit(run.verdict(), [Some(stored), Some(reported), exported, told]))
+}
+
+fn print(plan: &Plan<'_>, run: &CheckRun<'_>) -> Result<(), Failure> {
+    let text = match run.liveness {
+        _ if plan.format.is_json() => output::json::check(run)?,
+        Some(judged) => output::liveness::text::report(run, judged),
+        None => output::check::report(run),
+    };
+    output::print_report(&text, plan.format)
 }
 
 /// Tells the user if a random walk may never end because the user set no limit. The default memory limit is ignored
@@ -251,14 +282,18 @@ fn write_page(plan: &Plan<'_>, saved: Option<&SavedCounterexample>) -> Result<()
 /// Says where the path of this check is saved. `stored` says whether the file of `--save` could be written.
 fn saved_path(plan: &Plan<'_>, stored: bool) -> SavedPath {
     let program = plan.context.program();
-    let arguments = without_output_options(plan.context.command.iter().skip(1)).join(" ");
+    let own =
+        plan.context.command.iter().skip(1).take_while(|word| plan.real.is_none() || *word != "--");
+    let arguments = without_output_options(own).join(" ");
+    let adapter = plan.real.map(RealCode::suffix).unwrap_or_default();
     let file = plan.save.as_ref().filter(|_| stored);
     let file = file.map(|path| shell_word(&path.to_string_lossy()));
-    SavedPath { check: format!("{program} {arguments}"), program, file }
+    SavedPath { check: format!("{program} {arguments}"), program, file, adapter }
 }
 
 /// Options that only affect where and how the result is written. Each of them has a value.
-const OUTPUT_OPTIONS: [&str; 4] = ["--format", "--save", "--report", "--junit"];
+const OUTPUT_OPTIONS: [&str; 6] =
+    ["--format", "--save", "--report", "--junit", "--export", "--transcript"];
 
 /// Removes the [`OUTPUT_OPTIONS`] and their values from the arguments, and quotes the others for a shell.
 fn without_output_options<'a>(args: impl Iterator<Item = &'a OsString>) -> Vec<String> {

@@ -6,6 +6,7 @@ use checker::{Engine, Limits, Options};
 use models::registry::{Listed, NETWORKS, RequestError, find, nearest};
 
 use crate::args::{CheckArgs, Format};
+use crate::commands::real_code::{self, RealCode};
 use crate::output::check::result_data::Asked;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
@@ -20,6 +21,8 @@ const ALL: &str = "all";
 /// Everything that the steps of `check` need to know of the command line. The options are possible together.
 pub(super) struct Plan<'a> {
     pub(super) context: &'a Context,
+    /// The adapter, if real code is checked. It is then the only protocol of `context`.
+    pub(super) real: Option<&'a RealCode<'a>>,
     pub(super) task: Task<'a>,
     pub(super) options: Options,
     pub(super) asked: Asked,
@@ -42,11 +45,19 @@ pub(super) enum Task<'a> {
 }
 
 impl<'a> Plan<'a> {
-    pub(super) fn new(context: &'a Context, args: &'a CheckArgs) -> Result<Plan<'a>, Failure> {
+    pub(super) fn new(
+        context: &'a Context,
+        args: &'a CheckArgs,
+        real: Option<&'a RealCode<'a>>,
+    ) -> Result<Plan<'a>, Failure> {
         let options = options(args)?;
         Ok(Plan {
             context,
-            task: task(context, args, options.engine)?,
+            real,
+            task: match real {
+                Some(real) => Task::Scope(real.code.listed()),
+                None => task(context, args, options.engine)?,
+            },
             options,
             asked: Asked {
                 request: args.instance.request(),
@@ -69,8 +80,9 @@ fn task<'a>(context: &Context, args: &'a CheckArgs, engine: Engine) -> Result<Ta
     if let Some(failure) = scale_conflict(args, engine, false) {
         return Err(failure);
     }
-    let protocol = match find(context.registry, &args.protocol) {
-        Err(_) if args.protocol == ALL && args.liveness.network.is_some() => {
+    let name = args.protocol.as_deref().unwrap_or_default();
+    let protocol = match find(context.registry, name) {
+        Err(_) if name == ALL && args.liveness.network.is_some() => {
             return table(context.registry, args);
         }
         found => found?,
@@ -92,6 +104,38 @@ fn task<'a>(context: &Context, args: &'a CheckArgs, engine: Engine) -> Result<Ta
             "liveness is judged in one scope, and not with `--scope all`",
             "leave --scope out, or name one scope",
         ),
+    }
+}
+
+/// Returns whether real code is to be checked. Fails if the other options do not fit that answer.
+pub(super) fn is_real_code(context: &Context, args: &CheckArgs) -> Result<bool, Failure> {
+    let refuse = |message: String, hint: &str| Err(Failure::new(Kind::Usage, message).hint(hint));
+    let protocol = args.protocol.as_deref().filter(|name| !real_code::is_named(context, name));
+    let (adapter, has_command) = (&args.adapter, !args.adapter.command.is_empty());
+    let needs_code = [
+        ("--skip", !args.skip.invariants.is_empty()),
+        ("--export", adapter.export.is_some()),
+        ("--transcript", adapter.transcript.is_some()),
+        (implementation::NAME, protocol.is_none()),
+    ];
+    let needs_code =
+        needs_code.into_iter().find_map(|(option, is_given)| is_given.then_some(option));
+    let network = args.liveness.network.as_ref().map(|_| "--network");
+    let needs_model = args.scale.given_option().or(network).or(args.liveness.dependent_option());
+    match (has_command, protocol, needs_code, needs_model) {
+        (false, _, Some(option), _) => refuse(
+            format!("`{option}` needs the command of an adapter"),
+            "name it at the end, behind two hyphens: `check -- ./my-adapter`",
+        ),
+        (true, Some(name), ..) => refuse(
+            format!("`{name}` and the command of an adapter cannot be checked together"),
+            "leave the protocol out, because the invariants follow from what the adapter shows. `drive` compares \
+             your code with a model",
+        ),
+        (true, _, _, Some(option)) => {
+            refuse(format!("{option} is not possible for real code"), "leave it out")
+        }
+        _ => Ok(has_command),
     }
 }
 

@@ -188,6 +188,7 @@ impl Explored {
     /// of the protocol.
     fn run<'a>(&'a self, plan: &'a Plan<'_>, options: &'a Options, scopes: usize) -> CheckRun<'a> {
         CheckRun {
+            real: None,
             instance: &*self.instance,
             scopes,
             asked: &plan.asked,

@@ -1,5 +1,6 @@
 //! The report of a check as text: the verdict first, then what it covers, then time and memory.
 
+pub(crate) mod real_code;
 pub(crate) mod result_data;
 pub(crate) mod scale;
 pub(crate) mod scope_all;
@@ -28,6 +29,7 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
     text += "\n";
     text += &properties(run);
     text += "\n";
+    text += &run.real.as_ref().map(real_code::unchecked).unwrap_or_default();
     if run.asked.coverage {
         text += &coverage(run);
         text += "\n";
@@ -60,7 +62,8 @@ pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     let reached =
         reached.filter(|_| run.asked.example.is_none() && run.asked.liveness.network.is_none());
     reached.map_or_else(String::new, |property| {
-        let command = format!("{} --example {}", path.check, shell_word(property.name));
+        let command =
+            format!("{} --example {}{}", path.check, shell_word(property.name), path.adapter);
         next_steps::commands("To see how a property is reached", &[command])
     })
 }
@@ -108,7 +111,10 @@ fn first_line(run: &CheckRun<'_>) -> String {
             (GOOD, format!("every `always` property holds in all {states}, but {but}"))
         }
         (Verdict::Violated, _) => (BAD, violated(run)),
-        (Verdict::Inconclusive, _) => {
+        (Verdict::Inconclusive, [first, ..]) => {
+            (OPEN, format!("inconclusive, `{first}` is reached in none of the {}", reachable(run)))
+        }
+        (Verdict::Inconclusive, []) => {
             (OPEN, format!("inconclusive, {} after {states} states", end_reason(run)))
         }
     };
@@ -164,7 +170,12 @@ pub(super) fn end_reason(run: &CheckRun<'_>) -> String {
 /// Describes the bounds, the seeded bug, the script, which is a fixed list of steps before the search, and the parts of
 /// the protocol that have had no effect.
 pub(super) fn scope(run: &CheckRun<'_>) -> String {
-    let mut text = paragraph("  bounds  ", &bounds(&run.instance.bounds()), width());
+    let listed = if run.real.is_some() {
+        real_code::bounds(run.instance)
+    } else {
+        bounds(&run.instance.bounds())
+    };
+    let mut text = paragraph("  bounds  ", &listed, width());
     if let Some(bug) = run.instance.bug() {
         text += &paragraph("  bug     ", bug.summary, width());
     }
@@ -293,6 +304,7 @@ fn cost(run: &CheckRun<'_>) -> String {
             ),
         },
         check_scale::cost(run),
+        run.real.as_ref().map(real_code::cost).unwrap_or_default(),
     ]
     .concat()
 }
@@ -322,6 +334,13 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
                 ""
             }
         )],
+        Verdict::Inconclusive if !run.judgement.not_reached.is_empty() => {
+            real_code::without_progress(run)
+        }
+        Verdict::Inconclusive if run.real.as_ref().is_some_and(|facts| facts.paths_sampled.is_none()) => vec![
+            "All states were explored without a violation, but the test of the dumps was not finished. If a dump is \
+             incomplete, states are missing.".to_owned(),
+        ],
         Verdict::Inconclusive => inconclusive(run),
     }
 }
@@ -359,7 +378,7 @@ fn out_of_reach(run: &CheckRun<'_>) -> Option<String> {
     let names: Vec<String> = named.collect();
     let changed = run.instance.changed_bounds().into_iter();
     let own = changed.map(|(name, value)| format!("{name}{UNBROKEN}{value}")).collect::<Vec<_>>();
-    (!names.is_empty()).then(|| {
+    (!names.is_empty() && run.real.is_none()).then(|| {
         format!(
             "No state reaches {}. The changed bounds may be the reason, so this is no violation. The scope \
              itself has {}.",
@@ -379,6 +398,12 @@ fn holds(run: &CheckRun<'_>) -> Vec<String> {
     sentences.push(bounds_reached(run));
     sentences.extend(run.instance.bug().map(|bug| harmless_bug(run.instance, bug)));
     sentences.push(network_assumptions(run.instance));
+    if run.real.is_some() && run.checked.bounds_reached.contains(&"stale") {
+        sentences.push(
+            "A message was lost as soon as its receiver would have ignored it, or refused its old term. With `--set \
+             stale=1`, it can still arrive later.".to_owned(),
+        );
+    }
     if run.instance.scope() == "default" && run.scopes > 1 {
         sentences
             .push(format!("This is one of {} scopes. `--scope all` checks them all.", run.scopes));
@@ -458,6 +483,7 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
                 .to_owned(),
         );
     }
+    let smaller = if run.real.is_some() { "smaller" } else { "a smaller --scope or smaller" };
     sentences.push(match report.cut {
         None => check_scale::accident(run).map_or_else(
             || {
@@ -473,13 +499,16 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
                 .to_owned()
         }
         Some(Cut::Interrupt) => {
-            "Let it run to its end, or choose a smaller --scope or smaller bounds with --set."
-                .to_owned()
+            format!("Let it run to its end, or choose {smaller} bounds with --set.")
         }
         Some(limit) => {
-            format!("Raise --{limit}, or choose a smaller --scope or smaller bounds with --set.")
+            format!("Raise --{limit}, or choose {smaller} bounds with --set.")
         }
     });
+    if let Some(facts) = &run.real {
+        sentences.extend(real_code::largest_field(facts));
+        return sentences;
+    }
     sentences.extend(check_scale::about_memory(run));
     sentences.extend(check_scale::continuation(run));
     sentences

@@ -32,6 +32,8 @@ pub(crate) type ImpossibleScope = (&'static str, String);
 /// A completed check, as the modules for text, JSON and JUnit print it.
 pub(crate) struct CheckRun<'a> {
     pub(crate) instance: &'a dyn Instance,
+    /// Facts about the adapter; `None` for a model.
+    pub(crate) real: Option<implementation::Facts>,
     /// Number of scopes that the protocol has, of which this check covers one.
     pub(crate) scopes: usize,
     pub(crate) asked: &'a Asked,

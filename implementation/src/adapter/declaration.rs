@@ -1,0 +1,58 @@
+//! The answer to `begin`, in which an adapter says what it supports.
+
+use serde_json::Value;
+
+/// Highest number of an adapter's own events, because a system has a fixed number of bounds.
+const MOST_EVENTS: usize = 16;
+
+/// The answer to `begin`.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Declaration {
+    pub(crate) is_ordered: bool,
+    pub(crate) reconnects: bool,
+    pub(crate) copies: bool,
+    pub(crate) has_clients: bool,
+    /// The adapter's own events, each with the default of its bound.
+    pub(crate) events: Vec<(&'static str, u8)>,
+    /// Other defaults for bounds, as pairs of name and value.
+    pub(crate) bounds: Vec<(String, String)>,
+}
+
+impl Declaration {
+    /// Reads the answer. An error says what is wrong with it.
+    pub(crate) fn read(answer: &Value) -> Result<Declaration, String> {
+        if !answer.is_object() {
+            return Err("it is not an object".to_owned());
+        }
+        let choice = |field: &str, yes: Value, no: Value| match &answer[field] {
+            value if *value == yes => Ok(true),
+            value if *value == no || value.is_null() => Ok(false),
+            _ if no.is_null() => Err(format!("`{field}` is not {yes}")),
+            _ => Err(format!("`{field}` is neither {yes} nor {no}")),
+        };
+        let entries = |field: &str| match &answer[field] {
+            Value::Null => Ok(Vec::new()),
+            Value::Object(entries) => Ok(entries.iter().collect()),
+            _ => Err(format!("`{field}` is not an object with a value for each name")),
+        };
+        let event = |(name, bound): (&String, &Value)| {
+            let bound = bound.as_u64().and_then(|bound| u8::try_from(bound).ok());
+            let bound = bound.ok_or(format!("the bound of `{name}` is no number from 0 to 255"))?;
+            // Leaks the name, because bounds have static names.
+            Ok::<_, String>((&*name.clone().leak(), bound))
+        };
+        let events = entries("events")?;
+        if events.len() > MOST_EVENTS {
+            return Err(format!("it has more than {MOST_EVENTS} `events`"));
+        }
+        let bounds = entries("bounds")?.into_iter();
+        Ok(Declaration {
+            is_ordered: choice("network", "ordered".into(), "unordered".into())?,
+            reconnects: choice("reconnects", true.into(), false.into())?,
+            copies: choice("copies", true.into(), false.into())?,
+            has_clients: choice("clients", "register".into(), Value::Null)?,
+            events: events.into_iter().map(event).collect::<Result<_, _>>()?,
+            bounds: bounds.map(|(name, value)| (name.clone(), registry::compact(value))).collect(),
+        })
+    }
+}

@@ -1,0 +1,124 @@
+//! The events of one server, and the questions that tell an adapter of them.
+
+use serde_json::json;
+
+use crate::json::Json;
+
+/// An event at one server. Other servers are named by their indices.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Input {
+    Start,
+    Timeout(Json),
+    Deliver(usize, Json),
+    Command(Operation),
+    /// An event that the adapter has declared.
+    Own(&'static str),
+    Reconnect(usize),
+    Crash,
+    Restart,
+}
+
+/// An operation of a client, with its number among those of its kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
+pub(crate) enum Operation {
+    ClientCommand { command: u8 },
+    ClientRead { read: u8 },
+}
+
+pub(crate) fn name(server: usize) -> String {
+    format!("S{}", server + 1)
+}
+
+/// Returns the index of the server with this name, in a cluster of `servers`.
+pub(crate) fn index_of(wanted: &str, servers: usize) -> Option<usize> {
+    (0..servers).find(|server| name(*server) == wanted)
+}
+
+pub(crate) fn begin(servers: usize) -> String {
+    json!({"do": "begin", "servers": (0..servers).map(name).collect::<Vec<_>>()}).to_string()
+}
+
+/// Returns a question about the server with this index. `rest` has further fields, each behind a comma.
+pub(crate) fn question(action: &str, server: usize, rest: &str) -> String {
+    format!(r#"{{"do":"{action}","at":"S{}"{rest}}}"#, server + 1)
+}
+
+impl Input {
+    pub(crate) fn question(&self, server: usize) -> String {
+        let (action, rest) = match self {
+            Input::Start => ("start", String::new()),
+            Input::Timeout(timer) => ("timeout", format!(r#","timer":{}"#, timer.text())),
+            Input::Deliver(from, message) => {
+                ("deliver", format!(r#","from":"{}","message":{}"#, name(*from), message.text()))
+            }
+            Input::Command(operation) => ("command", format!(r#","message":{}"#, json!(operation))),
+            Input::Own(event) => ("event", format!(r#","event":{}"#, json!(event))),
+            Input::Reconnect(peer) => ("reconnect", format!(r#","peer":"{}""#, name(*peer))),
+            Input::Crash => ("crash", String::new()),
+            Input::Restart => ("restart", String::new()),
+        };
+        question(action, server, &rest)
+    }
+
+    /// Returns the question for an event whose answer is known, so that the adapter may leave it out.
+    pub(crate) fn repeated_question(&self, server: usize) -> String {
+        let mut question = self.question(server);
+        question.insert_str(question.len() - 1, r#","repeated":true"#);
+        question
+    }
+
+    /// Describes the event in a few words.
+    pub(crate) fn label(&self) -> String {
+        match self {
+            Input::Timeout(timer) => format!("timeout {}", timer.label()),
+            Input::Deliver(from, message) => format!("{} from {}", message.label(), name(*from)),
+            Input::Command(operation) => operation.label(),
+            Input::Reconnect(peer) => format!("reconnect to {}", name(*peer)),
+            other => other.kind(),
+        }
+    }
+
+    /// Returns a word that events of the same kind share.
+    pub(crate) fn kind(&self) -> String {
+        match self {
+            Input::Start => "start".to_owned(),
+            Input::Timeout(value) | Input::Deliver(_, value) => value.kind().unwrap_or_default(),
+            Input::Command(_) => "command".to_owned(),
+            Input::Own(event) => (*event).to_owned(),
+            Input::Reconnect(_) => "reconnect".to_owned(),
+            Input::Crash => "crash".to_owned(),
+            Input::Restart => "restart".to_owned(),
+        }
+    }
+}
+
+impl Operation {
+    pub(crate) fn label(self) -> String {
+        match self {
+            Operation::ClientCommand { command } => format!("command {command}"),
+            Operation::ClientRead { read } => format!("read {read}"),
+        }
+    }
+}
+
+/// A reply to a client of a register.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Reply {
+    Written { command: u64 },
+    Read { read: u64, value: Option<u64> },
+}
+
+impl Reply {
+    pub(crate) fn read(message: &Json) -> Option<Reply> {
+        let reply = &message.value()["ClientReply"];
+        let value = reply["value"].as_u64();
+        match (reply["read"].as_u64(), reply["command"].as_u64()) {
+            // No command has the number 0, which is Go's value of an empty register.
+            (Some(read @ 1..), _) if value.is_some() || reply["value"].is_null() => {
+                Some(Reply::Read { read, value: value.filter(|number| *number > 0) })
+            }
+            (None | Some(0), Some(command)) => Some(Reply::Written { command }),
+            _ => None,
+        }
+    }
+}

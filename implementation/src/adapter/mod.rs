@@ -1,0 +1,8 @@
+//! The lines to and from an adapter, as `docs/adapter-format.md` defines them. Nothing here remembers an answer.
+
+pub(crate) mod answer;
+pub(crate) mod connection;
+pub(crate) mod declaration;
+pub(crate) mod in_process;
+pub(crate) mod input;
+pub(crate) mod shown;

@@ -1,0 +1,254 @@
+//! Reads the fields of a server's `state` and `invariants` that the invariants need.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+use serde_json::Value;
+
+use super::input::index_of;
+use crate::json::Json;
+
+/// What a server shows of itself. A field is `None` if the adapter does not show it.
+#[derive(Debug, Default)]
+pub(crate) struct Shown {
+    pub(crate) state: Value,
+    pub(crate) term: Option<u64>,
+    pub(crate) is_leader: Option<bool>,
+    pub(crate) log: Option<Arc<Log>>,
+    pub(crate) commit_index: Option<u64>,
+    /// Sets of servers, each of which needs a majority; empty if all servers vote.
+    pub(crate) voters: Vec<Vec<usize>>,
+    pub(crate) applied: Option<Vec<Applied>>,
+    /// The adapter's own invariants, each with its name.
+    pub(crate) invariants: Vec<(String, Claim)>,
+}
+
+/// A log whose first entries may be compacted.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub(crate) struct Log {
+    /// Number of entries before the first one in `entries`.
+    pub(crate) snapshot_index: u64,
+    pub(crate) entries: Vec<Entry>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(transparent)]
+pub(crate) struct Entry {
+    #[serde(skip)]
+    pub(crate) term: u64,
+    /// The whole entry, with its term.
+    pub(crate) content: Json,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Applied {
+    pub(crate) value: Json,
+    /// The number of the command, if the value is one.
+    pub(crate) command: Option<u64>,
+}
+
+/// What a server says about one of the adapter's own invariants.
+#[derive(Debug)]
+pub(crate) enum Claim {
+    IsTrue(bool),
+    /// Keys, each with the value on which all servers must agree.
+    Facts(Vec<(String, Json)>),
+}
+
+/// A field of `state` that decides which invariants are checked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Field {
+    Term,
+    Role,
+    Log,
+    CommitIndex,
+    Applied,
+}
+
+impl Field {
+    pub(crate) const ALL: [Field; 5] =
+        [Field::Term, Field::Role, Field::Log, Field::CommitIndex, Field::Applied];
+
+    /// Returns the name of the field, followed by other names that are accepted.
+    fn names(self) -> &'static [&'static str] {
+        match self {
+            Field::Term => &["current_term", "term"],
+            Field::Role => &["role"],
+            Field::Log => &["log"],
+            Field::CommitIndex => &["commit_index", "commit"],
+            Field::Applied => &["applied"],
+        }
+    }
+
+    pub(crate) fn name(self) -> &'static str {
+        self.names()[0]
+    }
+
+    pub(crate) fn of(self, state: &Value) -> Option<&Value> {
+        self.names().iter().find_map(|name| field(state, name))
+    }
+}
+
+/// Finds a field, whatever the case of its name and the separators in it.
+pub(crate) fn field<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
+    let letters = |name: &str| name.replace(['_', '-'], "").to_lowercase();
+    let (fields, wanted) = (object.as_object()?, letters(name));
+    let respelled = || fields.iter().find(|(known, _)| letters(known) == wanted);
+    fields.get(name).or_else(|| respelled().map(|(_, value)| value))
+}
+
+impl Shown {
+    /// Reads the fields of an answer from a cluster of `servers`. An error says what is wrong with them.
+    pub(crate) fn read(state: Value, invariants: &Value, servers: usize) -> Result<Shown, String> {
+        if !state.is_object() {
+            return Err("it has no `state` that is an object".to_owned());
+        }
+        let number_in = |field: Field| field.of(&state).map(|value| number(value, field.name()));
+        let term = number_in(Field::Term).transpose()?;
+        // A protocol without terms may have a log of another form.
+        let log = Field::Log.of(&state).filter(|_| term.is_some());
+        // Many libraries call an index `applied`.
+        let applied = Field::Applied.of(&state).filter(|value| !value.is_number());
+        Ok(Shown {
+            term,
+            is_leader: Field::Role.of(&state).map(is_leader).transpose()?,
+            log: log.map(|entries| Log::read(entries, &state).map(Arc::new)).transpose()?,
+            commit_index: number_in(Field::CommitIndex).transpose()?,
+            voters: field(&state, "voters").map_or(Ok(Vec::new()), |sets| voters(sets, servers))?,
+            applied: applied.map(Applied::read_all).transpose()?,
+            invariants: claims(invariants)?,
+            state,
+        })
+    }
+
+    pub(crate) fn has(&self, field: Field) -> bool {
+        match field {
+            Field::Term => self.term.is_some(),
+            Field::Role => self.is_leader.is_some(),
+            Field::Log => self.log.is_some(),
+            Field::CommitIndex => self.commit_index.is_some(),
+            Field::Applied => self.applied.is_some(),
+        }
+    }
+
+    /// Returns the term that the server leads.
+    pub(crate) fn leads(&self) -> Option<u64> {
+        self.term.filter(|_| self.is_leader == Some(true))
+    }
+
+    /// Says why this cannot follow `first`, the answer to the first `start`, which has decided what is checked.
+    pub(crate) fn mismatch(&self, first: &Shown) -> Option<String> {
+        let field = Field::ALL.into_iter().find(|field| self.has(*field) != first.has(*field));
+        let is_new = |name: &&String| first.invariants.iter().all(|(known, _)| known != *name);
+        let invariant = self.invariants.iter().map(|(name, _)| name).find(is_new);
+        let name = field.map(Field::name).or(invariant.map(String::as_str))?;
+        Some(format!(
+            "`{name}` is in some answers and not in others; show it in all, also if it is 0 or empty"
+        ))
+    }
+}
+
+impl Log {
+    fn read(entries: &Value, state: &Value) -> Result<Log, String> {
+        let entry = |entry: &Value| {
+            let term = field(entry, "term").ok_or("an entry of `log` has no `term`")?;
+            Ok::<_, String>(Entry { term: number(term, "term")?, content: Json::of(entry) })
+        };
+        let compacted = field(state, "snapshot_index").filter(|index| !index.is_null());
+        let snapshot_index = compacted.map_or(Ok(0), |index| number(index, "snapshot_index"))?;
+        let entries: Vec<_> = list(entries, "log")?.iter().map(entry).collect::<Result<_, _>>()?;
+        if snapshot_index.checked_add(entries.len() as u64 + 1).is_none() {
+            return Err("`snapshot_index` is too large".to_owned());
+        }
+        Ok(Log { snapshot_index, entries })
+    }
+
+    /// Iterates over the entries that are not compacted, each with its index.
+    pub(crate) fn indexed(&self) -> impl Iterator<Item = (u64, &Entry)> {
+        (self.snapshot_index + 1..).zip(&self.entries)
+    }
+
+    pub(crate) fn get(&self, index: u64) -> Option<&Entry> {
+        self.entries.get(usize::try_from(index.checked_sub(self.snapshot_index + 1)?).ok()?)
+    }
+
+    /// Whether the log has this entry, or has compacted its index.
+    pub(crate) fn has(&self, index: u64, entry: &Entry) -> bool {
+        index <= self.snapshot_index || self.get(index) == Some(entry)
+    }
+}
+
+impl Applied {
+    fn read_all(values: &Value) -> Result<Vec<Applied>, String> {
+        let read = |value: &Value| {
+            let command = field(value, "command").unwrap_or(value).as_u64();
+            // 0 is the usual number of a no-op.
+            Applied { value: Json::of(value), command: command.filter(|number| *number > 0) }
+        };
+        Ok(list(values, "applied")?.iter().map(read).collect())
+    }
+}
+
+fn number(value: &Value, name: &str) -> Result<u64, String> {
+    value
+        .as_u64()
+        .ok_or_else(|| format!("`{name}` is {value}, and not a whole number from 0 upwards"))
+}
+
+fn list<'a>(value: &'a Value, name: &str) -> Result<&'a [Value], String> {
+    match value {
+        Value::Array(items) => Ok(items),
+        // Go writes an empty list as `null`.
+        Value::Null => Ok(&[]),
+        _ => Err(format!("`{name}` is not a list")),
+    }
+}
+
+/// Reads a role, which may be written like `leader`, `StateLeader`, `Role.LEADER` or `{"Leader":{…}}`.
+fn is_leader(role: &Value) -> Result<bool, String> {
+    let variant = role.as_object().filter(|fields| fields.len() == 1);
+    let name =
+        role.as_str().or(variant.and_then(|fields| fields.keys().next()).map(String::as_str));
+    let name =
+        name.ok_or_else(|| format!("`role` is {role}, and not a word such as \"leader\""))?;
+    let last = name.rsplit(['.', ':']).next().unwrap_or(name).replace('_', "").to_lowercase();
+    Ok(last.strip_prefix("state").unwrap_or(&last) == "leader")
+}
+
+fn voters(value: &Value, servers: usize) -> Result<Vec<Vec<usize>>, String> {
+    let set = |names: &Value| {
+        let index = |name: &Value| {
+            let index = name.as_str().and_then(|name| index_of(name, servers));
+            index.ok_or_else(|| format!("`voters` has {name}, which is no name from `begin`"))
+        };
+        let mut set = list(names, "voters")?.iter().map(index).collect::<Result<Vec<_>, _>>()?;
+        set.sort_unstable();
+        set.dedup();
+        Ok(set)
+    };
+    match list(value, "voters")? {
+        sets @ [Value::Array(_), ..] => sets.iter().map(set).collect(),
+        _ => Ok(vec![set(value)?]),
+    }
+}
+
+fn claims(invariants: &Value) -> Result<Vec<(String, Claim)>, String> {
+    let claim = |(name, value): (&String, &Value)| {
+        let claim = match value {
+            Value::Bool(is_true) => Claim::IsTrue(*is_true),
+            Value::Null => Claim::Facts(Vec::new()),
+            Value::Object(facts) => Claim::Facts(
+                facts.iter().map(|(key, fact)| (key.clone(), Json::of(fact))).collect(),
+            ),
+            _ => {
+                return Err(format!("the invariant `{name}` is neither true, false nor an object"));
+            }
+        };
+        Ok((name.clone(), claim))
+    };
+    match invariants {
+        Value::Null => Ok(Vec::new()),
+        Value::Object(named) => named.iter().map(claim).collect(),
+        _ => Err("`invariants` is not an object with a value for each name".to_owned()),
+    }
+}

@@ -1,0 +1,153 @@
+//! Starts an adapter, and learns from its first answers what can be checked.
+
+use std::ffi::OsString;
+use std::io::Write;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use checker::Watch;
+use registry::{CheckReport, Instance, Listed, Request};
+use serde::Serialize;
+
+use crate::adapter::connection::{self, Launch};
+use crate::error::Error;
+use crate::instance::Code;
+use crate::model::bounds::{Bounds, DEFAULT_SERVERS, SERVERS};
+use crate::model::description::Description;
+use crate::model::invariants::{Invariants, NO_ERROR, Unchecked};
+use crate::servers::session::Launcher;
+use crate::servers::{LargestField, NoOutcome, Servers, lock};
+
+/// The choices of a user that concern the adapter.
+#[non_exhaustive]
+pub struct Settings {
+    /// Time for each answer. A step that takes longer hangs.
+    pub answer_time: Duration,
+    /// Names of the invariants that are switched off.
+    pub skipped: Vec<String>,
+    /// Receives all questions and answers.
+    pub transcript: Option<Box<dyn Write + Send>>,
+}
+
+impl Default for Settings {
+    fn default() -> Settings {
+        Settings { answer_time: Duration::from_secs(10), skipped: Vec::new(), transcript: None }
+    }
+}
+
+/// Real code behind an adapter that is running. Dropping the value ends the adapter.
+pub struct Implementation {
+    pub(crate) code: &'static Code,
+}
+
+/// What a report on real code says beyond that on a model.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Facts {
+    /// The invariants that were not checked.
+    pub unchecked: Vec<Unchecked>,
+    /// Number of distinct states of single servers.
+    pub server_states: usize,
+    /// Number of distinct steps that the adapter was asked for.
+    pub steps_asked: usize,
+    /// Number of paths by which equal dumps were compared; `None` if all states were explored, but this test
+    /// was not finished.
+    pub paths_sampled: Option<usize>,
+    /// The field with the most values, if a limit has ended the search.
+    pub largest_field: Option<LargestField>,
+}
+
+impl Implementation {
+    /// Starts a program with its arguments, with as many servers as the request has.
+    ///
+    /// # Errors
+    /// The first answers are wrong, allow no check, or have not come before `watch` was stopped.
+    pub fn connect(
+        command: &[OsString],
+        request: &Request,
+        settings: Settings,
+        watch: &Watch,
+    ) -> Result<Implementation, Error> {
+        let words = command.iter().map(|word| word.to_string_lossy().into_owned()).collect();
+        Implementation::launch(
+            (connection::command(command.to_vec()), words),
+            request,
+            settings,
+            watch,
+        )
+    }
+
+    pub(crate) fn launch(
+        (launch, command): (Launch, Vec<String>),
+        request: &Request,
+        Settings { answer_time, skipped, transcript }: Settings,
+        watch: &Watch,
+    ) -> Result<Implementation, Error> {
+        let launcher = Arc::new(Launcher::new(launch, answer_time, transcript));
+        let asked = request.set.iter().find(|(name, _)| name == SERVERS.name);
+        let asked = asked.and_then(|(_, value)| SERVERS.value_of(value));
+        let describe = || -> Result<Description, NoOutcome> {
+            let mut servers = Servers::connect(&launcher, asked.unwrap_or(DEFAULT_SERVERS).into())?;
+            let defaults = Bounds::of(&servers.declaration)?;
+            let count = asked.unwrap_or(defaults.get(SERVERS.name)).into();
+            if count != servers.count {
+                servers = servers.resized(count);
+            }
+            let first = servers.start(0)?.node;
+            (1..count).try_for_each(|server| servers.start(server).map(drop))?;
+            let invariants =
+                Invariants::of(&first.shown, servers.declaration.has_clients, &skipped)?;
+            servers.reports_hangs = invariants.has(NO_ERROR);
+            let clusters = Mutex::new([(count, Arc::new(servers))].into());
+            Ok(Description {
+                clusters,
+                defaults,
+                invariants: Arc::new(invariants),
+                first,
+                error: Arc::default(),
+            })
+        };
+        let description = launcher
+            .until(&|| watch.stopped().is_some(), describe)
+            .map_err(NoOutcome::into_error)?;
+        // Leaks the description, because the registry has only static ones. `drop` frees what is large in it.
+        Ok(Implementation {
+            code: Box::leak(Box::new(Code {
+                description,
+                command,
+                sampled: Mutex::default(),
+                fitting_time: Mutex::default(),
+            })),
+        })
+    }
+
+    /// Returns the code as an entry of a registry, whose name is [`NAME`](crate::NAME).
+    pub fn listed(&self) -> &'static dyn Listed {
+        self.code
+    }
+
+    /// Returns the reason why a search or a walk has failed, if it is the adapter.
+    pub fn take_error(&self) -> Option<Error> {
+        lock(&self.code.description.error).take()
+    }
+
+    /// Returns the facts about the last check, which was that of this instance.
+    pub fn facts(&self, instance: &dyn Instance, checked: &CheckReport) -> Facts {
+        let servers = self.code.servers_of(instance);
+        let (server_states, steps_asked) = servers.sizes();
+        let is_cut = checked.report.cut.is_some() && checked.report.counterexample().is_none();
+        Facts {
+            unchecked: self.code.description.invariants.unchecked.clone(),
+            server_states,
+            steps_asked,
+            paths_sampled: *lock(&self.code.sampled),
+            largest_field: is_cut.then(|| servers.largest_field()).flatten(),
+        }
+    }
+}
+
+impl Drop for Implementation {
+    fn drop(&mut self) {
+        lock(&self.code.description.clusters).values().for_each(|servers| servers.close());
+    }
+}

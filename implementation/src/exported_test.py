@@ -1,0 +1,66 @@
+"""Exported by `quorate check`: a schedule in which the servers violated an invariant.
+
+The test fails as long as the servers show the same terms, roles, logs, applied values and replies in these steps.
+Run this file with `python3` or `pytest`, in the directory in which COMMAND starts the adapter. Quorate is not needed.
+"""
+
+import json
+import subprocess
+import threading
+import unittest
+from typing import Any
+
+COMMAND: list[str] = []
+BEGIN: dict[str, Any] = {}
+STEPS: list[dict[str, Any]] = []
+SECONDS = 30
+
+
+def words(message: Any) -> set[str]:
+    return set(json.dumps(message).replace("{", ",").replace("}", ",").split(","))
+
+
+def is_as_before(answer: dict[str, Any], shown: dict[str, Any]) -> bool:
+    replies = [sent["message"] for sent in answer.get("sent") or [] if sent["to"] == "client"]
+    state = {name: (answer.get("state") or {}).get(name) for name in shown.get("state", {})}
+    now = {"error": answer.get("error"), "state": state, "invariants": answer.get("invariants"), "replies": replies}
+    return all(now[part] == shown[part] for part in shown)
+
+
+class Counterexample(unittest.TestCase):
+    def setUp(self) -> None:
+        self.adapter = subprocess.Popen(COMMAND, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
+        watchdog = threading.Timer(SECONDS, self.adapter.kill)
+        watchdog.start()
+        self.addCleanup(self.adapter.communicate)
+        self.addCleanup(self.adapter.kill)
+        self.addCleanup(watchdog.cancel)
+
+    def ask(self, question: dict[str, Any]) -> dict[str, Any]:
+        print(json.dumps(question), file=self.adapter.stdin, flush=True)
+        line = next((line for line in self.adapter.stdout or [] if line.strip()), None)
+        return dict(json.loads(line.lstrip("\ufeff"))) if line else {"error": "the adapter has ended, or hangs"}
+
+    def test_the_violation_is_gone(self) -> None:
+        self.assertFalse(self.ask(BEGIN).get("error"))
+        links: dict[tuple[str, str], list[Any]] = {}
+        for step in STEPS:
+            question = dict(step["question"])
+            if question["do"] == "deliver":
+                sent = links.get((question["from"], question["at"]))
+                if not sent:
+                    return
+                # Delivers what was really sent, even if the messages have new fields.
+                saved = words(question["message"])
+                question["message"] = max(sent, key=lambda one: len(words(one) & saved) / len(words(one) | saved))
+            answer = self.ask(question)
+            self.assertFalse(answer.get("error"), question)
+            if not is_as_before(answer, step["shown"]):
+                return
+            for one in answer.get("sent") or []:
+                links.setdefault((question["at"], one["to"]), []).append(one["message"])
+        self.fail("the servers still violate the invariant")
+
+
+if __name__ == "__main__":
+    unittest.main()

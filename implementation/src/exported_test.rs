@@ -1,0 +1,66 @@
+//! Writes a counterexample as a test in Python, which runs the adapter without Quorate.
+
+use registry::EventView;
+use serde_json::{Map, Value, json};
+
+use crate::adapter::input;
+use crate::adapter::shown::Field;
+use crate::servers::node::Step;
+
+/// First words of the documentation of an exported test.
+pub const EXPORTED: &str = "Exported by `quorate check`";
+
+const TEMPLATE: &str = include_str!("exported_test.py");
+const PLACEHOLDER: &str =
+    "COMMAND: list[str] = []\nBEGIN: dict[str, Any] = {}\nSTEPS: list[dict[str, Any]] = []";
+
+/// Returns the text of a test that fails as long as the servers behave as in `steps`, the steps of `events`.
+pub(crate) fn exported_test(
+    (property, events): (&str, &[EventView]),
+    steps: &[Step],
+    servers: usize,
+    command: &[String],
+) -> String {
+    let line = |text: String| format!("# {}", text.replace(char::is_control, " "));
+    let story =
+        (1..).zip(events).map(|(number, event)| line(format!("{number:3}  {}", event.label)));
+    let story: Vec<_> =
+        [line(format!("These steps violate `{property}`:"))].into_iter().chain(story).collect();
+    let lines = steps.iter().map(|step| {
+        format!(
+            r#"    {{"question":{},"shown":{}}}"#,
+            step.input.question(step.from.server),
+            shown(step, servers)
+        )
+    });
+    // JSON has three quotation marks in a row only within a string, and there they are escaped.
+    let data = format!(
+        "{}\n\nCOMMAND = {}\nBEGIN = {}\nSTEPS = json.loads(r\"\"\"[\n{}\n]\"\"\")",
+        story.join("\n"),
+        json!(command),
+        input::begin(servers),
+        lines.collect::<Vec<_>>().join(",\n"),
+    );
+    TEMPLATE.replacen(PLACEHOLDER, &data, 1)
+}
+
+/// Returns the parts of an answer that invariants read.
+fn shown(step: &Step, servers: usize) -> Value {
+    let node = &step.outcome.node;
+    if node.error().is_some() {
+        return json!({"error": true});
+    }
+    let state = &node.shown.state;
+    let is_read = |value: &Value| {
+        Field::ALL.iter().any(|field| field.of(state).is_some_and(|read| std::ptr::eq(read, value)))
+    };
+    let fields = state.as_object().into_iter().flatten().filter(|(_, value)| is_read(value));
+    let fields: Map<_, _> = fields.map(|(name, value)| (name.clone(), value.clone())).collect();
+    let replies = step.outcome.sent.iter().filter(|(to, _)| *to == servers).map(|(_, reply)| reply);
+    match step.input {
+        input::Input::Crash => json!({}),
+        _ => {
+            json!({"state": fields, "invariants": node.invariants, "replies": replies.collect::<Vec<_>>()})
+        }
+    }
+}

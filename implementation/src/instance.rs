@@ -1,0 +1,258 @@
+//! Real code as an entry of the registry. Everything is as for a built-in protocol, except that a verdict is given
+//! only after a second look at the servers.
+
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use checker::search::{Cut, PropertyVerdict, guarded};
+use checker::system::Environment;
+use checker::{Options, SearchError, Verdict, Watch};
+use registry::{
+    BoundSetting, BoundSpec, Bug, CheckReport, EventView, Instance, Judgement, Listed, Minimised,
+    PropertyInfo, ReplayError, Replayed, Request, RequestError, SavedCounterexample, ScopeInfo,
+    Walk, WalkError, WitnessView,
+};
+use stateright::Expectation;
+
+use crate::exported_test::exported_test;
+use crate::model::description::Description;
+use crate::model::protocol::UNANSWERED;
+use crate::servers::{NoOutcome, Servers, lock};
+use crate::steps::steps_of;
+
+pub(crate) struct Code {
+    pub(crate) description: Description,
+    /// The adapter's program with its arguments; empty if it runs in this process.
+    pub(crate) command: Vec<String>,
+    /// Number of paths by which the last check has tested the dumps; `None` if it began that test and did not finish it.
+    pub(crate) sampled: Mutex<Option<usize>>,
+    /// Time in which the bounds were chosen. The next check counts it, because it profits from those answers.
+    pub(crate) fitting_time: Mutex<Duration>,
+}
+
+impl Code {
+    pub(crate) fn guarded(&'static self, request: &Request) -> Result<Guarded, RequestError> {
+        let inner = self.description.instance(request)?;
+        Ok(Guarded { code: self, servers: self.servers_of(&*inner), inner })
+    }
+
+    pub(crate) fn servers_of(&self, instance: &dyn Instance) -> Arc<Servers> {
+        let count = instance.bounds().into_iter().find(|(name, _)| *name == "servers");
+        self.description.cluster(count.map_or(0, |(_, setting)| setting.number.into()))
+    }
+}
+
+impl Listed for Code {
+    fn name(&self) -> &'static str {
+        self.description.name()
+    }
+
+    fn paper(&self) -> &'static str {
+        self.description.paper()
+    }
+
+    fn summary(&self) -> &'static str {
+        self.description.summary()
+    }
+
+    fn bounds(&self) -> &'static [BoundSpec] {
+        self.description.bounds()
+    }
+
+    fn scopes(&self) -> Vec<ScopeInfo> {
+        self.description.scopes()
+    }
+
+    fn properties(&self) -> Vec<PropertyInfo> {
+        self.description.properties()
+    }
+
+    fn bugs(&self) -> &'static [Bug] {
+        &[]
+    }
+
+    fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
+        Ok(Box::new(self.guarded(request)?))
+    }
+}
+
+/// An instance of real code.
+pub(crate) struct Guarded {
+    code: &'static Code,
+    servers: Arc<Servers>,
+    inner: Box<dyn Instance>,
+}
+
+impl Guarded {
+    /// Searches as if the servers were deterministic and their dumps complete.
+    pub(crate) fn search(
+        &self,
+        options: &Options,
+        watch: &Watch,
+    ) -> Result<CheckReport, SearchError> {
+        let servers = &self.servers;
+        let search = || guarded(|| self.inner.check(options, watch));
+        let checked = servers
+            .launcher
+            .until(&|| watch.stopped().is_some_and(|cut| cut != Cut::Depth), search);
+        let has_given_up = servers.has_given_up.swap(false, Relaxed);
+        let mut checked = checked??;
+        // The servers have no bound on losses, and restart as often as they crash.
+        checked.bounds_reached.retain(|bound| ![UNANSWERED, "losses", "restarts"].contains(bound));
+        if has_given_up {
+            leave_open(&mut checked);
+        }
+        Ok(checked)
+    }
+
+    /// Runs each path of a report on live servers, and tests the dumps if a verdict relies on them.
+    fn look_again(
+        &self,
+        checked: &mut CheckReport,
+        threads: usize,
+        is_stopped: &(dyn Fn() -> bool + Sync),
+    ) -> Result<(), NoOutcome> {
+        let (servers, report) = (&self.servers, &checked.report);
+        let counterexamples =
+            report.properties.iter().filter(|property| property.expectation == Expectation::Always);
+        // Goes on at a limit, because a violation is worth the time of one path.
+        for path in counterexamples.filter_map(|property| property.path.as_ref()) {
+            servers.confirm(&steps_of(servers, path.steps.iter().map(|(event, _)| event))?)?;
+        }
+        *lock(&self.code.sampled) = (!report.complete).then_some(0);
+        if !report.complete {
+            return Ok(());
+        }
+        match servers.launcher.until(is_stopped, || servers.sample(threads)) {
+            Ok(paths) => *lock(&self.code.sampled) = Some(paths),
+            Err(NoOutcome::Broken(error)) if report.counterexample().is_none() => {
+                return Err(error.into());
+            }
+            Err(_) => leave_open(checked),
+        }
+        Ok(())
+    }
+}
+
+/// Takes back all verdicts that need a complete search.
+fn leave_open(checked: &mut CheckReport) {
+    let report = &mut checked.report;
+    for property in report.properties.iter_mut().filter(|property| property.path.is_none()) {
+        property.verdict = PropertyVerdict::Inconclusive;
+    }
+    report.complete = false;
+    if report.counterexample().is_none() {
+        report.verdict = Verdict::Inconclusive;
+    }
+}
+
+impl Instance for Guarded {
+    fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError> {
+        let began = Instant::now();
+        let mut checked = self.search(options, watch)?;
+        let is_late = || options.limits.time.is_some_and(|time| began.elapsed() > time);
+        let looked = self.look_again(&mut checked, options.threads.max(1), &|| {
+            watch.stopped().is_some() || is_late()
+        });
+        looked.map_err(NoOutcome::into_error).map_err(|error| {
+            let message = error.with_hint();
+            lock(&self.code.description.error).get_or_insert(error);
+            SearchError::Panicked { message }
+        })?;
+        let report = &mut checked.report;
+        if !report.complete {
+            report.cut = report.cut.or(watch.stopped()).or(is_late().then_some(Cut::Time));
+        }
+        report.elapsed = began.elapsed() + std::mem::take(&mut *lock(&self.code.fitting_time));
+        Ok(checked)
+    }
+
+    /// A property that is never reached is no violation, but the invariants then say too little for "holds".
+    fn judge(&self, checked: &CheckReport) -> Judgement {
+        let mut judgement = self.inner.judge(checked);
+        let properties = checked.report.properties.iter();
+        let denied = properties.filter(|property| property.verdict == PropertyVerdict::Violated);
+        let (violated, not_reached): (Vec<_>, Vec<_>) =
+            denied.partition(|property| property.path.is_some());
+        judgement.violated = violated.iter().map(|property| property.name).collect();
+        judgement.not_reached = not_reached.iter().map(|property| property.name).collect();
+        if violated.is_empty() && !not_reached.is_empty() {
+            judgement.verdict = Verdict::Inconclusive;
+        }
+        judgement
+    }
+
+    fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {
+        let steps =
+            steps_of(&self.servers, actions).map_err(|reason| reason.into_error().to_string());
+        Some(steps.map(|steps| {
+            exported_test((property, actions), &steps, self.servers.count, &self.code.command)
+        }))
+    }
+
+    fn protocol(&self) -> &'static str {
+        self.inner.protocol()
+    }
+
+    fn scope(&self) -> &'static str {
+        self.inner.scope()
+    }
+
+    fn bounds(&self) -> Vec<(&'static str, BoundSetting)> {
+        self.inner.bounds()
+    }
+
+    fn bug(&self) -> Option<Bug> {
+        None
+    }
+
+    fn properties(&self) -> Vec<PropertyInfo> {
+        self.inner.properties()
+    }
+
+    fn known_violation(&self) -> Option<&'static str> {
+        None
+    }
+
+    fn changed_bounds(&self) -> Vec<(&'static str, BoundSetting)> {
+        self.inner.changed_bounds()
+    }
+
+    fn environment(&self) -> &Environment {
+        self.inner.environment()
+    }
+
+    fn bounds_behind(&self, limit: &str) -> Vec<&'static str> {
+        self.inner.bounds_behind(limit)
+    }
+
+    fn has_connections(&self) -> bool {
+        self.inner.has_connections()
+    }
+
+    fn replay(&self, saved: &SavedCounterexample) -> Result<Replayed, ReplayError> {
+        self.inner.replay(saved)
+    }
+
+    fn begin(&self) -> Box<dyn Walk + '_> {
+        self.inner.begin()
+    }
+
+    fn minimise(
+        &self,
+        property: &str,
+        actions: &[EventView],
+        patience: Duration,
+    ) -> Result<Minimised, WalkError> {
+        self.inner.minimise(property, actions, patience)
+    }
+
+    fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
+        self.inner.witness(property, actions)
+    }
+
+    fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {
+        self.inner.oracle(most)
+    }
+}

@@ -1,0 +1,129 @@
+//! The bounds of a check. Which ones exist depends on the adapter's answer to `begin`.
+
+use registry::{AddedBounds, BoundSet, BoundSpec, NamedValue};
+
+use crate::adapter::declaration::Declaration;
+use crate::error::Error;
+
+pub(crate) const SERVERS: BoundSpec = count("servers", "servers in the cluster", 1, 9);
+pub(crate) const DEFAULT_SERVERS: u8 = 3;
+pub(crate) const ELECTIONS: &str = "elections";
+pub(crate) const HEARTBEATS: &str = "heartbeats";
+pub(crate) const STALE: &str = "stale";
+
+const NETWORKS: &[NamedValue] = &[
+    NamedValue { name: "unordered", summary: "messages arrive in any order, or never" },
+    NamedValue {
+        name: "ordered",
+        summary: "messages keep their order, and are lost only with their connection",
+    },
+];
+
+const fn count(name: &'static str, summary: &'static str, min: u8, max: u8) -> BoundSpec {
+    BoundSpec { name, summary, min, max, values: &[] }
+}
+
+/// The registry wants a struct of bounds, but these are known only at run time.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct NoBounds;
+
+impl BoundSet for NoBounds {
+    const SPECS: &'static [BoundSpec] = &[];
+
+    fn values(&self) -> Vec<u8> {
+        Vec::new()
+    }
+
+    fn set(&mut self, _: usize, _: u8) {}
+}
+
+/// Bounds with their values.
+#[derive(Clone)]
+pub(crate) struct Bounds {
+    specs: &'static [BoundSpec],
+    values: Vec<u8>,
+}
+
+impl Bounds {
+    /// Returns the bounds of the default scope.
+    pub(crate) fn of(declaration: &Declaration) -> Result<Bounds, Error> {
+        let ordered = u8::from(declaration.is_ordered);
+        let network =
+            BoundSpec { values: NETWORKS, ..count("network", "order of messages", ordered, 1) };
+        let mut all = vec![
+            (SERVERS, DEFAULT_SERVERS),
+            (count(ELECTIONS, "election timeouts in a run", 0, 99), 2),
+            (count(HEARTBEATS, "timeouts of all other timers in a run", 0, 99), 1),
+            (count("commands", "commands of clients in a run", 0, 30), 1),
+            (count("crashes", "crashes in a run, each followed by a restart", 0, 99), 1),
+            (network, ordered),
+            (count("disconnects", "broken connections in a run, on an ordered network", 0, 99), 0),
+        ];
+        if !declaration.is_ordered {
+            all.push((count("duplicates", "messages that arrive twice in a run", 0, 99), 0));
+            all.push((
+                count(
+                    STALE, "whether a message stays in flight although its receiver would ignore it, or refuse its term",
+                    0,
+                    1,
+                ),
+                0,
+            ));
+        }
+        if declaration.has_clients {
+            all.insert(4, (count("reads", "reads of clients in a run", 0, 30), 1));
+        }
+        let wrong = |reason: String| {
+            Error::adapter(
+                format!("the answer to `begin` {reason}"),
+                "docs/adapter-format.md describes this answer",
+            )
+        };
+        for (name, bound) in &declaration.events {
+            let reserved = ["reads", "restarts", "losses", "duplicates"];
+            if reserved.contains(name) || all.iter().any(|(spec, _)| spec.name == *name) {
+                return Err(wrong(format!(
+                    "has the event `{name}`, but that is the name of another bound"
+                )));
+            }
+            all.push((count(name, "such events of the adapter in a run", 0, u8::MAX), *bound));
+        }
+        for (name, value) in &declaration.bounds {
+            let (spec, default) = (all.iter_mut().find(|(spec, _)| spec.name == name))
+                .ok_or_else(|| wrong(format!("sets the bound `{name}`, which does not exist")))?;
+            *default = spec
+                .value_of(value)
+                .ok_or_else(|| wrong(format!("sets `{name}` to the impossible value {value}")))?;
+        }
+        let (specs, values): (Vec<_>, _) = all.into_iter().unzip();
+        Ok(Bounds { specs: specs.leak(), values })
+    }
+
+    /// Returns the value of a bound, or 0 if this adapter has no such bound.
+    pub(crate) fn get(&self, name: &str) -> u8 {
+        self.specs.iter().position(|spec| spec.name == name).map_or(0, |index| self.values[index])
+    }
+
+    pub(crate) fn is_ordered(&self) -> bool {
+        self.get("network") == 1
+    }
+
+    pub(crate) fn added(&self) -> AddedBounds {
+        AddedBounds::listed(self.specs, self.values.clone())
+    }
+
+    /// Returns these bounds with other values, or says why those are impossible together.
+    pub(crate) fn with(&self, added: &AddedBounds) -> Result<Bounds, String> {
+        let bounds = Bounds { specs: self.specs, values: added.values().to_vec() };
+        match bounds.is_ordered() {
+            true if bounds.get("duplicates") > 0 => {
+                Err("an ordered network has no `duplicates`".to_owned())
+            }
+            false if bounds.get("disconnects") > 0 => Err(
+                "`disconnects` needs `network=ordered`; an unordered network can lose any message"
+                    .to_owned(),
+            ),
+            _ => Ok(bounds),
+        }
+    }
+}

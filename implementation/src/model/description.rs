@@ -1,0 +1,207 @@
+//! Describes real code to the registry: its scope, and the texts and pictures of its states and events.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use base::line_process::excerpt;
+use registry::{
+    AddedBounds, Bug, Cell, Describe, LogEntry, LogOf, Picture, Scope, SystemStateOf, Table,
+    compact,
+};
+use serde_json::Value;
+
+use super::actor::{Message, RealServer, Timer};
+use super::bounds::{Bounds, NoBounds, STALE};
+use super::invariants::Invariants;
+use super::protocol::RealCode;
+use crate::adapter::input::name;
+use crate::adapter::shown::{Applied, Entry, Field, Shown, field};
+use crate::error::Error;
+use crate::json::words;
+use crate::servers::node::Node;
+use crate::servers::{Servers, lock};
+
+/// The name that real code has in place of a protocol's, in reports and saved counterexamples.
+pub const NAME: &str = "implementation";
+
+pub(crate) struct Description {
+    /// The clusters so far, by their sizes. There is always one.
+    pub(crate) clusters: Mutex<BTreeMap<usize, Arc<Servers>>>,
+    pub(crate) defaults: Bounds,
+    pub(crate) invariants: Arc<Invariants>,
+    /// The state of the first server after `start`.
+    pub(crate) first: Node,
+    /// The error of a broken adapter that has ended a search.
+    pub(crate) error: Arc<Mutex<Option<Error>>>,
+}
+
+impl Description {
+    pub(crate) fn cluster(&self, count: usize) -> Arc<Servers> {
+        let mut clusters = lock(&self.clusters);
+        let any = Arc::clone(clusters.values().next().expect("there is always a cluster"));
+        Arc::clone(clusters.entry(count).or_insert_with(|| Arc::new(any.resized(count))))
+    }
+
+    pub(crate) fn code(&self, bounds: Bounds) -> RealCode {
+        let servers = self.cluster(bounds.get("servers").into());
+        let events = servers.declaration.events.iter().map(|(name, _)| *name);
+        let server = RealServer {
+            error: Arc::clone(&self.error),
+            may_crash: bounds.get("crashes") > 0,
+            may_disconnect: bounds.get("disconnects") > 0,
+            loses_stale: !bounds.is_ordered() && bounds.get(STALE) == 0,
+            events: events.filter(|name| bounds.get(name) > 0).collect(),
+            servers,
+        };
+        RealCode {
+            server,
+            bounds,
+            invariants: Arc::clone(&self.invariants),
+            first: self.first.clone(),
+        }
+    }
+}
+
+impl Describe for Description {
+    type Protocol = RealCode;
+    type Bounds = NoBounds;
+
+    const NAME: &'static str = NAME;
+    const PAPER: &'static str = "";
+    const SUMMARY: &'static str = "Your own servers, behind an adapter";
+
+    fn scopes(&self) -> Vec<Scope<NoBounds>> {
+        let summary = "the default bounds, as far as the adapter has not changed them";
+        vec![Scope { name: "default", summary, bounds: NoBounds, script: Vec::new() }]
+    }
+
+    fn bugs(&self) -> &'static [Bug] {
+        &[]
+    }
+
+    fn protocol(&self, _: &NoBounds, _: Option<&'static str>) -> RealCode {
+        self.code(self.defaults.clone())
+    }
+
+    fn added_bounds(&self, _: &str) -> AddedBounds {
+        self.defaults.added()
+    }
+
+    fn apply_added_bounds(&self, code: &mut RealCode, added: &AddedBounds) -> Result<(), String> {
+        *code = self.code(self.defaults.with(added)?);
+        Ok(())
+    }
+
+    fn timeout_label(&self, server: &str, timer: &Timer) -> String {
+        match timer {
+            Timer::Named(timer) => format!("{server}: {} timeout", timer.label()),
+            Timer::Event(event) => format!("{server}: {event}"),
+            Timer::Disconnect(peer) => format!("the connection between {server} and {peer} breaks"),
+        }
+    }
+
+    fn message_label(&self, message: &Message) -> String {
+        match message {
+            Message::ConnectionClosed => "the end of the connection".to_owned(),
+            Message::Command(operation) => operation.label(),
+            Message::Sent(sent) => sent.content.label(),
+        }
+    }
+
+    fn fields(&self, node: &Node) -> Vec<(String, String)> {
+        let shown = &node.shown;
+        let text = |value: &Value| match &shown.log {
+            Some(log)
+                if Field::Log.of(&shown.state).is_some_and(|own| std::ptr::eq(own, value)) =>
+            {
+                let entry = |entry: &Entry| format!("{}@{}", entry_label(entry), entry.term);
+                format!("[{}]", log.entries.iter().map(entry).collect::<Vec<_>>().join(", "))
+            }
+            _ => words(value),
+        };
+        let fields = shown.state.as_object().into_iter().flatten();
+        let fields = fields.map(|(name, value)| (excerpt(name), excerpt(&text(value))));
+        fields.chain(node.error().map(|error| ("error".to_owned(), excerpt(error)))).collect()
+    }
+
+    fn view(&self, _: &RealCode, state: &SystemStateOf<Self>) -> Option<Picture> {
+        self.first.shown.log.as_ref()?;
+        let servers = shown_by_all(state).map(|(name, shown)| log_of(name, shown));
+        Some(Picture::Logs { servers: servers.collect() })
+    }
+
+    fn table(&self, _: &RealCode, state: &SystemStateOf<Self>) -> Option<Table> {
+        self.first.shown.applied.as_ref().filter(|_| self.first.shown.log.is_none())?;
+        let mut table = Table::new("Applied values", "server", "");
+        for (name, shown) in shown_by_all(state) {
+            let entry = |(index, applied): (u64, &Applied)| LogEntry {
+                index,
+                term: None,
+                label: applied.value.label(),
+                committed: true,
+            };
+            let entries =
+                (1..).zip(shown.iter().flat_map(|shown| shown.applied.iter().flatten())).map(entry);
+            table.push(
+                name,
+                [("role", Cell::role(&role(shown))), ("applied", Cell::entries(entries.collect()))],
+            );
+        }
+        Some(table)
+    }
+}
+
+/// Iterates over the names of all servers, each with what it shows unless it has crashed.
+fn shown_by_all(
+    state: &SystemStateOf<Description>,
+) -> impl Iterator<Item = (String, Option<&Shown>)> {
+    (0..state.locals.len())
+        .map(|index| (name(index), state.state_of(index.into()).map(|node| &*node.shown)))
+}
+
+fn role(shown: Option<&Shown>) -> String {
+    match shown {
+        None => "crashed".to_owned(),
+        Some(Shown { is_leader: Some(true), .. }) => "leader".to_owned(),
+        Some(shown) => Field::Role
+            .of(&shown.state)
+            .map_or("running".to_owned(), |role| excerpt(&compact(role)).to_lowercase()),
+    }
+}
+
+fn log_of(name: String, shown: Option<&Shown>) -> LogOf {
+    let commit = shown.and_then(|shown| shown.commit_index);
+    let entries =
+        shown.and_then(|shown| shown.log.as_ref()).into_iter().flat_map(|log| log.indexed());
+    let entry = |(index, entry): (u64, &Entry)| LogEntry {
+        index,
+        term: Some(entry.term),
+        label: entry_label(entry),
+        committed: Some(index) <= commit,
+    };
+    LogOf {
+        name,
+        role: role(shown),
+        term: shown.and_then(|shown| shown.term).unwrap_or(0),
+        vote: shown
+            .and_then(|shown| field(&shown.state, "voted_for"))
+            .filter(|vote| !vote.is_null())
+            .map(compact),
+        commit,
+        entries: entries.map(entry).collect(),
+        votes: Vec::new(),
+    }
+}
+
+/// Describes an entry without its term.
+fn entry_label(entry: &Entry) -> String {
+    let content = entry.content.value();
+    let others = content
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(name, _)| !name.eq_ignore_ascii_case("term"));
+    let others: Vec<_> =
+        others.map(|(_, value)| compact(value)).filter(|text| !text.is_empty()).collect();
+    if others.is_empty() { "-".to_owned() } else { excerpt(&others.join(" ")) }
+}

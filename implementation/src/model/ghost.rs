@@ -1,0 +1,337 @@
+//! The ghost variables of a run, and the violations that each step of a server commits against them.
+//!
+//! Only what a checked invariant needs is recorded, because everything here multiplies the states.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use registry::register_histories::{Call, History};
+use serde::Serialize;
+
+use super::invariants::*;
+use crate::adapter::input::{Operation, Reply, name};
+use crate::adapter::shown::{Claim, Entry, Log, Shown};
+use crate::json::Json;
+
+/// Added to the number of a read, to tell it from a command in a [`History`].
+const FIRST_READ: u8 = 100;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub(crate) struct Ghost {
+    /// The leader of each term.
+    leaders: BTreeMap<u64, String>,
+    /// The log of each running server. A copy here lets invariants be cached for each ghost, and not for each state.
+    #[serde(skip)]
+    logs: BTreeMap<usize, Held>,
+    committed: BTreeMap<u64, Arc<Committed>>,
+    /// The longest sequence that any server has applied.
+    applied: Vec<Json>,
+    /// Number of commands that clients have sent.
+    commands: u8,
+    /// The facts of the adapter's own invariants, by invariant and key.
+    facts: BTreeMap<&'static str, BTreeMap<String, Json>>,
+    pub(crate) clients: History<u64>,
+    /// The first violation of each invariant, as words that continue the name of the server that committed it.
+    pub(crate) violations: BTreeMap<&'static str, String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Held {
+    /// The term that the server leads.
+    leads: Option<u64>,
+    log: Arc<Log>,
+}
+
+#[derive(Debug, PartialEq, Eq, Hash, Serialize)]
+struct Committed {
+    entry: Entry,
+    /// The term of the server that first called the entry committed.
+    term: u64,
+    /// That server's voters before and after its step. Either may have decided, so a quorum of one is enough.
+    #[serde(skip)]
+    voters: Vec<Vec<Vec<usize>>>,
+}
+
+/// One step of a server, as it changes the ghost variables.
+pub(crate) struct Observer<'a, 'g> {
+    pub(crate) ghost: &'a mut Cow<'g, Ghost>,
+    pub(crate) invariants: &'a Invariants,
+    pub(crate) server: usize,
+    pub(crate) servers: usize,
+}
+
+impl Observer<'_, '_> {
+    pub(crate) fn violates(&mut self, invariant: &str, how: impl FnOnce() -> String) {
+        if let Some(name) = self.invariants.named(invariant)
+            && !self.ghost.violations.contains_key(name)
+        {
+            self.ghost.to_mut().violations.insert(name, how());
+        }
+    }
+
+    pub(crate) fn crashes(&mut self) {
+        if self.ghost.logs.contains_key(&self.server) {
+            self.ghost.to_mut().logs.remove(&self.server);
+        }
+    }
+
+    /// Records what a server shows after a step. `before` is `None` if it has just started.
+    pub(crate) fn shows(&mut self, before: Option<&Shown>, after: &Shown) {
+        if let Some(before) = before {
+            self.compare(before, after);
+        }
+        if let Some(term) = after.leads().filter(|_| self.invariants.has(ELECTION_SAFETY)) {
+            match self.ghost.leaders.get(&term).cloned() {
+                None => drop(self.ghost.to_mut().leaders.insert(term, name(self.server))),
+                Some(first) if first == name(self.server) => {}
+                Some(first) => self.violates(ELECTION_SAFETY, || {
+                    format!("became leader of term {term}, in which {first} was elected")
+                }),
+            }
+        }
+        if let Some(log) = &after.log {
+            let has_committed = self.commit(before, after, log);
+            self.hold(Held { leads: after.leads(), log: Arc::clone(log) }, has_committed);
+        }
+        self.apply(after);
+        self.claim(after);
+    }
+
+    /// Checks the invariants about two successive states of one server.
+    fn compare(&mut self, before: &Shown, after: &Shown) {
+        if let Some((old, new)) = before.term.zip(after.term).filter(|(old, new)| new < old) {
+            self.violates(MONOTONIC_TERM, || format!("went back from term {old} to {new}"));
+        }
+        if let Some((old, new)) =
+            before.commit_index.zip(after.commit_index).filter(|(old, new)| new < old)
+        {
+            self.violates(MONOTONIC_COMMIT, || {
+                format!("lowered its commit index from {old} to {new}")
+            });
+        }
+        if let (Some(term), Some(old), Some(new)) = (before.leads(), &before.log, &after.log)
+            && after.leads() == Some(term)
+            && let Some((index, _)) = old.indexed().find(|(index, entry)| !new.has(*index, entry))
+        {
+            self.violates(APPEND_ONLY, || {
+                format!("changed or removed its entry {index} as leader of term {term}")
+            });
+        }
+        if let (Some(old), Some(new)) = (&before.applied, &after.applied)
+            && let Some(index) = (0..old.len())
+                .find(|&index| new.get(index).is_none_or(|new| new.value != old[index].value))
+        {
+            let value = old[index].value.label();
+            self.violates(STABILITY, || {
+                format!("took back `{value}`, which it had applied at position {}", index + 1)
+            });
+        }
+    }
+
+    /// Records the entries that a server calls committed, and returns whether any of them is new.
+    fn commit(&mut self, before: Option<&Shown>, after: &Shown, log: &Log) -> bool {
+        let is_needed = [LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, ON_A_QUORUM]
+            .iter()
+            .any(|name| self.invariants.has(name));
+        let last = after.commit_index.filter(|_| is_needed).unwrap_or(0);
+        let known = self.ghost.committed.len();
+        for (index, entry) in log.indexed().take_while(|(index, _)| *index <= last) {
+            match self.ghost.committed.get(&index).cloned() {
+                Some(first) if first.entry == *entry => {}
+                Some(first) => self.violates(STATE_MACHINE_SAFETY, || {
+                    let (new, old) = (entry.content.label(), first.entry.content.label());
+                    format!("committed `{new}` at index {index}, where `{old}` had been committed")
+                }),
+                None => {
+                    let mut voters: Vec<_> = before
+                        .into_iter()
+                        .chain([after])
+                        .map(|shown| shown.voters.clone())
+                        .collect();
+                    voters.dedup();
+                    let committed =
+                        Committed { entry: entry.clone(), term: after.term.unwrap_or(0), voters };
+                    self.ghost.to_mut().committed.insert(index, Arc::new(committed));
+                }
+            }
+        }
+        self.ghost.committed.len() > known
+    }
+
+    /// Records the log of a server, and checks the invariants about all logs.
+    fn hold(&mut self, held: Held, has_committed: bool) {
+        let is_needed = [LOG_MATCHING, LEADER_COMPLETENESS, ON_A_QUORUM]
+            .iter()
+            .any(|name| self.invariants.has(name));
+        if !is_needed || !has_committed && self.ghost.logs.get(&self.server) == Some(&held) {
+            return;
+        }
+        let log = Arc::clone(&held.log);
+        self.ghost.to_mut().logs.insert(self.server, held);
+        let found = [
+            (LOG_MATCHING, self.ghost.mismatch(&log)),
+            (LEADER_COMPLETENESS, self.ghost.incomplete_leader(self.server)),
+            (ON_A_QUORUM, self.ghost.entry_without_quorum(self.servers)),
+        ];
+        for (invariant, how) in found {
+            how.into_iter().for_each(|how| self.violates(invariant, || how));
+        }
+    }
+
+    fn apply(&mut self, after: &Shown) {
+        for (index, applied) in after.applied.iter().flatten().enumerate() {
+            if let Some(command) =
+                applied.command.filter(|number| *number > self.ghost.commands.into())
+            {
+                self.violates(VALIDITY, || {
+                    format!("applied the command {command}, which no client has sent")
+                });
+            }
+            match self.ghost.applied.get(index).cloned() {
+                Some(first) if first != applied.value => self.violates(AGREEMENT, || {
+                    let (new, old) = (applied.value.label(), first.label());
+                    format!(
+                        "applied `{new}` at position {}, where `{old}` had been applied",
+                        index + 1
+                    )
+                }),
+                None if self.invariants.has(AGREEMENT) => {
+                    self.ghost.to_mut().applied.push(applied.value.clone())
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Checks the adapter's own invariants.
+    fn claim(&mut self, after: &Shown) {
+        for (invariant, claim) in &after.invariants {
+            match (self.invariants.named(invariant), claim) {
+                (Some(invariant), Claim::IsTrue(false)) => {
+                    self.violates(invariant, || "says that it is false".to_owned())
+                }
+                (Some(invariant), Claim::Facts(facts)) => {
+                    facts.iter().for_each(|fact| self.agree(invariant, fact))
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn agree(&mut self, invariant: &'static str, (key, value): &(String, Json)) {
+        match self.ghost.facts.get(invariant).and_then(|facts| facts.get(key)).cloned() {
+            None => drop(
+                self.ghost
+                    .to_mut()
+                    .facts
+                    .entry(invariant)
+                    .or_default()
+                    .insert(key.clone(), value.clone()),
+            ),
+            Some(first) if first == *value => {}
+            Some(first) => self.violates(invariant, || {
+                format!("has `{}` for `{key}`, which was `{}` before", value.label(), first.label())
+            }),
+        }
+    }
+
+    /// Records that a client has called an operation.
+    pub(crate) fn calls(&mut self, operation: Operation) {
+        if let Operation::ClientCommand { command } = operation {
+            self.ghost.to_mut().commands = command;
+        }
+        if self.invariants.has(LINEARIZABILITY) {
+            let clients = &mut self.ghost.to_mut().clients;
+            match operation {
+                Operation::ClientCommand { command } => {
+                    clients.call(command, Call::Put(command.into()))
+                }
+                Operation::ClientRead { read } => clients.call(FIRST_READ + read, Call::Get),
+            }
+        }
+    }
+
+    /// Records a message to the client.
+    pub(crate) fn replies(&mut self, message: &Json) {
+        let Some(reply) = Reply::read(message).filter(|_| self.invariants.has(LINEARIZABILITY))
+        else {
+            return;
+        };
+        let (first, number, value) = match reply {
+            Reply::Written { command } => (0, command, None),
+            Reply::Read { read, value } => (FIRST_READ, read, value),
+        };
+        let operation = u8::try_from(number)
+            .ok()
+            .filter(|number| *number < FIRST_READ)
+            .map(|number| first + number);
+        match operation.filter(|operation| self.ghost.clients.has_called(*operation)) {
+            // A client reads only its first reply.
+            Some(operation) if self.ghost.clients.has_returned(operation) => {}
+            Some(operation) => self.ghost.to_mut().clients.returns(operation, value),
+            None => self.violates(LINEARIZABILITY, || {
+                format!("sent {}, but no client has asked for that", message.label())
+            }),
+        }
+    }
+}
+
+impl Ghost {
+    /// Finds a server whose log contradicts this one.
+    fn mismatch(&self, log: &Log) -> Option<String> {
+        self.logs.iter().find_map(|(other, held)| {
+            let both = || log.indexed().filter_map(|(index, entry)| Some((index, entry, held.log.get(index)?)));
+            let (last, entry, _) = both().filter(|(_, own, theirs)| own.term == theirs.term).last()?;
+            let (index, ..) = both().find(|(index, own, theirs)| *index <= last && own != theirs)?;
+            let (other, term) = (name(*other), entry.term);
+            Some(format!("has an entry of term {term} at index {last} like {other}, but their logs differ at index {index}"))
+        })
+    }
+
+    /// Finds a leader that lacks an entry which was committed in an earlier term. `actor` has made the step.
+    fn incomplete_leader(&self, actor: usize) -> Option<String> {
+        self.logs.iter().find_map(|(leader, held)| {
+            let term = held.leads?;
+            let mut earlier = self.committed.iter().filter(|(_, committed)| committed.term < term);
+            let (index, committed) =
+                earlier.find(|(index, committed)| !held.log.has(**index, &committed.entry))?;
+            Some(match *leader == actor {
+                true => format!(
+                    "leads term {term} without the entry {index}, which was committed in term {}",
+                    committed.term
+                ),
+                false => format!(
+                    "committed the entry {index}, which {}, the leader of term {term}, lacks",
+                    name(*leader)
+                ),
+            })
+        })
+    }
+
+    /// Finds a committed entry that no majority has. A crashed server may have it, until its restart shows its disk.
+    fn entry_without_quorum(&self, servers: usize) -> Option<String> {
+        let all: Vec<usize> = (0..servers).collect();
+        self.committed.iter().find_map(|(index, committed)| {
+            let has_it = |server: &&usize| {
+                self.logs.get(server).is_none_or(|held| held.log.has(*index, &committed.entry))
+            };
+            let is_majority = |set: &Vec<usize>| {
+                set.is_empty() || 2 * set.iter().filter(has_it).count() > set.len()
+            };
+            let is_quorum = |sets: &Vec<Vec<usize>>| {
+                if sets.is_empty() { is_majority(&all) } else { sets.iter().all(is_majority) }
+            };
+            (!committed.voters.iter().any(is_quorum)).then(|| {
+                let holders: Vec<_> =
+                    all.iter().filter(has_it).map(|server| name(*server)).collect();
+                let holders = if holders.is_empty() {
+                    "no server".to_owned()
+                } else {
+                    format!("only {}", holders.join(" and "))
+                };
+                format!("left {holders} with the committed entry {index}")
+            })
+        })
+    }
+}

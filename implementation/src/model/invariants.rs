@@ -1,0 +1,153 @@
+//! The invariants, and which of them the fields of an adapter allow to check. `ghost.rs` finds their violations.
+
+use registry::{RequestError, nearest};
+use serde::Serialize;
+
+use crate::adapter::shown::Field::{self, Applied, CommitIndex, Log, Role, Term};
+use crate::adapter::shown::Shown;
+use crate::error::Error;
+
+pub(crate) const NO_ERROR: &str = "no error";
+pub(crate) const ELECTION_SAFETY: &str = "election safety";
+pub(crate) const APPEND_ONLY: &str = "leader append-only";
+pub(crate) const LOG_MATCHING: &str = "log matching";
+pub(crate) const LEADER_COMPLETENESS: &str = "leader completeness";
+pub(crate) const STATE_MACHINE_SAFETY: &str = "state machine safety";
+pub(crate) const MONOTONIC_TERM: &str = "monotonic term";
+pub(crate) const MONOTONIC_COMMIT: &str = "monotonic commit index";
+pub(crate) const ON_A_QUORUM: &str = "committed entry on a quorum";
+pub(crate) const AGREEMENT: &str = "agreement";
+pub(crate) const VALIDITY: &str = "validity";
+pub(crate) const STABILITY: &str = "stability";
+pub(crate) const LINEARIZABILITY: &str = "linearizability";
+
+/// Highest number of invariants, including those of the adapter.
+pub(crate) const MOST: usize = 32;
+
+/// Each invariant with the fields that it needs, and its statement.
+const ALL: [(&str, &[Field], &str); 13] = [
+    (NO_ERROR, &[], "No step ends in an exception, an abort or a hang"),
+    (ELECTION_SAFETY, &[Term, Role], "At most one server leads each term"),
+    (APPEND_ONLY, &[Term, Role, Log], "A leader never changes or removes an entry of its log"),
+    (
+        LOG_MATCHING,
+        &[Term, Log],
+        "If two logs have the same term at an index, they are equal up to this index",
+    ),
+    (
+        LEADER_COMPLETENESS,
+        &[Term, Role, Log, CommitIndex],
+        "The leaders of all later terms have each committed entry",
+    ),
+    (
+        STATE_MACHINE_SAFETY,
+        &[Term, Log, CommitIndex],
+        "At each index, only one entry is ever committed",
+    ),
+    (MONOTONIC_TERM, &[Term], "The term of a running server never falls"),
+    (MONOTONIC_COMMIT, &[CommitIndex], "The commit index of a running server never falls"),
+    (ON_A_QUORUM, &[Term, Log, CommitIndex], "A majority of the voters has each committed entry"),
+    (AGREEMENT, &[Applied], "At each position, all servers apply the same value"),
+    (VALIDITY, &[Applied], "Only commands that a client has sent are applied"),
+    (
+        STABILITY,
+        &[Applied],
+        "A running server never changes or removes a value that it has applied",
+    ),
+    (
+        LINEARIZABILITY,
+        &[],
+        "One register could have given all replies, in an order that respects real time",
+    ),
+];
+
+/// An invariant that is not checked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Unchecked {
+    /// Name of the invariant.
+    pub name: &'static str,
+    /// The fields that the adapter would have to show; empty if the user has switched the invariant off.
+    pub lacks: Vec<&'static str>,
+}
+
+/// The invariants of one adapter.
+pub(crate) struct Invariants {
+    /// Names and statements.
+    pub(crate) checked: Vec<(&'static str, &'static str)>,
+    pub(crate) unchecked: Vec<Unchecked>,
+}
+
+impl Invariants {
+    /// Chooses the invariants for servers that show these fields, without those that are `skipped`.
+    pub(crate) fn of(
+        first: &Shown,
+        has_clients: bool,
+        skipped: &[String],
+    ) -> Result<Invariants, Error> {
+        let (mut checked, mut unchecked) = (Vec::new(), Vec::new());
+        for (name, needs, statement) in ALL {
+            let mut lacks: Vec<_> = needs
+                .iter()
+                .filter(|field| !first.has(**field))
+                .map(|field| field.name())
+                .collect();
+            // A log is not even read without a term, so it may well be there.
+            lacks.retain(|lacking| *lacking != Log.name() || Log.of(&first.state).is_none());
+            lacks.extend((name == LINEARIZABILITY && !has_clients).then_some("clients"));
+            match lacks.is_empty() {
+                true => checked.push((name, statement)),
+                false => unchecked.push(Unchecked { name, lacks }),
+            }
+        }
+        for (name, _) in &first.invariants {
+            if ALL.iter().any(|(known, ..)| known == name) || checked.len() == MOST {
+                return Err(Error::adapter(
+                    format!(
+                        "the adapter's invariant `{name}` has the name of one of Quorate's, or is one too many"
+                    ),
+                    format!("give it another name; at most {MOST} invariants can be checked"),
+                ));
+            }
+            checked.push((name.clone().leak(), "The adapter defines this invariant"));
+        }
+        if checked.len() == 1 {
+            return Err(Error::adapter(
+                format!(
+                    "no invariant can be checked, because the `state` of a server is {}",
+                    first.state
+                ),
+                "show `current_term`, `role`, `log` and `commit_index`, or `applied` for a log without terms, \
+                 or `invariants` of your own",
+            ));
+        }
+        let names: Vec<_> = checked.iter().map(|(name, _)| *name).collect();
+        for wanted in skipped {
+            let name = find(wanted, &names)?;
+            if let Some(index) = checked.iter().position(|(known, _)| *known == name) {
+                unchecked.push(Unchecked { name: checked.remove(index).0, lacks: Vec::new() });
+            }
+        }
+        Ok(Invariants { checked, unchecked })
+    }
+
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.named(name).is_some()
+    }
+
+    /// Returns the static name of an invariant that is checked.
+    pub(crate) fn named(&self, name: &str) -> Option<&'static str> {
+        self.checked.iter().map(|(known, _)| *known).find(|known| *known == name)
+    }
+}
+
+/// Finds an invariant by its name, in which hyphens may replace the spaces.
+fn find(wanted: &str, names: &[&'static str]) -> Result<&'static str, RequestError> {
+    let found = names.iter().find(|name| name.replace(' ', "-") == wanted.replace(' ', "-"));
+    found.copied().ok_or_else(|| RequestError::Unknown {
+        what: "invariant",
+        name: wanted.to_owned(),
+        known: names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", "),
+        nearest: nearest(wanted, names.iter().copied()).map(str::to_owned),
+    })
+}

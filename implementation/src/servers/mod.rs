@@ -1,0 +1,304 @@
+//! The servers behind an adapter as a pure function from a state and an event to an [`Outcome`]. The adapter is asked
+//! only once for each pair, however often a search needs the result.
+
+mod largest_field;
+pub(crate) mod node;
+mod second_look;
+pub(crate) mod session;
+
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
+
+use base::line_process::Line;
+use checker::fingerprint::{Fingerprint, fingerprint};
+use rustc_hash::FxHashMap;
+
+pub use self::largest_field::LargestField;
+use self::node::{Content, Node, Origin, Outcome, Status, Step, print_of};
+use self::session::{Launcher, Session, Trouble, died};
+use crate::adapter::answer::{Answer, exchange, malformed, text_of};
+use crate::adapter::declaration::Declaration;
+use crate::adapter::input::{self, Input};
+use crate::adapter::shown::Shown;
+use crate::error::Error;
+use crate::json::Json;
+
+/// A cluster of a fixed size. Adapters are started when they are needed, one for each thread that asks.
+pub(crate) struct Servers {
+    pub(crate) launcher: Arc<Launcher>,
+    pub(crate) count: usize,
+    pub(crate) declaration: Declaration,
+    /// The first state of the first server, whose fields decide what is checked.
+    first: OnceLock<Arc<Shown>>,
+    /// Set if the answer to `crash` has no `dump`, so that it is not worth asking.
+    hides_disk: AtomicBool,
+    /// Whether a step that hangs is a violation. Then later ones need not get the full time.
+    pub(crate) reports_hangs: bool,
+    has_hung: AtomicBool,
+    /// Set once an answer was not waited for. The search that needed it is then incomplete.
+    pub(crate) has_given_up: AtomicBool,
+    idle: Mutex<Vec<Session>>,
+    known: Mutex<Known>,
+}
+
+#[derive(Default)]
+struct Known {
+    nodes: FxHashMap<Fingerprint, Node>,
+    steps: FxHashMap<(Node, Input), Outcome>,
+    /// Parsed pairs of `state` and `invariants`, which many states share.
+    shown: FxHashMap<(Json, Json), Arc<Shown>>,
+}
+
+/// Reason why an event has no outcome.
+pub(crate) enum NoOutcome {
+    Stopped,
+    Broken(Error),
+}
+
+impl From<Error> for NoOutcome {
+    fn from(error: Error) -> NoOutcome {
+        NoOutcome::Broken(error)
+    }
+}
+
+impl NoOutcome {
+    pub(crate) fn into_error(self) -> Error {
+        match self {
+            NoOutcome::Broken(error) => error,
+            NoOutcome::Stopped => Error::adapter(
+                "the run was stopped before the adapter had answered",
+                "--transcript FILE writes all questions and answers",
+            ),
+        }
+    }
+}
+
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Servers {
+    /// Starts an adapter, and reads its answer to `begin`.
+    pub(crate) fn connect(launcher: &Arc<Launcher>, count: usize) -> Result<Servers, NoOutcome> {
+        let (session, line) = Session::begin(launcher, count).map_err(|trouble| match trouble {
+            Trouble::Broken(error) => NoOutcome::Broken(error),
+            _ => NoOutcome::Stopped,
+        })?;
+        let question = input::begin(count);
+        let answer = serde_json::from_str(text_of(&line, &question)?).unwrap_or_default();
+        let declaration = Declaration::read(&answer);
+        let declaration =
+            declaration.map_err(|reason| malformed(&reason, &question, &line.text))?;
+        if answer.get("error").is_some_and(|error| !error.is_null() && error != "") {
+            let message = format!("the adapter cannot begin{}", exchange(&question, &line.text));
+            return Err(Error::adapter(message, "answer `begin` with {}").into());
+        }
+        let servers = Servers::new(Arc::clone(launcher), count, declaration);
+        lock(&servers.idle).push(session);
+        Ok(servers)
+    }
+
+    fn new(launcher: Arc<Launcher>, count: usize, declaration: Declaration) -> Servers {
+        Servers {
+            launcher,
+            count,
+            declaration,
+            first: OnceLock::new(),
+            hides_disk: AtomicBool::new(false),
+            reports_hangs: true,
+            has_hung: AtomicBool::new(false),
+            has_given_up: AtomicBool::new(false),
+            idle: Mutex::default(),
+            known: Mutex::default(),
+        }
+    }
+
+    /// Returns a cluster of another size behind the same adapter.
+    pub(crate) fn resized(&self, count: usize) -> Servers {
+        let new = Servers::new(Arc::clone(&self.launcher), count, self.declaration.clone());
+        Servers { first: self.first.clone(), reports_hangs: self.reports_hangs, ..new }
+    }
+
+    /// Ends the adapters that are running, and forgets their answers.
+    pub(crate) fn close(&self) {
+        *lock(&self.known) = Known::default();
+        lock(&self.idle).clear();
+    }
+
+    /// Returns the numbers of the states of single servers, and of the steps that the adapter was asked for.
+    pub(crate) fn sizes(&self) -> (usize, usize) {
+        let known = lock(&self.known);
+        (known.nodes.len(), known.steps.len())
+    }
+
+    pub(crate) fn start(&self, server: usize) -> Result<Outcome, NoOutcome> {
+        self.next(&Node::unstarted(server), &Input::Start)
+    }
+
+    /// Returns the result of an event at a server that is in the state `from`.
+    pub(crate) fn next(&self, from: &Node, input: &Input) -> Result<Outcome, NoOutcome> {
+        if let Some(outcome) = self.known_outcome(from, input) {
+            return Ok(outcome);
+        }
+        if self.has_given_up.load(Relaxed) {
+            return Err(NoOutcome::Stopped);
+        }
+        let outcome = self.ask(from, input).inspect_err(|reason| {
+            self.has_given_up.fetch_or(matches!(reason, NoOutcome::Stopped), Relaxed);
+        })?;
+        Ok(lock(&self.known).steps.entry((from.clone(), input.clone())).or_insert(outcome).clone())
+    }
+
+    /// Returns the result of an event without asking the adapter.
+    pub(crate) fn known_outcome(&self, from: &Node, input: &Input) -> Option<Outcome> {
+        if *input == Input::Crash && self.hides_disk.load(Relaxed) {
+            return Some(Outcome {
+                node: from.followed_by(input, Status::Down),
+                sent: Arc::new([]),
+            });
+        }
+        lock(&self.known).steps.get(&(from.clone(), input.clone())).cloned()
+    }
+
+    fn ask(&self, from: &Node, input: &Input) -> Result<Outcome, NoOutcome> {
+        // After one hang, dozens may follow at the same depth. The one that is reported gets the full time again.
+        let is_brief = self.reports_hangs && self.has_hung.load(Relaxed);
+        let brief = Duration::from_micros(self.launcher.slowest.load(Relaxed) * 20)
+            .max(Duration::from_millis(250));
+        let patience =
+            if is_brief { brief.min(self.launcher.patience) } else { self.launcher.patience };
+        let idle = lock(&self.idle).pop();
+        let is_suspect = idle.as_ref().is_some_and(|session| session.has_failed);
+        let result = match self.ask_in(idle, (from, input), patience) {
+            Err(Trouble::Died { .. } | Trouble::Differs(..) | Trouble::Broken(_)) if is_suspect => {
+                self.ask_in(None, (from, input), patience)
+            }
+            result => result,
+        };
+        let (how, hangs) = match result {
+            Err(Trouble::Died { how, hangs }) => (how, hangs),
+            other => return other.map_err(|trouble| self.explain(trouble, &from.way())),
+        };
+        if matches!(input, Input::Start | Input::Crash) {
+            return Err(died(&how, hangs, &input.question(from.server)).into());
+        }
+        if !(hangs && is_brief) {
+            match self.ask_in(None, (from, input), patience) {
+                Err(Trouble::Died { .. }) => {}
+                Err(trouble) => return Err(self.explain(trouble, &from.way())),
+                Ok(_) => return Err(second_look::died_once(&how, from, input).into()),
+            }
+        }
+        self.has_hung.fetch_or(hangs, Relaxed);
+        let error = if hangs { "the step hangs".to_owned() } else { format!("the adapter {how}") };
+        Ok(Outcome { node: from.followed_by(input, Status::Failed(error)), sent: Arc::new([]) })
+    }
+
+    /// Asks in this session, or else in a new one.
+    fn ask_in(
+        &self,
+        session: Option<Session>,
+        (from, input): (&Node, &Input),
+        patience: Duration,
+    ) -> Result<Outcome, Trouble> {
+        let mut session = session.map_or_else(|| self.new_session(), Ok)?;
+        let line = session.ask((from, input), &self.declaration, patience)?;
+        let answer = session.read(&line, &input.question(from.server))?;
+        let outcome = self.outcome((from, input), answer, &line)?;
+        session.has_taken(&Step {
+            from: from.clone(),
+            input: input.clone(),
+            outcome: outcome.clone(),
+        });
+        lock(&self.idle).push(session);
+        Ok(outcome)
+    }
+
+    fn new_session(&self) -> Result<Session, Trouble> {
+        Session::begin(&self.launcher, self.count).map(|(session, _)| session)
+    }
+
+    /// Turns a new answer into an outcome, whose state may be known already.
+    fn outcome(
+        &self,
+        (from, input): (&Node, &Input),
+        answer: Answer,
+        line: &Line,
+    ) -> Result<Outcome, Error> {
+        let question = || input.question(from.server);
+        let without_messages = |node| Outcome { node, sent: Arc::new([]) };
+        match (&answer.error, input) {
+            (Some(_), Input::Start | Input::Crash) => {
+                return Err(Error::adapter(
+                    format!(
+                        "the adapter cannot {} a server{}",
+                        input.kind(),
+                        exchange(&question(), &line.text)
+                    ),
+                    "`start` replaces a server by a new one with an empty disk, and `crash` may be answered with {}",
+                ));
+            }
+            (Some(error), _) => {
+                return Ok(without_messages(
+                    from.followed_by(input, Status::Failed(error.clone())),
+                ));
+            }
+            (None, Input::Crash) if answer.dump.text() == "null" => {
+                // A disk that is `null` only while it is empty says nothing about the other disks.
+                self.hides_disk
+                    .fetch_or(!line.text.windows(6).any(|bytes| bytes == b"\"dump\""), Relaxed);
+                return Ok(without_messages(from.followed_by(input, Status::Down)));
+            }
+            (None, _) => {}
+        }
+        let print = print_of(from.server, input, &answer);
+        let (status, shown, sent): (_, _, node::Sent) = match input {
+            Input::Crash => (Status::Down, Arc::default(), Arc::from([])),
+            _ => {
+                let shown = self
+                    .shown(&answer)
+                    .map_err(|reason| malformed(&reason, &question(), &line.text))?;
+                (Status::Running, shown, Arc::from(&*answer.sent))
+            }
+        };
+        if self.declaration.has_clients {
+            let mut replies = sent.iter().filter(|(to, _)| *to == self.count);
+            if replies.any(|(_, reply)| input::Reply::read(reply).is_none()) {
+                let reason = r#"a message to `client` is neither {"ClientReply":{"command":N}} nor {"ClientReply":{"read":K,"value":N}}"#;
+                return Err(malformed(reason, &question(), &line.text));
+            }
+        }
+        let new = || {
+            let (from, input, line) = (from.clone(), input.clone(), fingerprint(&line.text));
+            let (server, Answer { timers, invariants, dump, .. }) = (from.server, answer);
+            let origin = Some(Origin { from, input, sent: Arc::clone(&sent), line });
+            Node(Arc::new(Content {
+                server,
+                print,
+                status,
+                shown,
+                timers,
+                invariants,
+                dump,
+                origin,
+            }))
+        };
+        let node = lock(&self.known).nodes.entry(print).or_insert_with(new).clone();
+        Ok(Outcome { node, sent })
+    }
+
+    fn shown(&self, answer: &Answer) -> Result<Arc<Shown>, String> {
+        let key = (answer.state.clone(), answer.invariants.clone());
+        if let Some(known) = lock(&self.known).shown.get(&key) {
+            return Ok(Arc::clone(known));
+        }
+        let shown =
+            Arc::new(Shown::read(answer.state.value(), &answer.invariants.value(), self.count)?);
+        if let Some(reason) = shown.mismatch(self.first.get_or_init(|| Arc::clone(&shown))) {
+            return Err(reason);
+        }
+        lock(&self.known).shown.insert(key, Arc::clone(&shown));
+        Ok(shown)
+    }
+}

@@ -1,0 +1,220 @@
+//! The states of single servers. Each remembers the events by which it was first reached, so that an adapter can be
+//! led there again.
+
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use checker::fingerprint::{Fingerprint, fingerprint};
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
+
+use crate::adapter::answer::Answer;
+use crate::adapter::input::{Input, name};
+use crate::adapter::shown::Shown;
+use crate::json::{Json, difference};
+
+/// A state of one server, which is identified by its fingerprint.
+#[derive(Clone)]
+pub(crate) struct Node(pub(super) Arc<Content>);
+
+pub(crate) struct Content {
+    pub(crate) server: usize,
+    pub(crate) print: Fingerprint,
+    pub(crate) status: Status,
+    /// After a failed step, what the server showed before it.
+    pub(crate) shown: Arc<Shown>,
+    pub(crate) timers: Vec<Json>,
+    pub(crate) invariants: Json,
+    pub(crate) dump: Json,
+    /// The step that first led here; `None` for a server that has not started.
+    pub(super) origin: Option<Origin>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Running,
+    /// The server has crashed, or has not started. Its `dump` is its disk.
+    Down,
+    /// A step has ended with this error. The server does nothing until it restarts.
+    Failed(String),
+    /// The search was stopped before the adapter had answered.
+    Unknown,
+}
+
+pub(super) struct Origin {
+    pub(super) from: Node,
+    pub(super) input: Input,
+    pub(super) sent: Sent,
+    /// Fingerprint of the answer's text, by which a repeated answer is recognised without parsing it.
+    pub(super) line: Fingerprint,
+}
+
+/// Messages, each with the index of its receiver.
+pub(crate) type Sent = Arc<[(usize, Json)]>;
+
+/// The result of an event at a server.
+#[derive(Clone)]
+pub(crate) struct Outcome {
+    pub(crate) node: Node,
+    pub(crate) sent: Sent,
+}
+
+/// An event in a state, with the result that the adapter first gave for it.
+#[derive(Clone)]
+pub(crate) struct Step {
+    pub(crate) from: Node,
+    pub(crate) input: Input,
+    pub(crate) outcome: Outcome,
+}
+
+impl Node {
+    pub(crate) fn unstarted(server: usize) -> Node {
+        Node::bare(server, fingerprint(&server), Status::Down, None)
+    }
+
+    /// Returns a state that no answer describes, which follows from this one by `input`.
+    pub(crate) fn followed_by(&self, input: &Input, status: Status) -> Node {
+        let origin =
+            Origin { from: self.clone(), input: input.clone(), sent: Arc::new([]), line: 0 };
+        let print = fingerprint(&(self.print, input, status == Status::Unknown));
+        Node::bare(self.server, print, status, Some(origin))
+    }
+
+    fn bare(server: usize, print: Fingerprint, status: Status, origin: Option<Origin>) -> Node {
+        let shown =
+            origin.as_ref().map_or_else(Arc::default, |origin| Arc::clone(&origin.from.shown));
+        let (timers, invariants, dump) =
+            (Vec::new(), Json::of(&Value::Null), Json::of(&Value::Null));
+        Node(Arc::new(Content { server, print, status, shown, timers, invariants, dump, origin }))
+    }
+
+    /// Returns the steps by which this state was first reached, beginning with `start`.
+    pub(crate) fn way(&self) -> Vec<Step> {
+        let steps = std::iter::successors(self.last_step(), |step| step.from.last_step());
+        let mut steps: Vec<_> = steps.collect();
+        steps.reverse();
+        steps
+    }
+
+    pub(super) fn last_step(&self) -> Option<Step> {
+        let Origin { from, input, sent, .. } = self.origin.as_ref()?;
+        let outcome = Outcome { node: self.clone(), sent: Arc::clone(sent) };
+        Some(Step { from: from.clone(), input: input.clone(), outcome })
+    }
+
+    pub(crate) fn error(&self) -> Option<&str> {
+        match &self.status {
+            Status::Failed(error) => Some(error),
+            _ => None,
+        }
+    }
+}
+
+/// Returns the fingerprint of the state that an answer describes.
+pub(super) fn print_of(server: usize, input: &Input, answer: &Answer) -> Fingerprint {
+    match input {
+        Input::Crash => fingerprint(&(server, "disk", &answer.dump)),
+        _ => {
+            fingerprint(&(server, &answer.state, &answer.timers, &answer.invariants, &answer.dump))
+        }
+    }
+}
+
+impl Step {
+    /// Whether this is the step by which its result was first reached.
+    pub(super) fn is_first(&self) -> bool {
+        let origin = self.outcome.node.origin.as_ref();
+        origin.is_some_and(|origin| origin.from == self.from && origin.input == self.input)
+    }
+
+    /// Says how another answer to this step differs from the first one; `None` if they mean the same.
+    pub(super) fn difference(
+        &self,
+        answer: &Answer,
+        servers: usize,
+        is_ordered: bool,
+    ) -> Option<String> {
+        let node = &self.outcome.node;
+        match (node.error(), &answer.error) {
+            // Does not compare the texts, which may contain addresses.
+            (Some(_), Some(_)) => return None,
+            (Some(error), None) => {
+                return Some(format!("only the first ends in an error: {error}"));
+            }
+            (None, Some(error)) => {
+                return Some(format!("only the second ends in an error: {error}"));
+            }
+            (None, None) => {}
+        }
+        if self.input == Input::Crash {
+            return difference("dump", &node.dump.value(), &answer.dump.value());
+        }
+        let normal = |sent: &[(usize, Json)]| {
+            let mut sent = sent.to_vec();
+            if !is_ordered {
+                sent.sort();
+            }
+            sent
+        };
+        let (first, second) = (normal(&self.outcome.sent), normal(&answer.sent));
+        if first == second && node.print == print_of(node.server, &self.input, answer) {
+            return None;
+        }
+        let whole = |state: Value,
+                     sent: &[(usize, Json)],
+                     timers: &[Json],
+                     invariants: &Json,
+                     dump: &Json| {
+            let to = |to: usize| if to < servers { name(to) } else { "client".to_owned() };
+            let sent =
+                sent.iter().map(|(index, message)| json!({"to": to(*index), "message": message}));
+            let sent: Vec<_> = sent.collect();
+            json!({"state": state, "sent": sent, "timers": timers, "invariants": invariants, "dump": dump})
+        };
+        let first =
+            whole(node.shown.state.clone(), &first, &node.timers, &node.invariants, &node.dump);
+        let second =
+            whole(answer.state.value(), &second, &answer.timers, &answer.invariants, &answer.dump);
+        difference("", &first, &second)
+    }
+}
+
+impl std::ops::Deref for Node {
+    type Target = Content;
+
+    fn deref(&self) -> &Content {
+        &self.0
+    }
+}
+
+impl PartialEq for Node {
+    fn eq(&self, other: &Node) -> bool {
+        self.print == other.print
+    }
+}
+
+impl Eq for Node {}
+
+impl Hash for Node {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.print.hash(hasher);
+    }
+}
+
+impl fmt::Debug for Node {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} {:?}", self.shown.state, self.dump)
+    }
+}
+
+/// Writes the `state` of a running server, and the disk of a crashed one.
+impl Serialize for Node {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match &self.status {
+            Status::Running => self.shown.state.serialize(serializer),
+            Status::Failed(error) => json!({"error": error}).serialize(serializer),
+            Status::Down | Status::Unknown => self.dump.serialize(serializer),
+        }
+    }
+}

@@ -1,0 +1,322 @@
+//! One running adapter: asks it questions, and leads its servers to states that are known.
+
+use std::io::Write;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use base::line_process::{Line, NoAnswer, excerpt};
+use checker::fingerprint::{Fingerprint, fingerprint};
+use rustc_hash::FxHashMap;
+
+use super::lock;
+use super::node::{Node, Status, Step};
+use crate::adapter::answer::{self, Answer, malformed, text_of};
+use crate::adapter::connection::{Connection, Launch};
+use crate::adapter::declaration::Declaration;
+use crate::adapter::input::{self, Input};
+use crate::error::Error;
+
+/// Number of copies that an adapter has to keep at most. A later copy replaces an earlier one with the same number.
+const MOST_COPIES: u128 = 1 << 16;
+
+/// What all sessions with one adapter share.
+pub(crate) struct Launcher {
+    pub(crate) launch: Launch,
+    /// Time for each answer.
+    pub(crate) patience: Duration,
+    pub(crate) transcript: Option<Mutex<Box<dyn Write + Send>>>,
+    /// Set while nobody wants to wait for answers any more.
+    pub(crate) is_stopped: AtomicBool,
+    /// Set once a process has died. Later ones would only repeat its last words.
+    pub(crate) is_quiet: AtomicBool,
+    /// Longest time that an answer to an event has taken, in microseconds.
+    pub(crate) slowest: AtomicU64,
+}
+
+impl Launcher {
+    pub(crate) fn new(
+        launch: Launch,
+        patience: Duration,
+        transcript: Option<Box<dyn Write + Send>>,
+    ) -> Launcher {
+        let (is_stopped, is_quiet, slowest) = Default::default();
+        Launcher {
+            launch,
+            patience,
+            transcript: transcript.map(Mutex::new),
+            is_stopped,
+            is_quiet,
+            slowest,
+        }
+    }
+
+    /// Runs `work`, and gives up waiting for answers as soon as `is_stopped` returns true.
+    pub(crate) fn until<T>(
+        &self,
+        is_stopped: &(dyn Fn() -> bool + Sync),
+        work: impl FnOnce() -> T,
+    ) -> T {
+        let result = polling(&|| _ = self.is_stopped.fetch_or(is_stopped(), Relaxed), work);
+        self.is_stopped.store(false, Relaxed);
+        result
+    }
+}
+
+/// Runs `work`, and meanwhile calls `poll` every few milliseconds.
+pub(crate) fn polling<T>(poll: &(dyn Fn() + Sync), work: impl FnOnce() -> T) -> T {
+    std::thread::scope(|scope| {
+        let (_working, ended) = channel::<()>();
+        scope.spawn(move || {
+            while ended.recv_timeout(Duration::from_millis(10)) == Err(RecvTimeoutError::Timeout) {
+                poll();
+            }
+        });
+        work()
+    })
+}
+
+/// Reason why a question has no usable answer.
+pub(crate) enum Trouble {
+    Stopped,
+    /// The adapter has ended or hangs; with words that continue its name.
+    Died {
+        how: String,
+        hangs: bool,
+    },
+    /// The adapter has answered a known step in another way; with the index of the step, and the difference.
+    Differs(usize, String),
+    Broken(Error),
+}
+
+impl From<Error> for Trouble {
+    fn from(error: Error) -> Trouble {
+        Trouble::Broken(error)
+    }
+}
+
+/// A running adapter that has answered `begin`. After any [`Trouble`], it must be dropped.
+pub(crate) struct Session {
+    launcher: Arc<Launcher>,
+    connection: Box<dyn Connection>,
+    /// For each server, its state, if it has come there by the first way to this state.
+    live: Vec<Option<Node>>,
+    /// The states of which the adapter has copies, by the numbers of the copies.
+    copies: FxHashMap<u128, Fingerprint>,
+    /// Questions and answers that are not in the transcript yet.
+    unwritten: String,
+    /// Whether a step has ended in an `error`. The process may have ended or been damaged afterwards.
+    pub(crate) has_failed: bool,
+}
+
+impl Session {
+    /// Starts an adapter for a cluster of `servers`.
+    pub(crate) fn begin(
+        launcher: &Arc<Launcher>,
+        servers: usize,
+    ) -> Result<(Session, Line), Trouble> {
+        let mut session = Session {
+            launcher: Arc::clone(launcher),
+            connection: (launcher.launch)(launcher.is_quiet.load(Relaxed))?,
+            live: vec![None; servers],
+            copies: FxHashMap::default(),
+            unwritten: String::new(),
+            has_failed: false,
+        };
+        let question = input::begin(servers);
+        session.connection.send(&question);
+        let line =
+            session.receive(&question, launcher.patience).map_err(|trouble| match trouble {
+                Trouble::Died { how, hangs } => died(&how, hangs, &question).into(),
+                other => other,
+            })?;
+        text_of(&line, &question)?;
+        session.finish(&line, &question)?;
+        Ok((session, line))
+    }
+
+    /// Leads a server to the state `from`, and returns its answer to `input`.
+    pub(crate) fn ask(
+        &mut self,
+        (from, input): (&Node, &Input),
+        declaration: &Declaration,
+        patience: Duration,
+    ) -> Result<Line, Trouble> {
+        let (server, copy) = (from.server, |node: &Node| node.print % MOST_COPIES);
+        let about_copy =
+            |action, node| input::question(action, server, &format!(r#","copy":{}"#, copy(node)));
+        let has_copy = |node: &Node| self.copies.get(&copy(node)) == Some(&node.print);
+        let is_live = |node: &Node| self.live[server].as_ref() == Some(node);
+        let way = from.way();
+        let mut known = way.iter().map(|step| &step.outcome.node);
+        let first = known.rposition(|node| is_live(node) || has_copy(node));
+        let base = first.map(|index| &way[index].outcome.node).filter(|node| !is_live(node));
+        let first = first.map_or(0, |index| index + 1);
+        let saves = declaration.copies && from.status == Status::Running && !has_copy(from);
+
+        let mut questions: Vec<_> =
+            base.map(|node| (about_copy("load", node), None)).into_iter().collect();
+        questions.extend(
+            (first..way.len())
+                .map(|index| (way[index].input.repeated_question(server), Some(index))),
+        );
+        questions.extend(saves.then(|| (about_copy("save", from), None)));
+        let last = input.question(server);
+        let lines: Vec<&str> =
+            questions.iter().map(|(question, _)| &**question).chain([&*last]).collect();
+        self.connection.send(&lines.join("\n"));
+        self.live[server] = None;
+        if saves {
+            self.copies.insert(copy(from), from.print);
+        }
+        for (question, step) in &questions {
+            match step {
+                Some(index) => self.expect((*index, &way[*index]), question, declaration)?,
+                None => self.expect_nothing(question)?,
+            }
+        }
+        let began = Instant::now();
+        let line = self.receive(&last, patience)?;
+        self.launcher.slowest.fetch_max(began.elapsed().as_micros() as u64, Relaxed);
+        self.finish(&line, &last)?;
+        Ok(line)
+    }
+
+    /// Notes that the last question has taken a server through this step.
+    pub(crate) fn has_taken(&mut self, step: &Step) {
+        self.has_failed |= step.outcome.node.error().is_some();
+        self.live[step.from.server] = step.is_first().then(|| step.outcome.node.clone());
+    }
+
+    /// Executes steps without any copies, and compares each answer with the first one. Each server must begin with
+    /// `start`. The adapter may leave out its answers to the first `trusted` steps, and may die in a failed step.
+    pub(crate) fn repeat(
+        &mut self,
+        steps: &[Step],
+        trusted: usize,
+        declaration: &Declaration,
+    ) -> Result<(), Trouble> {
+        self.live.fill(None);
+        let question = |(index, step): (usize, &Step)| match index < trusted {
+            true => step.input.repeated_question(step.from.server),
+            false => step.input.question(step.from.server),
+        };
+        let questions: Vec<_> = steps.iter().enumerate().map(question).collect();
+        self.connection.send(&questions.join("\n"));
+        for (index, (step, question)) in steps.iter().zip(&questions).enumerate() {
+            match self.expect((index, step), question, declaration) {
+                Err(Trouble::Died { .. }) => break,
+                other => other?,
+            }
+        }
+        self.write_transcript();
+        Ok(())
+    }
+
+    /// Reads the answer to a known step, which has this index in its path.
+    fn expect(
+        &mut self,
+        (index, step): (usize, &Step),
+        question: &str,
+        declaration: &Declaration,
+    ) -> Result<(), Trouble> {
+        let node = &step.outcome.node;
+        let line =
+            self.receive(question, self.launcher.patience).map_err(|trouble| match trouble {
+                Trouble::Died { how, .. } if node.error().is_none() => {
+                    Trouble::Differs(index, format!("only after the second, the adapter {how}"))
+                }
+                other => other,
+            })?;
+        let first_line = node.origin.as_ref().filter(|_| step.is_first()).map(|origin| origin.line);
+        let is_left_out = line.text == b"{}" && question.ends_with(r#""repeated":true}"#);
+        if is_left_out || first_line == Some(fingerprint(&line.text)) {
+            return Ok(());
+        }
+        let answer = self.read(&line, question)?;
+        let difference = step.difference(&answer, self.live.len(), declaration.is_ordered);
+        difference.map_or(Ok(()), |what| Err(Trouble::Differs(index, what)))
+    }
+
+    /// Reads the answer to `save` or `load`.
+    fn expect_nothing(&mut self, question: &str) -> Result<(), Trouble> {
+        let line =
+            self.receive(question, self.launcher.patience).map_err(|trouble| match trouble {
+                Trouble::Died { how, hangs } => died(&how, hangs, question).into(),
+                other => other,
+            })?;
+        if line.text == b"{}" || self.read(&line, question)?.error.is_none() {
+            return Ok(());
+        }
+        let message =
+            format!("the adapter cannot copy a server{}", answer::exchange(question, &line.text));
+        Err(Error::adapter(message, "leave `copies` out of the answer to `begin`").into())
+    }
+
+    pub(crate) fn read(&self, line: &Line, question: &str) -> Result<Answer, Error> {
+        Answer::read(text_of(line, question)?, self.live.len())
+            .map_err(|reason| malformed(&reason, question, &line.text))
+    }
+
+    fn receive(&mut self, question: &str, patience: Duration) -> Result<Line, Trouble> {
+        let launcher = &self.launcher;
+        let received = self.connection.receive(patience, &|| launcher.is_stopped.load(Relaxed));
+        if launcher.transcript.is_some() {
+            self.unwritten += &format!("→ {question}\n");
+            if let Ok(line) = &received {
+                self.unwritten += &format!("← {}\n", String::from_utf8_lossy(&line.text));
+            }
+        }
+        received.map_err(|reason| match reason {
+            NoAnswer::Stopped => Trouble::Stopped,
+            NoAnswer::Silent => {
+                Trouble::Died { how: format!("did not answer within {patience:?}"), hangs: true }
+            }
+            NoAnswer::Ended => {
+                launcher.is_quiet.store(true, Relaxed);
+                Trouble::Died { how: self.connection.describe_end(), hangs: false }
+            }
+        })
+    }
+
+    /// Ends an exchange with its last answer, behind which nothing may follow.
+    fn finish(&mut self, line: &Line, question: &str) -> Result<(), Error> {
+        self.write_transcript();
+        let rest = String::from_utf8_lossy(&line.rest);
+        let Some(second) = rest.trim().lines().next() else { return Ok(()) };
+        text_of(line, question)?;
+        let both = format!("{}\n  ← {}", answer::exchange(question, &line.text), excerpt(second));
+        Err(Error::adapter(
+            format!("the adapter has printed more lines than it got questions{both}"),
+            "print each answer on one line of standard output, and everything else on standard error",
+        ))
+    }
+
+    /// Writes whole exchanges, so that those of several threads do not mix.
+    fn write_transcript(&mut self) {
+        if let Some(transcript) = &self.launcher.transcript {
+            // Ignores an error, which the writer has to remember if it matters.
+            let _ = lock(transcript).write_all(std::mem::take(&mut self.unwritten).as_bytes());
+        }
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        self.write_transcript();
+    }
+}
+
+/// Describes an adapter that has died outside of any step of a server.
+pub(super) fn died(how: &str, hangs: bool, question: &str) -> Error {
+    let hint = match hangs {
+        true => {
+            "end each answer with a line break and flush it; --answer-time gives a slow adapter more time"
+        }
+        false => {
+            "the adapter has to answer each line of its input; --transcript FILE writes all questions and answers"
+        }
+    };
+    Error::adapter(format!("the adapter {how}\nthe last question was: {}", excerpt(question)), hint)
+}

@@ -1,0 +1,8 @@
+//! The tests of this crate. They are one program, because linking takes longer than most of the tests.
+
+mod answers;
+mod faults;
+mod invariants;
+mod oracle;
+mod second_look;
+mod toy;

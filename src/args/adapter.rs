@@ -1,0 +1,38 @@
+//! The arguments of the commands that run a user's code through an adapter.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::Args;
+use clap::builder::PossibleValuesParser;
+
+#[derive(Debug, Args)]
+pub(crate) struct AdapterArgs {
+    /// Write the steps to a violation or difference to this file, as a test in Python that runs the adapter without Quorate
+    #[arg(long, value_name = "FILE")]
+    pub(crate) export: Option<PathBuf>,
+    /// Write every question to the adapter and every answer to this file
+    #[arg(long, value_name = "FILE")]
+    pub(crate) transcript: Option<PathBuf>,
+    /// Time that the adapter has for each answer, including the first one
+    #[arg(long, value_name = "TIME", default_value = "10s", value_parser = humantime::parse_duration)]
+    pub(crate) answer_time: Duration,
+    /// The adapter: a program, with its arguments, that answers lines of JSON
+    #[arg(last = true, value_name = "COMMAND")]
+    pub(crate) command: Vec<OsString>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SkipArg {
+    /// Switch an invariant off, to see the violations behind it; can be repeated
+    #[arg(id = "skip", long = "skip", value_name = "INVARIANT")]
+    pub(crate) invariants: Vec<String>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SkeletonArgs {
+    /// The language of your code
+    #[arg(value_parser = PossibleValuesParser::new(implementation::SKELETONS.map(|(name, _)| name)))]
+    pub(crate) language: String,
+}

@@ -1,0 +1,128 @@
+//! Connects the commands to real code behind an adapter, which they then treat like a protocol of the registry.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+
+use checker::Watch;
+use implementation::{Implementation, NAME, Settings};
+use models::registry::{Instance, Request, SavedCounterexample};
+
+use crate::args::{AdapterArgs, SkeletonArgs};
+use crate::output::formatting::shell_word;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Exit, Failure, Kind};
+use crate::{files, output};
+
+/// An adapter that is running.
+pub(crate) struct RealCode<'a> {
+    pub(crate) code: Implementation,
+    /// A context whose only protocol is this code.
+    pub(crate) context: Context,
+    pub(crate) watch: Arc<Watch>,
+    args: &'a AdapterArgs,
+    unwritten: Arc<OnceLock<io::Error>>,
+}
+
+impl<'a> RealCode<'a> {
+    pub(crate) fn connect(
+        context: &Context,
+        (args, skipped): (&'a AdapterArgs, &[String]),
+        request: &Request,
+        watch: Arc<Watch>,
+    ) -> Result<RealCode<'a>, Failure> {
+        let (mut settings, unwritten) = (Settings::default(), Arc::default());
+        (settings.answer_time, settings.skipped) = (args.answer_time, skipped.to_vec());
+        if let Some(path) = &args.transcript {
+            let file = File::create(path).map_err(|error| files::unwritable(path, error))?;
+            settings.transcript =
+                Some(Box::new(Transcript { file, error: Arc::clone(&unwritten) }));
+        }
+        let code = Implementation::connect(&args.command, request, settings, &watch)?;
+        let registry = vec![code.listed()].leak();
+        let context = Context { registry, command: context.command.clone(), ..*context };
+        Ok(RealCode { code, context, watch, args, unwritten })
+    }
+
+    /// Ends the adapter after a command. A failure that the adapter has caused is replaced by its own error.
+    pub(crate) fn finish<T>(self, result: Result<T, Failure>) -> Result<T, Failure> {
+        if let Some((path, error)) = self.args.transcript.as_ref().zip(self.unwritten.get()) {
+            output::note(&files::unwritable(path, error).message);
+        }
+        result.map_err(|failure| self.code.take_error().map_or(failure, Failure::from))
+    }
+
+    /// Returns the end of a command line that names this adapter.
+    pub(crate) fn suffix(&self) -> String {
+        let words = self.args.command.iter().map(|word| shell_word(&word.to_string_lossy()));
+        format!(" -- {}", words.collect::<Vec<_>>().join(" "))
+    }
+
+    /// Writes the test of `--export`; `None` if the user has not asked for it.
+    pub(crate) fn export(
+        &self,
+        instance: &dyn Instance,
+        violation: Option<&SavedCounterexample>,
+    ) -> Option<Result<(), Failure>> {
+        let path: &PathBuf = self.args.export.as_ref()?;
+        let Some(saved) = violation else {
+            output::note(&format!(
+                "there is no counterexample, so {} is not written",
+                path.display()
+            ));
+            return None;
+        };
+        let actions: Vec<_> = saved.steps.iter().map(|step| step.action.clone()).collect();
+        let text = instance.python_test(&saved.property, &actions)?;
+        let text = text.map_err(|reason| Failure::new(Kind::Adapter, reason));
+        Some(text.and_then(|text| files::write_text(path, &text)))
+    }
+}
+
+/// The file of `--transcript`, which remembers its first error.
+struct Transcript {
+    file: File,
+    error: Arc<OnceLock<io::Error>>,
+}
+
+impl Write for Transcript {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.file.write(bytes).map_err(|error| self.error.get_or_init(|| error).kind().into())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
+}
+
+/// Whether this name of a protocol stands for real code. A program may have a protocol of its own with this name.
+pub(crate) fn is_named(context: &Context, protocol: &str) -> bool {
+    protocol == NAME && context.registry.iter().all(|known| known.name() != NAME)
+}
+
+/// Returns the failure for a saved counterexample of real code, if the user has named no adapter.
+pub(crate) fn lacks_command(verb: &str, file: &Path) -> Failure {
+    let name = shell_word(&file.to_string_lossy());
+    Failure::new(
+        Kind::Usage,
+        "is a counterexample of real code, and a saved file never starts a command",
+    )
+    .in_file(file)
+    .hint(format!("name the adapter at the end: `{verb} {name} -- python3 adapter.py`"))
+}
+
+/// Returns the request for the instance in which a counterexample was found.
+pub(crate) fn request_of(saved: &SavedCounterexample) -> Request {
+    let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
+    Request { scope: Some(saved.scope.clone()), set: set.collect(), bug: saved.bug.clone() }
+}
+
+/// `skeleton`: prints an adapter to begin with.
+pub(crate) fn skeleton(args: &SkeletonArgs) -> Result<Exit, Failure> {
+    let mut all = implementation::SKELETONS.into_iter();
+    let (_, text) =
+        all.find(|(name, _)| *name == args.language).expect("clap accepts only these names");
+    output::print(text)?;
+    Ok(Exit::Holds)
+}

@@ -1,0 +1,125 @@
+//! The parts of a report that only a check of real code has.
+
+use checker::system::NetworkKind;
+use implementation::{Facts, Rerun};
+use models::registry::Instance;
+
+use super::result_data::CheckRun;
+use crate::output::counterexample;
+use crate::output::formatting::{GOOD, UNBROKEN, and, counted, paragraph, thousands, width};
+
+/// Lists the invariants that were not checked, grouped by the first field that they lack.
+pub(super) fn unchecked(facts: &Facts) -> String {
+    let mut groups: Vec<(Option<&&str>, Vec<&str>)> = Vec::new();
+    for invariant in &facts.unchecked {
+        match groups.iter_mut().find(|(lacks, _)| *lacks == invariant.lacks.first()) {
+            Some((_, names)) => names.push(invariant.name),
+            None => groups.push((invariant.lacks.first(), vec![invariant.name])),
+        }
+    }
+    let mut text = String::new();
+    for (lacks, names) in groups {
+        let reason = lacks.map_or("--skip".to_owned(), |field| format!("no{UNBROKEN}`{field}`"));
+        let label = if text.is_empty() { "  not checked  " } else { "               " };
+        text += &paragraph(label, &format!("{} ({reason})", names.join(", ")), width());
+    }
+    if text.is_empty() { text } else { text + "\n" }
+}
+
+pub(super) fn cost(facts: &Facts) -> String {
+    let sampled = match facts.paths_sampled {
+        None | Some(0) => String::new(),
+        Some(paths) => format!("; {} tested the dumps", counted(paths as u64, "path")),
+    };
+    let (steps, states) =
+        (thousands(facts.steps_asked as u64), thousands(facts.server_states as u64));
+    format!(
+        "  the adapter was asked for {steps} steps between {states} states of single servers{sampled}\n"
+    )
+}
+
+/// Explains a complete search in which the servers have not made enough progress for "holds".
+pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
+    let names: Vec<_> = run.judgement.not_reached.iter().map(|name| format!("`{name}`")).collect();
+    let advice = match run.checked.report.distinct {
+        ..20 => {
+            "Hardly anything happens. List the `timers` that are set in every answer, fire them in `timeout`, and \
+             return the messages as `sent`."
+        }
+        _ => {
+            "The servers may need more timeouts or commands: raise `elections`, `heartbeats` or `commands` with --set. \
+             --transcript FILE shows what they answer."
+        }
+    };
+    vec![
+        format!(
+            "No invariant is violated, but that says little, because no state reaches {}.",
+            names.join(" or ")
+        ),
+        advice.to_owned(),
+    ]
+}
+
+/// Number of values from which a field is suspicious. Terms and indices have fewer in a scope that can be explored.
+const MANY_VALUES: usize = 9;
+
+/// Names the field that may have made the search too large.
+pub(super) fn largest_field(facts: &Facts) -> Option<String> {
+    let field = facts.largest_field.as_ref()?;
+    let advice = match field.values {
+        ..MANY_VALUES => {
+            "That is few for a counter or a clock, so the messages in flight are the likelier cause."
+        }
+        _ => "Is it a counter or a clock? If no step depends on it, leave it out.",
+    };
+    let (name, values, examples) =
+        (&field.name, thousands(field.values as u64), field.examples.join(", "));
+    Some(format!(
+        "The field with the most values is `{name}`: {values} in one server, such as {examples}. {advice}"
+    ))
+}
+
+/// Lists all bounds that apply to the network. Unlike those of a model, they are few, so 0 is shown too.
+pub(super) fn bounds(instance: &dyn Instance) -> String {
+    let foreign: &[&str] = match instance.environment().network {
+        NetworkKind::Ordered => &["duplicates", "stale"],
+        NetworkKind::Unordered => &["disconnects"],
+    };
+    let all = instance.bounds().into_iter().filter(|(name, _)| !foreign.contains(name));
+    all.map(|(name, value)| format!("{name}{UNBROKEN}{value}")).collect::<Vec<_>>().join(", ")
+}
+
+/// Says which saved steps were not taken as they are in the file.
+pub(crate) fn deviations(rerun: &Rerun) -> Vec<String> {
+    let sentence = |numbers: &[usize], what: &str| {
+        let numbers: Vec<_> = numbers.iter().map(usize::to_string).collect();
+        let word = if numbers.len() == 1 { "step" } else { "steps" };
+        let numbers: Vec<_> = numbers.iter().map(String::as_str).collect();
+        (!numbers.is_empty()).then(|| format!("In {word} {} of the file, {what}", and(&numbers)))
+    };
+    let changed = sentence(
+        &rerun.changed_steps,
+        "the saved message was not sent, and a similar one was delivered.",
+    );
+    let skipped = sentence(&rerun.skipped_steps, "the event was impossible or had no effect.");
+    changed.into_iter().chain(skipped).collect()
+}
+
+/// Returns the report on saved steps that do not show their property any more.
+pub(crate) fn repaired(instance: &dyn Instance, rerun: &Rerun) -> String {
+    let (subject, name) = (super::subject(instance), rerun.replayed.property.name);
+    let mut text =
+        format!("{GOOD}{subject}: the saved steps do not violate `{name}` any more{GOOD:#}\n\n");
+    text += &anstream::adapter::strip_str(&counterexample::steps_as_table(
+        &rerun.replayed.path,
+        0,
+        width(),
+    ))
+    .to_string();
+    text += "\n";
+    let proviso = "This is one schedule. `check` explores all others.".to_owned();
+    for sentence in deviations(rerun).into_iter().chain([proviso]) {
+        text += &paragraph("", &sentence, width());
+    }
+    text
+}
