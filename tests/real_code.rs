@@ -83,6 +83,11 @@ fn a_violation_is_saved_replayed_and_exported_and_all_pass_after_the_repair() {
         (Some(2), Some(2))
     );
 
+    assert_eq!(
+        exit("quorate skeleton python > other.py; quorate replay c.json -- python3 other.py"),
+        Some(2)
+    );
+
     // A new field in a message is no repair.
     exit(
         r#"sed -i.old 's/"last_log_term": 0/"old_field": 0/' c.json; sed -i.old 's/"granted": *true/"old": 0, &/' test.py"#,

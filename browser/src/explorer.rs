@@ -55,7 +55,7 @@ impl Explorer {
     /// The program ends without printing a URL.
     pub fn start(arguments: &[&str]) -> Explorer {
         let mut command = Command::new(program());
-        command.arg("explore").args(arguments).args(["--port", "0"]).current_dir(root());
+        command.args(["explore", "--port", "0"]).args(arguments).current_dir(root());
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().expect("quorate runs");
         let lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();

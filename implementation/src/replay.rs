@@ -88,14 +88,17 @@ fn follow(instance: &dyn Instance, saved: &SavedCounterexample) -> Result<Rerun,
             None => skipped_steps.push(number),
         }
     }
-    if let ([], [first, ..]) = (&*path.steps, &*saved.steps)
+    // Any server can crash, so such steps do not show that this is the right adapter.
+    let is_fault = |event: &EventView| ["crash", "restart"].contains(&&*event.kind);
+    if let Some((step, first)) = (1..).zip(&saved.steps).find(|(_, step)| !is_fault(&step.action))
+        && path.steps.iter().all(|(event, _)| is_fault(event))
         && shown(&*walk).is_none()
     {
         let possible = walk.possible().into_iter().map(|possible| possible.action);
         let possible =
             possible.filter(|action| action.actor == first.action.actor).map(|action| action.label);
         return Err(ReplayError::Impossible {
-            step: 1,
+            step,
             label: first.action.label.clone(),
             possible: possible.collect(),
         });

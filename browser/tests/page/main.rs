@@ -16,6 +16,7 @@ mod loops;
 mod measure;
 mod pictures;
 mod readability;
+mod real_code;
 mod reasons;
 mod report;
 mod screenshots;
