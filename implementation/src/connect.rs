@@ -88,7 +88,7 @@ impl Implementation {
         let asked = asked.and_then(|(_, value)| SERVERS.value_of(value));
         let describe = || -> Result<Description, NoOutcome> {
             let mut servers = Servers::connect(&launcher, asked.unwrap_or(DEFAULT_SERVERS).into())?;
-            let defaults = Bounds::of(&servers.declaration)?;
+            let mut defaults = Bounds::of(&servers.declaration)?;
             let count = asked.unwrap_or(defaults.get(SERVERS.name)).into();
             if count != servers.count {
                 servers = servers.resized(count);
@@ -97,6 +97,12 @@ impl Implementation {
             (1..count).try_for_each(|server| servers.start(server).map(drop))?;
             let invariants =
                 Invariants::of(&first.shown, servers.declaration.has_clients, &skipped)?;
+            if first.shown.applied.is_some()
+                && first.shown.log.is_none()
+                && !servers.declaration.has_clients
+            {
+                defaults = defaults.with_rival_commands(&servers.declaration);
+            }
             servers.reports_hangs = invariants.has(NO_ERROR);
             let clusters = Mutex::new([(count, Arc::new(servers))].into());
             Ok(Description {
@@ -117,6 +123,7 @@ impl Implementation {
                 command,
                 sampled: Mutex::default(),
                 fitting_time: Mutex::default(),
+                interrupted: Mutex::default(),
             })),
         })
     }

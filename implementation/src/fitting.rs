@@ -56,7 +56,7 @@ impl Implementation {
             false => (request.clone(), false),
         };
         // Some violations need a third election, which the default scope cannot afford beside commands and crashes.
-        if is_free(ELECTIONS) && !is_violated {
+        if is_free(ELECTIONS) && !is_violated && watch.stopped().is_none() {
             let elections =
                 with(request, &[(ELECTIONS, 3), (HEARTBEATS, 0), ("commands", 0), ("crashes", 0)]);
             if probes.search(&elections, GLANCE)?.report.counterexample().is_some() {
@@ -66,7 +66,7 @@ impl Implementation {
         let spent = probes.began.elapsed();
         *lock(&self.code.fitting_time) = spent;
         options.limits.time = options.limits.time.map(|time| time.saturating_sub(spent));
-        Ok(fitted)
+        Ok(lock(&self.code.interrupted).as_ref().map_or(fitted, |(request, _)| request.clone()))
     }
 }
 
@@ -109,6 +109,10 @@ impl Probes<'_> {
         let (instance, own) = (self.code.code.guarded(request)?, Watch::new());
         let pass_on = || self.watch.stopped().iter().for_each(|_| own.interrupt());
         let checked = polling(&pass_on, || instance.search(&options, &own));
-        checked.map_err(|error| self.code.take_error().unwrap_or(error.into()))
+        let checked = checked.map_err(|error| self.code.take_error().unwrap_or(error.into()))?;
+        if checked.report.cut == Some(Cut::Interrupt) {
+            lock(&self.code.code.interrupted).get_or_insert((request.clone(), checked.clone()));
+        }
+        Ok(checked)
     }
 }

@@ -29,6 +29,8 @@ pub(crate) struct Code {
     pub(crate) sampled: Mutex<Option<usize>>,
     /// Time in which the bounds were chosen. The next check counts it, because it profits from those answers.
     pub(crate) fitting_time: Mutex<Duration>,
+    /// The search during which the choice of the bounds was interrupted. The next check reports it.
+    pub(crate) interrupted: Mutex<Option<(Request, CheckReport)>>,
 }
 
 impl Code {
@@ -150,7 +152,9 @@ fn leave_open(checked: &mut CheckReport) {
 impl Instance for Guarded {
     fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError> {
         let began = Instant::now();
-        let mut checked = self.search(options, watch)?;
+        let interrupted = lock(&self.code.interrupted).take();
+        let mut checked =
+            interrupted.map_or_else(|| self.search(options, watch), |(_, checked)| Ok(checked))?;
         let is_late = || options.limits.time.is_some_and(|time| began.elapsed() > time);
         let looked = self.look_again(&mut checked, options.threads.max(1), &|| {
             watch.stopped().is_some() || is_late()

@@ -144,6 +144,19 @@ fn applied_values_have_to_agree_stay_and_be_commands() {
 }
 
 #[test]
+fn a_log_without_terms_gets_two_commands_on_which_to_disagree() {
+    let check = Check::answering(|declaration| {
+        Box::new(move |line| {
+            let question: Value = serde_json::from_str(line).expect("JSON");
+            let applied = Vec::from_iter(question["message"]["ClientCommand"]["command"].as_u64());
+            let answer = json!({"state": {"applied": applied}});
+            if question["do"] == "begin" { declaration.to_string() } else { answer.to_string() }
+        })
+    });
+    assert_eq!(verdict(check.set("crashes", 0).skip("stability")), ("agreement", 2));
+}
+
+#[test]
 fn an_adapter_can_have_invariants_of_one_server_and_of_all() {
     let claims = |small, owners| json!({"invariants": {"small": small, "one owner": owners}});
     let run = |lines| verdict(script(claims(true, json!({})), lines));

@@ -68,6 +68,22 @@ fn an_incomplete_dump_is_reported_with_both_paths() {
 }
 
 #[test]
+fn a_hidden_field_that_one_of_many_idle_steps_changes_is_found() {
+    let check = toy(|memory, question| {
+        match question["timer"].as_u64() {
+            Some(0) => _ = count(memory, "shown"),
+            Some(17) if memory["shown"] == 29 => _ = count(memory, "hidden"),
+            _ => {}
+        }
+        let sent = (question["timer"] == 33)
+            .then(|| json!([{"to": "client", "message": [memory["hidden"]]}]));
+        json!({"state": {}, "timers": Vec::from_iter(0..40), "dump": memory["shown"], "sent": sent, "invariants": {"true": true}})
+    });
+    let message = error(check.set("servers", 1).set("elections", 30));
+    assert!(message.contains("timeout 0; timeout 17\n  `sent.0.message.0` is null"), "{message}");
+}
+
+#[test]
 fn a_counterexample_that_only_wrong_copies_show_is_not_reported() {
     // `load` adds to the counter, so the search sees values that no live server has.
     let check = Check::answering(|declaration| {
@@ -126,6 +142,14 @@ fn an_error_or_a_hang_that_repeats_is_a_counterexample() {
     let text = failing().run().expect("a verdict").to_string();
     assert!(text.ends_with("S1 (step 2) failed: out of range."), "{text}");
     assert_eq!(verdict(failing().skip("no error")).0, "holds");
+
+    let traceback =
+        "Traceback (most recent call last):\n  File \"a.py\", line 7, in f\n    g()\nKeyError: 3\n";
+    let text = counting(move |a, _| json!({"error": (a > 0).then_some(traceback)}))
+        .run()
+        .expect("a verdict")
+        .to_string();
+    assert!(text.ends_with("failed: KeyError: 3 (File \"a.py\", line 7, in f)."), "{text}");
 
     let gate = Arc::new(Mutex::new(()));
     let (_closed, waiting) = (gate.lock().expect("no panic"), Arc::clone(&gate));

@@ -115,9 +115,17 @@ fn list<'a, T: Deserialize<'a>>(raw: Option<&'a RawValue>) -> Option<Vec<T>> {
     serde_json::from_str(raw.map_or("[]", RawValue::get)).ok()
 }
 
-/// Writes an error as one line. Of a long one, keeps both ends, because Python ends a traceback with its cause.
+/// Writes an error as one line. Of a long one, keeps both ends.
 fn one_line(error: Value) -> String {
     let text = error.as_str().map_or_else(|| error.to_string(), str::to_owned);
+    // Python ends a traceback with its cause, which has to come first if only the beginning is shown.
+    let place = text.lines().rfind(|line| line.trim_start().starts_with("File \""));
+    let text = match (place, text.lines().rfind(|line| !line.trim().is_empty())) {
+        (Some(place), Some(cause)) if text.starts_with("Traceback") => {
+            format!("{cause} ({})", place.trim())
+        }
+        _ => text,
+    };
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
     let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
     let mut characters: Vec<char> = line.chars().collect();

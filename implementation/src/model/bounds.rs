@@ -99,6 +99,15 @@ impl Bounds {
         Ok(Bounds { specs: specs.leak(), values })
     }
 
+    /// Raises the default for commands to 2, unless the adapter has chosen it. Servers that apply nothing but commands
+    /// cannot disagree about a single one.
+    pub(crate) fn with_rival_commands(mut self, declaration: &Declaration) -> Bounds {
+        let is_chosen = declaration.bounds.iter().any(|(name, _)| name == "commands");
+        let index = self.specs.iter().position(|spec| spec.name == "commands");
+        index.filter(|_| !is_chosen).into_iter().for_each(|index| self.values[index] = 2);
+        self
+    }
+
     /// Returns the value of a bound, or 0 if this adapter has no such bound.
     pub(crate) fn get(&self, name: &str) -> u8 {
         self.specs.iter().position(|spec| spec.name == name).map_or(0, |index| self.values[index])

@@ -3,6 +3,7 @@
 
 mod largest_field;
 pub(crate) mod node;
+mod sample;
 mod second_look;
 pub(crate) mod session;
 

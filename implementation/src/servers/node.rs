@@ -122,6 +122,11 @@ pub(super) fn print_of(server: usize, input: &Input, answer: &Answer) -> Fingerp
 }
 
 impl Step {
+    /// Whether the step leaves the server as it is.
+    pub(super) fn is_loop(&self) -> bool {
+        self.from == self.outcome.node
+    }
+
     /// Whether this is the step by which its result was first reached.
     pub(super) fn is_first(&self) -> bool {
         let origin = self.outcome.node.origin.as_ref();

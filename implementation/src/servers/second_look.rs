@@ -1,25 +1,14 @@
 //! Tests the two assumptions of a search: that servers are deterministic, and that equal dumps mean equal states.
 
-use std::collections::BTreeMap;
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use checker::fingerprint::fingerprint;
-use rustc_hash::FxHashMap;
-
-use super::node::{Node, Status, Step};
+use super::node::{Node, Outcome, Status, Step};
+use super::sample::{self, Probe};
 use super::session::Trouble;
 use super::{NoOutcome, Servers, lock};
 use crate::adapter::input::{Input, name};
 use crate::error::Error;
-
-/// [`Servers::sample`] runs a path for each known step, but a number within this range. A large search gets one for
-/// eight steps.
-const SAMPLE: std::ops::RangeInclusive<usize> = 500..=2000;
-/// Greatest number of second ways to a state from which the sample is drawn.
-const MOST_WAYS: usize = 50_000;
-/// Number of steps that a path of the sample goes on for, because a hidden field may show only after some.
-const FURTHER_STEPS: usize = 4;
 
 impl Servers {
     /// Runs the steps of all servers in a new process, in this order, and compares each answer.
@@ -32,7 +21,13 @@ impl Servers {
     /// Leads servers to known states by other ways than the first, and asks known steps from there again. Returns the
     /// number of such paths.
     pub(crate) fn sample(&self, threads: usize) -> Result<usize, NoOutcome> {
-        let paths = self.paths_of_sample();
+        let step = |((from, input), outcome): (&(Node, Input), &Outcome)| Step {
+            from: from.clone(),
+            input: input.clone(),
+            outcome: outcome.clone(),
+        };
+        let steps = lock(&self.known).steps.iter().map(step).collect();
+        let paths = sample::probes(steps);
         let (threads, has_failed) =
             (threads.min(paths.len().div_ceil(100)), AtomicBool::new(false));
         let run = |first: usize| {
@@ -50,66 +45,43 @@ impl Servers {
         Ok(paths.len())
     }
 
-    fn run_paths<'a>(&self, paths: impl Iterator<Item = &'a Vec<Step>>) -> Result<(), NoOutcome> {
+    fn run_paths<'a>(&self, probes: impl Iterator<Item = &'a Probe>) -> Result<(), NoOutcome> {
         let idle = lock(&self.idle).pop().filter(|session| !session.has_failed);
         let session = idle.map_or_else(|| self.new_session(), Ok);
         let mut session = session.map_err(|trouble| self.explain(trouble, &[]))?;
-        for path in paths {
+        for probe in probes {
             if self.launcher.is_stopped.load(Relaxed) {
                 return Err(NoOutcome::Stopped);
             }
-            let steps = [path[0].from.way(), path.clone()].concat();
-            let repeated = session.repeat(&steps, steps.len() - path.len(), &self.declaration);
-            repeated.map_err(|trouble| self.explain(trouble, &steps))?;
+            let way = probe.steps[0].from.way();
+            let (trusted, steps) = (way.len() + probe.trusted, [way, probe.steps.clone()].concat());
+            if let Err(trouble) = session.repeat(&steps, trusted, &self.declaration) {
+                return Err(self.explain_briefly(trouble, steps));
+            }
         }
         lock(&self.idle).push(session);
         Ok(())
     }
 
-    /// Returns paths whose first step is a second way to its result. All pairs of kinds of their first two steps take
-    /// turns, so that rare events are in the sample too.
-    fn paths_of_sample(&self) -> Vec<Vec<Step>> {
-        let mut all: Vec<(Step, String)> = Vec::new();
-        let mut kinds: FxHashMap<Input, String> = FxHashMap::default();
-        for ((from, input), outcome) in &lock(&self.known).steps {
-            let kind = kinds.entry(input.clone()).or_insert_with(|| input.kind()).clone();
-            all.push((
-                Step { from: from.clone(), input: input.clone(), outcome: outcome.clone() },
-                kind,
-            ));
-        }
-        let wanted = all.len().clamp(*SAMPLE.start(), *SAMPLE.end()).max(all.len() / 8);
-        all.retain(|(step, _)| step.outcome.node.error().is_none());
-        all.sort_by_cached_key(|(step, _)| fingerprint(&(&step.from, &step.input)));
-        let mut next: FxHashMap<&Node, Vec<usize>> = FxHashMap::default();
-        (0..all.len()).for_each(|index| next.entry(&all[index].0.from).or_default().push(index));
-        let after =
-            |index: usize| next.get(&all[index].0.outcome.node).map_or(&[][..], |steps| steps);
-
-        let mut groups: BTreeMap<_, Vec<[usize; 2]>> = BTreeMap::new();
-        for first in (0..all.len()).filter(|index| !all[*index].0.is_first()).take(MOST_WAYS) {
-            let (step, kind) = &all[first];
-            for &second in after(first) {
-                let group = (kind, step.from == step.outcome.node, &all[second].1);
-                groups.entry(group).or_default().push([first, second]);
+    /// Explains a difference like [`Servers::explain`], but without the steps that seem to change nothing and are not
+    /// needed for it.
+    fn explain_briefly(&self, mut trouble: Trouble, mut steps: Vec<Step>) -> NoOutcome {
+        let mut candidate = steps.len();
+        while let Trouble::Differs(index, _) = trouble
+            && let Some(skipped) = steps[..candidate.min(index)].iter().rposition(Step::is_loop)
+        {
+            let shorter = [&steps[..skipped], &steps[skipped + 1..=index]].concat();
+            let repeated = self
+                .new_session()
+                .and_then(|mut session| session.repeat(&shorter, 0, &self.declaration));
+            match repeated {
+                Err(differs @ Trouble::Differs(..)) => (trouble, steps) = (differs, shorter),
+                Ok(()) => {}
+                Err(_) => break,
             }
+            candidate = skipped;
         }
-        let mut pairs = Vec::new();
-        for group in groups.values_mut() {
-            group.sort_by_cached_key(fingerprint);
-            pairs.extend(group.iter().enumerate());
-        }
-        pairs.sort_by_key(|(turn, _)| *turn);
-        let prolonged = |(_, pair): (usize, &[usize; 2])| {
-            let mut path = pair.to_vec();
-            while path.len() <= FURTHER_STEPS
-                && let choices @ [_, ..] = after(path[path.len() - 1])
-            {
-                path.push(choices[fingerprint(&path) as usize % choices.len()]);
-            }
-            path.into_iter().map(|index| all[index].0.clone()).collect()
-        };
-        pairs.into_iter().take(wanted).map(prolonged).collect()
+        self.explain(trouble, &steps)
     }
 
     /// Turns the trouble with a path into an error. `steps` is the path, if one of its steps has differed.

@@ -398,12 +398,7 @@ fn holds(run: &CheckRun<'_>) -> Vec<String> {
     sentences.push(bounds_reached(run));
     sentences.extend(run.instance.bug().map(|bug| harmless_bug(run.instance, bug)));
     sentences.push(network_assumptions(run.instance));
-    if run.real.is_some() && run.checked.bounds_reached.contains(&"stale") {
-        sentences.push(
-            "A message was lost as soon as its receiver would have ignored it, or refused its old term. With `--set \
-             stale=1`, it can still arrive later.".to_owned(),
-        );
-    }
+    sentences.extend(run.real.iter().flat_map(|_| real_code::provisos(run)));
     if run.instance.scope() == "default" && run.scopes > 1 {
         sentences
             .push(format!("This is one of {} scopes. `--scope all` checks them all.", run.scopes));

@@ -66,17 +66,42 @@ const MANY_VALUES: usize = 9;
 /// Names the field that may have made the search too large.
 pub(super) fn largest_field(facts: &Facts) -> Option<String> {
     let field = facts.largest_field.as_ref()?;
-    let advice = match field.values {
-        ..MANY_VALUES => {
-            "That is few for a counter or a clock, so the messages in flight are the likelier cause."
-        }
-        _ => "Is it a counter or a clock? If no step depends on it, leave it out.",
-    };
     let (name, values, examples) =
         (&field.name, thousands(field.values as u64), field.examples.join(", "));
-    Some(format!(
-        "The field with the most values is `{name}`: {values} in one server, such as {examples}. {advice}"
-    ))
+    Some(match field.values {
+        ..MANY_VALUES => format!(
+            "The field with the most values is `{name}`, with {values}. That is few for a counter or a clock, so the \
+             messages in flight are the likelier cause. `crashes=0`, `heartbeats=0`, `network=ordered` or `servers=2` \
+             make them fewer."
+        ),
+        _ => format!(
+            "The field with the most values is `{name}`: {values} in one server, such as {examples}. Is it a counter \
+             or a clock? If no step depends on it, leave it out."
+        ),
+    })
+}
+
+/// Says what "holds" leaves open for real code.
+pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
+    let checks = |name| run.checked.report.property(name).is_some();
+    let all = [
+        (
+            run.checked.bounds_reached.contains(&"stale"),
+            "A message was lost as soon as its receiver would have ignored it, or refused its old term. With `--set \
+             stale=1`, it can still arrive later.",
+        ),
+        (
+            checks("agreement")
+                && !checks("log matching")
+                && run.instance.environment().commands < 2,
+            "With one command, servers can hardly disagree. `--set commands=2` gives them a choice.",
+        ),
+        (true, "The verdict relies on complete dumps, which a sample of paths has tested."),
+    ];
+    all.into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, sentence)| sentence.to_owned())
+        .collect()
 }
 
 /// Lists all bounds that apply to the network. Unlike those of a model, they are few, so 0 is shown too.
