@@ -95,7 +95,7 @@ mod tikv {
 
         fn dump(&self) -> Value {
             let (raft, peers) = (&self.node.raft, self.node.raft.prs());
-            // Leaves out statistics and what the library resets before it uses it, which would only multiply the states.
+            // Leaves out statistics and what the library resets before it uses it. Both would only multiply states.
             let peer = |id| match raft.state {
                 StateRole::Leader => format!(
                     "{:?}",

@@ -25,7 +25,7 @@ pub(crate) struct Code {
     pub(crate) description: Description,
     /// The adapter's program with its arguments; empty if it runs in this process.
     pub(crate) command: Vec<String>,
-    /// Number of paths by which the last check has tested the dumps; `None` if it began that test and did not finish it.
+    /// Number of paths by which the last check has tested the dumps; `None` if that test was cut short.
     pub(crate) sampled: Mutex<Option<usize>>,
     /// Time in which the bounds were chosen. The next check counts it, because it profits from those answers.
     pub(crate) fitting_time: Mutex<Duration>,

@@ -9,7 +9,8 @@ use clap::builder::PossibleValuesParser;
 
 #[derive(Debug, Args)]
 pub(crate) struct AdapterArgs {
-    /// Write the steps to a violation or difference to this file, as a test in Python that runs the adapter without Quorate
+    /// Write the steps to a violation or difference to this file, as a test in Python that runs the adapter without
+    /// Quorate
     #[arg(long, value_name = "FILE")]
     pub(crate) export: Option<PathBuf>,
     /// Write every question to the adapter and every answer to this file

@@ -63,7 +63,8 @@ impl Bounds {
             all.push((count("duplicates", "messages that arrive twice in a run", 0, 99), 0));
             all.push((
                 count(
-                    STALE, "whether a message stays in flight although its receiver would ignore it, or refuse its term",
+                    STALE,
+                    "whether a message stays in flight that its receiver would ignore or refuse",
                     0,
                     1,
                 ),

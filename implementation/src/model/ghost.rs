@@ -281,11 +281,17 @@ impl Ghost {
     /// Finds a server whose log contradicts this one.
     fn mismatch(&self, log: &Log) -> Option<String> {
         self.logs.iter().find_map(|(other, held)| {
-            let both = || log.indexed().filter_map(|(index, entry)| Some((index, entry, held.log.get(index)?)));
-            let (last, entry, _) = both().filter(|(_, own, theirs)| own.term == theirs.term).last()?;
-            let (index, ..) = both().find(|(index, own, theirs)| *index <= last && own != theirs)?;
+            let both = || {
+                log.indexed()
+                    .filter_map(|(index, entry)| Some((index, entry, held.log.get(index)?)))
+            };
+            let (last, entry, _) =
+                both().filter(|(_, own, theirs)| own.term == theirs.term).last()?;
+            let (index, ..) =
+                both().find(|(index, own, theirs)| *index <= last && own != theirs)?;
             let (other, term) = (name(*other), entry.term);
-            Some(format!("has an entry of term {term} at index {last} like {other}, but their logs differ at index {index}"))
+            let both = format!("has an entry of term {term} at index {last} like {other}");
+            Some(format!("{both}, but their logs differ at index {index}"))
         })
     }
 

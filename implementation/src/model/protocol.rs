@@ -119,7 +119,9 @@ macro_rules! conditions {
     ($($index:literal)*) => { [$(holds::<$index>),*] };
 }
 
-const CONDITIONS: [fn(&RealCode, &Ghost) -> bool; invariants::MOST] = conditions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31);
+const CONDITIONS: [fn(&RealCode, &Ghost) -> bool; invariants::MOST] = conditions! {
+    0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31
+};
 
 impl Protocol for RealCode {
     type Actor = RealServer;

@@ -266,7 +266,10 @@ impl Servers {
         if self.declaration.has_clients {
             let mut replies = sent.iter().filter(|(to, _)| *to == self.count);
             if replies.any(|(_, reply)| input::Reply::read(reply).is_none()) {
-                let reason = r#"a message to `client` is neither {"ClientReply":{"command":N}} nor {"ClientReply":{"read":K,"value":N}}"#;
+                let reason = concat!(
+                    r#"a message to `client` is neither {"ClientReply":{"command":N}} "#,
+                    r#"nor {"ClientReply":{"read":K,"value":N}}"#
+                );
                 return Err(malformed(reason, &question(), &line.text));
             }
         }

@@ -122,8 +122,8 @@ fn human(runs: &[Vec<Run>; 2], speed: Option<Spread>) -> String {
             }),
         ]
     });
-    let explanation = "The speed is in states a second, as a multiple of that of the model without symmetry in the same \
-                       round. Values are medians of the rounds, with the smallest and the largest in brackets.";
+    let explanation = "The speed is in states a second, as a multiple of that of the model without symmetry in the \
+                       same round. Values are medians of the rounds, with the smallest and the largest in brackets.";
     let table = table(&[head].into_iter().chain(rows).collect::<Vec<_>>());
     format!(
         "{}\n\n{table}\n{}",
