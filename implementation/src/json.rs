@@ -19,8 +19,15 @@ pub(crate) struct Json {
 }
 
 impl Json {
-    pub(crate) fn parse(text: &str) -> Result<Json, serde_json::Error> {
-        Ok(Json { print: print_of(&serde_json::from_str(text)?), text: text.into() })
+    /// Reads a value. An error says what is wrong with it.
+    pub(crate) fn parse(text: &str) -> Result<Json, String> {
+        let value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        // The parser rounds such a number to a float, so that different states would be equal.
+        let mut numbers = text.split(|c: char| !c.is_ascii_digit());
+        if has_huge_float(&value) && numbers.any(|digits| digits.len() >= 19) {
+            return Err("a whole number needs more than 64 bits; write it as a text".to_owned());
+        }
+        Ok(Json { print: print_of(&value), text: text.into() })
     }
 
     pub(crate) fn of(value: &Value) -> Json {
@@ -72,6 +79,14 @@ pub(crate) fn words(value: &Value) -> String {
             format!("[{}]", items.iter().map(nested).collect::<Vec<_>>().join(", "))
         }
         plain => registry::compact(plain),
+    }
+}
+
+fn has_huge_float(value: &Value) -> bool {
+    match value {
+        Value::Array(items) => items.iter().any(has_huge_float),
+        Value::Object(fields) => fields.values().any(has_huge_float),
+        _ => value.is_f64() && value.as_f64().is_some_and(|float| float.abs() >= 2f64.powi(63)),
     }
 }
 

@@ -3,10 +3,10 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use checker::{Limits, Options};
-use implementation::{Check, Error};
-use serde_json::json;
+use implementation::{Check, Error, Event, Outbox, Server};
+use serde_json::{Value, json};
 
-use crate::toy::error;
+use crate::toy::{error, verdict};
 
 const STATE: &str = r#"{"current_term":0,"role":"follower","log":[],"commit_index":0}"#;
 
@@ -48,6 +48,70 @@ fn each_wrong_answer_is_named() {
                 "{answer}: {message}"
             );
         }
+    }
+}
+
+#[test]
+fn a_whole_number_that_would_be_rounded_is_refused() {
+    let places = [
+        r#"{"state":{"applied":[{"ballot":N}]}}"#,
+        r#"{"state":{"applied":[]},"dump":[N]}"#,
+        r#"{"state":{"applied":[]},"timers":[N]}"#,
+        r#"{"state":{"applied":[]},"invariants":{"own":{"key":N}}}"#,
+        r#"{"state":{"applied":[]},"sent":[{"to":"S2","message":N}]}"#,
+    ];
+    for number in ["18446744073709551616", "-9223372036854775809"] {
+        for answer in places.map(|place| place.replace('N', number)) {
+            let message = error(answering(&answer, &answer));
+            assert!(message.contains("needs more than 64 bits"), "{answer}: {message}");
+        }
+    }
+    for exact in [
+        "18446744073709551615",
+        "-9223372036854775808",
+        "1.7976931348623157e308",
+        r#""18446744073709551616""#,
+    ] {
+        let answer = format!(r#"{{"state":STATE,"dump":{exact}}}"#);
+        assert_eq!(verdict(answering(&answer, &answer)).0, "inconclusive", "{exact}");
+    }
+}
+
+/// Sends one message at each timeout.
+struct Sender<M>(M);
+
+impl<M: Clone + serde::Serialize + serde::de::DeserializeOwned> Server for Sender<M> {
+    type Message = M;
+
+    fn step(&mut self, event: Event<M>, outbox: &mut Outbox<M>) {
+        if let Event::Timeout(_) = event {
+            outbox.send("S2", self.0.clone());
+        }
+    }
+
+    fn timers(&self) -> Vec<&'static str> {
+        vec!["Election"]
+    }
+
+    fn state(&self) -> Value {
+        json!({"applied": []})
+    }
+
+    fn dump(&self) -> Value {
+        Value::Null
+    }
+}
+
+#[test]
+fn a_message_that_does_not_survive_json_is_no_violation() {
+    let by_pair = || std::collections::BTreeMap::from([((1, 2), 3)]);
+    for (check, reason) in [
+        (Check::of(|_, _| Sender(u128::MAX)), "cannot be written as JSON"),
+        (Check::of(move |_, _| Sender(by_pair())), "cannot be written as JSON"),
+        (Check::of(|_, _| Sender(f64::NAN)), "cannot be read from its JSON"),
+    ] {
+        let message = error(check);
+        assert!(message.contains(reason), "{reason}: {message}");
     }
 }
 

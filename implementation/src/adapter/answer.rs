@@ -33,6 +33,7 @@ struct Fields<'a> {
     invariants: Option<&'a RawValue>,
     dump: Option<&'a RawValue>,
     error: Option<Value>,
+    adapter_error: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -79,9 +80,10 @@ impl Answer {
             return Err("it is not an object".to_owned());
         }
         let fields: Fields<'_> = serde_json::from_str(text).map_err(|error| error.to_string())?;
-        let json = |raw: Option<&RawValue>| {
-            Json::parse(raw.map_or("null", RawValue::get)).map_err(|error| error.to_string())
-        };
+        if let Some(reason) = fields.adapter_error.filter(|reason| !reason.is_empty()) {
+            return Err(excerpt(&reason));
+        }
+        let json = |raw: Option<&RawValue>| Json::parse(raw.map_or("null", RawValue::get));
         let timers = list::<&RawValue>(fields.timers).ok_or("`timers` is not a list")?;
         let timers = timers.into_iter().map(|timer| json(Some(timer)));
         let mut timers = timers.collect::<Result<Vec<_>, _>>()?;

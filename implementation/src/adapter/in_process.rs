@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use base::line_process::{Line, NoAnswer};
 use checker::SearchError;
 use checker::search::guarded;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::connection::{Connection, Launch};
@@ -119,7 +119,7 @@ pub(crate) fn adapters<S: Server + 'static>(
         };
         Box::new(move |line| match guarded(|| answer(line)) {
             Ok(Ok(answer)) => answer.to_string(),
-            Ok(Err(error)) => json!({"error": error.to_string()}).to_string(),
+            Ok(Err(error)) => json!({"adapter_error": error.to_string()}).to_string(),
             Err(SearchError::Panicked { message }) => {
                 json!({"error": format!("panic: {message}")}).to_string()
             }
@@ -134,7 +134,11 @@ fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn st
     let event = match &*text("do") {
         "start" => Event::Start,
         "timeout" => Event::Timeout(text("timer")),
-        "deliver" => Event::Deliver(text("from"), serde_json::from_value(message.clone())?),
+        "deliver" => {
+            let message = S::Message::deserialize(message)
+                .map_err(|error| format!("a message cannot be read from its JSON: {error}"))?;
+            Event::Deliver(text("from"), message)
+        }
         "command" => {
             let command = message["ClientCommand"]["command"].as_u64().map(Event::Command);
             let read = message["ClientRead"]["read"].as_u64().map(Event::Read);
@@ -153,7 +157,9 @@ fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn st
     }
     let mut sent = Vec::new();
     for (to, message) in outbox.messages {
-        sent.push(json!({"to": to, "message": serde_json::to_value(message)?}));
+        let message = serde_json::to_value(message)
+            .map_err(|error| format!("a message cannot be written as JSON: {error}"))?;
+        sent.push(json!({"to": to, "message": message}));
     }
     let replies = outbox.replies.into_iter();
     sent.extend(replies.map(|reply| json!({"to": "client", "message": {"ClientReply": reply}})));
