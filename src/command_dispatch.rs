@@ -16,8 +16,7 @@ use crate::commands::explore;
 #[cfg(feature = "record")]
 use crate::commands::record;
 use crate::commands::{
-    check, compare, completions, drive, generate, list, manual, measure, real_code, replay,
-    validate,
+    check, compare, completions, drive, generate, list, manual, measure, replay, skeleton, validate,
 };
 use crate::files::junit;
 use crate::runtime::command_context::{Context, Registry, Systems};
@@ -98,7 +97,7 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Verb::Check(args) => {
             junit::with_failure(context, args.junit.as_deref(), check::run(context, &args))
         }
-        Verb::Skeleton(args) => real_code::skeleton(&args),
+        Verb::Skeleton(args) => skeleton::run(&args),
         Verb::Compare(args) => compare::run(context, &args),
         Verb::Measure(args) => measure::run(context, &args),
         Verb::Replay(args) => replay::run(context, &args),

@@ -103,7 +103,7 @@ impl Check {
         let instance =
             code.listed().instance(&code.fit(&self.request, &mut self.options, &watch)?)?;
         let checked = instance.check(&self.options, &watch);
-        let checked = checked.map_err(|error| code.take_error().unwrap_or(error.into()))?;
+        let checked = checked.map_err(|error| code.cause_of(error))?;
         let witness = checked.report.counterexample().and_then(|(name, path)| {
             instance.witness(
                 name,

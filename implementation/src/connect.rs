@@ -5,7 +5,7 @@ use std::io::Write;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use checker::Watch;
+use checker::{SearchError, Watch};
 use registry::{CheckReport, Instance, Listed, Request};
 use serde::Serialize;
 
@@ -136,6 +136,11 @@ impl Implementation {
     /// Returns the reason why a search or a walk has failed, if it is the adapter.
     pub fn take_error(&self) -> Option<Error> {
         lock(&self.code.description.error).take()
+    }
+
+    /// Returns the adapter's error if that has caused this one.
+    pub(crate) fn cause_of(&self, error: SearchError) -> Error {
+        self.take_error().unwrap_or(error.into())
     }
 
     /// Returns the facts about the last check, which was that of this instance.

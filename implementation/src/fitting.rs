@@ -109,7 +109,7 @@ impl Probes<'_> {
         let (instance, own) = (self.code.code.guarded(request)?, Watch::new());
         let pass_on = || self.watch.stopped().iter().for_each(|_| own.interrupt());
         let checked = polling(&pass_on, || instance.search(&options, &own));
-        let checked = checked.map_err(|error| self.code.take_error().unwrap_or(error.into()))?;
+        let checked = checked.map_err(|error| self.code.cause_of(error))?;
         if checked.report.cut == Some(Cut::Interrupt) {
             lock(&self.code.code.interrupted).get_or_insert((request.clone(), checked.clone()));
         }

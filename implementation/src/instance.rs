@@ -16,6 +16,7 @@ use registry::{
 use stateright::Expectation;
 
 use crate::exported_test::exported_test;
+use crate::model::bounds::SERVERS;
 use crate::model::description::Description;
 use crate::model::protocol::UNANSWERED;
 use crate::servers::{NoOutcome, Servers, lock};
@@ -40,7 +41,7 @@ impl Code {
     }
 
     pub(crate) fn servers_of(&self, instance: &dyn Instance) -> Arc<Servers> {
-        let count = instance.bounds().into_iter().find(|(name, _)| *name == "servers");
+        let count = instance.bounds().into_iter().find(|(name, _)| *name == SERVERS.name);
         self.description.cluster(count.map_or(0, |(_, setting)| setting.number.into()))
     }
 }

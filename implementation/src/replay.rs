@@ -47,13 +47,12 @@ impl Implementation {
         if servers.has_given_up.swap(false, Relaxed) {
             return Err(NoOutcome::Stopped.into_error());
         }
-        let rerun =
-            rerun.map_err(|error| self.take_error().unwrap_or(error.into()))?.map_err(|error| {
-                Error::adapter(
-                    error.to_string(),
-                    "name the adapter with which the counterexample was found",
-                )
-            })?;
+        let rerun = rerun.map_err(|error| self.cause_of(error))?.map_err(|error| {
+            Error::adapter(
+                error.to_string(),
+                "name the adapter with which the counterexample was found",
+            )
+        })?;
         let steps = steps_of(&servers, rerun.replayed.path.steps.iter().map(|(event, _)| event));
         steps.and_then(|steps| servers.confirm(&steps)).map_err(NoOutcome::into_error)?;
         Ok(rerun)

@@ -1,4 +1,4 @@
-//! The commands, each with a function `run`.
+//! The commands, each with a function `run`. Those that run real code share `real_code.rs`.
 
 #[cfg(feature = "bench")]
 pub(crate) mod bench;
@@ -16,4 +16,5 @@ pub(crate) mod real_code;
 #[cfg(feature = "record")]
 pub(crate) mod record;
 pub(crate) mod replay;
+pub(crate) mod skeleton;
 pub(crate) mod validate;

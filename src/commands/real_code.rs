@@ -9,10 +9,10 @@ use checker::Watch;
 use implementation::{Implementation, NAME, Settings};
 use models::registry::{Instance, Request, SavedCounterexample};
 
-use crate::args::{AdapterArgs, SkeletonArgs};
+use crate::args::AdapterArgs;
 use crate::output::formatting::shell_word;
 use crate::runtime::command_context::Context;
-use crate::runtime::error::{Exit, Failure, Kind};
+use crate::runtime::error::{Failure, Kind};
 use crate::{files, output};
 
 /// An adapter that is running.
@@ -116,13 +116,4 @@ pub(crate) fn lacks_command(verb: &str, file: &Path) -> Failure {
 pub(crate) fn request_of(saved: &SavedCounterexample) -> Request {
     let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
     Request { scope: Some(saved.scope.clone()), set: set.collect(), bug: saved.bug.clone() }
-}
-
-/// `skeleton`: prints an adapter to begin with.
-pub(crate) fn skeleton(args: &SkeletonArgs) -> Result<Exit, Failure> {
-    let mut all = implementation::SKELETONS.into_iter();
-    let (_, text) =
-        all.find(|(name, _)| *name == args.language).expect("clap accepts only these names");
-    output::print(text)?;
-    Ok(Exit::Holds)
 }

@@ -40,7 +40,7 @@ pub(crate) fn begin(servers: usize) -> String {
 
 /// Returns a question about the server with this index. `rest` has further fields, each behind a comma.
 pub(crate) fn question(action: &str, server: usize, rest: &str) -> String {
-    format!(r#"{{"do":"{action}","at":"S{}"{rest}}}"#, server + 1)
+    format!(r#"{{"do":"{action}","at":"{}"{rest}}}"#, name(server))
 }
 
 impl Input {

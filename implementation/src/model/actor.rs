@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::Serialize;
 use stateright::actor::{Actor, Id, Out};
 
-use crate::adapter::input::{Input, Operation, name};
+use crate::adapter::input::{Input, Operation, index_of, name};
 use crate::error::Error;
 use crate::json::Json;
 use crate::servers::node::{Node, Outcome, Status};
@@ -156,7 +156,7 @@ impl Actor for RealServer {
             Timer::Named(timer) => Some(Input::Timeout(timer.clone())),
             Timer::Event(event) => Some(Input::Own(event)),
             Timer::Disconnect(peer) => {
-                let peer = (0..self.servers.count).find(|index| name(*index) == *peer);
+                let peer = index_of(peer, self.servers.count);
                 let peer = Id::from(peer.expect("timers name only peers"));
                 out.send(peer, Message::ConnectionClosed);
                 self.input_of(peer, &Message::ConnectionClosed)
