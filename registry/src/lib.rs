@@ -26,6 +26,8 @@ pub use bounds::BoundSetting as Setting;
 pub use bounds::added_bounds::AddedBounds;
 pub use bounds::{BoundSet, BoundSetting, BoundSpec, BoundValue, NamedValue};
 pub use instance::judgement::Judgement;
+#[doc(hidden)]
+pub use instance::simulated::Simulated;
 pub use instance::{CheckReport, Instance};
 pub use listed_protocol::{Listed, find, instance_with_property, missing_bound};
 pub use liveness::{GoalView, LassoView, LoopView, is_after_faults};
@@ -37,6 +39,7 @@ pub use paths::saved_counterexample::{
     Explained, SCHEMA, SavedBound, SavedCounterexample, SavedStep,
 };
 pub use paths::walk::{Hindrance, Mark, Minimised, Possible, Walk, WalkError};
+pub use protocol_description::simulation_hints::SimulationHints;
 pub use protocol_description::{
     Bug, Describe, Excerpt, LivenessBug, PropertyInfo, Scope, ScopeInfo, SystemStateOf, Variant,
 };

@@ -11,6 +11,7 @@ use super::bounds::BoundSpec;
 use super::bounds::added_bounds::AllBounds;
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
+use super::protocol_description::simulation_hints::SimulationHints;
 use super::protocol_description::{Bug, Describe, LivenessBug, PropertyInfo, ScopeInfo, Variant};
 use super::request::{FullScope, Request, RequestError, protocol, resolve, scopes, unknown};
 use crate::bounds::bounds_behind_limits::{BoundsBehindLimits, limits};
@@ -52,6 +53,16 @@ pub trait Listed: Send + Sync {
     /// Returns the simulations that measure quantities of the protocol, such as its speed or cost.
     fn experiments(&self) -> &'static [&'static dyn Experiment] {
         &[]
+    }
+    /// Returns what a simulation should know about the bounds and invariants.
+    fn simulation_hints(&self) -> SimulationHints {
+        SimulationHints::default()
+    }
+    /// Runs `work`. Handlers that wait for another process give up once `is_stopped` returns true.
+    #[doc(hidden)]
+    fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) {
+        let _ = is_stopped;
+        work();
     }
     /// Finds an experiment by name, or returns the first experiment if `name` is `None`.
     ///
@@ -148,6 +159,10 @@ impl<D: Describe> Listed for D {
 
     fn experiments(&self) -> &'static [&'static dyn Experiment] {
         Describe::experiments(self)
+    }
+
+    fn simulation_hints(&self) -> SimulationHints {
+        self.hints_for_simulation()
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {

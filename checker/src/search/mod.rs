@@ -13,6 +13,8 @@ mod run;
 pub mod scale;
 mod spaces;
 mod stateright_compatibility;
+#[doc(hidden)]
+pub mod stepping;
 mod strategies;
 mod sync;
 mod visited;

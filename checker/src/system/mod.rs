@@ -221,6 +221,22 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         false
     }
 
+    /// Names the variant of an event's message or timer, if its Rust type does not tell. A simulation treats the events of
+    /// one variant alike.
+    #[doc(hidden)]
+    fn variant_of(&self, event: &Event<Self::Actor>) -> Option<String> {
+        let _ = event;
+        None
+    }
+
+    /// Tries whether the actors make progress from this state once the faults are healed, for a protocol without
+    /// [`Protocol::liveness`]. An error says what was seen instead, and `None` that nothing is known.
+    #[doc(hidden)]
+    fn recovers(&self, state: &SystemState<Self>) -> Option<Result<(), String>> {
+        let _ = state;
+        None
+    }
+
     /// Returns what is needed to judge whether the protocol makes progress after its faults have ended; `None` if its
     /// liveness cannot be judged. A protocol that implements [`Liveness`] itself returns `Some(self)`.
     fn liveness(&self) -> Option<&dyn Liveness<Self>> {

@@ -2,6 +2,7 @@
 //! protocol's types.
 
 pub(crate) mod judgement;
+pub(crate) mod simulated;
 
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -13,6 +14,7 @@ use checker::system::{Environment, Ignored};
 use checker::{Options, SearchError, Watch};
 
 use self::judgement::Judgement;
+use self::simulated::Simulated;
 use super::bounds::BoundSetting;
 use super::liveness::{GoalView, LassoView};
 use super::protocol_description::{Bug, Excerpt, PropertyInfo};
@@ -171,6 +173,17 @@ pub trait Instance: Send + Sync {
     /// actors.
     fn stepper(&self) -> Option<&dyn Stepper> {
         None
+    }
+    /// Returns the interface through which a simulation runs the instance; `None` if this type of instance has none.
+    #[doc(hidden)]
+    fn simulated(&self) -> Option<Simulated<'_>> {
+        None
+    }
+    /// Runs a path in a new process, if the instance is real code.
+    #[doc(hidden)]
+    fn confirm_live(&self, path: &Path<StateView, EventView>) -> Result<(), SearchError> {
+        let _ = path;
+        Ok(())
     }
     /// Returns the liveness properties; empty if the liveness of this instance cannot be judged.
     fn goals(&self) -> Vec<GoalInfo> {
@@ -409,6 +422,10 @@ impl Instance for AnyInstance {
 
     fn stepper(&self) -> Option<&dyn Stepper> {
         Some(self.system.stepper())
+    }
+
+    fn simulated(&self) -> Option<Simulated<'_>> {
+        Some(Simulated(&*self.system))
     }
 
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {

@@ -1,12 +1,14 @@
 //! Interface by which a protocol describes itself: scopes, seeded bugs, names and labels.
 
 pub(crate) mod seeded_bugs_macro;
+pub(crate) mod simulation_hints;
 
 use checker::search::liveness::GoalInfo;
 use checker::system::{self, Cue, Kind};
 use serde::Serialize;
 use stateright::actor::Actor;
 
+use self::simulation_hints::SimulationHints;
 use super::bounds::added_bounds::AddedBounds;
 use super::bounds::{BoundSet, BoundSetting};
 use super::measure::Experiment;
@@ -155,6 +157,11 @@ pub trait Describe: Send + Sync + 'static {
     /// Returns the simulations that measure quantities of the protocol, such as its speed or cost.
     fn experiments(&self) -> &'static [&'static dyn Experiment] {
         &[]
+    }
+
+    /// Returns what `quorate simulate` should know about the bounds and invariants.
+    fn hints_for_simulation(&self) -> SimulationHints {
+        SimulationHints::default()
     }
 
     /// Returns the source files of the algorithm as pairs of name and text. Reports use them to show the line

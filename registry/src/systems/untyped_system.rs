@@ -7,6 +7,7 @@ use std::sync::Arc;
 use checker::fingerprint::Fingerprint;
 use checker::search::liveness::{AtRest, FinalNetwork, Lasting, LivenessQuestion, Order, Verdicts};
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
+use checker::search::stepping::Steppable;
 use checker::search::{Path, Report};
 use checker::system::{Environment, Ignored};
 use checker::{Options, SearchError, Watch};
@@ -99,6 +100,10 @@ pub(crate) trait UntypedSystem: Send + Sync {
     fn declared(&self) -> Declared;
     /// Returns the kinds of events in the scope's script, each with the number of times that it happens there.
     fn scripted(&self) -> Vec<Covered>;
+    /// Adds up how often each kind of event fired, given events with their counts.
+    fn fired(&self, events: Vec<(AnyEvent, u64)>) -> Vec<Covered>;
+    /// Returns the interface that executes single runs.
+    fn steppable(&self) -> &dyn Steppable;
     /// Explores the system. Returns the report, and how often each kind of event fired.
     fn search(&self, options: &Options, watch: &Watch) -> Result<Searched, SearchError>;
     /// Explores the system like [`UntypedSystem::search`], with a checkpoint, on disk or in several processes.

@@ -9,7 +9,7 @@ use super::report::Cut;
 use super::watch::Watch;
 
 /// Runs the engine while a second thread watches time and memory, and stops the engine at a limit.
-pub(crate) fn with_limits<T>(limits: &Limits, watch: &Watch, run: impl FnOnce() -> T) -> T {
+pub fn with_limits<T>(limits: &Limits, watch: &Watch, run: impl FnOnce() -> T) -> T {
     let (mut run, mut result) = (Some(run), None);
     watch_while(limits, watch, &mut || result = run.take().map(|run| run()));
     result.expect("the engine runs once")

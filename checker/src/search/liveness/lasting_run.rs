@@ -137,9 +137,7 @@ impl<'s> Lasting<'s> {
         network: FinalNetwork,
         order: Order,
     ) -> Result<AtRest, Undecided> {
-        let locals: Vec<Part> = state.locals.iter().cloned().map(Part::shared).collect();
-        let in_flight = state.network.in_flight().into_iter().filter(|_| system.has_connections());
-        let busy = Links::of(in_flight.map(|envelope| (envelope.from.into(), envelope.to.into())));
+        let (locals, busy) = parts_of(system, state);
         self.cut_parts(&locals, busy, network, order)
     }
 
@@ -257,6 +255,17 @@ impl<'s> Lasting<'s> {
         }
         Ok((cluster, row, due))
     }
+}
+
+/// Returns the local states, and the connections on which messages are in flight.
+pub(super) fn parts_of<P: Protocol>(
+    system: &System<P>,
+    state: &SystemState<P>,
+) -> (Vec<Part>, Links) {
+    let locals: Vec<Part> = state.locals.iter().cloned().map(Part::shared).collect();
+    let in_flight = state.network.in_flight().into_iter().filter(|_| system.has_connections());
+    let busy = Links::of(in_flight.map(|envelope| (envelope.from.into(), envelope.to.into())));
+    (locals, busy)
 }
 
 /// Describes the state after the step that `cluster` has just executed. The timers `due` were due before the step.

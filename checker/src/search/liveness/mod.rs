@@ -11,6 +11,7 @@ mod graph;
 mod handlers;
 mod lasting_run;
 mod question;
+pub(crate) mod recovery;
 mod rest;
 mod untyped_actors;
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod breadth_first;
 pub(crate) mod depth_first;
+pub(crate) mod numbered_runs;
 pub(crate) mod path_to_state;
 pub(crate) mod random_walk;
 

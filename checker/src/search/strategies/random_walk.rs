@@ -10,14 +10,12 @@
 //! number of threads. The counts do, because other walks continue in the meantime.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use fastrand::Rng;
-
+use super::numbered_runs::NumberedRuns;
 use super::path_to_state::follow_keys;
 use super::verify;
-use crate::fingerprint::fingerprint;
 use crate::search::common::error::{SearchError, guarded};
 use crate::search::common::findings::Findings;
 use crate::search::common::finish_condition::Plan;
@@ -41,17 +39,11 @@ struct Walks<'a, S: Space> {
     watch: &'a Watch,
     /// Set of states that walks have met, to count the distinct ones.
     visited: Visited,
-    /// Number of the walk that begins next, counted from 0.
-    next: AtomicU64,
+    runs: NumberedRuns<'a>,
     /// For each property, the path to a state that shows it. If several walks have found one, the path of the
     /// walk with the smallest number.
     found: Mutex<Vec<Option<Find>>>,
-    /// Number of the walk after which the search can end, because enough properties have been shown (violated
-    /// or satisfied). Walks with higher numbers are not needed.
-    last: AtomicU64,
     deepest: AtomicU32,
-    /// Whether the model has panicked on one thread, so that all threads stop.
-    has_failed: AtomicBool,
 }
 
 /// Explores a space by random walks.
@@ -65,18 +57,18 @@ pub(crate) fn explore<S: Space>(
         plan,
         watch,
         visited: Visited::within(None, space.is_exact()),
-        next: AtomicU64::new(0),
+        runs: NumberedRuns::new(plan.seed, watch),
         found: Mutex::new(vec![None; plan.expectations.len()]),
-        last: AtomicU64::new(u64::MAX),
         deepest: AtomicU32::new(0),
-        has_failed: AtomicBool::new(false),
     };
     let mut workers = guarded(|| Vec::from_iter((0..plan.threads.max(1)).map(|_| space.worker())))?;
-    walks.walk_on_all(&mut workers)?;
+    walks.runs.on_threads(&mut workers, |number, worker| {
+        walks.walk(number, worker).then_some(()).ok_or(SearchError::NoInitialState)
+    })?;
 
     let progress = watch.progress();
     let coverage = guarded(|| space.coverage(&workers))?;
-    let last = walks.last.load(Relaxed);
+    let last = walks.runs.end();
     let is_shown = |property: usize| walks.found()[property].is_some();
     verify(space, &workers, (plan, watch), false, is_shown)?;
     let trails = guarded(|| {
@@ -102,50 +94,13 @@ pub(crate) fn explore<S: Space>(
 }
 
 impl<'a, S: Space> Walks<'a, S> {
-    fn walk_on_all(&self, workers: &mut [S::Worker<'a>]) -> Result<(), SearchError> {
-        let results = Mutex::new(Ok(()));
-        let work = |worker: &mut S::Worker<'a>| {
-            let outcome = guarded(|| {
-                let mut number = self.next.fetch_add(1, Relaxed);
-                // Begins the first walk even if the search has to stop at once, so that the report counts at least
-                // one state.
-                while number == 0 || !self.is_over(number) {
-                    if !self.walk(number, worker) {
-                        return Err(SearchError::NoInitialState);
-                    }
-                    number = self.next.fetch_add(1, Relaxed);
-                }
-                Ok(())
-            });
-            if let Err(error) = outcome.and_then(|outcome| outcome) {
-                self.has_failed.store(true, Relaxed);
-                *results.lock().unwrap_or_else(PoisonError::into_inner) = Err(error);
-            }
-        };
-        std::thread::scope(|scope| {
-            let (mine, others) = workers.split_first_mut().expect("there is at least one thread");
-            for worker in others {
-                scope.spawn(|| work(worker));
-            }
-            work(mine);
-        });
-        results.into_inner().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn found(&self) -> MutexGuard<'_, Vec<Option<Find>>> {
         self.found.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether the walk with this number need not begin, or has to end.
-    fn is_over(&self, number: u64) -> bool {
-        self.watch.stopped().is_some()
-            || self.has_failed.load(Relaxed)
-            || number >= self.last.load(Relaxed)
-    }
-
     /// Takes one walk. Returns false if the model has no initial state.
     fn walk(&self, number: u64, worker: &mut S::Worker<'a>) -> bool {
-        let mut random = Rng::with_seed(fingerprint(&(self.plan.seed, number)) as u64);
+        let mut random = self.runs.random(number);
         let longest = self.plan.limits.depth.unwrap_or(LONGEST) as usize;
         let limits = Limits::default();
         let mut wanted = self.wanted(number);
@@ -160,7 +115,7 @@ impl<'a, S: Space> Walks<'a, S> {
                 self.note(number, &way, &shown);
                 wanted = self.wanted(number);
             }
-            if possible.is_empty() || !way.is_empty() && self.is_over(number) {
+            if possible.is_empty() || !way.is_empty() && self.runs.is_over(number) {
                 return !(possible.is_empty() && way.is_empty());
             }
             let (key, action, state) = possible.swap_remove(random.usize(..possible.len()));
@@ -169,7 +124,7 @@ impl<'a, S: Space> Walks<'a, S> {
             }
             way.push(key);
             self.count(key, way.len() - 1);
-            if way.len() > longest || self.is_over(number) {
+            if way.len() > longest || self.runs.is_over(number) {
                 return true;
             }
             sink = Sink::of_everything(self.watch, &limits, &wanted);
@@ -200,7 +155,7 @@ impl<'a, S: Space> Walks<'a, S> {
             }
         }
         let last = self.plan.finish.last(|index| found[index].as_ref().map(|(walk, _)| *walk));
-        self.last.store(last.unwrap_or(u64::MAX), Relaxed);
+        self.runs.end_at(last.unwrap_or(u64::MAX));
     }
 
     /// Counts a state on a walk, and adds it to the set of states that walks have met.

@@ -13,24 +13,30 @@ impl<P: Protocol> System<P> {
     /// Adds the events that do not deliver a message in flight: timeouts, random choices and client
     /// commands.
     pub(crate) fn beginnings(&self, state: &SystemState<P>, events: &mut Vec<Event<P::Actor>>) {
+        (0..state.locals.len()).for_each(|index| self.beginnings_of(state, index.into(), events));
+    }
+
+    /// Adds the timeouts, random choices and client commands of one actor.
+    pub(crate) fn beginnings_of(
+        &self,
+        state: &SystemState<P>,
+        actor: Id,
+        events: &mut Vec<Event<P::Actor>>,
+    ) {
+        let Some(running) = &state.locals[usize::from(actor)].running else { return };
+        for timer in &running.timers {
+            events.push(Event::Timeout { actor, timer: timer.clone() });
+        }
+        for (key, values) in &running.choices {
+            events.extend(values.iter().map(|value| Event::Random {
+                actor,
+                key: key.clone(),
+                value: value.clone(),
+            }));
+        }
         let number = state.spent.commands.saturating_add(1);
-        let command = self.protocol.command(number);
-        for (index, local) in state.locals.iter().enumerate() {
-            let actor = Id::from(index);
-            let Some(running) = &local.running else { continue };
-            for timer in &running.timers {
-                events.push(Event::Timeout { actor, timer: timer.clone() });
-            }
-            for (key, values) in &running.choices {
-                events.extend(values.iter().map(|value| Event::Random {
-                    actor,
-                    key: key.clone(),
-                    value: value.clone(),
-                }));
-            }
-            if command.is_some() {
-                events.push(Event::Client { actor, number });
-            }
+        if self.protocol.command(number).is_some() {
+            events.push(Event::Client { actor, number });
         }
     }
 

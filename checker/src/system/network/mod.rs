@@ -92,7 +92,7 @@ impl<M: Clone + Ord> Network<M> {
     }
 
     /// Whether a copy of this message may arrive next.
-    pub(super) fn contains(&self, envelope: &Envelope<M>) -> bool {
+    pub(crate) fn contains(&self, envelope: &Envelope<M>) -> bool {
         match self {
             Network::Unordered(envelopes) => {
                 envelopes.binary_search_by(|(known, _)| known.cmp(envelope)).is_ok()
@@ -196,7 +196,7 @@ impl<M: Clone + Ord> Network<M> {
 
     /// Removes all copies of the messages for which `is_obsolete` returns true, if the network is unordered.
     /// `is_obsolete` is called once for each distinct message, with the number of its copies.
-    pub(super) fn purge(&mut self, mut is_obsolete: impl FnMut(&Envelope<M>, u8) -> bool) {
+    pub(crate) fn purge(&mut self, mut is_obsolete: impl FnMut(&Envelope<M>, u8) -> bool) {
         if let Network::Unordered(envelopes) = self {
             envelopes.retain(|(envelope, copies)| !is_obsolete(envelope, *copies));
         }

@@ -96,7 +96,7 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf};
+use crate::registry::{Bug, Describe, Picture, Scope, SimulationHints, SystemStateOf};
 use algorithm::{Agent, Role, Rules};
 use bugs::SeededBug;
 use ghost_history::History;
@@ -193,6 +193,10 @@ impl Describe for BasicPaxos {
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()
+    }
+
+    fn hints_for_simulation(&self) -> SimulationHints {
+        SimulationHints::new(&[], &["agreement", "validity", "linearizability"])
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -103,7 +103,9 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Table, Variant};
+use crate::registry::{
+    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Table, Variant,
+};
 use algorithm::Server;
 use bugs::SeededBug;
 use ghost_history::History;
@@ -192,6 +194,19 @@ impl Describe for MultiPaxos {
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()
+    }
+
+    fn hints_for_simulation(&self) -> SimulationHints {
+        SimulationHints::new(
+            &[],
+            &[
+                "agreement",
+                "validity",
+                "applied prefixes agree",
+                "at-most-once execution",
+                "linearizability",
+            ],
+        )
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -112,7 +112,9 @@ use self::scopes::leader_scopes;
 use self::scopes::network_scopes;
 use crate::protocols::shared::{Optional, check_restarts};
 use crate::registry::measure::Experiment;
-use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Variant};
+use crate::registry::{
+    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Variant,
+};
 use algorithm::Server;
 use bugs::SeededBug;
 use ghost_history::{Contacts, History};
@@ -331,6 +333,24 @@ impl Describe for Raft {
             () if reads > 0 || sessions == 1 => Some("clients"),
             () => None,
         }
+    }
+
+    fn hints_for_simulation(&self) -> SimulationHints {
+        SimulationHints::new(
+            &[
+                &["reads", "reading", "anywhere", "ticks", "drift"],
+                &["changes", "members", "goal", "learners", "effect"],
+                &["sessions", "resends"],
+                &["cuts", "together"],
+            ],
+            &[
+                "election safety",
+                "leader completeness",
+                "state machine safety",
+                "each command is applied once",
+                "what clients see is linearizable",
+            ],
+        )
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -105,7 +105,9 @@ use checker::system::{
 };
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Variant};
+use crate::registry::{
+    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Variant,
+};
 use bugs::SeededBug;
 use ghost_history::History;
 pub use scopes::{Bounds, Elections, Logs, WhenBehind, Writes};
@@ -222,6 +224,19 @@ impl Describe for Zab {
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()
+    }
+
+    fn hints_for_simulation(&self) -> SimulationHints {
+        SimulationHints::new(
+            &[],
+            &[
+                "one leader per epoch",
+                "leader completeness",
+                "integrity",
+                "total order",
+                "agreement",
+            ],
+        )
     }
 
     fn bugs(&self) -> &'static [Bug] {

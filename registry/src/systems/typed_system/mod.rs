@@ -422,6 +422,16 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
         self.kinds(steps.map(|(event, _)| (event, 1)).collect())
     }
 
+    fn fired(&self, events: Vec<(AnyEvent, u64)>) -> Vec<Covered> {
+        let typed =
+            |(event, times): (AnyEvent, u64)| (downcast::<EventOf<D>>(&event.0).clone(), times);
+        self.kinds(events.into_iter().map(typed).collect())
+    }
+
+    fn steppable(&self) -> &dyn checker::search::stepping::Steppable {
+        &*self.system
+    }
+
     fn search(&self, options: &Options, watch: &Watch) -> Result<Searched, SearchError> {
         Ok(self.searched(checker::search_system(&self.system, options, watch)?))
     }

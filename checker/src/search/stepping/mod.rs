@@ -1,0 +1,118 @@
+//! Executes one run of a model at a time, and computes only the successor that is taken. The crate `simulation` chooses
+//! the events, without knowing the types of the model.
+
+mod system_run;
+
+use std::any::Any;
+use std::hash::{BuildHasher, Hash};
+use std::sync::Arc;
+
+use rustc_hash::FxBuildHasher;
+use stateright::Expectation;
+
+pub use super::common::time_and_memory::with_limits;
+use super::liveness::GoalReport;
+pub use super::strategies::numbered_runs::NumberedRuns;
+
+/// An event with the type that its model gives it.
+pub type TypedEvent = Arc<dyn Any + Send + Sync>;
+
+/// Kind of an event. A round has the kind of its trigger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Act {
+    Deliver,
+    Duplicate,
+    Drop,
+    Timeout,
+    Random,
+    Client,
+    Crash,
+    Restart,
+}
+
+/// An event that may be possible. A message is offered once, as [`Act::Deliver`].
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Offer {
+    pub act: Act,
+    pub actor: u16,
+    /// Sender of a message; for other events, the actor.
+    pub from: u16,
+    /// Hash of the variant of the message, timer or command.
+    pub variant: u32,
+    /// Hash of the whole message, timer, command or chosen value.
+    pub content: u32,
+    /// Number of steps that the run had taken when the event was offered.
+    pub born: u32,
+    /// This field and the next belong to the scheduler. They begin as 0, and a run only keeps them.
+    pub weight: f32,
+    pub marks: u8,
+}
+
+impl Offer {
+    /// Creates an offer from its actors, and the [`short_hash`]es of its variant and its content.
+    #[inline]
+    pub fn new(act: Act, (from, actor): (usize, usize), hashes: (u32, u32), born: u32) -> Offer {
+        let (from, actor, (variant, content)) = (from as u16, actor as u16, hashes);
+        Offer { act, actor, from, variant, content, born, weight: 0.0, marks: 0 }
+    }
+}
+
+/// Returns a hash that is the same in every run of one build.
+pub fn short_hash(value: impl Hash) -> u32 {
+    FxBuildHasher.hash_one(value) as u32
+}
+
+/// What a step has changed beside the memory of its actor.
+#[derive(Clone, Copy, Debug, Default, Hash)]
+pub struct Effect {
+    pub storage: bool,
+    pub history: bool,
+}
+
+/// A property, which runs identify by its index.
+#[derive(Clone, Debug)]
+pub struct Claim {
+    pub name: &'static str,
+    pub expectation: Expectation,
+    /// Whether the condition reads the whole state, and may take as long as many steps.
+    pub is_costly: bool,
+}
+
+/// What becomes of a state if the faults are healed and the timers are fair.
+#[derive(Clone, Debug)]
+pub enum Recovery {
+    /// The protocol has no goals, or a limit was reached.
+    Unknown,
+    Recovers,
+    /// No progress was seen, but nothing proves that there is none. The text says what was seen.
+    Suspect(String),
+    /// No order of timeouts reaches the goal. The report has the lasso.
+    Never(Box<GoalReport<()>>),
+}
+
+/// A model of actors whose runs can be stepped.
+pub trait Steppable {
+    fn actors(&self) -> usize;
+    fn claims(&self) -> Vec<Claim>;
+    /// Begins a run in the initial state.
+    fn begin(&self) -> Box<dyn Run<'_> + '_>;
+}
+
+/// A run in its current state.
+pub trait Run<'m> {
+    /// Returns every event that is possible, and some that turn out to have no effect. Indices last until the next step.
+    fn offers(&mut self) -> &mut [Offer];
+    /// Whether nothing but a restart can happen now.
+    fn must_restart(&self) -> bool;
+    /// Takes an offer. `act` is its own, or `Duplicate` or `Drop` for a message. Returns `None`, and changes nothing, if
+    /// the event has no effect or exceeds a bound.
+    fn take(&mut self, offer: usize, act: Act) -> Option<Effect>;
+    /// Returns the event of the last step. Panics before the first one.
+    fn last_event(&self) -> TypedEvent;
+    /// Whether the state violates this invariant, or reaches this `sometimes` property. Unless the property is costly,
+    /// only what the last step has changed is looked at, so the caller has to ask after every step.
+    fn shows(&self, claim: usize) -> bool;
+    fn recovery(&self) -> Recovery;
+    /// Returns a copy that goes on independently.
+    fn fork(&self) -> Box<dyn Run<'m> + 'm>;
+}

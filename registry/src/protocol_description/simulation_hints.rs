@@ -1,0 +1,31 @@
+//! What a protocol can tell a simulation about its bounds and invariants.
+
+/// Facts for `quorate simulate` that the bounds and properties do not show. A protocol needs none of them.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct SimulationHints {
+    /// Bounds that belong together: the first of each list switches an extension on, and the others mean something only
+    /// while it is on.
+    pub extensions: &'static [&'static [&'static str]],
+    /// The invariants whose violation hurts users. After a violation of any other, a simulation goes on briefly to show
+    /// one of these.
+    pub harms: &'static [&'static str],
+    /// Bounds that keep their defaults unless the user sets them, because the protocol promises nothing otherwise.
+    pub fixed: Vec<&'static str>,
+    /// The scope that has the defaults, if it is not among the listed ones.
+    #[doc(hidden)]
+    pub scope: Option<&'static str>,
+    /// Whether a step takes as long as a question to another process.
+    #[doc(hidden)]
+    pub is_slow: bool,
+}
+
+impl SimulationHints {
+    /// Creates hints with these [extensions](Self::extensions) and [harms](Self::harms).
+    pub fn new(
+        extensions: &'static [&'static [&'static str]],
+        harms: &'static [&'static str],
+    ) -> Self {
+        SimulationHints { extensions, harms, ..SimulationHints::default() }
+    }
+}
