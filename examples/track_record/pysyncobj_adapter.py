@@ -1,12 +1,13 @@
 """Lets Quorate check PySyncObj in its default configuration. Only its clock, transport and journal are replaced.
 
-    quorate check -- python3 examples/track_record/pysyncobj_adapter.py [large]
+    quorate check -- python3 examples/track_record/pysyncobj_adapter.py [large] [events]
 
 With `large`, a command has 40 KB, so that three of them do not fit into one batch. `--set flush=1` adds the
-timer that writes the commit index to the disk.
+timer that writes the commit index to the disk. `events` adds snapshots and changes of the voters.
 """
 
 import copy
+import gzip
 import json
 import pickle
 import sys
@@ -14,10 +15,12 @@ from typing import Any
 
 from pysyncobj import SyncObj, SyncObjConf, journal, node, replicated, syncobj, transport  # type: ignore
 
+HAS_EVENTS = "events" in sys.argv
 PADDING = "x" * 40_000 if "large" in sys.argv else ""
 # The private fields of SyncObj that influence later steps, apart from the journal and the times.
 FIELDS = ["raftState", "raftCurrentTerm", "votedForNodeId", "votesCount", "raftLeader", "raftCommitIndex"]
 FIELDS += ["raftLastApplied", "raftNextIndex", "raftMatchIndex"]
+FIELDS += ["noopIDx", "lastSerializedEntry", "forceLogCompaction"] if HAS_EVENTS else []
 # Time stands still, so a timer fires only if its deadline is moved into the past.
 DEADLINES = {"Election": "raftElectionDeadline", "Heartbeat": "newAppendEntriesTime"}
 syncobj.monotonicTime = lambda: 1
@@ -25,6 +28,8 @@ syncobj.monotonicTime = lambda: 1
 
 class Journal(journal.MemoryJournal):  # type: ignore
     """Keeps what FileJournal keeps. That writes the commit index once a second, and with the term if it has one."""
+
+    snapshot: bytes | None = None  # Stands for the `fullDumpFile`.
 
     def __init__(self) -> None:
         super().__init__()
@@ -49,6 +54,8 @@ class Wire(transport.Transport):  # type: ignore
         fields = dict(message)
         if "entries" in fields:
             fields["entries"] = [(number(command), index, term) for command, index, term in fields["entries"]]
+        if part := fields.get("serialized"):
+            fields["serialized"] = [unpacked(part[0]), *part[1:]]
         self.sent.append({"to": to.id, "message": {fields.pop("type"): fields}})
         return True
 
@@ -56,15 +63,43 @@ class Wire(transport.Transport):  # type: ignore
         [(kind, fields)] = message.items()
         if "entries" in fields:
             fields["entries"] = [(pickled(command), index, term) for command, index, term in fields["entries"]]
+        if part := fields.get("serialized"):
+            part[0] = packed(part[0])
         self._onMessageReceived(node.Node(sender), {"type": kind, **fields})
 
+    def addNode(self, peer: Any) -> None:
+        self._onNodeConnected(peer)
 
-def number(command: bytes) -> int | None:
-    """Shortens a pickled call of `put` to its number, and a no-op to None."""
+    def dropNode(self, peer: Any) -> None:
+        self._onNodeDisconnected(peer)
+
+
+def unpacked(snapshot: bytes | None) -> Any:
+    """Turns a snapshot into JSON. Its bytes contain the time and the order of a set."""
+    if not snapshot:
+        return None
+    fields, *entries, voters = pickle.loads(gzip.decompress(snapshot))
+    return [fields, *plain(entries), sorted(voter.id for voter in voters)]
+
+
+def packed(snapshot: Any) -> bytes:
+    if not snapshot:
+        return b""
+    fields, *entries, voters = snapshot
+    entries = [(pickled(command), index, term) for command, index, term in entries]
+    return gzip.compress(pickle.dumps((fields, *entries, set(map(node.Node, voters)))))
+
+
+def number(command: bytes) -> int | str | None:
+    """Shortens a pickled call of `put` to its number, a change of the voters to words, and a no-op to None."""
+    if command.startswith(b"\2"):
+        return " ".join(pickle.loads(command[1:])[:2])
     return None if command == b"\1" else int(pickle.loads(command[1:])[1][0])
 
 
-def pickled(command: int | None) -> bytes:
+def pickled(command: int | str | None) -> bytes:
+    if isinstance(command, str):
+        return b"\2" + pickle.dumps(command.split())
     return b"\1" if command is None else b"\0" + pickle.dumps((0, (command, PADDING)), protocol=2)
 
 
@@ -72,23 +107,40 @@ class Server(SyncObj):  # type: ignore
     def __init__(self, name: str, names: list[str], disk: Journal) -> None:
         syncobj.createJournal = lambda _: disk
         self.wire = Wire(None, None, None)
-        super().__init__(name, names, SyncObjConf(autoTick=False), nodeClass=node.Node, transport=self.wire)
+        conf = SyncObjConf(autoTick=False, dynamicMembershipChange=HAS_EVENTS)
+        super().__init__(name, names, conf, nodeClass=node.Node, transport=self.wire)
         self.applied: list[int] = []
         for peer in self.otherNodes:
             self.wire._onNodeConnected(peer)
+        if disk.snapshot:  # What the first tick does if it finds the file.
+            self._SyncObj__serializer._Serializer__inMemorySerializedData = disk.snapshot
+            self._SyncObj__loadDumpFile(clearJournal=False)
 
     @replicated  # type: ignore
     def put(self, command: int, padding: str) -> None:
         self.applied.append(command)
 
+    def change_voters(self) -> None:
+        """Removes or adds the server that the length of the log picks. The library asks for one change at a time."""
+        log = self._SyncObj__raftLog
+        pending = [number(command) for command, index, _ in log if index > self.raftLastApplied]
+        if self._isLeader() and not any(isinstance(command, str) for command in pending):
+            peer = node.Node(names[log[-1][1] % len(names)])
+            (self.removeNodeFromCluster if peer in self.otherNodes else self.addNodeToCluster)(peer)
+
     def step(self, question: dict[str, Any]) -> dict[str, Any]:
         self.wire.sent = []
         for timer, deadline in DEADLINES.items():
             setattr(self, "_SyncObj__" + deadline, 0 if timer == question.get("timer") else 2)
-        if question["do"] == "deliver":
+        # The real transport has no connection to a removed server.
+        if question["do"] == "deliver" and node.Node(question["from"]) in self.otherNodes:
             self.wire.receive(question["from"], question["message"])
         elif question["do"] == "command" and self._isLeader():
             self.put(question["message"]["ClientCommand"]["command"], PADDING)
+        elif question.get("event") == "snapshot":
+            self.forceLogCompaction()
+        elif question.get("event") == "membership":
+            self.change_voters()
         elif question["do"] == "event":
             self._SyncObj__raftLog.onOneSecondTimer()
         self.doTick()
@@ -102,6 +154,10 @@ class Server(SyncObj):  # type: ignore
             "applied": self.applied,
         }
         dump = {field: getattr(self, "_SyncObj__" + field) for field in FIELDS}
+        if HAS_EVENTS:
+            state["snapshot_index"] = self._SyncObj__raftLog[0][1] - 1
+            state["voters"] = sorted(voter.id for voter in [self.selfNode, *self.otherNodes])
+            dump["serializer"] = vars(self._SyncObj__serializer)
         return {
             # The library sends in the order of a set, which differs between processes.
             "sent": sorted(self.wire.sent, key=lambda sent: sent["to"]),
@@ -117,6 +173,8 @@ def plain(value: Any) -> Any:
         return {str(key): plain(item) for key, item in value.items()}
     if isinstance(value, list | tuple):
         return [plain(item) for item in value]
+    if isinstance(value, bytes) and value.startswith(b"\x1f\x8b"):  # The mark of gzip.
+        return unpacked(value)
     return number(value) if isinstance(value, bytes) else value.id if isinstance(value, node.Node) else value
 
 
@@ -124,6 +182,8 @@ def answer(question: dict[str, Any]) -> dict[str, Any]:
     do, name = question["do"], question.get("at", "")
     if do == "begin":
         names.extend(question["servers"])
+        if HAS_EVENTS:
+            return {"network": "ordered", "events": {"flush": 0, "snapshot": 1, "membership": 1}}
         return {"network": "ordered", "copies": True, "events": {"flush": 0}}
     if do == "start":
         servers[name] = Server(name, names, Journal())
@@ -138,6 +198,8 @@ def answer(question: dict[str, Any]) -> dict[str, Any]:
     disk = server._SyncObj__raftLog
     if do == "crash":
         disk.commit_index = disk.saved_commit_index
+        if HAS_EVENTS:
+            disk.snapshot = server._SyncObj__serializer._Serializer__inMemorySerializedData
         return {"dump": plain(vars(disk))}
     if do == "restart":
         servers[name] = Server(name, names, disk)

@@ -2,19 +2,22 @@
 //!
 //! ```sh
 //! cargo rustc --release --example tikv -- -C opt-level=2
-//! quorate check -- target/release/examples/tikv [pre-vote] [MISTAKE]
+//! quorate check -- target/release/examples/tikv [pre-vote] [events] [MISTAKE]
 //! ```
 //!
 //! An argument plants a mistake in the code around the library. With `forgets-vote`, it writes no vote to the disk.
 //! With `saves-with-term`, it writes the vote only together with a new term.
+//!
+//! `events` adds snapshots, changes of one voter, and joint changes of two.
 
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod tikv {
-    use protobuf::ProtobufEnum;
+    use protobuf::{Message as _, ProtobufEnum};
     use quorate::implementation::{Event, Outbox, Server, Value, json};
-    use raft::eraftpb::{Entry, HardState, Message, MessageType};
+    use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2};
+    use raft::eraftpb::{Entry, EntryType, HardState, Message, MessageType};
     use raft::storage::MemStorage;
-    use raft::{Config, RawNode, StateRole, Storage};
+    use raft::{Config, RawNode, SnapshotStatus, StateRole, Storage};
 
     pub struct Node {
         node: RawNode<MemStorage>,
@@ -29,25 +32,88 @@ mod tikv {
             Node { node: start(id(name), disk, &arguments), servers, arguments }
         }
 
+        fn has(&self, argument: &str) -> bool {
+            self.arguments.iter().any(|word| word == argument)
+        }
+
         /// Writes everything that the library wants on the disk, and sends its messages.
         fn settle(&mut self, outbox: &mut Outbox<Value>) {
             let disk = self.node.store().clone();
-            let has = |mistake| self.arguments.iter().any(|word| word == mistake);
             while self.node.has_ready() {
                 let mut ready = self.node.ready();
+                if !ready.snapshot().is_empty() {
+                    disk.wl().apply_snapshot(ready.snapshot().clone()).expect("a newer snapshot");
+                }
                 disk.wl().append(ready.entries()).expect("the disk works");
-                let term = disk.rl().hard_state().term;
+                let HardState { term, commit, .. } = *disk.rl().hard_state();
                 if let Some(hard) =
-                    ready.hs().filter(|hard| !has("saves-with-term") || hard.term != term)
+                    ready.hs().filter(|hard| !self.has("saves-with-term") || hard.term != term)
                 {
-                    let vote = if has("forgets-vote") { 0 } else { hard.vote };
-                    disk.wl().set_hardstate(HardState { vote, ..hard.clone() });
+                    let vote = if self.has("forgets-vote") { 0 } else { hard.vote };
+                    let commit = if self.has("events") { commit } else { hard.commit };
+                    disk.wl().set_hardstate(HardState { vote, commit, ..hard.clone() });
                 }
                 let mut sent = [ready.take_messages(), ready.take_persisted_messages()].concat();
-                sent.extend(self.node.advance(ready).take_messages());
+                let committed = ready.take_committed_entries();
+                if self.has("events") {
+                    self.apply(&committed);
+                }
+                let mut rest = self.node.advance(ready);
+                sent.extend(rest.take_messages());
+                if self.has("events") {
+                    self.apply(rest.committed_entries());
+                    self.node.advance_apply();
+                }
                 sent.iter()
                     .for_each(|message| outbox.send(format!("S{}", message.to), written(message)));
             }
+        }
+
+        /// Moves the disk's commit index together with its voters, because `MemStorage` makes snapshots of the two.
+        fn apply(&mut self, entries: &[Entry]) {
+            for entry in entries {
+                if entry.entry_type == EntryType::EntryConfChangeV2 {
+                    let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change");
+                    let voters = self.node.apply_conf_change(&change).expect("a valid change");
+                    self.node.store().wl().set_conf_state(voters);
+                }
+                self.node.store().wl().mut_hard_state().commit = entry.index;
+            }
+        }
+
+        /// Avoids `MemStorage`'s own `compact`, which forgets the term of the last entry that it drops.
+        fn compact(&self) {
+            let disk = self.node.store();
+            let snapshot = disk.snapshot(0, 0).expect("the disk works");
+            let mut rest = self.node.raft.raft_log.all_entries();
+            rest.retain(|entry| entry.index > snapshot.get_metadata().index);
+            if disk.wl().apply_snapshot(snapshot).is_ok() {
+                disk.wl().append(&rest).expect("the disk works");
+            }
+        }
+
+        /// Removes or adds `count` other servers. The length of the log picks them, so that runs differ.
+        fn change_voters(&mut self, count: usize) {
+            let raft = &self.node.raft;
+            let ids =
+                (0..self.servers).map(|n| (raft.raft_log.last_index() + n) % self.servers + 1);
+            let changes = ids.filter(|id| *id != raft.id).take(count).map(|node_id| {
+                let change_type = match raft.prs().get(node_id) {
+                    Some(_) => ConfChangeType::RemoveNode,
+                    None => ConfChangeType::AddNode,
+                };
+                ConfChangeSingle { change_type, node_id, ..Default::default() }
+            });
+            let change = ConfChangeV2 { changes: changes.collect(), ..Default::default() };
+            self.node.propose_conf_change(Vec::new(), change).expect("a leader takes proposals");
+        }
+
+        fn heartbeat(&mut self) {
+            // A leader waits for ever for a lost snapshot, unless it hears that the transfer is over.
+            for id in 1..=self.servers {
+                self.node.report_snapshot(id, SnapshotStatus::Finish);
+            }
+            self.node.ping();
         }
     }
 
@@ -56,15 +122,23 @@ mod tikv {
 
         fn step(&mut self, event: Event<Value>, outbox: &mut Outbox<Value>) {
             let (own, is_leader) = (self.node.raft.id, self.node.raft.state == StateRole::Leader);
+            let is_voter = self.node.raft.promotable();
             match event {
-                Event::Timeout(_) if is_leader => self.node.ping(),
-                Event::Timeout(_) => self.node.campaign().expect("a voter can campaign"),
-                Event::Deliver(from, message) => {
-                    self.node
-                        .step(Message { from: id(&from), to: own, ..read(&message) })
-                        .expect("a peer's message");
+                Event::Timeout(_) if is_leader => self.heartbeat(),
+                Event::Timeout(_) if is_voter => {
+                    self.node.campaign().expect("a voter can campaign")
                 }
-                Event::Command(command) if is_leader => {
+                Event::Deliver(from, message) => {
+                    match self.node.step(Message { from: id(&from), to: own, ..read(&message) }) {
+                        Err(raft::Error::StepPeerNotFound) => {} // The reply of a removed server.
+                        result => result.expect("a peer's message"),
+                    }
+                }
+                Event::Own(name) if name == "snapshot" => self.compact(),
+                Event::Own(name) if is_leader && is_voter => {
+                    self.change_voters(if name == "joint" { 2 } else { 1 })
+                }
+                Event::Command(command) if is_leader && is_voter => {
                     self.node
                         .propose(Vec::new(), vec![command as u8])
                         .expect("a leader takes proposals");
@@ -83,14 +157,31 @@ mod tikv {
 
         fn state(&self) -> Value {
             let raft = &self.node.raft;
-            let entry = |entry: &Entry| json!({"term": entry.term, "command": entry.data.first()});
-            json!({
+            let entry = |entry: &Entry| match entry.entry_type {
+                EntryType::EntryNormal => {
+                    json!({"term": entry.term, "command": entry.data.first()})
+                }
+                _ => json!({"term": entry.term, "change": entry.data.to_vec()}),
+            };
+            let mut state = json!({
                 "current_term": raft.term,
                 "voted_for": (raft.vote > 0).then(|| format!("S{}", raft.vote)),
                 "role": format!("{:?}", raft.state).to_lowercase(),
                 "log": raft.raft_log.all_entries().iter().map(entry).collect::<Value>(),
                 "commit_index": raft.raft_log.committed,
-            })
+            });
+            if self.has("events") {
+                let conf = raft.prs().conf().to_conf_state();
+                let names = |ids: Vec<u64>| {
+                    (1..=self.servers)
+                        .filter(|id| ids.contains(id))
+                        .map(|id| format!("S{id}"))
+                        .collect::<Value>()
+                };
+                state["voters"] = json!([conf.voters, conf.voters_outgoing].map(names));
+                state["snapshot_index"] = json!(raft.raft_log.first_index() - 1);
+            }
+            state
         }
 
         fn dump(&self) -> Value {
@@ -107,18 +198,33 @@ mod tikv {
                 _ => String::new(),
             };
             let peers: Vec<_> = (1..=self.servers).map(peer).collect();
-            json!({"leader": raft.leader_id, "peers": peers, "disk": self.disk()})
+            let mut dump = json!({"leader": raft.leader_id, "peers": peers, "disk": self.disk()});
+            if self.has("events") {
+                let transfer =
+                    |id| raft.prs().get(id).map(|p| (p.pending_snapshot, p.recent_active));
+                let transfers: Vec<_> = (1..=self.servers).map(transfer).collect();
+                dump["pending"] = json!([raft.pending_conf_index, transfers]);
+            }
+            dump
         }
 
         fn disk(&self) -> Value {
             let hard = self.node.store().initial_state().expect("the disk works").hard_state;
-            json!([hard.term, hard.vote, hard.commit, self.state()["log"]])
+            let (state, log) = (self.state(), &self.node.raft.raft_log);
+            let disk = json!([hard.term, hard.vote, hard.commit, state["log"]]);
+            match state["snapshot_index"].as_u64() {
+                Some(index) => json!([disk, index, log.term(index).ok(), state["voters"]]),
+                None => disk,
+            }
         }
     }
 
     fn start(id: u64, disk: MemStorage, arguments: &[String]) -> RawNode<MemStorage> {
         let pre_vote = arguments.iter().any(|word| word == "pre-vote");
-        let config = Config { id, pre_vote, max_size_per_msg: u64::MAX, ..Config::default() };
+        let has_events = arguments.iter().any(|word| word == "events");
+        let applied = if has_events { disk.rl().hard_state().commit } else { 0 };
+        let config =
+            Config { id, pre_vote, applied, max_size_per_msg: u64::MAX, ..Config::default() };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         RawNode::new(&config, disk, &logger).expect("a valid configuration")
     }
@@ -127,15 +233,19 @@ mod tikv {
         name[1..].parse().expect("a name such as S1")
     }
 
-    /// Writes the fields that messages have without snapshots and reads. Those that are 0 are left out.
+    /// Writes the fields that messages have without reads. Those that are 0 are left out.
     fn written(message: &Message) -> Value {
         let Message { term, log_term, index, commit, commit_term, reject, reject_hint, .. } =
             message;
         let entries: Vec<_> =
             message.entries.iter().map(|e| (e.index, e.term, e.data.to_vec())).collect();
+        let changes = message.entries.iter().filter(|e| e.entry_type != EntryType::EntryNormal);
+        let changes: Vec<_> = changes.map(|e| e.index).collect();
+        let snapshot = message.get_snapshot().write_to_bytes().expect("a valid snapshot");
         let mut fields = json!({
             "term": term, "index": index, "log_term": log_term, "entries": entries, "commit": commit,
             "commit_term": commit_term, "reject": reject, "reject_hint": reject_hint,
+            "changes": changes, "snapshot": snapshot,
         });
         fields
             .as_object_mut()
@@ -151,10 +261,19 @@ mod tikv {
         let number = |name: &str| fields[name].as_u64().unwrap_or(0);
         let entries: Vec<(u64, u64, Vec<u8>)> =
             serde_json::from_value(fields["entries"].clone()).unwrap_or_default();
+        let changes: Vec<u64> =
+            serde_json::from_value(fields["changes"].clone()).unwrap_or_default();
+        let snapshot = serde_json::from_value::<Vec<u8>>(fields["snapshot"].clone()).ok();
+        let snapshot =
+            snapshot.map(|bytes| protobuf::Message::parse_from_bytes(&bytes).expect("a snapshot"));
         let entry = |(index, term, data): (u64, u64, Vec<u8>)| Entry {
             index,
             term,
             data: data.into(),
+            entry_type: match changes.contains(&index) {
+                true => EntryType::EntryConfChangeV2,
+                false => EntryType::EntryNormal,
+            },
             ..Entry::default()
         };
         Message {
@@ -167,6 +286,7 @@ mod tikv {
             commit_term: number("commit_term"),
             reject: fields["reject"] == true,
             reject_hint: number("reject_hint"),
+            snapshot: snapshot.into(),
             ..Message::default()
         }
     }
@@ -175,9 +295,13 @@ mod tikv {
 fn main() -> std::io::Result<()> {
     #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
     {
-        let check = quorate::implementation::Check::of(|name, servers| {
+        let mut check = quorate::implementation::Check::of(|name, servers| {
             tikv::Node::new(name, servers, std::env::args().collect())
         });
+        if std::env::args().any(|word| word == "events") {
+            let events = serde_json::json!({"snapshot": 1, "membership": 1, "joint": 1});
+            check = check.declare("events", events);
+        }
         check.serve(std::io::stdin().lock(), std::io::stdout().lock())
     }
     #[cfg(not(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64"))))]

@@ -1,6 +1,6 @@
 //! noraft's messages as JSON. The library has no serialization of its own.
 
-use noraft::{LogEntries, LogEntry, LogPosition, Message, NodeId};
+use noraft::{ClusterConfig, LogEntries, LogEntry, LogPosition, Message, Node, NodeId, Term};
 use serde_json::{Value, json};
 
 /// Returns the node with a name such as `S1`.
@@ -35,7 +35,11 @@ pub fn encode(message: &Message) -> Value {
 }
 
 pub fn encode_entries(entries: &LogEntries) -> Vec<Value> {
-    let kind = |entry| if entry == LogEntry::Command { "command" } else { "no-op" };
+    let kind = |entry| match entry {
+        LogEntry::Command => json!("command"),
+        LogEntry::Term(_) => json!("no-op"),
+        LogEntry::ClusterConfig(config) => encode_config(&config),
+    };
     entries
         .iter_with_positions()
         .map(|(at, entry)| json!({"term": at.term.get(), "kind": kind(entry)}))
@@ -52,6 +56,8 @@ pub fn decode(from: NodeId, message: &Value) -> Message {
     let entry = |entry: &Value| {
         if entry["kind"] == "command" {
             LogEntry::Command
+        } else if entry["kind"].is_array() {
+            LogEntry::ClusterConfig(decode_config(&entry["kind"]))
         } else {
             LogEntry::Term(number(&entry["term"]))
         }
@@ -80,6 +86,33 @@ pub fn decode(from: NodeId, message: &Value) -> Message {
             Message::AppendEntriesReply { from, term, generation, last_position: position("last") }
         }
     }
+}
+
+/// Writes the old and the new voters. The second list is empty outside of a change.
+pub fn encode_config(config: &ClusterConfig) -> Value {
+    let name = |id: &NodeId| format!("S{}", id.get());
+    let sets = [&config.voters, &config.new_voters];
+    sets.iter().map(|ids| ids.iter().map(name).collect::<Value>()).collect()
+}
+
+fn decode_config(sets: &Value) -> ClusterConfig {
+    let ids = |names: &Value| names.as_array().unwrap().iter().map(id).collect();
+    ClusterConfig { voters: ids(&sets[0]), new_voters: ids(&sets[1]), ..ClusterConfig::new() }
+}
+
+pub fn encode_snapshot(node: &Node) -> Value {
+    let last = node.log().snapshot_position();
+    json!({"Snapshot": {
+        "term": node.current_term().get(),
+        "last_term": last.term.get(),
+        "index": last.index.get(),
+        "voters": encode_config(node.log().snapshot_config()),
+    }})
+}
+
+pub fn decode_snapshot(fields: &Value) -> (Term, LogPosition, ClusterConfig) {
+    let last = LogPosition { term: number(&fields["last_term"]), index: number(&fields["index"]) };
+    (number(&fields["term"]), last, decode_config(&fields["voters"]))
 }
 
 fn number<T: From<u64>>(value: &Value) -> T {

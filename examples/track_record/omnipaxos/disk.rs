@@ -1,8 +1,8 @@
-//! The storage for omnipaxos: in memory, and without compaction or reconfiguration.
+//! The storage for omnipaxos: in memory, and without reconfiguration.
 
-use crate::Operation;
+use crate::{History, Operation};
 use omnipaxos::ballot_leader_election::Ballot;
-use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageResult};
+use omnipaxos::storage::{StopSign, Storage, StorageResult};
 use std::{cell::RefCell, rc::Rc};
 
 /// A handle to a disk. The library owns one, and the adapter keeps another, which survives a crash.
@@ -15,6 +15,8 @@ pub struct Contents {
     decided_idx: u64,
     promise: Option<Ballot>,
     pub accepted_round: Option<Ballot>,
+    compacted_idx: u64,
+    snapshot: Option<History>,
 }
 
 impl Storage<Operation> for Disk {
@@ -66,19 +68,23 @@ impl Storage<Operation> for Disk {
     fn get_stopsign(&self) -> StorageResult<Option<StopSign>> {
         Ok(None)
     }
-    fn trim(&mut self, _: u64) -> StorageResult<()> {
-        unreachable!()
+    fn trim(&mut self, count: u64) -> StorageResult<()> {
+        let count = count.min(self.get_log_len()?);
+        self.0.borrow_mut().log.drain(..count as usize);
+        Ok(())
     }
-    fn set_compacted_idx(&mut self, _: u64) -> StorageResult<()> {
-        unreachable!()
+    fn set_compacted_idx(&mut self, index: u64) -> StorageResult<()> {
+        self.0.borrow_mut().compacted_idx = index;
+        Ok(())
     }
     fn get_compacted_idx(&self) -> StorageResult<u64> {
-        Ok(0)
+        Ok(self.0.borrow().compacted_idx)
     }
-    fn set_snapshot(&mut self, _: Option<NoSnapshot>) -> StorageResult<()> {
-        unreachable!()
+    fn set_snapshot(&mut self, snapshot: Option<History>) -> StorageResult<()> {
+        self.0.borrow_mut().snapshot = snapshot;
+        Ok(())
     }
-    fn get_snapshot(&self) -> StorageResult<Option<NoSnapshot>> {
-        Ok(None)
+    fn get_snapshot(&self) -> StorageResult<Option<History>> {
+        Ok(self.0.borrow().snapshot.clone())
     }
 }

@@ -1,5 +1,6 @@
 //! An adapter for `quorate check` around the library omnipaxos: a register whose reads and writes
 //! go through the log. It checks the replication of the log, and not the election of leaders.
+//! The argument `events` adds snapshots.
 
 mod disk;
 mod memory;
@@ -9,7 +10,7 @@ use memory::Memory;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::ballot_leader_election::{BLEMessage, HeartbeatMsg, HeartbeatReply};
 use omnipaxos::messages::{Message, sequence_paxos::PaxosMessage, sequence_paxos::PaxosMsg};
-use omnipaxos::storage::{Entry, NoSnapshot};
+use omnipaxos::storage::{Entry, Snapshot};
 use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig, util::LogEntry};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -39,12 +40,16 @@ fn answer(
     if question["do"] == "begin" {
         cluster.nodes = question["servers"].as_array().unwrap().iter().map(id).collect();
         // Crashes multiply the states. With `--set crashes=1`, lower another bound.
-        return json!({
+        let mut answer = json!({
             "network": "ordered",
             "reconnects": true,
             "clients": "register",
             "bounds": {"heartbeats": 0, "crashes": 0},
         });
+        if History::use_snapshots() {
+            answer["events"] = json!({"snapshot": 1});
+        }
+        return answer;
     }
     let pid = id(&question["at"]);
     match question["do"].as_str().unwrap() {
@@ -73,7 +78,23 @@ enum Operation {
 }
 
 impl Entry for Operation {
-    type Snapshot = NoSnapshot;
+    type Snapshot = History;
+}
+
+/// A snapshot keeps all operations, so that one that is lost or repeated shows in `applied`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct History(Vec<Operation>);
+
+impl Snapshot<Operation> for History {
+    fn create(entries: &[Operation]) -> Self {
+        Self(entries.to_vec())
+    }
+    fn merge(&mut self, delta: Self) {
+        self.0.extend(delta.0);
+    }
+    fn use_snapshots() -> bool {
+        std::env::args().any(|word| word == "events")
+    }
 }
 
 struct Server {
@@ -85,6 +106,8 @@ struct Server {
     memory: Memory,
     /// The number of the current round of heartbeats.
     round: u32,
+    /// The number of servers that take part in a made-up round. Two cannot elect in a cluster of four.
+    quorum: u8,
 }
 
 impl Server {
@@ -103,6 +126,7 @@ impl Server {
             applied: Vec::new(),
             waiting: Vec::new(),
             round: 1,
+            quorum: if History::use_snapshots() { cluster.nodes.len() as u8 / 2 + 1 } else { 2 },
         }
     }
 
@@ -110,6 +134,7 @@ impl Server {
         let message = &question["message"];
         match question["do"].as_str().unwrap() {
             "timeout" => self.elect(to),
+            "event" => self.paxos.snapshot(None, true).unwrap(),
             "reconnect" => self.paxos.reconnected(id(&question["peer"])),
             "deliver" => {
                 let (from, msg) = (id(&question["from"]), PaxosMsg::deserialize(message).unwrap());
@@ -129,11 +154,15 @@ impl Server {
     /// Makes this server win a round of heartbeats with a ballot above its promise. Paxos must be
     /// safe whoever is elected, and real heartbeats would multiply the states.
     fn elect(&mut self, to: u64) {
-        let from = if to == 1 { 2 } else { 1 };
-        let ballot = Ballot::with(1, 0, 0, from);
-        let msg =
-            HeartbeatMsg::Reply(HeartbeatReply { round: self.round, ballot, connectivity: 2 });
-        self.paxos.handle_incoming(Message::BLE(BLEMessage { from, to, msg }));
+        for from in (1..).filter(|from| *from != to).take(self.quorum as usize - 1) {
+            let ballot = Ballot::with(1, 0, 0, from);
+            let msg = HeartbeatMsg::Reply(HeartbeatReply {
+                round: self.round,
+                ballot,
+                connectivity: self.quorum,
+            });
+            self.paxos.handle_incoming(Message::BLE(BLEMessage { from, to, msg }));
+        }
         self.paxos.set_priority(self.promise().priority + 1);
         self.paxos.tick();
         self.round += 1;
@@ -180,15 +209,21 @@ impl Server {
 
     /// Applies the decided operations to the register, and returns the replies to clients.
     fn apply(&mut self) -> Vec<Value> {
-        let decided = self.paxos.read_decided_suffix(0).unwrap_or_default();
+        let mut decided = Vec::new();
+        for entry in self.paxos.read_decided_suffix(0).unwrap_or_default() {
+            match entry {
+                LogEntry::Decided(operation) => decided.push(operation),
+                LogEntry::Snapshotted(entry) => decided.extend(entry.snapshot.0),
+                _ => panic!("{entry:?} is not decided"),
+            }
+        }
         // A new leader can lower the decided index for a while. A state machine just waits then.
         if decided.len() < self.applied.len() {
             return Vec::new();
         }
         self.applied.clear();
         let (mut replies, mut value) = (Vec::new(), None);
-        for entry in decided {
-            let LogEntry::Decided(operation) = entry else { panic!("{entry:?} is not decided") };
+        for operation in decided {
             let reply = match operation {
                 Operation::Command(command) => json!({"command": value.insert(command)}),
                 Operation::Read(read) => json!({"read": read, "value": value}),
