@@ -50,6 +50,8 @@ pub(super) struct Settings<'a> {
 
 /// The nodes in breadth-first order, with their edges.
 pub(super) struct Graph<'a> {
+    /// Without rounds, each waiting timer can expire at any time, also twice before another.
+    pub(super) has_rounds: bool,
     goal: usize,
     settings: Settings<'a>,
     rows: Numbered<Row>,
@@ -72,6 +74,7 @@ impl<'a> Graph<'a> {
         let (facts, renumbered, outcomes, origins, edges) = Default::default();
         let (rows, nodes, first) = (Numbered::new(), Numbered::new(), vec![0]);
         Graph {
+            has_rounds: true,
             goal,
             settings,
             rows,
@@ -108,8 +111,11 @@ impl<'a> Graph<'a> {
             {
                 let both = self.outcomes(cluster, row, slot, timers & due)?;
                 for (outcome, order) in both.into_iter().zip(Order::BOTH) {
-                    let (due, ends_round) =
-                        due_after(due, outcome.ended, &self.facts[outcome.row as usize].0);
+                    let (due, ends_round) = due_after(
+                        if self.has_rounds { due } else { 0 },
+                        outcome.ended,
+                        &self.facts[outcome.row as usize].0,
+                    );
                     let to = self.node(
                         outcome.row,
                         due,

@@ -46,7 +46,7 @@ pub enum Move {
 /// A state after the faults, in which the actors are at rest.
 #[derive(Clone)]
 pub struct AtRest {
-    locals: Vec<Part>,
+    pub(super) locals: Vec<Part>,
     links: Links,
     /// Timers that still have to expire in the current round, each with its actor.
     due: Vec<(usize, Part)>,

@@ -53,6 +53,7 @@ pub(super) trait Actors {
     /// Returns for each timer of an actor whether [`Liveness::expires`] lets it expire.
     fn expire(&self, locals: &[Part], links: Links, timers: &[(usize, Part)]) -> Vec<bool>;
     fn value(&self, goal: usize, locals: &[Part], links: Links) -> Option<u64>;
+    fn known_limit(&self, locals: &[Part]) -> Option<&'static str>;
     fn has_leader(&self) -> bool;
     /// Returns the leader that all actors follow in a state of the scope.
     fn leader(&self, locals: &[Part]) -> Option<usize>;
@@ -170,6 +171,10 @@ impl<P: Protocol> Actors for Typed<'_, P> {
 
     fn value(&self, goal: usize, locals: &[Part], links: Links) -> Option<u64> {
         self.goals[goal].value(&self.linked(locals, links))
+    }
+
+    fn known_limit(&self, locals: &[Part]) -> Option<&'static str> {
+        self.liveness.known_limit(&self.linked(locals, Links::full(locals.len())))
     }
 
     fn has_leader(&self) -> bool {

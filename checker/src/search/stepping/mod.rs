@@ -11,7 +11,7 @@ use rustc_hash::FxBuildHasher;
 use stateright::Expectation;
 
 pub use super::common::time_and_memory::with_limits;
-use super::liveness::GoalReport;
+pub use super::liveness::recovery::Recovery;
 pub use super::strategies::numbered_runs::NumberedRuns;
 
 /// An event with the type that its model gives it.
@@ -76,18 +76,6 @@ pub struct Claim {
     pub expectation: Expectation,
     /// Whether the condition reads the whole state, and may take as long as many steps.
     pub is_costly: bool,
-}
-
-/// What becomes of a state if the faults are healed and the timers are fair.
-#[derive(Clone, Debug)]
-pub enum Recovery {
-    /// The protocol has no goals, or a limit was reached.
-    Unknown,
-    Recovers,
-    /// No progress was seen, but nothing proves that there is none. The text says what was seen.
-    Suspect(String),
-    /// No order of timeouts reaches the goal. The report has the lasso.
-    Never(Box<GoalReport<()>>),
 }
 
 /// A model of actors whose runs can be stepped.

@@ -10,7 +10,7 @@ use stateright::actor::Id;
 use stateright::{Expectation, Model};
 
 use super::{Act, Claim, Effect, Offer, Recovery, Run, Steppable, TypedEvent, short_hash};
-use crate::search::liveness::{Undecided, recovery};
+use crate::search::liveness::recovery;
 use crate::system::model::event_message_observer::Observer;
 use crate::system::{
     Condition, Envelope, Event, Fate, Kind, Network, Protocol, System, SystemState,
@@ -285,12 +285,7 @@ impl<'m, P: Protocol> Run<'m> for SystemRun<'m, P> {
         match self.system.protocol().recovers(self.whole()) {
             Some(Ok(())) => Recovery::Recovers,
             Some(Err(seen)) => Recovery::Suspect(seen),
-            None => match recovery::failure(self.system, self.whole()) {
-                Ok(None) => Recovery::Recovers,
-                Ok(Some(report)) => Recovery::Never(Box::new(report)),
-                Err(restless @ Undecided::Restless) => Recovery::Suspect(restless.to_string()),
-                Err(_) => Recovery::Unknown,
-            },
+            None => recovery::judge(self.system, self.whole()),
         }
     }
 

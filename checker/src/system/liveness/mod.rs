@@ -51,6 +51,14 @@ pub trait Liveness<P: Protocol> {
         let _ = (cluster, actor, timer);
         true
     }
+
+    /// Names the documented weakness because of which the protocol makes no progress in this state, although all links
+    /// work. A simulation lists it, and reports no violation. The state is the last one of a lasso, or else the one in
+    /// which the faults have ended.
+    fn known_limit(&self, cluster: &Linked<'_, P>) -> Option<&'static str> {
+        let _ = cluster;
+        None
+    }
 }
 
 /// Function that returns the leader which all actors follow, if there is one. Followers may lag behind.

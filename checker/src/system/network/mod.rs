@@ -106,6 +106,14 @@ impl<M: Clone + Ord> Network<M> {
         }
     }
 
+    /// Whether [`MOST_COPIES`] copies of this message are in flight.
+    pub(crate) fn is_full_of(&self, envelope: &Envelope<M>) -> bool {
+        let Network::Unordered(envelopes) = self else { return false };
+        envelopes
+            .iter()
+            .any(|(known, copies)| usize::from(*copies) == MOST_COPIES && known == envelope)
+    }
+
     /// Puts a message on the network. Panics beyond [`MOST_COPIES`] copies of one message.
     pub(crate) fn send(&mut self, sent: Envelope<M>) {
         match self {

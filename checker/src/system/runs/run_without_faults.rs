@@ -146,8 +146,11 @@ impl<P: Protocol> Calm<'_, P> {
     fn becomes(&mut self, id: Id, reaction: Reaction<P::Actor>, cause: Cause<'_, P>) {
         self.idle.retain(|envelope| envelope.to != id);
         for envelope in System::becomes_by(self.protocol, &mut self.state, id, reaction, cause) {
-            // Skips messages to clients, which are not part of the system.
-            if usize::from(envelope.to) < self.actors.len() {
+            // Skips messages to clients, which are not part of the system. A timer that fires in each turn can repeat a
+            // message that is ignored, until the network has no room for more copies.
+            if usize::from(envelope.to) < self.actors.len()
+                && !self.state.network.is_full_of(&envelope)
+            {
                 self.state.network.send_or_close(envelope, |message| self.protocol.closes(message));
             }
         }
