@@ -6,6 +6,7 @@ use stateright::actor::Id;
 use super::Cluster;
 use super::algorithm::Server;
 use super::extensions::lease::ELECTION_TIMEOUT;
+use super::extensions::members::newest;
 use super::state::{Entry, Index, Message, Name, Persistent, Role, Servers, State, Timer};
 use crate::protocols::shared::{leader_goals, leadership};
 
@@ -63,6 +64,25 @@ impl Liveness<Cluster> for Cluster {
     fn expires(&self, cluster: &Linked<'_, Cluster>, server: Id, timer: &Timer) -> bool {
         *timer != Timer::Tick
             || cluster.state_of(server).is_some_and(super::extensions::lease::is_bound)
+    }
+
+    fn known_limit(&self, cluster: &Linked<'_, Cluster>) -> Option<&'static str> {
+        let (server, bounds) = (self.server(), &self.bounds);
+        let (_, best) = cluster
+            .running()
+            .max_by_key(|(_, state)| (state.term_at(state.last_index()), state.last_index()))?;
+        let (_, members) = newest(&best.persistent.log)?;
+        let is_removed = |(id, state): (Id, &State)| {
+            !members.electors().contains(Name::of(id)) && server.may_lead(Name::of(id), state)
+        };
+        if bounds.prevote == 0 && bounds.loyalty == 0 && cluster.running().any(is_removed) {
+            return Some(
+                "without pre-vote or leader stickiness, a removed server deposes every leader",
+            );
+        }
+        let lags = cluster.running().any(|(_, state)| server.configuration(state) != members);
+        (server.ext_configures_when_applied() && lags)
+            .then_some("if a change counts only when it is applied, servers that have not applied it can block all elections")
     }
 
     fn renumber(&self, states: &mut [State], renumbering: &mut Renumbering) {

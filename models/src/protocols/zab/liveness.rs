@@ -4,7 +4,7 @@ use checker::system::{FindLeader, Goal, Linked, Liveness, Pace, Protocol, Renumb
 use stateright::actor::Id;
 
 use super::Ensemble;
-use super::scopes::Elections;
+use super::scopes::{Elections, WhenBehind};
 use super::server::Server;
 use super::state::{
     Election, Learner, Message, Name, Persistent, Phase, Role, State, Timer, Transaction, Vote,
@@ -71,6 +71,11 @@ impl Liveness<Ensemble> for Ensemble {
     fn expires(&self, cluster: &Linked<'_, Ensemble>, server: Id, timer: &Timer) -> bool {
         let Timer::Silence(peer) = timer else { return true };
         !is_served(cluster, server, peer.id()) && !is_served(cluster, peer.id(), server)
+    }
+
+    fn known_limit(&self, _: &Linked<'_, Ensemble>) -> Option<&'static str> {
+        (self.bounds.election == Elections::VotesByServer && self.bounds.ahead == WhenBehind::GivesUp)
+            .then_some("with `votes-by-server`, a server that lags behind wins every election, and gives up")
     }
 
     fn renumber(&self, states: &mut [State], renumbering: &mut Renumbering) {

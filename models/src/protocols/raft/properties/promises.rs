@@ -166,10 +166,22 @@ fn unfounded_lease(cluster: &Cluster, state: &SystemState<Cluster>) -> Option<Na
         let others = (0..cluster.bounds.servers).map(Name).filter(|other| *other != name);
         let free =
             others.filter(|other| is_free(*other, end)).fold(Servers::default(), Servers::with);
-        // A candidate counts votes by the members that it knows itself.
+        // A candidate counts votes by the members that it knows itself. If those are outdated, so is its log, and servers
+        // with a later one refuse it.
+        let last = |name: Name| {
+            state.state_of(name.id()).map(|one| (one.term_at(one.last_index()), one.last_index()))
+        };
+        let voters = |candidate: Name| {
+            let willing = free
+                .iter()
+                .filter(|voter| cluster.bounds.changes == 0 || last(*voter) <= last(candidate));
+            willing.fold(Servers::default(), Servers::with)
+        };
         let mut candidates = state.running().filter(|(id, _)| free.contains(Name::of(*id)));
         candidates
-            .any(|(_, candidate)| server.configuration(candidate).is_majority(free, false))
+            .any(|(id, candidate)| {
+                server.configuration(candidate).is_majority(voters(Name::of(id)), false)
+            })
             .then_some(name)
     })
 }

@@ -52,6 +52,8 @@ fn misstep_at_arrival(
     }
     let mut asked = new.unconfirmed.iter();
     let asked = asked.find(|known| (known.read, known.follower) == (read, follower));
+    // With a lease, a repeated read is answered at once, and the question about its first arrival stays as it is.
+    let asked = asked.filter(|known| !has_lease(before) || !old.unconfirmed.contains(known));
     let told = step.sent.iter().find_map(|sent| match sent.message {
         Message::ReadIndexReply { index, .. } => Some(index),
         _ => None,
