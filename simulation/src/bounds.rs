@@ -1,0 +1,269 @@
+//! Draws the bounds of a protocol from their ranges and defaults. No scope but the default one is looked at, and
+//! nothing of a seeded bug.
+
+use checker::search::guarded;
+use checker::search::stepping::{Steppable, TypedEvent};
+use fastrand::Rng;
+use registry::{
+    BoundSpec, Covered, Instance, Listed, Request, RequestError, Simulated, SimulationHints,
+};
+
+use crate::family::{Bounds, Family, Member};
+
+/// Number of draws after which bounds are taken to be impossible.
+const ATTEMPTS: usize = 400;
+
+/// Highest value that is drawn, unless the default is higher. A run is too short to use up more.
+const GENEROUS: u8 = 24;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Role {
+    Pinned,
+    /// Changes the number of actors.
+    Size,
+    /// Limits events that the default scope allows.
+    Budget,
+    /// Selects a variant, or allows events that the default scope does not.
+    Switch,
+    /// Means something only while the bound with this index is not 0.
+    Within(usize),
+}
+
+/// A protocol with all bounds that a request leaves open.
+pub(crate) struct Ranges {
+    protocol: &'static dyn Listed,
+    hints: SimulationHints,
+    /// The scope and the bug.
+    request: Request,
+    specs: &'static [BoundSpec],
+    /// The default or pinned values.
+    defaults: Bounds,
+    roles: Vec<Role>,
+    /// Bounds that are known to be possible.
+    fallback: Bounds,
+    /// Whether the pinned values leave only variants that are wrong on purpose.
+    allows_wrong: bool,
+}
+
+impl Ranges {
+    pub(crate) fn new(
+        protocol: &'static dyn Listed,
+        asked: &Request,
+    ) -> Result<Ranges, RequestError> {
+        let (hints, specs) = (protocol.simulation_hints(), protocol.bounds());
+        let scopes = protocol.scopes().into_iter();
+        let plainest = scopes.min_by_key(|scope| (scope.prefix_steps > 0, scope.name != "default"));
+        let scope = hints.scope.or(plainest.map(|scope| scope.name)).map(str::to_owned);
+        let request = Request { scope, ..Request::default() };
+        let plain = protocol.instance(&request)?;
+        let unsupported = || RequestError::Impossible {
+            reason: "the protocol has no actors to simulate".to_owned(),
+        };
+        let actors = plain.simulated().ok_or_else(unsupported)?.model().actors();
+        let defaults: Bounds = plain.bounds().iter().map(|(_, value)| value.number).collect();
+        let (roles, fallback) = (Vec::new(), Vec::new());
+        let mut ranges = Ranges {
+            protocol,
+            hints,
+            request,
+            specs,
+            defaults,
+            roles,
+            fallback,
+            allows_wrong: true,
+        };
+        ranges.roles = (0..specs.len()).map(|index| ranges.role(index, actors)).collect();
+        ranges.pinned(asked)
+    }
+
+    fn role(&self, index: usize, actors: usize) -> Role {
+        let (spec, default) = (&self.specs[index], self.defaults[index]);
+        let mut extensions = self.hints.extensions.iter().filter_map(|names| names.split_first());
+        let switch = extensions.find(|(_, others)| others.contains(&spec.name));
+        let resizes = |value: u8| {
+            let member = self.member(&with(&self.defaults, index, value.clamp(spec.min, spec.max)));
+            member.is_some_and(|member| member.model().actors() != actors)
+        };
+        match switch.and_then(|(switch, _)| self.index(switch)) {
+            _ if self.hints.fixed.contains(&spec.name) || spec.min == spec.max => Role::Pinned,
+            Some(switch) => Role::Within(switch),
+            None if !spec.values.is_empty() || spec.max == 1 => Role::Switch,
+            None if resizes(default.saturating_add(1)) || resizes(default.saturating_sub(1)) => {
+                Role::Size
+            }
+            None if default == 0 => Role::Switch,
+            None => Role::Budget,
+        }
+    }
+
+    /// Pins the values of a request. They may be impossible beside the defaults, as long as some draw suits them.
+    fn pinned(mut self, asked: &Request) -> Result<Ranges, RequestError> {
+        self.request.bug.clone_from(&asked.bug);
+        let refusal = match self
+            .protocol
+            .instance(&Request { set: asked.set.clone(), ..self.request.clone() })
+        {
+            Ok(_) => None,
+            Err(error @ RequestError::Impossible { .. }) => Some(error),
+            Err(error) => return Err(error),
+        };
+        for (name, value) in &asked.set {
+            let index = self.index(name).expect("the protocol has accepted the name");
+            self.defaults[index] = self.specs[index].value_of(value).expect("and the value");
+            self.roles[index] = Role::Pinned;
+        }
+        for allows_wrong in [false, true] {
+            self.allows_wrong = allows_wrong;
+            if let Some((fallback, _)) = self.try_draw(&mut Rng::with_seed(0)) {
+                return Ok(Ranges { fallback, ..self });
+            }
+        }
+        refusal.map_or(Ok(Ranges { fallback: self.defaults.clone(), ..self }), Err)
+    }
+
+    fn index(&self, name: &str) -> Option<usize> {
+        self.specs.iter().position(|spec| spec.name == name)
+    }
+
+    pub(crate) fn request(&self, bounds: &[u8]) -> Request {
+        let set = self
+            .specs
+            .iter()
+            .zip(bounds)
+            .map(|(spec, value)| (spec.name.to_owned(), value.to_string()));
+        Request { set: set.collect(), ..self.request.clone() }
+    }
+
+    pub(crate) fn instance(&self, bounds: &[u8]) -> Option<Box<dyn Instance>> {
+        // Catches panics, because a protocol need not work with values that nobody has asked for.
+        let instance = guarded(|| self.protocol.instance(&self.request(bounds))).ok()?.ok()?;
+        (self.allows_wrong || instance.known_violation().is_none()).then_some(instance)
+    }
+
+    fn try_draw(&self, random: &mut Rng) -> Option<(Bounds, Box<dyn Instance>)> {
+        let (mut bounds, mut share, mut wants_rounds) = (self.defaults.clone(), 0.0, false);
+        (0..ATTEMPTS).find_map(|attempt| {
+            // Keeps sizes and switches for some attempts. Otherwise large clusters and few extensions, with which more
+            // values are possible, would be drawn more often.
+            if attempt % 16 == 0 {
+                share = [0.1, 0.2, 0.3, 0.5][random.usize(..4)];
+                wants_rounds = random.u8(..4) == 0;
+            }
+            for (index, role) in self.roles.iter().enumerate() {
+                let period = match role {
+                    Role::Size => 16,
+                    Role::Switch => 4,
+                    _ => 1,
+                };
+                if attempt % period == 0 {
+                    bounds[index] = self.value(index, share, random);
+                }
+            }
+            self.adjust(&mut bounds, random);
+            let instance = self.instance(&bounds)?;
+            (wants_rounds || !instance.environment().rounds).then(|| (bounds.clone(), instance))
+        })
+    }
+
+    /// Draws one value. `share` is the probability with which a switch leaves its default.
+    fn value(&self, index: usize, share: f32, random: &mut Rng) -> u8 {
+        let (BoundSpec { min, max, values, .. }, default) =
+            (self.specs[index], self.defaults[index]);
+        let most = max.min(GENEROUS.max(default.saturating_mul(4)));
+        match self.roles[index] {
+            Role::Pinned => default,
+            Role::Size => default
+                .saturating_add_signed([-1, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2, 2][random.usize(..12)])
+                .clamp(min, max),
+            Role::Budget => match random.u8(..8) {
+                0 => random.u8(min..=default),
+                1..4 => random.u8(default..=most),
+                _ => most,
+            },
+            Role::Within(_) if random.u8(..3) == 0 && max > 1 && values.is_empty() => default,
+            Role::Within(_) => random.u8(min..=most),
+            Role::Switch if random.f32() >= share => default,
+            Role::Switch if values.is_empty() && default == 0 => {
+                random.u8(1..=most).max(random.u8(1..=most))
+            }
+            Role::Switch => {
+                let other = random.u8(min..max);
+                other + u8::from(other >= default)
+            }
+        }
+    }
+
+    /// Corrects the bounds that depend on others, and those that are named like a field of `Environment`.
+    fn adjust(&self, bounds: &mut [u8], random: &mut Rng) {
+        let crashes = self.index("crashes").map(|index| bounds[index]);
+        for (index, spec) in self.specs.iter().enumerate() {
+            let value = match (self.roles[index], spec.name, crashes) {
+                (Role::Pinned, ..) => continue,
+                (Role::Within(switch), ..) if bounds[switch] == 0 => self.defaults[index],
+                // No run could verify that the messages which a protocol calls obsolete have no effect.
+                (_, "purge", _) => 0,
+                (_, "restarts", Some(crashes)) if random.u8(..8) == 0 => random.u8(..=crashes),
+                (_, "restarts", Some(crashes)) => crashes,
+                _ => continue,
+            };
+            bounds[index] = value.clamp(spec.min, spec.max);
+        }
+    }
+}
+
+fn with(bounds: &[u8], index: usize, value: u8) -> Bounds {
+    let mut changed = bounds.to_vec();
+    changed[index] = value;
+    changed
+}
+
+impl Family for Ranges {
+    fn hints(&self) -> &SimulationHints {
+        &self.hints
+    }
+
+    fn draw(&self, random: &mut Rng) -> (Bounds, Box<dyn Member + '_>) {
+        let fallback = || Some((self.fallback.clone(), self.instance(&self.fallback)?));
+        let (bounds, instance) =
+            self.try_draw(random).or_else(fallback).expect("these bounds were possible before");
+        (bounds, Box::new(instance))
+    }
+
+    fn member(&self, bounds: &[u8]) -> Option<Box<dyn Member + '_>> {
+        Some(Box::new(self.instance(bounds)?))
+    }
+
+    fn simpler(&self, bounds: &[u8], index: usize) -> Vec<Bounds> {
+        let (default, now) = (self.defaults[index], bounds[index]);
+        let values = match self.roles[index] {
+            Role::Size => (default..now).collect(),
+            _ if now == default => Vec::new(),
+            _ if now < default || !self.specs[index].values.is_empty() => vec![default],
+            _ => (default..now).collect(),
+        };
+        values.into_iter().map(|value| with(bounds, index, value)).collect()
+    }
+
+    fn looser(&self, bounds: &[u8]) -> Bounds {
+        let budgets = (0..bounds.len()).filter(|index| self.roles[*index] == Role::Budget);
+        budgets.fold(bounds.to_vec(), |bounds, index| {
+            let more =
+                with(&bounds, index, bounds[index].saturating_add(2).min(self.specs[index].max));
+            if self.instance(&more).is_some() { more } else { bounds }
+        })
+    }
+}
+
+pub(crate) fn simulated(instance: &dyn Instance) -> Simulated<'_> {
+    instance.simulated().expect("`Ranges::new` refuses other protocols")
+}
+
+impl Member for Box<dyn Instance> {
+    fn model(&self) -> &dyn Steppable {
+        simulated(&**self).model()
+    }
+
+    fn coverage(&self, fired: Vec<(TypedEvent, u64)>) -> Vec<Covered> {
+        simulated(&**self).coverage(fired)
+    }
+}

@@ -1,0 +1,25 @@
+//! The models among which a simulation draws: one for each combination of bounds.
+
+use checker::search::stepping::{Steppable, TypedEvent};
+use fastrand::Rng;
+use registry::{Covered, SimulationHints};
+
+/// A value for each bound of a family.
+pub(crate) type Bounds = Vec<u8>;
+
+pub(crate) trait Family: Sync {
+    fn hints(&self) -> &SimulationHints;
+    fn draw(&self, random: &mut Rng) -> (Bounds, Box<dyn Member + '_>);
+    /// Returns `None` if the bounds are impossible together, or select a variant that is wrong on purpose.
+    fn member(&self, bounds: &[u8]) -> Option<Box<dyn Member + '_>>;
+    /// Returns bounds in which the one with this index is nearer to its default, the nearest first.
+    fn simpler(&self, bounds: &[u8], index: usize) -> Vec<Bounds>;
+    /// Returns bounds with the same actors and extensions, which allow some more events.
+    fn looser(&self, bounds: &[u8]) -> Bounds;
+}
+
+pub(crate) trait Member {
+    fn model(&self) -> &dyn Steppable;
+    /// Lists the possible kinds of events, given examples of those that fired, each with its count.
+    fn coverage(&self, fired: Vec<(TypedEvent, u64)>) -> Vec<Covered>;
+}

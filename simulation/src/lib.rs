@@ -1,0 +1,23 @@
+//! Finds violations by random runs, where no search can be exhaustive and nobody has written a scope.
+//!
+//! `bounds.rs` draws the bounds of a batch of runs, `runs/` chooses their events, `search.rs` spreads the batches over
+//! threads, and `shrinking/` makes a finding readable. These know a model only as a `Family`, which `protocol.rs` and
+//! `actor_model.rs` implement.
+
+mod actor_model;
+mod bounds;
+mod family;
+mod protocol;
+mod report;
+mod runs;
+mod search;
+mod settings;
+mod shrinking;
+mod summary;
+
+pub use actor_model::{ActorOutcome, simulate_actors};
+pub use protocol::{Finding, Outcome, Simulation, Symptom};
+#[doc(hidden)]
+pub use report::Report;
+pub use settings::{Settings, Strategy};
+pub use summary::{PropertyCount, Recoveries, Summary};

@@ -1,0 +1,159 @@
+//! Runs with the same bounds, one after the other on one thread.
+
+use std::rc::Rc;
+
+use checker::search::stepping::{Act, Claim, Steppable, TypedEvent};
+use fastrand::Rng;
+use rustc_hash::FxHashMap;
+use stateright::Expectation;
+
+use super::pick;
+use super::rare_states::{RareStates, Shapes};
+use super::scheduler::{Cast, Scheduler};
+use super::walk::{Step, Walk};
+use crate::settings::Strategy;
+
+/// Steps of a run for each actor. Most violations come early or not at all, but some protocols need long to get going.
+const LENGTHS: [usize; 8] = [12, 16, 16, 20, 24, 24, 32, 64];
+
+/// Costly properties are evaluated in the last state of a run, and in one of this many others.
+const SAMPLE: u8 = 24;
+
+pub(crate) struct Batch<'m> {
+    model: &'m dyn Steppable,
+    strategies: &'m [Strategy],
+    pub(crate) claims: Vec<Claim>,
+    /// Indices of the properties that are evaluated.
+    pub(crate) watched: Vec<usize>,
+    /// See [`SAMPLE`].
+    pub(crate) sample: u8,
+    /// Indices of the `sometimes` properties that were reached.
+    pub(crate) reached: Vec<usize>,
+    /// For each kind of event, an example and the count.
+    fired: FxHashMap<(Act, u32), (TypedEvent, u64)>,
+    rare: RareStates<'m>,
+    cast: Rc<Cast>,
+    pub(crate) steps: u64,
+}
+
+/// A run that has ended.
+pub(crate) struct Ended<'m> {
+    pub(crate) walk: Walk<'m>,
+    pub(crate) strategy: Strategy,
+    /// The invariant that the last state violates.
+    pub(crate) violated: Option<&'static str>,
+}
+
+impl<'m> Batch<'m> {
+    pub(crate) fn new(model: &'m dyn Steppable, strategies: &'m [Strategy]) -> Batch<'m> {
+        let claims = model.claims();
+        let watched = (0..claims.len())
+            .filter(|index| claims[*index].expectation != Expectation::Eventually)
+            .collect();
+        let (reached, fired, rare) = Default::default();
+        Batch {
+            model,
+            cast: Rc::new(Cast::of(model)),
+            strategies,
+            claims,
+            watched,
+            sample: SAMPLE,
+            reached,
+            fired,
+            rare,
+            steps: 0,
+        }
+    }
+
+    /// Takes a run from the initial state, or from a rare state of an earlier run.
+    pub(crate) fn run(&mut self, random: &mut Rng, is_over: &dyn Fn() -> bool) -> Ended<'m> {
+        let mut strategy = pick(random, self.strategies);
+        let length = pick(random, &LENGTHS) * self.model.actors().clamp(3, 16);
+        let restart = (strategy == Strategy::Restart).then(|| self.rare.restart(random)).flatten();
+        if restart.is_none() && strategy == Strategy::Restart {
+            strategy = Strategy::Partitions;
+        }
+        let length = if restart.is_some() { length / 3 } else { length };
+        let start = restart.unwrap_or_else(|| (Walk::begin(self.model), Shapes::default()));
+        self.take_steps(start, (strategy, length), random, is_over)
+    }
+
+    /// Takes up to `length` further steps.
+    pub(crate) fn go_on(
+        &mut self,
+        walk: Walk<'m>,
+        length: usize,
+        random: &mut Rng,
+        is_over: &dyn Fn() -> bool,
+    ) -> Ended<'m> {
+        let strategy = pick(random, self.strategies);
+        self.take_steps((walk, Shapes::default()), (strategy, length), random, is_over)
+    }
+
+    fn take_steps(
+        &mut self,
+        (mut walk, mut shapes): (Walk<'m>, Shapes),
+        (strategy, length): (Strategy, usize),
+        random: &mut Rng,
+        is_over: &dyn Fn() -> bool,
+    ) -> Ended<'m> {
+        let cast = Rc::clone(&self.cast);
+        let mut scheduler = Scheduler::new(&cast, strategy, &mut walk, random.fork());
+        let healing = (random.u8(..8) == 0).then(|| random.usize(..=length));
+        let keeps = self.strategies.contains(&Strategy::Restart);
+        let is_first = self.steps == 0;
+        let mut violated = self.evaluate(&walk, |claim| is_first || !claim.is_costly);
+        for taken in 0..length {
+            // Many refusals mean that the bounds are used up.
+            if violated.is_some() || scheduler.refusals > length || is_over() {
+                break;
+            }
+            if healing == Some(taken) {
+                scheduler.heal(&mut walk);
+            }
+            let Some((step, effect)) = scheduler.step(&mut walk) else { break };
+            self.count(step, &walk);
+            self.rare.count(&mut walk, (step, effect), &mut shapes, keeps);
+            let is_sampled = random.u8(..self.sample) == 0;
+            violated = self.evaluate(&walk, |claim| is_sampled || !claim.is_costly);
+        }
+        let violated = violated.or_else(|| self.evaluate(&walk, |claim| claim.is_costly));
+        Ended { walk, strategy, violated }
+    }
+
+    /// Returns the first invariant that is violated, and notes the `sometimes` properties that are reached.
+    fn evaluate(
+        &mut self,
+        walk: &Walk<'_>,
+        is_due: impl Fn(&Claim) -> bool,
+    ) -> Option<&'static str> {
+        let mut violated = None;
+        self.watched.retain(|&index| {
+            let claim = &self.claims[index];
+            if violated.is_some() || !is_due(claim) || !walk.run.shows(index) {
+                return true;
+            }
+            match claim.expectation {
+                Expectation::Always => violated = Some(claim.name),
+                _ => self.reached.push(index),
+            }
+            violated.is_some()
+        });
+        violated
+    }
+
+    fn count(&mut self, Step { offer, act }: Step, walk: &Walk<'_>) {
+        // Commands are counted by their numbers, because only the registry knows their kinds.
+        let kind = (act, if act == Act::Client { offer.content } else { offer.variant });
+        self.fired.entry(kind).or_insert_with(|| (walk.run.last_event(), 0)).1 += 1;
+        self.steps += 1;
+    }
+
+    pub(crate) fn fired(&self) -> Vec<(TypedEvent, u64)> {
+        self.fired.values().cloned().collect()
+    }
+
+    pub(crate) fn behaviours(&self) -> impl Iterator<Item = u64> {
+        self.rare.counts.keys().copied()
+    }
+}

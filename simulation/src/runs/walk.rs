@@ -1,0 +1,31 @@
+//! A run that remembers its steps.
+
+use checker::search::stepping::{Act, Effect, Offer, Run, Steppable};
+
+/// An offer that was taken. `act` differs from that of the offer if a message was duplicated or lost.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Step {
+    pub(crate) offer: Offer,
+    pub(crate) act: Act,
+}
+
+pub(crate) struct Walk<'m> {
+    pub(crate) run: Box<dyn Run<'m> + 'm>,
+    pub(crate) steps: Vec<Step>,
+}
+
+impl<'m> Walk<'m> {
+    pub(crate) fn begin(model: &'m dyn Steppable) -> Walk<'m> {
+        Walk { run: model.begin(), steps: Vec::with_capacity(128) }
+    }
+
+    pub(crate) fn fork(&self) -> Walk<'m> {
+        Walk { run: self.run.fork(), steps: self.steps.clone() }
+    }
+
+    /// Takes the offer with this index, if it has an effect.
+    pub(crate) fn take(&mut self, index: usize, act: Act) -> Option<Effect> {
+        let offer = self.run.offers()[index];
+        self.run.take(index, act).inspect(|_| self.steps.push(Step { offer, act }))
+    }
+}

@@ -1,0 +1,164 @@
+//! Runs batches on all threads, until an invariant is violated or a limit is reached, and then shrinks the finding.
+
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+use checker::search::guarded;
+use checker::search::stepping::{NumberedRuns, Recovery, with_limits};
+use checker::{Limits, SearchError, Watch};
+
+use crate::family::Family;
+use crate::runs::batch::{Batch, Ended};
+use crate::settings::{Settings, Strategy};
+use crate::shrinking::{Case, Goal, Shrinker};
+use crate::summary::{Summary, Tally};
+
+/// Number of runs in a batch. Slow models get fewer, because they would otherwise see few bounds.
+const BATCH: u64 = 64;
+const SLOW_BATCH: u64 = 8;
+
+/// One in this many runs ends with its faults healed, and at least one in each batch.
+const HEAL_EVERY: u64 = 32;
+
+/// Time that shrinking may take beyond a limit.
+const GRACE: Duration = Duration::from_millis(500);
+
+/// A run that has violated an invariant, or has not recovered.
+#[derive(Clone)]
+pub(crate) struct Found {
+    /// Number of the run, from 1.
+    pub(crate) run: u64,
+    pub(crate) strategy: Strategy,
+    pub(crate) original_steps: usize,
+    pub(crate) case: Case,
+    /// Whether shrinking has ended by itself.
+    pub(crate) is_shrunk: bool,
+}
+
+pub(crate) struct Search<'a> {
+    family: &'a dyn Family,
+    settings: &'a Settings,
+    watch: &'a Watch,
+    batches: NumberedRuns<'a>,
+    size: u64,
+    tally: Mutex<Tally>,
+    /// The violation with the lowest number, or else the shortest suspicion.
+    found: Mutex<Option<Found>>,
+    stopped_at: OnceLock<Instant>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl<'a> Search<'a> {
+    pub(crate) fn new(
+        family: &'a dyn Family,
+        settings: &'a Settings,
+        watch: &'a Watch,
+    ) -> Search<'a> {
+        let size = if family.hints().is_slow { SLOW_BATCH } else { BATCH };
+        let (batches, (tally, found, stopped_at)) =
+            (NumberedRuns::new(settings.seed, watch), Default::default());
+        Search { family, settings, watch, batches, size, tally, found, stopped_at }
+    }
+
+    /// Whether even shrinking has to end.
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.watch.stopped().is_some()
+            && self.stopped_at.get_or_init(Instant::now).elapsed() > GRACE
+    }
+
+    pub(crate) fn run(&self) -> Result<(Summary, Option<Found>), SearchError> {
+        let Settings { time, memory, threads, run, runs, .. } = *self.settings;
+        with_limits(&Limits { time, memory, ..Limits::default() }, self.watch, || {
+            let (began, last) = (Instant::now(), run.or(runs).unwrap_or(u64::MAX));
+            self.batches.end_at(last.div_ceil(self.size));
+            match run {
+                Some(run) => guarded(|| self.batch(run.saturating_sub(1) / self.size, run))??,
+                None => self.batches.on_threads(&mut vec![(); threads.max(1)], |number, ()| {
+                    self.batch(number, last)
+                })?,
+            }
+            let mut found = lock(&self.found).take();
+            let is_violated =
+                found.as_ref().is_some_and(|found| found.case.goal != Goal::Suspicion);
+            let cut = self.watch.stopped().filter(|_| !is_violated);
+            let summary = Summary {
+                elapsed: began.elapsed(),
+                cut,
+                ..std::mem::take(&mut *lock(&self.tally)).finish(self.size)
+            };
+            if let Some(found) = found.as_mut().filter(|_| self.settings.shrinks) {
+                let (random, is_stopped) = (self.batches.random(found.run), || self.is_stopped());
+                found.case =
+                    Shrinker::new(self.family, random, &is_stopped).shrink(found.case.clone());
+                found.is_shrunk = !self.is_stopped();
+            }
+            Ok((summary, found))
+        })
+    }
+
+    /// Takes the runs of a batch whose numbers are at most `last`.
+    fn batch(&self, number: u64, last: u64) -> Result<(), SearchError> {
+        let mut random = self.batches.random(number);
+        let (bounds, member) = self.family.draw(&mut random);
+        let mut batch = Batch::new(member.model(), &self.settings.strategies);
+        let (before, mut runs) = (number * self.size, 0);
+        let is_over = || self.batches.is_over(number);
+        for run in before + 1..=before.saturating_add(self.size).min(last) {
+            let ended = guarded(|| {
+                let ended = batch.run(&mut random, &is_over);
+                let heals =
+                    ended.violated.is_none() && run % self.size.min(HEAL_EVERY) == 0 && !is_over();
+                (if heals { self.heal(&ended) } else { ended.violated.map(Goal::Invariant) }, ended)
+            });
+            let (goal, Ended { walk, strategy, .. }) =
+                ended.map_err(|error| self.in_run(error, run))?;
+            runs += u64::from(goal.is_some() || !is_over());
+            if let Some(goal) = goal {
+                let (original_steps, bounds) = (walk.steps.len(), bounds.clone());
+                let case = Case { bounds, steps: walk.steps, goal };
+                self.note(Found { run, strategy, original_steps, case, is_shrunk: false });
+            }
+            if is_over() {
+                break;
+            }
+        }
+        self.batches.count(runs, batch.steps);
+        let events = member.coverage(batch.fired());
+        lock(&self.tally).add(&batch, &bounds, (before, runs), events);
+        Ok(())
+    }
+
+    /// Heals the faults at the end of a run, and returns what is wrong then.
+    fn heal(&self, ended: &Ended<'_>) -> Option<Goal> {
+        let recovery = ended.walk.run.recovery();
+        let counts = &mut lock(&self.tally).summary.recoveries;
+        match recovery {
+            Recovery::Recovers => counts.recovered += 1,
+            Recovery::Unknown => counts.undecided += 1,
+            Recovery::Suspect(_) => counts.suspected += 1,
+            Recovery::KnownLimit(limit) => *counts.known_limits.entry(limit).or_default() += 1,
+            Recovery::Never(_) => {}
+        }
+        Goal::of(&recovery)
+    }
+
+    fn note(&self, new: Found) {
+        if new.case.goal != Goal::Suspicion {
+            self.batches.end_at((new.run - 1) / self.size);
+        }
+        let mut found = lock(&self.found);
+        *found = found.take().into_iter().chain([new]).min_by_key(|one| {
+            ((one.case.goal == Goal::Suspicion).then_some(one.original_steps), one.run)
+        });
+    }
+
+    fn in_run(&self, error: SearchError, run: u64) -> SearchError {
+        let SearchError::Panicked { message } = error else { return error };
+        SearchError::Panicked {
+            message: format!("{message} (seed {}, run {run})", self.settings.seed),
+        }
+    }
+}

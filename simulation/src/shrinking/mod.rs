@@ -1,0 +1,239 @@
+//! Makes a finding readable: fewer steps, fewer actors, and bounds near their defaults.
+//!
+//! Leaving out steps ends in a local minimum. New runs within the reduced bounds, where the violation is no longer rare,
+//! then find other ways to it. The effort is counted in steps, so the result does not depend on the machine.
+
+pub(crate) mod replay;
+
+use checker::SearchError;
+use checker::search::guarded;
+use checker::search::stepping::{Act, Recovery, Steppable};
+use fastrand::Rng;
+use stateright::Expectation;
+
+use self::replay::{Plan, follow, plan, without_actors, without_effects};
+use crate::family::{Bounds, Family};
+use crate::runs::batch::Batch;
+use crate::runs::walk::Step;
+use crate::settings::Strategy;
+
+/// Number of steps in each search for another way, or for the harm.
+const EFFORT: u64 = 150_000;
+const SLOW_EFFORT: u64 = 6_000;
+
+/// What a path has to show.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Goal {
+    Invariant(&'static str),
+    /// After the path, the liveness property with this name may never be reached.
+    Lasso(&'static str),
+    Suspicion,
+}
+
+impl Goal {
+    pub(crate) fn of(recovery: &Recovery) -> Option<Goal> {
+        match recovery {
+            Recovery::Never(report) => Some(Goal::Lasso(report.goal.name)),
+            Recovery::Suspect(_) => Some(Goal::Suspicion),
+            Recovery::Recovers | Recovery::KnownLimit(_) | Recovery::Unknown => None,
+        }
+    }
+
+    /// Returns the error for a path that has shown this goal only once.
+    pub(crate) fn unconfirmed(self) -> SearchError {
+        let name = match self {
+            Goal::Invariant(name) | Goal::Lasso(name) => name,
+            Goal::Suspicion => "recovery",
+        };
+        SearchError::Unconfirmed { name, reason: "the same events had another result".to_owned() }
+    }
+}
+
+/// Steps that show a goal within bounds.
+#[derive(Clone)]
+pub(crate) struct Case {
+    pub(crate) bounds: Bounds,
+    pub(crate) steps: Vec<Step>,
+    pub(crate) goal: Goal,
+}
+
+pub(crate) struct Shrinker<'a> {
+    family: &'a dyn Family,
+    random: Rng,
+    is_stopped: &'a dyn Fn() -> bool,
+    effort: u64,
+    /// Number of steps so far.
+    spent: u64,
+}
+
+impl<'a> Shrinker<'a> {
+    pub(crate) fn new(
+        family: &'a dyn Family,
+        random: Rng,
+        is_stopped: &'a dyn Fn() -> bool,
+    ) -> Self {
+        let effort = if family.hints().is_slow { SLOW_EFFORT } else { EFFORT };
+        Shrinker { family, random, is_stopped, effort, spent: 0 }
+    }
+
+    pub(crate) fn shrink(mut self, case: Case) -> Case {
+        let case = self.reduce(case);
+        let Goal::Invariant(name) = case.goal else { return case };
+        let (case, harms) = (self.other_ways(case, name), self.family.hints().harms);
+        if harms.is_empty() || harms.contains(&name) {
+            return case;
+        }
+        let looser = Case { bounds: self.family.looser(&case.bounds), ..case.clone() };
+        let end = self.spent + self.effort;
+        match self.branch(&looser, harms, (case.steps.len(), 60), end).map(|harm| self.reduce(harm))
+        {
+            Some(harm @ Case { goal: Goal::Invariant(name), .. }) => self.other_ways(harm, name),
+            _ => case,
+        }
+    }
+
+    /// Returns the steps of a plan up to the goal, if they reach it. A panic of the model only rules this plan out.
+    fn attempt(&mut self, model: &dyn Steppable, plan: &Plan, goal: Goal) -> Option<Vec<Step>> {
+        if (self.is_stopped)() {
+            return None;
+        }
+        self.spent += plan.len() as u64 + 1;
+        let reaches = || {
+            let Goal::Invariant(name) = goal else {
+                let (walk, _) = follow(model, plan, &mut |_| false);
+                return (Goal::of(&walk.run.recovery()) == Some(goal)).then_some(walk.steps);
+            };
+            let claims = model.claims();
+            let index = claims
+                .iter()
+                .position(|claim| claim.name == name && claim.expectation == Expectation::Always)?;
+            let is_costly = claims[index].is_costly;
+            let (walk, is_shown) =
+                follow(model, plan, &mut |walk| !is_costly && walk.run.shows(index));
+            (is_shown || is_costly && walk.run.shows(index)).then_some(walk.steps)
+        };
+        guarded(reaches).ok()?
+    }
+
+    /// Shrinks steps and bounds in turn, until neither changes.
+    fn reduce(&mut self, mut case: Case) -> Case {
+        loop {
+            self.drop_steps(&mut case);
+            let before = case.bounds.clone();
+            // Goes backwards, because a bound tends to depend on earlier ones, as `restarts` on `crashes`.
+            (0..before.len()).rev().for_each(|index| self.simplify(&mut case, index));
+            if case.bounds == before {
+                return case;
+            }
+        }
+    }
+
+    /// Leaves out stretches of steps, down to single ones, until none can be left out.
+    fn drop_steps(&mut self, case: &mut Case) {
+        let Some(member) = self.family.member(&case.bounds) else { return };
+        let mut width = case.steps.len().div_ceil(2);
+        while width > 0 {
+            let before = case.steps.len();
+            for start in (0..before).step_by(width).rev() {
+                let cut = start..(start + width).min(case.steps.len());
+                let Some(&Step { offer, act }) = case.steps.get(start) else { continue };
+                let mut plans = vec![
+                    without_effects(&case.steps, |index, _| cut.contains(&index)),
+                    plan(&case.steps),
+                ];
+                plans[1].drain(cut);
+                plans.dedup_by_key(|plan| plan.len());
+                if width == 1 && act == Act::Duplicate {
+                    plans.push(plan(&case.steps));
+                    plans.last_mut().into_iter().for_each(|plan| plan[start].1.act = offer.act);
+                }
+                if let Some(steps) =
+                    plans.iter().find_map(|plan| self.attempt(member.model(), plan, case.goal))
+                {
+                    case.steps = steps;
+                }
+            }
+            if width > 1 || case.steps.len() == before {
+                width /= 2;
+            }
+        }
+    }
+
+    /// Moves one bound as near to its default as the steps allow.
+    fn simplify(&mut self, case: &mut Case, index: usize) {
+        let simpler = self.family.simpler(&case.bounds, index);
+        let Some(actors) = simpler.first().and_then(|_| self.actors(&case.bounds)) else { return };
+        for bounds in simpler {
+            let Some(member) = self.family.member(&bounds) else { continue };
+            let plans = without_actors(&case.steps, actors, member.model().actors());
+            if let Some(steps) =
+                plans.iter().find_map(|plan| self.attempt(member.model(), plan, case.goal))
+            {
+                return (case.bounds, case.steps) = (bounds, steps);
+            }
+        }
+    }
+
+    fn actors(&self, bounds: &[u8]) -> Option<usize> {
+        Some(self.family.member(bounds)?.model().actors())
+    }
+
+    /// Looks for shorter ways to violate an invariant: from states on the path, and within simpler bounds.
+    fn other_ways(&mut self, mut best: Case, invariant: &'static str) -> Case {
+        let (mut end, limit) = (self.spent + self.effort, self.spent + 3 * self.effort);
+        while self.spent < end.min(limit) && !(self.is_stopped)() && best.steps.len() > 1 {
+            let simpler = (0..best.bounds.len())
+                .filter_map(|index| self.family.simpler(&best.bounds, index).into_iter().next());
+            let simpler =
+                self.random.choice(simpler.collect::<Vec<_>>()).filter(|_| self.random.bool());
+            let kept =
+                if self.random.u8(..3) == 0 { 0 } else { self.random.usize(..best.steps.len()) };
+            let from =
+                Case { bounds: simpler.unwrap_or_else(|| best.bounds.clone()), ..best.clone() };
+            let (length, until) =
+                (2 * (best.steps.len() - kept) + 8, self.spent + self.effort / 32);
+            self.spent += self.effort / 256;
+            let Some(mut other) = self.branch(&from, &[invariant], (kept, length), until) else {
+                continue;
+            };
+            self.drop_steps(&mut other);
+            if other.steps.len() < best.steps.len()
+                || other.steps.len() == best.steps.len() && other.bounds != best.bounds
+            {
+                (best, end) = (self.reduce(other), self.spent + self.effort);
+            }
+        }
+        best
+    }
+
+    /// Takes random runs of `length` steps after the first `kept` steps of a case, until one violates one of these
+    /// invariants, or `end` steps are spent.
+    fn branch(
+        &mut self,
+        from: &Case,
+        invariants: &[&str],
+        (kept, length): (usize, usize),
+        end: u64,
+    ) -> Option<Case> {
+        let member = self.family.member(&from.bounds)?;
+        let mut batch = Batch::new(member.model(), &[Strategy::Swarm, Strategy::Partitions]);
+        batch.sample = 8;
+        batch.watched.retain(|index| invariants.contains(&batch.claims[*index].name));
+        let (start, _) =
+            guarded(|| follow(member.model(), &plan(&from.steps[..kept]), &mut |_| false)).ok()?;
+        while self.spent < end && !(self.is_stopped)() && !batch.watched.is_empty() {
+            let ended =
+                guarded(|| batch.go_on(start.fork(), length, &mut self.random, self.is_stopped));
+            self.spent += std::mem::take(&mut batch.steps) + 4;
+            let ended = ended.ok()?;
+            if let Some(name) = ended.violated {
+                return Some(Case {
+                    bounds: from.bounds.clone(),
+                    steps: ended.walk.steps,
+                    goal: Goal::Invariant(name),
+                });
+            }
+        }
+        None
+    }
+}
