@@ -121,6 +121,18 @@ impl Check {
         })
     }
 
+    /// Takes random runs instead, with all bounds drawn that are not [set](Check::set). [`Server::dump`] is not used.
+    ///
+    /// # Errors
+    /// A bound or an invariant does not exist, or the servers are not deterministic.
+    pub fn simulate(self, settings: &simulation::Settings) -> Result<simulation::Outcome, Error> {
+        let (launch, watch) = (in_process::launch(self.adapter, self.declaration), Watch::new());
+        let code =
+            Implementation::launch((launch, Vec::new()), &self.request, self.settings, &watch)?;
+        let simulation = simulation::Simulation::new(code.listed(), &self.request)?;
+        simulation.run(settings, &watch).map_err(|error| code.cause_of(error))
+    }
+
     /// Runs the check.
     ///
     /// # Panics

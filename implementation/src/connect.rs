@@ -106,6 +106,7 @@ impl Implementation {
             servers.reports_hangs = invariants.has(NO_ERROR);
             let clusters = Mutex::new([(count, Arc::new(servers))].into());
             Ok(Description {
+                scope: "default",
                 clusters,
                 defaults,
                 invariants: Arc::new(invariants),
@@ -119,6 +120,7 @@ impl Implementation {
         // Leaks the description, because the registry has only static ones. `drop` frees what is large in it.
         Ok(Implementation {
             code: Box::leak(Box::new(Code {
+                simulated: description.simulated(),
                 description,
                 command,
                 sampled: Mutex::default(),
@@ -143,13 +145,18 @@ impl Implementation {
         self.take_error().unwrap_or(error.into())
     }
 
+    /// Returns the invariants that are not checked.
+    pub fn unchecked(&self) -> &[Unchecked] {
+        &self.code.description.invariants.unchecked
+    }
+
     /// Returns the facts about the last check, which was that of this instance.
     pub fn facts(&self, instance: &dyn Instance, checked: &CheckReport) -> Facts {
         let servers = self.code.servers_of(instance);
         let (server_states, steps_asked) = servers.sizes();
         let is_cut = checked.report.cut.is_some() && checked.report.counterexample().is_none();
         Facts {
-            unchecked: self.code.description.invariants.unchecked.clone(),
+            unchecked: self.unchecked().to_vec(),
             server_states,
             steps_asked,
             paths_sampled: *lock(&self.code.sampled),
@@ -160,6 +167,8 @@ impl Implementation {
 
 impl Drop for Implementation {
     fn drop(&mut self) {
-        lock(&self.code.description.clusters).values().for_each(|servers| servers.close());
+        for description in [&self.code.description, &self.code.simulated] {
+            lock(&description.clusters).values().for_each(|servers| servers.close());
+        }
     }
 }

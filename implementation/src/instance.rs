@@ -5,25 +5,28 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use checker::search::{Cut, PropertyVerdict, guarded};
+use checker::search::{Cut, Path, PropertyVerdict, guarded};
 use checker::system::Environment;
 use checker::{Options, SearchError, Verdict, Watch};
 use registry::{
     BoundSetting, BoundSpec, Bug, CheckReport, EventView, Instance, Judgement, Listed, Minimised,
     PropertyInfo, ReplayError, Replayed, Request, RequestError, SavedCounterexample, ScopeInfo,
-    Walk, WalkError, WitnessView,
+    Simulated, SimulationHints, StateView, Walk, WalkError, WitnessView,
 };
 use stateright::Expectation;
 
 use crate::exported_test::exported_test;
 use crate::model::bounds::SERVERS;
-use crate::model::description::Description;
+use crate::model::description::{Description, SIMULATION};
+use crate::model::invariants::HARMS;
 use crate::model::protocol::UNANSWERED;
 use crate::servers::{NoOutcome, Servers, lock};
 use crate::steps::steps_of;
 
 pub(crate) struct Code {
     pub(crate) description: Description,
+    /// The same code in the scope of simulations, which is not listed, because no search of it would end.
+    pub(crate) simulated: Description,
     /// The adapter's program with its arguments; empty if it runs in this process.
     pub(crate) command: Vec<String>,
     /// Number of paths by which the last check has tested the dumps; `None` if that test was cut short.
@@ -35,14 +38,19 @@ pub(crate) struct Code {
 }
 
 impl Code {
+    fn in_scope(&self, scope: Option<&str>) -> &Description {
+        if scope == Some(SIMULATION) { &self.simulated } else { &self.description }
+    }
+
     pub(crate) fn guarded(&'static self, request: &Request) -> Result<Guarded, RequestError> {
-        let inner = self.description.instance(request)?;
+        let inner = self.in_scope(request.scope.as_deref()).instance(request)?;
         Ok(Guarded { code: self, servers: self.servers_of(&*inner), inner })
     }
 
     pub(crate) fn servers_of(&self, instance: &dyn Instance) -> Arc<Servers> {
         let count = instance.bounds().into_iter().find(|(name, _)| *name == SERVERS.name);
-        self.description.cluster(count.map_or(0, |(_, setting)| setting.number.into()))
+        self.in_scope(Some(instance.scope()))
+            .cluster(count.map_or(0, |(_, setting)| setting.number.into()))
     }
 }
 
@@ -73,6 +81,20 @@ impl Listed for Code {
 
     fn bugs(&self) -> &'static [Bug] {
         &[]
+    }
+
+    fn simulation_hints(&self) -> SimulationHints {
+        let mut hints = SimulationHints::new(&[], HARMS);
+        hints.fixed = self.simulated.defaults.fixed(&self.simulated.any_cluster().declaration);
+        (hints.scope, hints.is_slow) = (Some(SIMULATION), true);
+        hints
+    }
+
+    fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) {
+        self.simulated.any_cluster().launcher.until(is_stopped, work);
+        lock(&self.simulated.clusters)
+            .values()
+            .for_each(|servers| servers.has_given_up.store(false, Relaxed));
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
@@ -109,6 +131,18 @@ impl Guarded {
         Ok(checked)
     }
 
+    fn confirm(&self, path: &Path<StateView, EventView>) -> Result<(), NoOutcome> {
+        self.servers.confirm(&steps_of(&self.servers, path.steps.iter().map(|(event, _)| event))?)
+    }
+
+    /// Keeps the error of the adapter, and returns one with its text.
+    fn failed(&self, reason: NoOutcome) -> SearchError {
+        let error = reason.into_error();
+        let message = error.with_hint();
+        lock(&self.code.description.error).get_or_insert(error);
+        SearchError::Panicked { message }
+    }
+
     /// Runs each path of a report on live servers, and tests the dumps if a verdict relies on them.
     fn look_again(
         &self,
@@ -121,7 +155,7 @@ impl Guarded {
             report.properties.iter().filter(|property| property.expectation == Expectation::Always);
         // Goes on at a limit, because a violation is worth the time of one path.
         for path in counterexamples.filter_map(|property| property.path.as_ref()) {
-            servers.confirm(&steps_of(servers, path.steps.iter().map(|(event, _)| event))?)?;
+            self.confirm(path)?;
         }
         *lock(&self.code.sampled) = (!report.complete).then_some(0);
         if !report.complete {
@@ -160,11 +194,7 @@ impl Instance for Guarded {
         let looked = self.look_again(&mut checked, options.threads.max(1), &|| {
             watch.stopped().is_some() || is_late()
         });
-        looked.map_err(NoOutcome::into_error).map_err(|error| {
-            let message = error.with_hint();
-            lock(&self.code.description.error).get_or_insert(error);
-            SearchError::Panicked { message }
-        })?;
+        looked.map_err(|reason| self.failed(reason))?;
         let report = &mut checked.report;
         if !report.complete {
             report.cut = report.cut.or(watch.stopped()).or(is_late().then_some(Cut::Time));
@@ -186,6 +216,14 @@ impl Instance for Guarded {
             judgement.verdict = Verdict::Inconclusive;
         }
         judgement
+    }
+
+    fn simulated(&self) -> Option<Simulated<'_>> {
+        self.inner.simulated()
+    }
+
+    fn confirm_live(&self, path: &Path<StateView, EventView>) -> Result<(), SearchError> {
+        self.confirm(path).map_err(|reason| self.failed(reason))
     }
 
     fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {

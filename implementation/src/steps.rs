@@ -31,7 +31,7 @@ pub(crate) fn steps_of<'a>(
             continue;
         }
         let from = nodes[server].clone();
-        let outcome = servers.known_outcome(&from, &input).expect("the path has been executed");
+        let outcome = servers.next(&from, &input)?;
         // Takes a failed step last, because it may end the process. It has no effect on any later step.
         if let Status::Failed(_) = outcome.node.status {
             has_failed[server] = true;

@@ -4,5 +4,6 @@ mod answers;
 mod faults;
 mod invariants;
 mod oracle;
+mod random_runs;
 mod second_look;
 mod toy;

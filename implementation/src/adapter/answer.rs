@@ -74,8 +74,8 @@ pub(crate) fn exchange(question: &str, answer: &[u8]) -> String {
 }
 
 impl Answer {
-    /// Reads an answer from a cluster of `servers`. An error says what is wrong with it.
-    pub(crate) fn read(text: &str, servers: usize) -> Result<Answer, String> {
+    /// Reads an answer from a cluster of `servers`, with or without its dump. An error says what is wrong with it.
+    pub(crate) fn read(text: &str, servers: usize, reads_dump: bool) -> Result<Answer, String> {
         if !text.starts_with('{') {
             return Err("it is not an object".to_owned());
         }
@@ -106,7 +106,7 @@ impl Answer {
             timers,
             state: json(fields.state)?,
             invariants: json(fields.invariants)?,
-            dump: json(fields.dump)?,
+            dump: json(fields.dump.filter(|_| reads_dump))?,
             // Go writes an error that is absent as an empty text.
             error: fields.error.filter(|error| error != "" && error != false).map(one_line),
         })

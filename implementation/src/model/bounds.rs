@@ -109,6 +109,31 @@ impl Bounds {
         self
     }
 
+    /// Returns the defaults of a simulation, which cannot tell which messages are stale.
+    pub(crate) fn simulated(&self) -> Bounds {
+        let values = self
+            .specs
+            .iter()
+            .zip(&self.values)
+            .map(|(spec, value)| if spec.name == STALE { 1 } else { *value });
+        Bounds { specs: self.specs, values: values.collect() }
+    }
+
+    /// Returns the bounds that a simulation does not draw: faults that the adapter has not promised to survive, and what
+    /// it has ruled out.
+    pub(crate) fn fixed(&self, declaration: &Declaration) -> Vec<&'static str> {
+        let is_declared = |name| declaration.bounds.iter().any(|(declared, _)| declared == name);
+        let is_fixed = |name: &&'static str| match *name {
+            STALE => true,
+            "servers" | "network" => is_declared(*name),
+            "duplicates" => self.get(name) == 0,
+            "disconnects" if !declaration.reconnects => self.get(name) == 0,
+            "crashes" | "disconnects" => is_declared(*name) && self.get(name) == 0,
+            _ => false,
+        };
+        self.specs.iter().map(|spec| spec.name).filter(is_fixed).collect()
+    }
+
     /// Returns the value of a bound, or 0 if this adapter has no such bound.
     pub(crate) fn get(&self, name: &str) -> u8 {
         self.specs.iter().position(|spec| spec.name == name).map_or(0, |index| self.values[index])

@@ -24,7 +24,11 @@ use crate::servers::{Servers, lock};
 /// The name that real code has in place of a protocol's, in reports and saved counterexamples.
 pub const NAME: &str = "implementation";
 
+/// The scope of a simulation and of its counterexamples, in which the servers are [live](Servers::live).
+pub(crate) const SIMULATION: &str = "simulation";
+
 pub(crate) struct Description {
+    pub(crate) scope: &'static str,
     /// The clusters so far, by their sizes. There is always one.
     pub(crate) clusters: Mutex<BTreeMap<usize, Arc<Servers>>>,
     pub(crate) defaults: Bounds,
@@ -36,9 +40,26 @@ pub(crate) struct Description {
 }
 
 impl Description {
+    /// Returns the description of the scope [`SIMULATION`].
+    pub(crate) fn simulated(&self) -> Description {
+        let live = |(count, servers): (&usize, &Arc<Servers>)| (*count, Arc::new(servers.live()));
+        Description {
+            scope: SIMULATION,
+            clusters: Mutex::new(lock(&self.clusters).iter().map(live).collect()),
+            defaults: self.defaults.simulated(),
+            invariants: Arc::clone(&self.invariants),
+            first: self.first.clone(),
+            error: Arc::clone(&self.error),
+        }
+    }
+
+    pub(crate) fn any_cluster(&self) -> Arc<Servers> {
+        Arc::clone(lock(&self.clusters).values().next().expect("there is always a cluster"))
+    }
+
     pub(crate) fn cluster(&self, count: usize) -> Arc<Servers> {
+        let any = self.any_cluster();
         let mut clusters = lock(&self.clusters);
-        let any = Arc::clone(clusters.values().next().expect("there is always a cluster"));
         Arc::clone(clusters.entry(count).or_insert_with(|| Arc::new(any.resized(count))))
     }
 
@@ -49,7 +70,7 @@ impl Description {
             error: Arc::clone(&self.error),
             may_crash: bounds.get("crashes") > 0,
             may_disconnect: bounds.get("disconnects") > 0,
-            loses_stale: !bounds.is_ordered() && bounds.get(STALE) == 0,
+            loses_stale: !bounds.is_ordered() && bounds.get(STALE) == 0 && !servers.is_live,
             events: events.filter(|name| bounds.get(name) > 0).collect(),
             servers,
         };
@@ -72,7 +93,7 @@ impl Describe for Description {
 
     fn scopes(&self) -> Vec<Scope<NoBounds>> {
         let summary = "the default bounds, as far as the adapter has not changed them";
-        vec![Scope { name: "default", summary, bounds: NoBounds, script: Vec::new() }]
+        vec![Scope { name: self.scope, summary, bounds: NoBounds, script: Vec::new() }]
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -21,6 +21,17 @@ pub(crate) const VALIDITY: &str = "validity";
 pub(crate) const STABILITY: &str = "stability";
 pub(crate) const LINEARIZABILITY: &str = "linearizability";
 
+/// The invariants whose violation users would notice. The others are early warnings.
+pub(crate) const HARMS: &[&str] = &[
+    NO_ERROR,
+    ELECTION_SAFETY,
+    LEADER_COMPLETENESS,
+    STATE_MACHINE_SAFETY,
+    AGREEMENT,
+    VALIDITY,
+    LINEARIZABILITY,
+];
+
 /// Highest number of invariants, including those of the adapter.
 pub(crate) const MOST: usize = 32;
 

@@ -6,3 +6,4 @@ pub(crate) mod description;
 mod ghost;
 pub(crate) mod invariants;
 pub(crate) mod protocol;
+mod recovery;

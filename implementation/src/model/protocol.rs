@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use checker::system::{
-    Cause, Condition, Course, Environment, NetworkKind, Pending, Property, Protocol, Step, Witness,
+    Cause, Condition, Course, Environment, Event, NetworkKind, Pending, Property, Protocol, Step,
+    SystemState, Witness,
 };
 use registry::register_histories::Register;
 
@@ -12,6 +13,7 @@ use super::actor::{Message, RealServer, Timer};
 use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, STALE};
 use super::ghost::{Ghost, Observer};
 use super::invariants::{self, Invariants, LINEARIZABILITY, NO_ERROR};
+use super::recovery;
 use crate::adapter::input::Operation;
 use crate::adapter::shown::{Field, Shown};
 use crate::json::Json;
@@ -32,7 +34,7 @@ pub(crate) struct RealCode {
 impl RealCode {
     /// Whether a timer counts against `elections`: if its name says so, or else if a new server sets it and has no
     /// timer with such a name.
-    fn is_election(&self, timer: &Json) -> bool {
+    pub(super) fn is_election(&self, timer: &Json) -> bool {
         let says = |timer: &Json, word| timer.text().to_lowercase().contains(word);
         let at_start = &self.first.timers;
         says(timer, "elect")
@@ -191,9 +193,17 @@ impl Protocol for RealCode {
         }
     }
 
-    /// Returns the commands first, and then the reads.
+    /// Returns the commands first, and then the reads. In a simulation, they alternate.
     fn command(&self, number: u8) -> Option<Message> {
-        let operation = match number.checked_sub(self.bounds.get("commands")) {
+        let (commands, reads) = (self.bounds.get("commands"), self.bounds.get("reads"));
+        let pairs = if self.server.servers.is_live { commands.min(reads) } else { 0 };
+        let number = match number {
+            _ if number > commands + pairs => number,
+            _ if number > 2 * pairs => number - pairs,
+            _ if number % 2 == 1 => number.div_ceil(2),
+            _ => commands + number / 2,
+        };
+        let operation = match number.checked_sub(commands) {
             Some(read @ 1..) if self.server.servers.declaration.has_clients => {
                 Operation::ClientRead { read }
             }
@@ -235,6 +245,21 @@ impl Protocol for RealCode {
 
     fn has_slow_handlers(&self) -> bool {
         true
+    }
+
+    fn variant_of(&self, event: &Event<RealServer>) -> Option<String> {
+        match event {
+            Event::Deliver(envelope) => {
+                self.server.input_of(envelope.from, &envelope.message).map(|input| input.kind())
+            }
+            Event::Timeout { timer: Timer::Named(timer), .. } => timer.kind(),
+            Event::Timeout { timer: Timer::Event(event), .. } => Some((*event).to_owned()),
+            _ => None,
+        }
+    }
+
+    fn recovers(&self, state: &SystemState<Self>) -> Option<Result<(), String>> {
+        recovery::recovers(self, state)
     }
 
     fn close(&self) -> Option<Message> {

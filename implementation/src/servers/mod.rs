@@ -25,11 +25,16 @@ use crate::adapter::shown::Shown;
 use crate::error::Error;
 use crate::json::Json;
 
+/// Number of steps after which live servers forget all that they were asked, so that memory stays bounded.
+const MOST_LIVE_STEPS: usize = 4_096;
+
 /// A cluster of a fixed size. Adapters are started when they are needed, one for each thread that asks.
 pub(crate) struct Servers {
     pub(crate) launcher: Arc<Launcher>,
     pub(crate) count: usize,
     pub(crate) declaration: Declaration,
+    /// See [`Servers::live`].
+    pub(crate) is_live: bool,
     /// The first state of the first server, whose fields decide what is checked.
     first: OnceLock<Arc<Shown>>,
     /// Set if the answer to `crash` has no `dump`, so that it is not worth asking.
@@ -105,6 +110,7 @@ impl Servers {
             launcher,
             count,
             declaration,
+            is_live: false,
             first: OnceLock::new(),
             hides_disk: AtomicBool::new(false),
             reports_hangs: true,
@@ -118,7 +124,19 @@ impl Servers {
     /// Returns a cluster of another size behind the same adapter.
     pub(crate) fn resized(&self, count: usize) -> Servers {
         let new = Servers::new(Arc::clone(&self.launcher), count, self.declaration.clone());
-        Servers { first: self.first.clone(), reports_hangs: self.reports_hangs, ..new }
+        Servers {
+            first: self.first.clone(),
+            reports_hangs: self.reports_hangs,
+            is_live: self.is_live,
+            ..new
+        }
+    }
+
+    /// Returns a cluster in which a state is identified by the events that led to it, and dumps are not read. Each step
+    /// of a run then goes on where the last one has left the server.
+    pub(crate) fn live(&self) -> Servers {
+        let declaration = Declaration { copies: false, ..self.declaration.clone() };
+        Servers { is_live: true, declaration, ..self.resized(self.count) }
     }
 
     /// Ends the adapters that are running, and forgets their answers.
@@ -148,12 +166,16 @@ impl Servers {
         let outcome = self.ask(from, input).inspect_err(|reason| {
             self.has_given_up.fetch_or(matches!(reason, NoOutcome::Stopped), Relaxed);
         })?;
-        Ok(lock(&self.known).steps.entry((from.clone(), input.clone())).or_insert(outcome).clone())
+        let mut known = lock(&self.known);
+        if self.is_live && known.steps.len() >= MOST_LIVE_STEPS {
+            *known = Known::default();
+        }
+        Ok(known.steps.entry((from.clone(), input.clone())).or_insert(outcome).clone())
     }
 
     /// Returns the result of an event without asking the adapter.
     pub(crate) fn known_outcome(&self, from: &Node, input: &Input) -> Option<Outcome> {
-        if *input == Input::Crash && self.hides_disk.load(Relaxed) {
+        if *input == Input::Crash && (self.is_live || self.hides_disk.load(Relaxed)) {
             return Some(Outcome {
                 node: from.followed_by(input, Status::Down),
                 sent: Arc::new([]),
@@ -169,7 +191,7 @@ impl Servers {
             .max(Duration::from_millis(250));
         let patience =
             if is_brief { brief.min(self.launcher.patience) } else { self.launcher.patience };
-        let idle = lock(&self.idle).pop();
+        let idle = self.idle_session();
         let is_suspect = idle.as_ref().is_some_and(|session| session.has_failed);
         let result = match self.ask_in(idle, (from, input), patience) {
             Err(Trouble::Died { .. } | Trouble::Differs(..) | Trouble::Broken(_)) if is_suspect => {
@@ -196,6 +218,13 @@ impl Servers {
         Ok(Outcome { node: from.followed_by(input, Status::Failed(error)), sent: Arc::new([]) })
     }
 
+    /// Takes an adapter that nobody uses. A thread keeps to its own if the servers are live, because they are in its run.
+    fn idle_session(&self) -> Option<Session> {
+        let mut idle = lock(&self.idle);
+        let index = idle.iter().rposition(|session| !self.is_live || session.is_own_or_orphan())?;
+        Some(idle.remove(index).adopted())
+    }
+
     /// Asks in this session, or else in a new one.
     fn ask_in(
         &self,
@@ -217,7 +246,9 @@ impl Servers {
     }
 
     fn new_session(&self) -> Result<Session, Trouble> {
-        Session::begin(&self.launcher, self.count).map(|(session, _)| session)
+        let (mut session, _) = Session::begin(&self.launcher, self.count)?;
+        session.reads_dumps = !self.is_live;
+        Ok(session)
     }
 
     /// Turns a new answer into an outcome, whose state may be known already.
@@ -253,7 +284,11 @@ impl Servers {
             }
             (None, _) => {}
         }
-        let print = print_of(from.server, input, &answer);
+        let print = if self.is_live {
+            fingerprint(&(from.print, input))
+        } else {
+            print_of(from.server, input, &answer)
+        };
         let (status, shown, sent): (_, _, node::Sent) = match input {
             Input::Crash => (Status::Down, Arc::default(), Arc::from([])),
             _ => {

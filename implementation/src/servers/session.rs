@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
 use base::line_process::{Line, NoAnswer, excerpt};
@@ -20,6 +20,11 @@ use crate::error::Error;
 
 /// Number of copies that an adapter has to keep at most. A later copy replaces an earlier one with the same number.
 const MOST_COPIES: u128 = 1 << 16;
+
+thread_local! {
+    /// Lives as long as its thread.
+    static THREAD: Arc<()> = Arc::new(());
+}
 
 /// What all sessions with one adapter share.
 pub(crate) struct Launcher {
@@ -108,6 +113,9 @@ pub(crate) struct Session {
     unwritten: String,
     /// Whether a step has ended in an `error`. The process may have ended or been damaged afterwards.
     pub(crate) has_failed: bool,
+    pub(crate) reads_dumps: bool,
+    /// The thread that has asked last.
+    user: Weak<()>,
 }
 
 impl Session {
@@ -123,6 +131,8 @@ impl Session {
             copies: FxHashMap::default(),
             unwritten: String::new(),
             has_failed: false,
+            reads_dumps: true,
+            user: THREAD.with(Arc::downgrade),
         };
         let question = input::begin(servers);
         session.connection.send(&question);
@@ -134,6 +144,16 @@ impl Session {
         text_of(&line, &question)?;
         session.finish(&line, &question)?;
         Ok((session, line))
+    }
+
+    /// Whether this thread has asked last, or one that has ended.
+    pub(crate) fn is_own_or_orphan(&self) -> bool {
+        self.user.upgrade().is_none_or(|user| THREAD.with(|own| Arc::ptr_eq(own, &user)))
+    }
+
+    pub(crate) fn adopted(mut self) -> Session {
+        self.user = THREAD.with(Arc::downgrade);
+        self
     }
 
     /// Leads a server to the state `from`, and returns its answer to `input`.
@@ -148,7 +168,7 @@ impl Session {
             |action, node| input::question(action, server, &format!(r#","copy":{}"#, copy(node)));
         let has_copy = |node: &Node| self.copies.get(&copy(node)) == Some(&node.print);
         let is_live = |node: &Node| self.live[server].as_ref() == Some(node);
-        let way = from.way();
+        let way = if is_live(from) { Vec::new() } else { from.way() };
         let mut known = way.iter().map(|step| &step.outcome.node);
         let first = known.rposition(|node| is_live(node) || has_copy(node));
         let base = first.map(|index| &way[index].outcome.node).filter(|node| !is_live(node));
@@ -255,7 +275,7 @@ impl Session {
     }
 
     pub(crate) fn read(&self, line: &Line, question: &str) -> Result<Answer, Error> {
-        Answer::read(text_of(line, question)?, self.live.len())
+        Answer::read(text_of(line, question)?, self.live.len(), self.reads_dumps)
             .map_err(|reason| malformed(&reason, question, &line.text))
     }
 
