@@ -5,6 +5,7 @@ import { ApiError, MOST_SENT, get, post } from './api.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from './dialogs.js';
 import { Runs } from './home-checks-data.js';
 import { Run } from './home-runs.js';
+import { Simulation, useSimulation } from './home-simulation.js';
 import { icon } from './icons.js';
 import { bytes, capital, fileNames, label, shorten } from './text.js';
 
@@ -19,6 +20,7 @@ export function HomePage({ wanted, openTrace, openHistory }) {
   const [dialog, setDialog] = useState(null);
   const [newest, setNewest] = useState(null);
   const say = (error) => setNotice({ kind: 'bad', text: error.message, hint: error.hint });
+  const [simulation, simulate] = useSimulation(say);
   useEffect(() => {
     get('/models').then(setModels).catch(say);
     get('/opened?brief=1').then(setFirst).catch(say);
@@ -42,12 +44,13 @@ export function HomePage({ wanted, openTrace, openHistory }) {
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
     <main class="home first"><div class="ways">
       <section class="start" aria-labelledby="start-title"><h1 id="start-title">Check a protocol</h1>
-        ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} />` : html`<p class="quiet">Loading…</p>`}</section>
+        ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} simulate=${(request) => { setNotice(null); simulate(request); }} />` : html`<p class="quiet">Loading…</p>`}</section>
       <section aria-labelledby="open-title"><h2 id="open-title">Open a file</h2><${OpenFile} open=${open} first=${first} /></section>
       ${models?.protocols.some((one) => one.experiments.length > 0) && html`<section aria-labelledby="to-measure-title"><h2 id="to-measure-title">Measure</h2>
         <div class="way to-measure"><a class="text-button" href="#/measure">${icon('target')} Measure a protocol</a><span class="quiet">how fast it is and what it costs, in many simulated runs</span></div></section>`}</div>
       <section class="runs" aria-labelledby="runs-title"><h2 id="runs-title">Checks</h2>
-        ${runs.list.length === 0 && html`<p class="empty quiet">No check was started yet. Choose a protocol. To see a counterexample, also choose one of its seeded bugs.</p>`}
+        ${simulation && html`<${Simulation} simulation=${simulation} openTrace=${openTrace} say=${say} />`}
+        ${runs.list.length === 0 && !simulation && html`<p class="empty quiet">No check was started yet. Choose a protocol. To see a counterexample, also choose one of its seeded bugs.</p>`}
         ${runs.list.slice(0, 12).map((run) => html`<${Run} key=${run.id} run=${run} samples=${runs.samples.get(run.id) ?? []} stop=${stop} isNew=${run.id === newest} />`)}
       </section>
     </main>
@@ -101,16 +104,16 @@ function OpenFile({ open, first }) {
   </div>`;
 }
 
-function StartForm({ models, wanted, start }) {
+function StartForm({ models, wanted, start, simulate }) {
   const [form, setForm] = useState(() => initialForm(models, wanted));
   const protocol = models.protocols.find((one) => one.name === form.protocol) ?? models.protocols[0];
   const set = (change) => setForm({ ...form, ...change });
   const choose = (name) => set({ protocol: name, scope: scopeOf(models, name), bug: '', bounds: {} });
   const scope = protocol.scopes.find((one) => one.name === form.scope) ?? protocol.scopes[0];
   const bug = protocol.bugs.find((one) => one.name === form.bug);
+  const bounds = Object.fromEntries(Object.entries(form.bounds).filter(([, value]) => value !== ''));
   const submit = (event) => {
     event.preventDefault();
-    const bounds = Object.fromEntries(Object.entries(form.bounds).filter(([, value]) => value !== ''));
     start({ protocol: protocol.name, scope: scope?.name, bug: bug?.name ?? null, set: bounds, keep_going: form.keepGoing });
   };
   const chooseBug = (name) => {
@@ -127,6 +130,8 @@ function StartForm({ models, wanted, start }) {
         ${protocol.scopes.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
     </div>
     <div class="go"><button type="submit" class="text-button primary">${icon('play')} Start</button>
+      <button type="button" class="text-button simulate" title="Random runs for 30 seconds, without a scope: all bounds that you leave empty are drawn"
+        onClick=${() => simulate({ protocol: protocol.name, bug: bug?.name ?? null, set: bounds })}>Simulate</button>
       <label class="check"><input type="checkbox" checked=${form.keepGoing} onChange=${() => set({ keepGoing: !form.keepGoing })} /> continue after a violation</label>
       <a class="link-button to-scopes" href=${`#/compare/${encodeURIComponent(protocol.name)}`}>compare scopes</a></div>
     <p class="explain">${bug ? html`${bug.summary} Violates the property <strong>${bug.breaks}</strong>.` : html`${capital(protocol.summary)}${protocol.paper && html`: ${paperText(protocol.paper)}`}`}</p>

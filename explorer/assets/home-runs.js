@@ -41,7 +41,7 @@ async function openGraph({ protocol, scope, set, bug }) {
   location.hash = `#/graph/${await encode({ protocol, scope, set: set ?? {}, bug })}`;
 }
 
-function fact(name, value) {
+export function fact(name, value) {
   return html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
 }
 

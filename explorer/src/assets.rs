@@ -54,6 +54,7 @@ pub(crate) static ASSETS: &[Asset] = assets! {
     "home-checks-data.js",
     "home-page.js",
     "home-runs.js",
+    "home-simulation.js",
     "icons.js",
     "index.html",
     "json-patch.js",

@@ -37,6 +37,28 @@ fn start_is_on_the_first_screen_and_the_new_check_comes_into_view() {
 }
 
 #[test]
+fn a_simulation_can_be_stopped_and_its_counterexample_opened() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[]);
+        browser.goto(&explorer.page("")).await;
+        choose(browser, "protocol", "raft").await;
+        browser.click("button.simulate").await;
+        browser.click(".simulation[data-status=running] header button").await;
+        assert_eq!(browser.text(".simulation[data-status=finished] .badge").await, "inconclusive");
+        assert!(browser.text(".simulation").await.contains("which is no proof"));
+        assert_readable(browser, "a simulation without a violation").await;
+        choose(browser, "bug", "votes-twice").await;
+        browser.click("button.simulate").await;
+        let violated = browser.text(".simulation.bad .name").await;
+        assert_readable(browser, "a simulation with a violation").await;
+        browser.click(".simulation .properties button").await;
+        browser.until("document.querySelector('#row-3') !== null").await;
+        assert!(browser.text("h1").await.to_lowercase().contains(&violated));
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
+
+#[test]
 fn scopes_are_compared_and_each_path_can_be_opened() {
     with_browser(async |browser| {
         let explorer = Explorer::start(&[]);

@@ -62,6 +62,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/export/{form}", post(exported))
         .route("/report", post(report))
         .merge(super::measuring_api::router())
+        .merge(super::simulation_api::router())
         .merge(super::recording_api::router());
     Router::new()
         .nest("/api/v1", api)

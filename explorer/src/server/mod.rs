@@ -11,6 +11,7 @@ mod guard;
 mod measuring_api;
 mod recording_api;
 mod runs;
+mod simulation_api;
 mod stored_recordings;
 mod stored_traces;
 
@@ -56,6 +57,7 @@ pub enum Opened {
 struct Shared {
     config: Config,
     runs: Runs,
+    simulation: simulation_api::Latest,
     traces: StoredTraces,
     recordings: StoredRecordings,
     /// The values of the header `Host` that the server accepts.
@@ -143,7 +145,14 @@ impl Server {
         {
             traces.store(Arc::from(instance), trace);
         }
-        let shared = Arc::new(Shared { config, runs, traces, recordings, hosts: hosts.to_vec() });
+        let shared = Arc::new(Shared {
+            config,
+            runs,
+            simulation: Default::default(),
+            traces,
+            recordings,
+            hosts: hosts.to_vec(),
+        });
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let served = runtime.block_on(async {
             let listener = tokio::net::TcpListener::from_std(listener)?;
@@ -156,6 +165,7 @@ impl Server {
             }
         });
         shared.runs.stop_all();
+        shared.simulation.stop();
         runtime.shutdown_background();
         served
     }
