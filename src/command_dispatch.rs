@@ -16,7 +16,8 @@ use crate::commands::explore;
 #[cfg(feature = "record")]
 use crate::commands::record;
 use crate::commands::{
-    check, compare, completions, drive, generate, list, manual, measure, replay, skeleton, validate,
+    check, compare, completions, drive, generate, list, manual, measure, replay, simulate,
+    skeleton, validate,
 };
 use crate::files::junit;
 use crate::runtime::command_context::{Context, Registry, Systems};
@@ -96,6 +97,9 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Verb::List(args) => list::run(context, &args),
         Verb::Check(args) => {
             junit::with_failure(context, args.junit.as_deref(), check::run(context, &args))
+        }
+        Verb::Simulate(args) => {
+            junit::with_failure(context, args.junit.as_deref(), simulate::run(context, &args))
         }
         Verb::Skeleton(args) => skeleton::run(&args),
         Verb::Compare(args) => compare::run(context, &args),

@@ -83,6 +83,7 @@
 //! | write a protocol as actors, with crashes and a faulty network | [`protocol`] |
 //! | check a built-in protocol, or give yours scopes, seeded bugs and the command line | [`registry`], [`main`] |
 //! | model-check your own servers in Rust, with no model to write | [`implementation`](mod@implementation) |
+//! | find violations by random runs, where no search would end | [`simulation`](mod@simulation) |
 //! | read and write histories, also those of Jepsen and Porcupine | [`history`] |
 //! | check linearizability, also of your own data type | [`linearizability`] |
 //! | check the isolation of transactions | [`isolation`] |
@@ -109,6 +110,7 @@ mod runtime;
 pub use api::recording;
 pub use api::{
     history, implementation, isolation, linearizability, model_checking, protocol, registry,
+    simulation,
 };
 #[doc(inline)]
 pub use checker::{Quorate, QuorateActors};

@@ -156,6 +156,18 @@ pub(crate) fn measuring<T>(work: impl FnOnce() -> T) -> T {
     })
 }
 
+/// Takes random runs with `work`, and shows their number meanwhile.
+pub(crate) fn simulating<T>(watch: &Watch, work: impl FnOnce() -> T) -> T {
+    with_spinner(work, |elapsed| {
+        let (runs, steps) =
+            (rounded(watch.progress().distinct), rounded(watch.progress().generated));
+        format!(
+            "simulating for {} s: {runs} runs, {steps} steps; Ctrl-C ends it early",
+            elapsed.as_secs()
+        )
+    })
+}
+
 /// Runs `work`, and shows a spinner with `line` meanwhile. `line` gets the elapsed time.
 fn with_spinner<T>(work: impl FnOnce() -> T, line: impl Fn(Duration) -> String + Send) -> T {
     if !std::io::stderr().is_terminal() {

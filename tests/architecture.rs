@@ -12,7 +12,7 @@ use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by the names of their folders. `src` is the command
 /// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
-const MAY_KNOW: [(&str, &[&str]); 19] = [
+const MAY_KNOW: [(&str, &[&str]); 20] = [
     (
         "src",
         &[
@@ -23,6 +23,7 @@ const MAY_KNOW: [(&str, &[&str]); 19] = [
             "explorer",
             "implementation",
             "recorder",
+            "simulation",
             "models",
             "checker",
             "histories",
@@ -39,13 +40,15 @@ const MAY_KNOW: [(&str, &[&str]); 19] = [
     ),
     ("bench/stateright", &["bench", "checker"]),
     // `explorer` depends on `models` only in its tests.
-    ("explorer", &["models", "registry", "checker", "histories", "traces"]),
+    ("explorer", &["models", "simulation", "registry", "checker", "histories", "traces"]),
     // `conformance` depends on `checker` only in its tests.
     ("conformance", &["models", "checker", "traces"]),
     // `driver` depends on `models` only in its tests.
     ("driver", &["conformance", "models", "registry", "checker"]),
     // `implementation` depends on `models` only in its tests.
-    ("implementation", &["models", "registry", "checker"]),
+    ("implementation", &["models", "simulation", "registry", "checker"]),
+    // `simulation` depends on `models` only in its tests.
+    ("simulation", &["models", "registry", "checker"]),
     ("models", &["registry", "checker", "histories", "traces"]),
     ("registry", &["checker"]),
     ("checker", &["histories", "traces"]),
@@ -59,7 +62,7 @@ const MAY_KNOW: [(&str, &[&str]); 19] = [
 ];
 
 /// Crates that may depend on stateright. `src` does, because the library exports stateright to its users.
-const KNOW_STATERIGHT: [&str; 10] = [
+const KNOW_STATERIGHT: [&str; 11] = [
     "bench",
     "bench/comparisons",
     "bench/stateright",
@@ -69,11 +72,12 @@ const KNOW_STATERIGHT: [&str; 10] = [
     "implementation",
     "models",
     "registry",
+    "simulation",
     "src",
 ];
 
 /// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 14] = [
+const SILENT: [&str; 15] = [
     "base",
     "bench",
     "bench/comparisons",
@@ -87,6 +91,7 @@ const SILENT: [&str; 14] = [
     "models",
     "recorder",
     "registry",
+    "simulation",
     "traces",
 ];
 

@@ -34,6 +34,7 @@ mod recordings_of_other_tools;
 mod released;
 mod released_paths;
 mod server_logs;
+mod simulate;
 mod transactions;
 mod transcripts;
 mod validate;

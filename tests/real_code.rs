@@ -31,7 +31,7 @@ fn folder() -> TempDir {
 }
 
 /// Returns the exit code and the report of a command.
-fn run(verb: &str, arguments: &str, directory: &Path) -> (i32, Value) {
+pub fn run(verb: &str, arguments: &str, directory: &Path) -> (i32, Value) {
     let printed = shell(&format!("quorate {verb} --format json {arguments}"), directory);
     let report = serde_json::from_str(&printed.stdout);
     let report = report.unwrap_or_else(|error| panic!("{arguments}: {error}: {}", printed.stderr));

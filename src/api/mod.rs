@@ -9,3 +9,4 @@ pub mod protocol;
 #[cfg(feature = "record")]
 pub mod recording;
 pub mod registry;
+pub mod simulation;

@@ -42,6 +42,13 @@ pub(crate) struct BenchArgs {
     /// and in two processes, and compare these ways
     #[arg(long, requires = "protocol", conflicts_with = "threads", group = "single")]
     pub(crate) scale: bool,
+    /// Let `simulate`, uniform walks and stateright's simulation look for each seeded bug of all protocols, or of
+    /// --protocol, with --runs seeds of --time-limit each
+    #[arg(long, conflicts_with_all = ["only", "quick", "histories", "scope", "single"])]
+    pub(crate) simulation: bool,
+    /// With --simulation, let only `simulate` look for the bugs, which takes minutes instead of hours
+    #[arg(long, requires = "simulation")]
+    pub(crate) alone: bool,
     /// With --scale, change one bound of the scope, and with a command, one of your code; can be repeated
     #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, requires = "single")]
     pub(crate) set: Vec<(String, String)>,

@@ -16,6 +16,7 @@ mod parser_with_help_examples;
 mod record;
 mod scale;
 mod shared;
+mod simulate;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -46,6 +47,7 @@ pub(crate) use parser_with_help_examples::{command, parse};
 pub(crate) use record::{RecordArgs, all_demonstrations, all_systems, object_names};
 pub(crate) use scale::ScaleArgs;
 pub(crate) use shared::{TimeArg, limits};
+pub(crate) use simulate::SimulateArgs;
 
 /// The parsed command line: one verb with its arguments.
 #[derive(Debug, Parser)]
@@ -75,6 +77,8 @@ pub(crate) enum Verb {
     List(ListArgs),
     /// Explore every reachable state of a protocol, or of your own code, within a scope
     Check(CheckArgs),
+    /// Look for violations by random runs, in clusters too large for `check`
+    Simulate(SimulateArgs),
     /// Print an adapter to begin with, through which `check` runs your own code
     Skeleton(SkeletonArgs),
     /// Explore several scopes of a protocol, and show their results side by side

@@ -85,6 +85,14 @@ fn compare_examples(registry: Registry) -> Vec<String> {
     vec![scopes.clone(), format!("{scopes} --time-limit 10s --format json")]
 }
 
+fn simulate_examples(protocol: &str, bug: &str, set: &str) -> Vec<String> {
+    vec![
+        format!("{protocol} --set {set} --time-limit 10min"),
+        format!("{protocol} --bug {bug} --save counterexample.json"),
+        "-- python3 adapter.py".to_owned(),
+    ]
+}
+
 fn bench_examples(protocol: &str, suite: &Suite) -> Vec<String> {
     let quick = (!suite.lines.is_empty()).then(|| "--quick".to_owned());
     let protocol = format!("--protocol {protocol} --threads 1");
@@ -114,6 +122,7 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
             format!("{name} --disk states --memory-limit 1GiB"),
             "--set crashes=0 -- python3 adapter.py".to_owned(),
         ],
+        "simulate" => simulate_examples(name, bug, &set),
         "skeleton" => vec!["python > adapter.py".to_owned()],
         "measure" => {
             let measured = registry.iter().find(|protocol| !protocol.experiments().is_empty());
@@ -180,6 +189,7 @@ fn listed_systems(verb: &str, systems: Systems) -> String {
 fn exit_codes(verb: &str) -> Option<String> {
     Some(match verb {
         "check" => EXIT_CODES.to_owned(),
+"simulate" => format!("{EXIT_CODES}\nThe end of the time is a normal end, and 0 is no proof."),
         "replay" => format!(
             "{EXIT_CODES}\n`replay` exits with 1 if the steps violate the property of a counterexample, with 0 if \
              they reach the `sometimes` property of an example, and with 2 if they show neither. With an adapter, it \

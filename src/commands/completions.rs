@@ -59,6 +59,8 @@ fn with_names(context: &Context, command: Command) -> Command {
     let mut named = vec![
         ("list", "protocol", protocols.clone()),
         ("check", "protocol", protocols.clone()),
+        ("simulate", "protocol", protocols.clone()),
+        ("simulate", "bug", bugs.clone()),
         ("compare", "protocol", protocols.clone()),
         ("compare", "scopes", scopes.clone()),
         ("measure", "protocol", distinct(measured.map(|protocol| protocol.name()))),

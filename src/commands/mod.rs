@@ -16,5 +16,6 @@ pub(crate) mod real_code;
 #[cfg(feature = "record")]
 pub(crate) mod record;
 pub(crate) mod replay;
+pub(crate) mod simulate;
 pub(crate) mod skeleton;
 pub(crate) mod validate;

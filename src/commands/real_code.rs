@@ -62,11 +62,10 @@ impl<'a> RealCode<'a> {
     /// Writes the test of `--export`; `None` if the user has not asked for it.
     pub(crate) fn export(
         &self,
-        instance: &dyn Instance,
-        violation: Option<&SavedCounterexample>,
+        violation: Option<(&dyn Instance, &SavedCounterexample)>,
     ) -> Option<Result<(), Failure>> {
         let path: &PathBuf = self.args.export.as_ref()?;
-        let Some(saved) = violation else {
+        let Some((instance, saved)) = violation else {
             output::note(&format!(
                 "there is no counterexample, so {} is not written",
                 path.display()

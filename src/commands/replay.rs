@@ -110,7 +110,7 @@ fn rerun(
     if let Some(path) = &args.report {
         html_report::write_counterexample(path, real.context.registry, &executed)?;
     }
-    let exported = real.export(&*instance, is_violated.then_some(&executed));
+    let exported = real.export(is_violated.then_some((&*instance, &executed)));
     let text = if args.output.format.is_json() {
         output::json::replay(
             &args.file,

@@ -14,6 +14,7 @@ use super::check::result_data::{CheckRun, NetworkRun, NetworkTable};
 use super::check::scope_all as check_scope_all;
 use super::counterexample::{self, ShownPath};
 use super::liveness;
+use super::simulate::Simulated;
 use super::validate::{ServerLogs, Text, Transactions, Validated};
 use crate::runtime::error::Failure;
 
@@ -53,6 +54,22 @@ fn suite(run: &CheckRun<'_>) -> TestSuite {
     }
     suite.add_test_cases(run.liveness.into_iter().flat_map(|judged| goals(judged, &class)));
     suite
+}
+
+/// Returns the report on a simulation. It is one test case, because the properties differ between runs.
+pub(crate) fn simulation(simulated: &Simulated<'_>) -> Report {
+    let (verdict, message, details) =
+        (simulated.outcome.verdict, simulated.headline(), simulated.text());
+    let status = match verdict {
+        Verdict::Holds => TestCaseStatus::success(),
+        Verdict::Violated => problem(NonSuccessKind::Failure, verdict.name(), &message, &details),
+        Verdict::Inconclusive => problem(NonSuccessKind::Error, verdict.name(), &message, &details),
+    };
+    let (mut suite, mut case) =
+        (TestSuite::new(simulated.subject()), TestCase::new("simulation", status));
+    case.set_classname(simulated.report.protocol);
+    suite.set_time(simulated.outcome.summary.elapsed).add_test_case(case);
+    of_suites(vec![suite])
 }
 
 /// Returns the report on a table of networks, with a suite for each row.

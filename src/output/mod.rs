@@ -15,6 +15,7 @@ pub(crate) mod measure;
 pub(crate) mod next_steps;
 #[cfg(feature = "record")]
 pub(crate) mod record;
+pub(crate) mod simulate;
 pub(crate) mod validate;
 
 use std::io::{self, IsTerminal, Write};

@@ -1,6 +1,8 @@
 //! Names the commands with which a user can go on after a report.
 
-use super::formatting::{BOLD, command_lines};
+use models::registry::Request;
+
+use super::formatting::{BOLD, command_lines, shell_word};
 use crate::runtime::missing_features;
 
 /// A path in a file, or the command that would save it.
@@ -48,6 +50,17 @@ pub(crate) fn in_browser(program: &str, (file, adapter): (&str, &str), has_page:
         _ => "To look at them in a browser",
     };
     commands(title, &Vec::from_iter(explore.into_iter().chain(page)))
+}
+
+/// Returns the command that simulates a protocol, or real code, with the bug and the bounds that a request sets.
+pub(crate) fn simulate_command(program: &str, protocol: Option<&str>, request: &Request) -> String {
+    let bug = request.bug.iter().map(|bug| format!("--bug {}", shell_word(bug)));
+    let set = request
+        .set
+        .iter()
+        .map(|(name, value)| format!("--set {}", shell_word(&format!("{name}={value}"))));
+    let words = [format!("{program} simulate")].into_iter().chain(protocol.map(shell_word));
+    words.chain(bug).chain(set).collect::<Vec<_>>().join(" ")
 }
 
 /// Shows commands below a heading that says what they are for.

@@ -5,7 +5,7 @@
 //! turns, so that a disturbance of the machine slows all of them down. The process runs `check`, or one of two
 //! hidden verbs: `workload_process.rs` explores a model, and `judge_process.rs` judges histories. `statistics.rs`
 //! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one
-//! check, and `real_code.rs` the check of real code with that of a model.
+//! check, `real_code.rs` the check of real code with that of a model, and `simulation.rs` the kinds of random runs.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `bench/comparisons/`, which does not
@@ -16,6 +16,7 @@ mod output;
 mod process;
 mod real_code;
 mod scale;
+mod simulation;
 mod statistics;
 mod tasks;
 pub(crate) mod workload_process;
@@ -46,6 +47,9 @@ struct Measured {
 const DEFAULT_RUNS: u32 = 5;
 
 pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> {
+    if args.simulation {
+        return simulation::run(context, args);
+    }
     if let (true, Some(protocol)) = (args.scale, &args.protocol) {
         return scale::run(context, args, protocol);
     }

@@ -32,7 +32,7 @@ use crate::files::{html_report, junit};
 use crate::output::check::result_data::{CheckRun, NetworkRun};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::SavedPath;
-use crate::runtime::command_context::Context;
+use crate::runtime::command_context::{Context, Registry};
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::{interrupt, memory};
 use crate::{files, output, progress};
@@ -128,12 +128,14 @@ fn check_one(
     let example = example.filter(|_| options.keep_going || violation.is_none());
     let shown = example.and_then(|example| path_to_example(&checked, example)).or(violation);
     let saved = shown.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
-    let stored = save_counterexample(plan, saved.as_ref().map(|saved| (instance, saved)));
-    let reported = write_page(plan, saved.as_ref());
+    let stored =
+        save_counterexample(plan.save.as_deref(), saved.as_ref().map(|saved| (instance, saved)));
+    let reported = write_page(plan.report.as_deref(), plan.context.registry, saved.as_ref());
     let is_violation =
         |saved: &&SavedCounterexample| judgement.violated.contains(&&*saved.property);
-    let exported =
-        plan.real.and_then(|real| real.export(instance, saved.as_ref().filter(is_violation)));
+    let exported = plan.real.and_then(|real| {
+        real.export(saved.as_ref().filter(is_violation).map(|saved| (instance, saved)))
+    });
     let run = CheckRun {
         instance,
         real: plan.real.map(|real| real.code.facts(instance, &checked)),
@@ -243,11 +245,11 @@ fn path_to_example(
 }
 
 /// Writes the file of `--save`, or prints a note if there is nothing to save.
-fn save_counterexample(
-    plan: &Plan<'_>,
+pub(super) fn save_counterexample(
+    file: Option<&std::path::Path>,
     saved: Option<(&dyn Instance, &SavedCounterexample)>,
 ) -> Result<(), Failure> {
-    match (&plan.save, saved) {
+    match (file, saved) {
         (Some(path), Some((instance, saved))) => {
             files::write_json(path, &instance.explained(saved))
         }
@@ -263,11 +265,13 @@ fn save_counterexample(
 }
 
 /// Writes the page of `--report`, or prints a note if there is nothing to show.
-fn write_page(plan: &Plan<'_>, saved: Option<&SavedCounterexample>) -> Result<(), Failure> {
-    match (&plan.report, saved) {
-        (Some(path), Some(saved)) => {
-            html_report::write_counterexample(path, plan.context.registry, saved)
-        }
+pub(super) fn write_page(
+    file: Option<&std::path::Path>,
+    registry: Registry,
+    saved: Option<&SavedCounterexample>,
+) -> Result<(), Failure> {
+    match (file, saved) {
+        (Some(path), Some(saved)) => html_report::write_counterexample(path, registry, saved),
         (Some(path), None) => {
             output::note(&format!(
                 "there is no counterexample or example, so {} is not written",

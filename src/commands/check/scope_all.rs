@@ -139,8 +139,9 @@ fn finish(
     let wrong_one = wrong.map(|index| &explored[index]);
     let saved = wrong_one.and_then(|one| one.saved.as_ref());
     let scopes = protocol.scopes().len();
-    let stored = save_counterexample(plan, wrong_one.map(|one| &*one.instance).zip(saved));
-    let reported = write_page(plan, saved);
+    let stored =
+        save_counterexample(plan.save.as_deref(), wrong_one.map(|one| &*one.instance).zip(saved));
+    let reported = write_page(plan.report.as_deref(), plan.context.registry, saved);
     let mut runs: Vec<CheckRun<'_>> =
         explored.iter().map(|one| one.run(plan, options, scopes)).collect();
     let never_fired = never_fired(explored, scopes);

@@ -29,7 +29,8 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
     text += "\n";
     text += &properties(run);
     text += "\n";
-    text += &run.real.as_ref().map(real_code::unchecked).unwrap_or_default();
+    text +=
+        &run.real.as_ref().map(|facts| real_code::unchecked(&facts.unchecked)).unwrap_or_default();
     if run.asked.coverage {
         text += &coverage(run);
         text += "\n";
@@ -56,6 +57,12 @@ pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     let Some(path) = &run.replay else { return String::new() };
     if run.shown.is_some() {
         return path.advice(run.asked.has_page);
+    }
+    if run.judgement.verdict == Verdict::Inconclusive {
+        let protocol = run.real.is_none().then(|| run.instance.protocol());
+        let command = next_steps::simulate_command(&path.program, protocol, &run.asked.request)
+            + &path.adapter;
+        return next_steps::commands("To look for deeper violations by random runs", &[command]);
     }
     let mut properties = run.checked.report.properties.iter();
     let reached = properties.find(|property| property.verdict == PropertyVerdict::Reached);

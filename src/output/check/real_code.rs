@@ -1,7 +1,7 @@
 //! The parts of a report that only a check of real code has.
 
 use checker::system::NetworkKind;
-use implementation::{Facts, Rerun};
+use implementation::{Facts, Rerun, Unchecked};
 use models::registry::Instance;
 
 use super::result_data::CheckRun;
@@ -9,9 +9,9 @@ use crate::output::counterexample;
 use crate::output::formatting::{GOOD, UNBROKEN, and, counted, paragraph, thousands, width};
 
 /// Lists the invariants that were not checked, grouped by the first field that they lack.
-pub(super) fn unchecked(facts: &Facts) -> String {
+pub(crate) fn unchecked(invariants: &[Unchecked]) -> String {
     let mut groups: Vec<(Option<&&str>, Vec<&str>)> = Vec::new();
-    for invariant in &facts.unchecked {
+    for invariant in invariants {
         match groups.iter_mut().find(|(lacks, _)| *lacks == invariant.lacks.first()) {
             Some((_, names)) => names.push(invariant.name),
             None => groups.push((invariant.lacks.first(), vec![invariant.name])),
@@ -105,7 +105,7 @@ pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
 }
 
 /// Lists all bounds that apply to the network. Unlike those of a model, they are few, so 0 is shown too.
-pub(super) fn bounds(instance: &dyn Instance) -> String {
+pub(crate) fn bounds(instance: &dyn Instance) -> String {
     let foreign: &[&str] = match instance.environment().network {
         NetworkKind::Ordered => &["duplicates", "stale"],
         NetworkKind::Unordered => &["disconnects"],

@@ -1,0 +1,251 @@
+//! The report of a simulation: a counterexample, or else what the runs have covered and what they have not.
+
+use checker::Verdict;
+use implementation::Unchecked;
+use models::registry::{Explained, Listed};
+use serde::Serialize;
+use simulation::{Finding, Outcome, Report, Symptom};
+
+use super::check::{bounds, real_code, scope_all};
+use super::counterexample::{self, ShownPath};
+use super::formatting::{
+    BAD, GOOD, OPEN, UNBROKEN, bytes, counted, paragraph, seconds, thousands, width,
+};
+use super::liveness;
+use super::next_steps::{SavedPath, commands};
+
+#[derive(Serialize)]
+pub(crate) struct Simulated<'a> {
+    #[serde(skip)]
+    pub(crate) protocol: &'static dyn Listed,
+    #[serde(skip)]
+    pub(crate) outcome: &'a Outcome,
+    #[serde(flatten)]
+    pub(crate) report: Report,
+    pub(crate) peak_memory_bytes: u64,
+    /// The invariants that real code does not allow to check. Absent for a model.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) unchecked: Option<&'a [Unchecked]>,
+    pub(crate) counterexample: Option<Explained<'a>>,
+}
+
+fn line(label: &str, text: &str) -> String {
+    paragraph(&format!("  {label:13}"), text, width())
+}
+
+fn quoted(names: &[&str]) -> String {
+    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+}
+
+impl Simulated<'_> {
+    pub(super) fn subject(&self) -> String {
+        let bug = self.report.bug.as_ref().map(|bug| format!(" with the bug `{bug}`"));
+        format!("{}{}", self.report.protocol, bug.unwrap_or_default())
+    }
+
+    pub(super) fn headline(&self) -> String {
+        let runs = format!("no violation in {}", counted(self.report.runs, "run"));
+        match &self.outcome.finding {
+            Some(Finding { symptom: Symptom::Invariant(name), path, prefix_steps, .. }) => {
+                format!(
+                    "`{name}` is violated after {}",
+                    counted((path.len() - prefix_steps) as u64, "step")
+                )
+            }
+            Some(Finding { symptom: Symptom::Lasso(lasso), .. }) => {
+                format!(
+                    "`{}` is never reached after the faults have healed",
+                    lasso.repeats.goal.name
+                )
+            }
+            _ => self
+                .report
+                .doubt
+                .map_or(runs.clone(), |doubt| format!("inconclusive, {doubt}; {runs}")),
+        }
+    }
+
+    pub(crate) fn text(&self) -> String {
+        let verdict = self.outcome.verdict;
+        let style = match verdict {
+            Verdict::Holds => GOOD,
+            Verdict::Violated => BAD,
+            Verdict::Inconclusive => OPEN,
+        };
+        let mut text = format!("{style}{}: {}{style:#}\n\n", self.subject(), self.headline());
+        if verdict != Verdict::Violated {
+            text += &format!(
+                "{}{}\n{}",
+                self.coverage(),
+                self.cost(),
+                paragraph("  ", &self.meaning(), width())
+            );
+        }
+        match &self.outcome.finding {
+            Some(finding) if verdict == Verdict::Violated => {
+                text + &self.origin(finding) + &self.cost() + "\n" + &steps(finding)
+            }
+            Some(finding) => text + "\n" + &self.origin(finding) + "\n" + &steps(finding),
+            None => text,
+        }
+    }
+
+    /// Names the commands with which a user can go on. The command in `path` repeats the run of the finding.
+    pub(crate) fn advice(&self, path: &SavedPath, has_page: bool) -> String {
+        let Some(finding) = &self.outcome.finding else { return String::new() };
+        let repeat = |title| commands(title, &[format!("{}{}", path.check, path.adapter)]);
+        match (finding.violated(), finding.is_shrunk) {
+            (None, true) => repeat("To repeat this run"),
+            (None, false) => repeat("To shrink these steps further"),
+            (Some(_), true) => path.advice(has_page),
+            (Some(_), false) => repeat("To shrink these steps further") + &path.advice(has_page),
+        }
+    }
+
+    fn coverage(&self) -> String {
+        let report = &self.report;
+        let (mut drawn, mut fixed) = (Vec::new(), Vec::new());
+        for name in self.protocol.bounds().iter().map(|spec| spec.name) {
+            match report.drawn.get(name) {
+                Some([lowest, highest]) if lowest == highest => {
+                    fixed.push(format!("{name}{UNBROKEN}{lowest}"))
+                }
+                Some([lowest, _]) if lowest.name.is_some() => drawn.push(name.to_owned()),
+                Some([lowest, highest]) => {
+                    drawn.push(format!("{name}{UNBROKEN}{lowest}..{highest}"))
+                }
+                None => {}
+            }
+        }
+        let (reached, sometimes) =
+            (report.reached.len(), report.reached.len() + report.not_reached.len());
+        let invariants = counted(report.invariants.len() as u64, "invariant");
+        let unchecked = self.unchecked.map(real_code::unchecked).unwrap_or_default();
+        [
+            line("drawn", &drawn.join(", ")),
+            line("always", &fixed.join(", ")),
+            line(
+                "checked",
+                &format!(
+                    "{invariants}; {reached} of {sometimes} `sometimes` properties were reached"
+                ),
+            ),
+            line("not reached", &quoted(&report.not_reached)),
+            line(
+                "never fired",
+                &report.never_fired.iter().map(scope_all::event).collect::<Vec<_>>().join(", "),
+            ),
+            line(
+                "other bounds",
+                &match &report.not_checked[..] {
+                    [] => String::new(),
+                    names => format!("are needed for {}", quoted(names)),
+                },
+            ),
+            unchecked.strip_suffix('\n').unwrap_or_default().to_owned(),
+            self.recovery(),
+        ]
+        .concat()
+    }
+
+    fn recovery(&self) -> String {
+        let counts = &self.report.recovery;
+        let decided =
+            counts.recovered + counts.suspected + counts.known_limits.values().sum::<u64>();
+        if decided == 0 {
+            return line("recovery", "not checked");
+        }
+        let all = counted(decided + counts.undecided, "run");
+        let mut text = format!(
+            "progress in {} of {all} whose faults were healed",
+            thousands(counts.recovered)
+        );
+        for (count, what) in [(counts.suspected, "suspicious"), (counts.undecided, "undecided")] {
+            text.extend((count > 0).then(|| format!(", {} {what}", thousands(count))));
+        }
+        let limits = counts.known_limits.iter();
+        let limits = limits.map(|(limit, runs)| {
+            line("known limit", &format!("{limit} ({})", counted(*runs, "run")))
+        });
+        line("recovery", &text) + &limits.collect::<String>()
+    }
+
+    fn cost(&self) -> String {
+        let report = &self.report;
+        let rate = thousands((report.steps as f64 / report.seconds.max(1e-3)) as u64);
+        let (steps, time, peak) =
+            (counted(report.steps, "step"), seconds(report.seconds), bytes(self.peak_memory_bytes));
+        let threads = counted(report.threads as u64, "thread");
+        format!(
+            "\n  {steps}, {time}, {rate} steps/s, {peak} at the peak, {threads}, seed {}\n",
+            report.seed
+        )
+    }
+
+    fn meaning(&self) -> String {
+        let all = counted(self.report.behaviours as u64, "behaviour");
+        let trend = match self.report.late_behaviours {
+            _ if self.report.behaviours == 0 => String::new(),
+            0 => format!(
+                "New behaviour had stopped appearing: the first half of the runs showed all {all}."
+            ),
+            late => format!(
+                "New behaviour was still appearing: {} of {all} came only in the second half of the runs. More runs \
+                 or another --seed may find more.",
+                thousands(late as u64)
+            ),
+        };
+        format!("This is no proof: random runs can miss a violation. {trend}")
+    }
+
+    fn origin(&self, finding: &Finding) -> String {
+        let instance = &*finding.instance;
+        let listed = if self.unchecked.is_some() {
+            real_code::bounds(instance)
+        } else {
+            bounds(&instance.bounds())
+        };
+        let found = format!(
+            "in run {} of seed {}, by the strategy `{}`, and shrunk from {}{}",
+            finding.run,
+            self.report.seed,
+            finding.strategy.name(),
+            counted(finding.original_steps as u64, "step"),
+            if finding.is_shrunk { "" } else { " until a limit was reached" }
+        );
+        [
+            ("  bounds  ", &*listed),
+            ("  bug     ", instance.bug().map_or("", |bug| bug.summary)),
+            ("  found   ", &found),
+        ]
+        .map(|(label, text)| paragraph(label, text, width()))
+        .concat()
+    }
+}
+
+fn steps(finding: &Finding) -> String {
+    let Finding { instance, path, prefix_steps, .. } = finding;
+    let property =
+        instance.properties().into_iter().find(|one| Some(one.name) == finding.violated());
+    let text = match (&finding.symptom, property) {
+        (Symptom::Lasso(lasso), _) => liveness::text::show(lasso, width()),
+        (Symptom::Suspicion(seen), _) => {
+            let sentence = format!(
+                "If all servers run after these steps, all messages arrive and timers are fair, {seen}. This is only a \
+                 suspicion: no lasso proves it."
+            );
+            counterexample::steps_as_table(path, *prefix_steps, width())
+                + "\n"
+                + &paragraph("", &sentence, width())
+        }
+        (_, Some(property)) => counterexample::show(
+            &ShownPath::new(&**instance, property, *prefix_steps, path),
+            width(),
+        ),
+        (_, None) => counterexample::steps_as_table(path, *prefix_steps, width()),
+    };
+    let warning = finding
+        .warning
+        .map(|(name, step)| format!("The first sign is in step {step}, which violates `{name}`."));
+    text + &paragraph("", &warning.unwrap_or_default(), width())
+}
