@@ -140,7 +140,14 @@ impl<V: Clone + Ord + Hash> History<V> {
 
     /// Returns whether the history is linearizable for this kind of register.
     pub fn is_linearizable(&self, register: Register) -> bool {
-        let mut judge = Judge { operations: self.operations(), register, failed: HashSet::new() };
+        let operations = self.operations();
+        let is_read = |put: &V| self.returned().any(|(_, read)| read.as_ref() == Some(put));
+        let unread = (0..).zip(&operations).filter(|(_, operation)| {
+            register == Register::ReadWrite
+                && matches!(operation.call, Call::Put(put) if !is_read(put))
+        });
+        let unread = unread.fold(0, |bits, (index, _)| bits | 1 << index);
+        let mut judge = Judge { operations, register, unread, failed: HashSet::new() };
         let has_order = judge.finds_order(0, None);
         if !has_order {
             REFUSED.set(Some(register));
@@ -242,6 +249,8 @@ pub struct Operation<'a, V> {
 struct Judge<'a, V> {
     operations: Vec<Operation<'a, V>>,
     register: Register,
+    /// A bit for each put that can be overwritten, and whose value no get has read.
+    unread: u64,
     /// Dead ends, which the search does not examine again. Each one has a number with a bit for each operation
     /// that has taken effect, and the value of the register after these operations. From there, no order of the
     /// remaining operations explains their results.
@@ -261,11 +270,22 @@ impl<V: Clone + Ord + Hash> Judge<'_, V> {
         if self.failed.contains(&(done, value.clone())) {
             return false;
         }
-        let next: Vec<(usize, Option<V>)> = open
+        let mut next: Vec<(usize, Option<V>)> = open
             .filter(|(_, operation)| operation.called <= deadline)
             .filter_map(|(index, op)| Some((index, self.effect(op, value.as_ref())?)))
             .collect();
-        if next.into_iter().any(|(index, value)| self.finds_order(done | 1 << index, value)) {
+        // Avoids trying all subsets: a possible get need not wait, and any put hides the unread puts before it.
+        if let Some(get) =
+            next.iter().position(|(index, _)| *self.operations[*index].call == Call::Get)
+        {
+            next.swap(0, get);
+            next.truncate(1);
+        }
+        let hidden = next.iter().fold(0, |bits, (index, _)| bits | 1 << index) & self.unread;
+        if next
+            .into_iter()
+            .any(|(index, value)| self.finds_order(done | hidden | 1 << index, value))
+        {
             return true;
         }
         self.failed.insert((done, value));
@@ -374,6 +394,18 @@ mod tests {
             assert_eq!(history.is_linearizable(WriteOnce), once, "written once: {text}");
             assert_eq!(history.is_linearizable(ReadWrite), often, "written often: {text}");
         }
+    }
+
+    #[test]
+    fn dozens_of_concurrent_operations_are_judged() {
+        let mut history = History::default();
+        (0..30).for_each(|name| history.call(name, Call::Put(name)));
+        (30..60).for_each(|name| history.call(name, Call::Get));
+        (15..60).for_each(|name| history.returns(name, None));
+        history.read(Some(3));
+        assert!(history.is_linearizable(ReadWrite));
+        history.read(None);
+        assert!(!history.is_linearizable(ReadWrite));
     }
 
     #[test]
