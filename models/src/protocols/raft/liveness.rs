@@ -75,10 +75,9 @@ impl Liveness<Cluster> for Cluster {
         let is_removed = |(id, state): (Id, &State)| {
             !members.electors().contains(Name::of(id)) && server.may_lead(Name::of(id), state)
         };
-        if bounds.prevote == 0 && bounds.loyalty == 0 && cluster.running().any(is_removed) {
-            return Some(
-                "without pre-vote or leader stickiness, a removed server deposes every leader",
-            );
+        // Pre-vote alone does not stop a removed server whose log is up to date.
+        if bounds.loyalty == 0 && cluster.running().any(is_removed) {
+            return Some("without leader stickiness, a removed server deposes every leader");
         }
         let lags = cluster.running().any(|(_, state)| server.configuration(state) != members);
         (server.ext_configures_when_applied() && lags)

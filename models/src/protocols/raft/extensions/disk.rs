@@ -67,8 +67,10 @@ impl Disk {
             }
             Message::ReadHeartbeatReply { term, .. } => self.written.current_term >= term,
             Message::VoteReply { term, granted: true } => has_vote(term, to),
-            Message::AppendReply { success: true, match_index, .. } => {
-                self.has(memory, match_index)
+            Message::AppendReply { term, success: true, match_index } => {
+                // A later leader may have cut the entries off, so that both disk and memory lack them.
+                let is_missing = self.written.log.len() < usize::from(match_index);
+                self.has(memory, match_index) && (!is_missing || self.written.current_term > term)
             }
             _ => true,
         }
@@ -182,6 +184,15 @@ mod tests {
         let expected =
             [(2, None, 2, false), (2, vote, 2, false), (2, vote, 2, true), (2, vote, 3, true)];
         assert_eq!(seen.take(9).collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn an_acknowledgement_of_entries_that_were_cut_off_waits_for_the_later_term() {
+        let empty = |current_term| Persistent { current_term, ..Persistent::default() };
+        let reply = Message::AppendReply { term: 1, success: true, match_index: 2 };
+        let is_safe =
+            |term| Disk::holding(&empty(term)).is_promise_safe(&empty(2), Name(2), Name(0), &reply);
+        assert_eq!([1, 2].map(is_safe), [false, true]);
     }
 
     #[test]

@@ -301,10 +301,13 @@ fn stuck(view: &View<'_, Cluster>) -> Option<(Fault, Stuck)> {
     [Fault::Losses, Fault::PowerFailure].into_iter().chain(losses).find_map(|fault| {
         let mut calm = Calm::after(view, fault);
         calm.settle();
-        if matches!(fault, Fault::Loss(_)) && !calm.can_elect() {
+        let lacks_majority = |calm: &Calm<'_>| matches!(fault, Fault::Loss(_)) && !calm.can_elect();
+        if lacks_majority(&calm) {
             return None;
         }
-        calm.recover().err().map(|stuck| (fault, stuck))
+        // Asks again, because a leader whose members have no majority may meanwhile have made its log the newest.
+        let stuck = calm.recover().err()?;
+        (stuck != Stuck::NoLeader || !lacks_majority(&calm)).then_some((fault, stuck))
     })
 }
 
