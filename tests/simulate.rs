@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::common;
 use crate::common::shell::shell;
@@ -64,7 +64,7 @@ fn the_time_limit_ends_the_wait_for_an_adapter() {
         "--time-limit 1s --answer-time 10min --set elections=9 --set commands=0 --set crashes=0";
     let (code, report) =
         run("simulate", &format!("{options} -- sh -c '{adapter}'"), Path::new("."));
-    assert_eq!((code, &report["doubt"]), (3, &json!("no run has ended")));
+    assert_eq!((code, &report["runs"]), (3, &json!(0)));
 }
 
 #[test]

@@ -86,15 +86,17 @@ impl Listed for Code {
     fn simulation_hints(&self) -> SimulationHints {
         let mut hints = SimulationHints::new(&[], HARMS);
         hints.fixed = self.simulated.defaults.fixed(&self.simulated.any_cluster().declaration);
-        (hints.scope, hints.is_slow) = (Some(SIMULATION), true);
+        (hints.scope, hints.is_slow, hints.must_reach_all) = (Some(SIMULATION), true, true);
         hints
     }
 
-    fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) {
-        self.simulated.any_cluster().launcher.until(is_stopped, work);
+    fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) -> bool {
+        let launcher = &self.simulated.any_cluster().launcher;
+        launcher.until(is_stopped, work);
         lock(&self.simulated.clusters)
             .values()
             .for_each(|servers| servers.has_given_up.store(false, Relaxed));
+        launcher.may_hang.swap(false, Relaxed)
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {

@@ -94,3 +94,35 @@ fn a_server_that_commits_nothing_after_a_restart_is_only_suspected() {
     );
     assert_eq!((finding.path.len(), finding.saved()), (1, None), "a crash is enough");
 }
+
+/// S1 leads after ten ticks, commits each command at once, and tells S2.
+fn pair(is_deaf: bool) -> Outcome {
+    let check = toy(move |memory, question| {
+        let mut sent = Value::Null;
+        match question["do"].as_str() {
+            Some("timeout") if question["at"] == "S1" => {
+                memory["leads"] = (count(memory, "ticks") >= 10).into()
+            }
+            Some("command") if memory["leads"] == true => {
+                sent = json!([{"to": "S2", "message": {"Commit": count(memory, "commit")}}]);
+            }
+            Some("deliver") if !is_deaf => memory["commit"] = question["message"]["Commit"].clone(),
+            _ => {}
+        }
+        let role = if memory["leads"] == true { "leader" } else { "follower" };
+        let state = json!({"role": role, "commit_index": memory["commit"].as_u64().unwrap_or(0)});
+        json!({"state": state, "timers": ["Tick"], "sent": sent})
+    });
+    simulate(check.set("servers", 2).set("elections", 0))
+}
+
+#[test]
+fn a_timer_may_be_a_tick_and_followers_have_to_catch_up() {
+    let correct = pair(false).summary;
+    assert_eq!(correct.recoveries.recovered, 8);
+    assert_eq!(correct.doubt(), Some("a `sometimes` property was not reached"));
+    let symptom = pair(true).finding.expect("a suspicion").symptom;
+    assert!(
+        matches!(symptom, Symptom::Suspicion(seen) if seen.starts_with("S2 does not catch up"))
+    );
+}

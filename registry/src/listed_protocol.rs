@@ -58,11 +58,13 @@ pub trait Listed: Send + Sync {
     fn simulation_hints(&self) -> SimulationHints {
         SimulationHints::default()
     }
-    /// Runs `work`. Handlers that wait for another process give up once `is_stopped` returns true.
+    /// Runs `work`. Handlers that wait for another process give up once `is_stopped` returns true. Returns whether
+    /// one of them had waited so long that it may hang.
     #[doc(hidden)]
-    fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) {
+    fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) -> bool {
         let _ = is_stopped;
         work();
+        false
     }
     /// Finds an experiment by name, or returns the first experiment if `name` is `None`.
     ///

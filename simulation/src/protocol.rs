@@ -144,8 +144,17 @@ impl Simulation {
     /// The protocol panics, or is not deterministic.
     pub fn run(&self, settings: &Settings, watch: &Watch) -> Result<Outcome, SearchError> {
         let (search, mut result) = (Search::new(&self.ranges, settings, watch), None);
-        self.protocol.stoppable(&|| search.is_stopped(), &mut || result = Some(search.run()));
-        let (summary, found) = result.expect("the search has run")?;
+        let may_hang =
+            self.protocol.stoppable(&|| search.is_stopped(), &mut || result = Some(search.run()));
+        let (mut summary, found) = result.expect("the search has run")?;
+        if may_hang {
+            summary.objection = Some("a step may hang; a shorter --answer-time shows which");
+        } else if self.protocol.simulation_hints().must_reach_all
+            && summary.runs > 0
+            && !summary.never_reached().is_empty()
+        {
+            summary.objection.get_or_insert("a `sometimes` property was not reached");
+        }
         let confirm = |found: Found| {
             let finding =
                 guarded(|| self.execute(&found))?.ok_or_else(|| found.case.goal.unconfirmed())?;

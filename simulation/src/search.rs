@@ -77,6 +77,13 @@ impl<'a> Search<'a> {
             match run {
                 Some(run) => guarded(|| self.batch(run.saturating_sub(1) / self.size, run))??,
                 None => self.batches.on_threads(&mut vec![(); threads.max(1)], |number, ()| {
+                    // Leaves time to shrink a suspicion, which does not end the runs by itself.
+                    if time.is_some_and(|time| began.elapsed() > time / 5 * 4)
+                        && lock(&self.found).is_some()
+                    {
+                        self.batches.end_at(number);
+                        return Ok(());
+                    }
                     self.batch(number, last)
                 })?,
             }
@@ -87,6 +94,7 @@ impl<'a> Search<'a> {
             let summary = Summary {
                 elapsed: began.elapsed(),
                 cut,
+                objection: cut.and(run).map(|_| "the run has not ended"),
                 ..std::mem::take(&mut *lock(&self.tally)).finish(self.size)
             };
             if let Some(found) = found.as_mut().filter(|_| self.settings.shrinks) {

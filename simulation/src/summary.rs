@@ -40,6 +40,8 @@ pub struct Summary {
     pub late_behaviours: usize,
     /// What became of the runs whose faults were healed.
     pub recoveries: Recoveries,
+    /// A reason against a pass that the counts do not show.
+    pub(crate) objection: Option<&'static str>,
 }
 
 /// How often a property was looked at.
@@ -87,6 +89,7 @@ impl Summary {
         match self.cut {
             Some(Cut::Interrupt) => Some("the simulation was interrupted"),
             Some(Cut::Memory) => Some("the memory limit was reached"),
+            _ if self.objection.is_some() => self.objection,
             _ if self.runs == 0 => Some("no run has ended"),
             _ if self.steps == 0 => Some("no event is possible"),
             _ if is_vacuous => Some("no `sometimes` property was reached"),
@@ -180,7 +183,7 @@ impl Tally {
         let late = self
             .behaviours
             .values()
-            .filter(|before| *before + batch > self.summary.runs / 2)
+            .filter(|before| before.saturating_add(batch) > self.summary.runs / 2)
             .count();
         Summary {
             behaviours: self.behaviours.len(),

@@ -125,6 +125,10 @@ fn a_pass_names_what_was_never_reached_and_needs_some_runs() {
     assert!(!outcome.summary.never_reached().is_empty(), "{outcome}");
     assert_eq!(outcome.summary.late_behaviours, outcome.summary.behaviours);
     assert_eq!(simulate("raft", 0, |_| {}).summary.doubt(), Some("no run has ended"));
+    assert_eq!(
+        simulate("basic-paxos", 1, |settings| settings.run = Some(u64::MAX)).summary.runs,
+        63
+    );
 }
 
 #[test]

@@ -85,7 +85,9 @@ impl Simulated<'_> {
             Some(finding) if verdict == Verdict::Violated => {
                 text + &self.origin(finding) + &self.cost() + "\n" + &steps(finding)
             }
-            Some(finding) => text + "\n" + &self.origin(finding) + "\n" + &steps(finding),
+            Some(finding) => {
+                text + "\nA suspicious run:\n\n" + &self.origin(finding) + "\n" + &steps(finding)
+            }
             None => text,
         }
     }

@@ -1,7 +1,7 @@
 //! Tries whether real servers make progress once the faults are healed. A failure is only a suspicion: their timers have
 //! no known lengths, and equal answers do not prove equal states.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use checker::fingerprint::{Fingerprint, fingerprint};
 use checker::system::SystemState;
@@ -14,6 +14,8 @@ use crate::servers::node::{Node, Status};
 const TURNS: [usize; 5] = [1, 1, 2, 2, 3];
 /// Limit on the heartbeats after an election. Some leaders go back by one entry for each.
 const MOST_HEARTBEATS: usize = 40;
+/// Limit on the timeouts without any message that count as one, because a timer may be the tick of a clock.
+const MOST_TICKS: usize = 32;
 const MOST_STEPS: usize = 4_000;
 /// Number of the first command, which is beyond the bound `commands`.
 const FIRST_COMMAND: u8 = 31;
@@ -25,8 +27,8 @@ struct Healed<'a> {
     code: &'a RealCode,
     nodes: Vec<Node>,
     in_flight: VecDeque<(usize, Input)>,
-    /// The progress that has to be exceeded.
-    before: u64,
+    /// The servers to which a leader has written unasked in this turn. The others may have been removed.
+    followers: BTreeSet<usize>,
     steps: usize,
     /// Fingerprint of the events since it was last reset.
     events: Fingerprint,
@@ -57,7 +59,7 @@ pub(super) fn recovers(code: &RealCode, state: &SystemState<RealCode>) -> End {
         code,
         nodes,
         in_flight: in_flight.collect(),
-        before: u64::MAX,
+        followers: BTreeSet::new(),
         steps: 0,
         events: 0,
     };
@@ -72,25 +74,33 @@ impl Healed<'_> {
             self.in_flight.push_front((down.server, Input::Restart));
         }
         self.deliver()?;
-        self.before =
+        let before =
             self.nodes.iter().filter_map(|node| node.shown.commit_index).max().unwrap_or(0);
         let turns = TURNS
             .into_iter()
             .flat_map(|times| (0..servers).flat_map(move |server| vec![server; times]));
-        let mut has_led = false;
+        let is_ahead = |node: &Node| progress(node) > Some(before);
+        let (mut has_led, mut behind) = (false, None);
         for (command, candidate) in (FIRST_COMMAND..).zip(turns) {
             let leader = self.nodes.iter().filter(|node| node.shown.is_leader == Some(true));
             let leader = leader.max_by_key(|node| node.shown.term).map(|node| node.server);
             has_led |= leader.is_some();
+            self.followers.clear();
             self.in_flight.push_back((
                 leader.unwrap_or(candidate),
                 Input::Command(Operation::ClientCommand { command }),
             ));
             self.deliver()?;
             self.beat()?;
-            self.fire(candidate, true)?;
+            if self.nodes.iter().any(is_ahead) {
+                behind = self.followers.iter().copied().find(|one| !is_ahead(&self.nodes[*one]));
+                behind.ok_or(Some(Ok(())))?;
+            }
+            self.elect(candidate)?;
         }
-        let what = if has_led || self.code.first.shown.term.is_none() {
+        let what = if let Some(behind) = behind {
+            &format!("{} does not catch up with the leader", name(behind))
+        } else if has_led || self.code.first.shown.term.is_none() {
             "nothing new is committed"
         } else {
             "no leader is elected"
@@ -107,6 +117,20 @@ impl Healed<'_> {
             let before = std::mem::take(&mut self.events);
             (0..self.nodes.len()).try_for_each(|server| self.fire(server, false))?;
             if self.events == before {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Fires the election timers of a server until it sends something.
+    fn elect(&mut self, server: usize) -> Result<(), End> {
+        for _ in 0..MOST_TICKS {
+            let timers =
+                self.nodes[server].timers.iter().filter(|timer| self.code.is_election(timer));
+            let silent = self.steps + timers.count();
+            self.fire(server, true)?;
+            if self.steps > silent {
                 break;
             }
         }
@@ -133,9 +157,6 @@ impl Healed<'_> {
                 Status::Failed(error) => {
                     return Err(Some(Err(format!("{} fails: {error}", name(server)))));
                 }
-                Status::Running if progress(&outcome.node) > Some(self.before) => {
-                    return Err(Some(Ok(())));
-                }
                 Status::Running if self.steps - began > MOST_STEPS / 2 => {
                     return Err(Some(Err(format!(
                         "the servers still answer each other after {} messages",
@@ -146,6 +167,13 @@ impl Healed<'_> {
                 _ => return Err(None),
             }
             let sent = outcome.sent.iter().filter(|(to, _)| *to < self.nodes.len());
+            let shown = &outcome.node.shown;
+            if shown.is_leader == Some(true)
+                && shown.commit_index.is_some()
+                && !matches!(input, Input::Deliver(..))
+            {
+                self.followers.extend(sent.clone().map(|(to, _)| *to));
+            }
             self.in_flight
                 .extend(sent.map(|(to, message)| (*to, Input::Deliver(server, message.clone()))));
             (self.nodes[server], self.steps) = (outcome.node, self.steps + 1);

@@ -96,10 +96,6 @@ impl Servers {
         let declaration = Declaration::read(&answer);
         let declaration =
             declaration.map_err(|reason| malformed(&reason, &question, &line.text))?;
-        if answer.get("error").is_some_and(|error| !error.is_null() && error != "") {
-            let message = format!("the adapter cannot begin{}", exchange(&question, &line.text));
-            return Err(Error::adapter(message, "answer `begin` with {}").into());
-        }
         let servers = Servers::new(Arc::clone(launcher), count, declaration);
         lock(&servers.idle).push(session);
         Ok(servers)
@@ -187,8 +183,7 @@ impl Servers {
     fn ask(&self, from: &Node, input: &Input) -> Result<Outcome, NoOutcome> {
         // After one hang, dozens may follow at the same depth. The one that is reported gets the full time again.
         let is_brief = self.reports_hangs && self.has_hung.load(Relaxed);
-        let brief = Duration::from_micros(self.launcher.slowest.load(Relaxed) * 20)
-            .max(Duration::from_millis(250));
+        let brief = self.launcher.unusual_wait();
         let patience =
             if is_brief { brief.min(self.launcher.patience) } else { self.launcher.patience };
         let idle = self.idle_session();

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use base::line_process::{Line, NoAnswer, excerpt};
 use checker::fingerprint::{Fingerprint, fingerprint};
 use rustc_hash::FxHashMap;
+use serde_json::Value;
 
 use super::lock;
 use super::node::{Node, Status, Step};
@@ -38,6 +39,8 @@ pub(crate) struct Launcher {
     pub(crate) is_quiet: AtomicBool,
     /// Longest time that an answer to an event has taken, in microseconds.
     pub(crate) slowest: AtomicU64,
+    /// Set if the wait for an answer was stopped after far more time than any other answer has taken.
+    pub(crate) may_hang: AtomicBool,
 }
 
 impl Launcher {
@@ -46,7 +49,7 @@ impl Launcher {
         patience: Duration,
         transcript: Option<Box<dyn Write + Send>>,
     ) -> Launcher {
-        let (is_stopped, is_quiet, slowest) = Default::default();
+        let (is_stopped, is_quiet, slowest, may_hang) = Default::default();
         Launcher {
             launch,
             patience,
@@ -54,7 +57,13 @@ impl Launcher {
             is_stopped,
             is_quiet,
             slowest,
+            may_hang,
         }
+    }
+
+    /// Returns a time far beyond that of any answer so far.
+    pub(crate) fn unusual_wait(&self) -> Duration {
+        Duration::from_micros(self.slowest.load(Relaxed) * 20).max(Duration::from_millis(250))
     }
 
     /// Runs `work`, and gives up waiting for answers as soon as `is_stopped` returns true.
@@ -141,7 +150,16 @@ impl Session {
                 Trouble::Died { how, hangs } => died(&how, hangs, &question).into(),
                 other => other,
             })?;
-        text_of(&line, &question)?;
+        let answer: Value = serde_json::from_str(text_of(&line, &question)?).unwrap_or_default();
+        if [&answer["error"], &answer["adapter_error"]]
+            .into_iter()
+            .any(|error| !error.is_null() && error != "")
+        {
+            let message =
+                format!("the adapter cannot begin{}", answer::exchange(&question, &line.text));
+            let hint = "answer `begin` with {}, or choose another size of the cluster with --set servers=N";
+            return Err(Error::adapter(message, hint).into());
+        }
         session.finish(&line, &question)?;
         Ok((session, line))
     }
@@ -197,7 +215,13 @@ impl Session {
             }
         }
         let began = Instant::now();
-        let line = self.receive(&last, patience)?;
+        let line = self.receive(&last, patience).inspect_err(|trouble| {
+            let is_late =
+                began.elapsed() > self.launcher.unusual_wait().max(Duration::from_secs(1));
+            self.launcher
+                .may_hang
+                .fetch_or(is_late && matches!(trouble, Trouble::Stopped), Relaxed);
+        })?;
         self.launcher.slowest.fetch_max(began.elapsed().as_micros() as u64, Relaxed);
         self.finish(&line, &last)?;
         Ok(line)

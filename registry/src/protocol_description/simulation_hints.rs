@@ -18,6 +18,9 @@ pub struct SimulationHints {
     /// Whether a step takes as long as a question to another process.
     #[doc(hidden)]
     pub is_slow: bool,
+    /// Whether a pass needs all `sometimes` properties, because the invariants say nothing without them.
+    #[doc(hidden)]
+    pub must_reach_all: bool,
 }
 
 impl SimulationHints {
