@@ -67,6 +67,8 @@ printed! {
     liveness_prints_what_it_shows: "docs/liveness.md",
     #[ignore = "slow"]
     partial_connectivity_prints_what_it_shows: "docs/partial-connectivity.md",
+    #[ignore = "slow"]
+    simulation_prints_what_it_shows: "docs/simulation.md",
     server_logs_print_what_they_show: "docs/server-logs.md",
     server_log_formats_print_what_they_show: "docs/server-log-formats.md",
     #[ignore = "slow"]
@@ -332,6 +334,7 @@ fn every_json_field_is_in_the_reference() {
     for command in [
         &["check", "raft", "--bug", "votes-twice", "--coverage"][..],
         &["check", "raftt"],
+        &["simulate", "raft", "--bug", "quorum-too-small"],
         &["check", "raft", "--max-depth", "1", "--disk", "saved"],
         &["measure", "gossip", "--published", "--runs", "3"],
         &["list"],
@@ -354,9 +357,20 @@ fn every_json_field_is_in_the_reference() {
 
 /// JSON objects in which a protocol or a recording determines the names of the fields, such as the names of
 /// bounds. `docs/json.md` cannot list these fields, so the test ignores them.
-const OPEN: [&str; 11] = [
-    "bounds", "settings", "set", "state", "message", "history", "spent", "storage", "timers",
-    "weaker", "levels",
+const OPEN: [&str; 13] = [
+    "bounds",
+    "settings",
+    "set",
+    "state",
+    "message",
+    "history",
+    "spent",
+    "storage",
+    "timers",
+    "weaker",
+    "levels",
+    "drawn",
+    "invariants",
 ];
 
 /// Returns the names of all fields in a report, at every depth.

@@ -1,4 +1,4 @@
-"""Checks public libraries, unchanged and in pinned versions, and prints the table of docs/track-record.md.
+"""Checks public libraries, unchanged and in pinned versions, and prints the tables of docs/track-record.md.
 
     python3 examples/track_record/run.py [--quick] [LIBRARY]
 
@@ -56,6 +56,18 @@ ROWS = [
     Row("omnipaxos", "0.2.1", "", "", "holds"),
     Row("omnipaxos", "0.2.1", "", "elections=3 commands=2 reads=0", "agreement"),
 ]
+BEHIND = "--seed 1 --skip 'state machine safety' --skip agreement --skip stability"
+SIMULATED = [
+    Row("PySyncObj", "0.3.17", "large", "", "leader completeness"),
+    Row("PySyncObj", "0.3.17", "events", "", "state machine safety"),
+    Row("PySyncObj", "0.3.17", "events", "membership=0 servers=3", "leader completeness", False, BEHIND),
+    Row("PySyncObj", "0.3.17", "events", "snapshot=0", "leader completeness"),
+    Row("noraft", "0.4.0", "", "", "leader completeness", True),
+    Row("noraft", "0.5.0", "events", "", "suspicion"),
+    Row("TiKV's raft", "0.7.0", "events", "", "no-violation"),
+    Row("etcd's raft", "3.4", "-events", "crashes=3", "no-violation"),
+    Row("omnipaxos", "0.2.1", "events", "crashes=3", "agreement", False, "--skip linearizability"),
+]
 
 
 def run(*command: str | Path, **environment: str) -> None:
@@ -86,27 +98,33 @@ def adapter(library: str, version: str) -> list[str | Path]:
     return [BUILT / folder_name / f"{library}-{version.replace('.', '-')}"]
 
 
-def check(row: Row) -> bool:
+def check(verb: str, row: Row) -> bool:
     """Prints a row of the table, and returns whether its verdict is the expected one."""
     options = [f"--set={bound}" for bound in row.bounds.split()] + shlex.split(row.options)
-    quorate = [os.environ.get("QUORATE_PROGRAM", "quorate"), "check", "--format=json", *options]
+    quorate = [os.environ.get("QUORATE_PROGRAM", "quorate"), verb, "--format=json", *options]
+    quorate += ["--runs=4000"] if verb == "simulate" else []
     command = [*quorate, "--", *adapter(row.library, row.version), *row.arguments.split()]
     report = json.loads(subprocess.run(command, stdout=subprocess.PIPE).stdout)
     if "error" in report:
         sys.exit(f"{row.library} {row.version}: {report['error']['message']}")
     found = report["counterexample"]
-    verdict = found["property"] if found else report["verdict"]
+    verdict = found["property"] if found else "suspicion" if report.get("finding") else report["verdict"]
     result = f"`{verdict}`, {len(found['steps'])} steps" if found else verdict
     settings = [f"`{text}`" if text else "" for text in (row.arguments, f"{row.bounds} {row.options}".strip())]
-    sizes = [f"{report['distinct_states']:,}", f"{report['total_seconds']:.1f} s"]
+    count, time = ("distinct_states", "total_seconds") if verb == "check" else ("runs", "seconds")
+    sizes = [f"{report[count]:,}", f"{report[time]:.1f} s"]
     print("|", " | ".join([f"{row.library} {row.version}", *settings, result, *sizes]), "|", flush=True)
     return bool(verdict == row.expected)
 
 
 names = [word.lower() for word in sys.argv[1:] if word != "--quick"] or [""]
-rows = [row for row in ROWS if (row.is_quick or not IS_QUICK) and any(name in row.library.lower() for name in names)]
-if not rows:
+chosen = [row for row in ROWS + SIMULATED if any(name in row.library.lower() for name in names)]
+chosen = [row for row in chosen if row.is_quick or not IS_QUICK]
+if not chosen:
     sys.exit(__doc__)
-print("| library | adapter's arguments | `--set`, options | result | states | time |\n|---|---|---|---|---|---|")
-for wrong in [row for row in rows if not check(row)]:
-    sys.exit(f"{wrong.library} {wrong.version}: expected {wrong.expected}")
+wrong: list[Row] = []
+for verb, unit, rows in [("check", "states", ROWS), ("simulate", "runs", SIMULATED)]:
+    print(f"\n| library | adapter's arguments | `--set`, options | result | {unit} | time |\n" + "|---" * 6 + "|")
+    wrong += [row for row in rows if row in chosen and not check(verb, row)]
+for row in wrong:
+    sys.exit(f"{row.library} {row.version}: expected {row.expected}")

@@ -49,7 +49,7 @@ static DIFFERENT: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         // The digits of time and rate decide whether their line is broken.
         (r"( states/s, .*)\n    ", "$1 "),
         (
-            r"\b\d+(\.\d+)? s, [\d,]+ states/s, [\d.]+ [KMG]iB at the peak",
+            r"\b\d+(\.\d+)? s, [\d,]+ (?:states|steps)/s, [\d.]+ [KMG]iB at the peak",
             "TIME, RATE, MEMORY at the peak",
         ),
         // The limit on memory depends on the machine.

@@ -126,7 +126,7 @@ impl Server {
             applied: Vec::new(),
             waiting: Vec::new(),
             round: 1,
-            quorum: if History::use_snapshots() { cluster.nodes.len() as u8 / 2 + 1 } else { 2 },
+            quorum: cluster.nodes.len() as u8 / 2 + 1,
         }
     }
 
