@@ -71,7 +71,8 @@ impl Liveness<Cluster> for Cluster {
         let (_, best) = cluster
             .running()
             .max_by_key(|(_, state)| (state.term_at(state.last_index()), state.last_index()))?;
-        let (_, members) = newest(&best.persistent.log)?;
+        let members = newest(&best.persistent.log)
+            .map_or_else(|| server.configuration(best), |(_, members)| members);
         let is_removed = |(id, state): (Id, &State)| {
             !members.electors().contains(Name::of(id)) && server.may_lead(Name::of(id), state)
         };
