@@ -42,7 +42,7 @@ export function Simulation({ simulation, openTrace, say }) {
 }
 
 function Violation({ finding, open }) {
-  return html`<p class="quiet">found in run ${count(finding.run)}, and shrunk from ${plural(finding.original_steps, 'step')}</p>
+  return html`<p class="quiet">found in run ${count(finding.run)}, after ${plural(finding.original_steps, 'step')}</p>
     <div class="run-properties"><ul class="properties"><li class=${verdictClass('violated')}><span class="plain">
       ${verdictIcon('violated')}<span class="name">${label(finding.property, 120)}</span><span class="verdict">violated</span>
       <span class="quiet steps">${plural(finding.steps.length, 'step')}</span>

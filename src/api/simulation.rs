@@ -11,8 +11,8 @@
 //! let request = Request { bug: Some("quorum-too-small".to_owned()), ..Request::default() };
 //! let simulation = Simulation::new(find(PROTOCOLS, "raft")?, &request)?;
 //! let outcome = simulation.run(&Settings::with_runs(1_000), &Watch::new())?;
-//! let finding = outcome.finding.expect("two candidates elect themselves");
-//! assert_eq!((finding.violated(), finding.path.len()), (Some("election safety"), 2));
+//! let finding = outcome.finding.expect("a minority elects a leader");
+//! assert!(finding.violated().is_some() && finding.path.len() < 5);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 

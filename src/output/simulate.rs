@@ -208,12 +208,12 @@ impl Simulated<'_> {
             bounds(&instance.bounds())
         };
         let found = format!(
-            "in run {} of seed {}, by the strategy `{}`, and shrunk from {}{}",
+            "in run {} of seed {}, by the strategy `{}`, after {}{}",
             finding.run,
             self.report.seed,
             finding.strategy.name(),
             counted(finding.original_steps as u64, "step"),
-            if finding.is_shrunk { "" } else { " until a limit was reached" }
+            if finding.is_shrunk { "" } else { "; a limit has cut the shrinking short" }
         );
         [
             ("  bounds  ", &*listed),

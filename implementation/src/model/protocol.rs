@@ -34,7 +34,7 @@ pub(crate) struct RealCode {
 impl RealCode {
     /// Whether a timer counts against `elections`: if its name says so, or else if a new server sets it and has no
     /// timer with such a name.
-    pub(super) fn is_election(&self, timer: &Json) -> bool {
+    fn is_election(&self, timer: &Json) -> bool {
         let says = |timer: &Json, word| timer.text().to_lowercase().contains(word);
         let at_start = &self.first.timers;
         says(timer, "elect")
@@ -259,7 +259,8 @@ impl Protocol for RealCode {
     }
 
     fn recovers(&self, state: &SystemState<Self>) -> Option<Result<(), String>> {
-        recovery::recovers(self, state)
+        recovery::progress(&self.first)?;
+        recovery::recovers(&self.server, &|timer| self.is_election(timer), state)
     }
 
     fn close(&self) -> Option<Message> {

@@ -4,10 +4,11 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use checker::fingerprint::{Fingerprint, fingerprint};
-use checker::system::SystemState;
+use checker::system::{Protocol, SystemState};
 
-use super::protocol::RealCode;
+use super::actor::RealServer;
 use crate::adapter::input::{Input, Operation, name};
+use crate::json::Json;
 use crate::servers::node::{Node, Status};
 
 /// Number of election timeouts that each server gets. The last ones come in a row, to get ahead of the others' terms.
@@ -24,7 +25,8 @@ const FIRST_COMMAND: u8 = 31;
 type End = Option<Result<(), String>>;
 
 struct Healed<'a> {
-    code: &'a RealCode,
+    server: &'a RealServer,
+    is_election: &'a dyn Fn(&Json) -> bool,
     nodes: Vec<Node>,
     in_flight: VecDeque<(usize, Input)>,
     /// The servers to which a leader has written unasked in this turn. The others may have been removed.
@@ -35,7 +37,7 @@ struct Healed<'a> {
 }
 
 /// Returns the commit index, or else whether anything is applied: the servers may decide only a single value.
-fn progress(node: &Node) -> Option<u64> {
+pub(super) fn progress(node: &Node) -> Option<u64> {
     node.shown.commit_index.or(node
         .shown
         .applied
@@ -43,8 +45,11 @@ fn progress(node: &Node) -> Option<u64> {
         .map(|applied| u64::from(!applied.is_empty())))
 }
 
-pub(super) fn recovers(code: &RealCode, state: &SystemState<RealCode>) -> End {
-    progress(&code.first)?;
+pub(super) fn recovers(
+    server: &RealServer,
+    is_election: &dyn Fn(&Json) -> bool,
+    state: &SystemState<impl Protocol<Actor = RealServer>>,
+) -> End {
     let nodes = state.locals.iter().map(|local| {
         local.running.as_ref().map(|up| &up.state).or(local.storage.as_ref()).cloned()
     });
@@ -54,9 +59,10 @@ pub(super) fn recovers(code: &RealCode, state: &SystemState<RealCode>) -> End {
     }
     let in_flight = state.network.in_flight().into_iter();
     let in_flight = in_flight
-        .filter_map(|sent| Some((sent.to.into(), code.server.input_of(sent.from, &sent.message)?)));
+        .filter_map(|sent| Some((sent.to.into(), server.input_of(sent.from, &sent.message)?)));
     let mut healed = Healed {
-        code,
+        server,
+        is_election,
         nodes,
         in_flight: in_flight.collect(),
         followers: BTreeSet::new(),
@@ -100,7 +106,7 @@ impl Healed<'_> {
         }
         let what = if let Some(behind) = behind {
             &format!("{} does not catch up with the leader", name(behind))
-        } else if has_led || self.code.first.shown.term.is_none() {
+        } else if has_led || self.nodes[0].shown.term.is_none() {
             "nothing new is committed"
         } else {
             "no leader is elected"
@@ -126,8 +132,7 @@ impl Healed<'_> {
     /// Fires the election timers of a server until it sends something.
     fn elect(&mut self, server: usize) -> Result<(), End> {
         for _ in 0..MOST_TICKS {
-            let timers =
-                self.nodes[server].timers.iter().filter(|timer| self.code.is_election(timer));
+            let timers = self.nodes[server].timers.iter().filter(|timer| (self.is_election)(timer));
             let silent = self.steps + timers.count();
             self.fire(server, true)?;
             if self.steps > silent {
@@ -139,8 +144,7 @@ impl Healed<'_> {
 
     fn fire(&mut self, server: usize, elections: bool) -> Result<(), End> {
         for timer in self.nodes[server].timers.clone() {
-            if self.code.is_election(&timer) == elections
-                && self.nodes[server].timers.contains(&timer)
+            if (self.is_election)(&timer) == elections && self.nodes[server].timers.contains(&timer)
             {
                 self.in_flight.push_back((server, Input::Timeout(timer)));
                 self.deliver()?;
@@ -152,7 +156,7 @@ impl Healed<'_> {
     fn deliver(&mut self) -> Result<(), End> {
         let began = self.steps;
         while let Some((server, input)) = self.in_flight.pop_front() {
-            let outcome = self.code.server.next(&self.nodes[server], &input);
+            let outcome = self.server.next(&self.nodes[server], &input);
             match &outcome.node.status {
                 Status::Failed(error) => {
                     return Err(Some(Err(format!("{} fails: {error}", name(server)))));

@@ -58,7 +58,7 @@ pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     if run.shown.is_some() {
         return path.advice(run.asked.has_page);
     }
-    if run.judgement.verdict == Verdict::Inconclusive {
+    if run.judgement.verdict == Verdict::Inconclusive && !run.checked.report.complete {
         let protocol = run.real.is_none().then(|| run.instance.protocol());
         let command = next_steps::simulate_command(&path.program, protocol, &run.asked.request)
             + &path.adapter;
