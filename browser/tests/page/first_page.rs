@@ -53,7 +53,8 @@ fn a_simulation_can_be_stopped_and_its_counterexample_opened() {
         assert_readable(browser, "a simulation with a violation").await;
         browser.click(".simulation .properties button").await;
         browser.until("document.querySelector('#row-3') !== null").await;
-        assert!(browser.text("h1").await.to_lowercase().contains(&violated));
+        let verdict = browser.text(".trace-page section.verdict").await;
+        assert!(verdict.to_lowercase().contains(&violated), "{violated}: {verdict}");
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }
