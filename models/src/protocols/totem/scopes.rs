@@ -57,8 +57,7 @@ impl Bounds {
     /// Returns whether a property asks how each run ends if no further fault happens. Only lost messages make
     /// this interesting. The processors must have all timers that they need after the faults of the scope.
     pub fn asks_for_end(&self) -> bool {
-        // More than three processors of this model can exclude each other for ever; see `known_limit`.
-        let may_form_rings = self.timeouts > 0 && self.exclusions > 0 && self.processors <= 3;
+        let may_form_rings = self.timeouts > 0 && self.exclusions > 0;
         let keep_first_ring = self.timeouts == 0 && self.crashes == 0;
         self.losses > 0 && self.resends > 0 && (may_form_rings || keep_first_ring)
     }
