@@ -126,19 +126,32 @@ fn damaged_counterexamples_never_cause_a_panic() {
     assert!(read * 30 > tried, "too few damaged files are still readable: {read} of {tried}");
 }
 
+/// Replays a file in `counterexamples/` on the correct protocol, and returns why it is not confirmed.
+fn refutation(name: &str) -> ReplayError {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/counterexamples");
+    let text = std::fs::read_to_string(format!("{folder}/{name}.json")).expect("the file");
+    let saved: SavedCounterexample = serde_json::from_str(&text).expect("a counterexample");
+    let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
+    let request = Request { scope: Some(saved.scope.clone()), bug: None, set: set.collect() };
+    let protocol = find(PROTOCOLS, &saved.protocol).expect("a protocol");
+    protocol.instance(&request).expect("an instance").replay(&saved).expect_err(name)
+}
+
 #[test]
 fn replay_names_the_first_impossible_step_of_a_refuted_counterexample() {
     for (name, first) in REFUTED {
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/counterexamples");
-        let text = std::fs::read_to_string(format!("{folder}/{name}.json")).expect("the file");
-        let saved: SavedCounterexample = serde_json::from_str(&text).expect("a counterexample");
-        let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
-        let request = Request { scope: Some(saved.scope.clone()), bug: None, set: set.collect() };
-        let protocol = find(PROTOCOLS, &saved.protocol).expect("a protocol");
-        match protocol.instance(&request).expect("an instance").replay(&saved) {
-            Err(ReplayError::Impossible { step, .. }) => assert_eq!(step, first, "{name}"),
+        match refutation(name) {
+            ReplayError::Impossible { step, .. } => assert_eq!(step, first, "{name}"),
             other => panic!("{name}: {other:?}"),
         }
+    }
+}
+
+#[test]
+fn late_messages_and_rival_takeovers_are_no_failure_to_recover() {
+    for name in ["redis-late-heartbeats", "redis-rival-of-crashed-master"] {
+        let error = refutation(name);
+        assert!(matches!(error, ReplayError::NotShown { .. }), "{name}: {error}");
     }
 }
 

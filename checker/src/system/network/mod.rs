@@ -106,6 +106,17 @@ impl<M: Clone + Ord> Network<M> {
         }
     }
 
+    /// Whether an unordered network has fewer copies of some message than `other`.
+    pub(crate) fn lacks_some_of(&self, other: &Network<M>) -> bool {
+        let (Network::Unordered(own), Network::Unordered(its)) = (self, other) else {
+            return false;
+        };
+        its.iter().any(|(envelope, copies)| {
+            let found = own.binary_search_by(|(known, _)| known.cmp(envelope));
+            found.map_or(0, |index| own[index].1) < *copies
+        })
+    }
+
     /// Whether [`MOST_COPIES`] copies of this message are in flight.
     pub(crate) fn is_full_of(&self, envelope: &Envelope<M>) -> bool {
         let Network::Unordered(envelopes) = self else { return false };

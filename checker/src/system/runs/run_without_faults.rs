@@ -194,8 +194,9 @@ impl<P: Protocol> Quiesce for Calm<'_, P> {
     }
 
     fn take_turn(&mut self) -> Result<bool, Restless> {
-        let before = self.state.locals.clone();
+        let (locals, network) = (self.state.locals.clone(), self.state.network.clone());
         self.fire_timers();
-        Ok(self.state.locals != before)
+        // A late message can undo what a timer has done. It is used up then, so the next turn differs.
+        Ok(self.state.locals != locals || self.state.network.lacks_some_of(&network))
     }
 }

@@ -5,7 +5,7 @@ use checker::system::{Condition, Property, Returning, SystemState, View};
 use stateright::actor::Id;
 
 use crate::protocols::redis_cluster::state::{Node, Owner, Slots, State, Timer};
-use crate::protocols::redis_cluster::{Bounds, Cluster, Replicas};
+use crate::protocols::redis_cluster::{Bounds, Cluster};
 use crate::protocols::shared::Member;
 
 /// Returns the properties about the end of a run.
@@ -21,10 +21,7 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
          masters, and no node counts as failed",
         Condition::System(|view| disagreement(view).is_none()),
     )];
-    // An administrator can make both replicas of a master its successor in one epoch. If one of them crashes before they
-    // hear from each other, nodes that follow it never accept the other one.
-    let may_be_split = bounds.takeovers > 0 && bounds.replicas == Replicas::TwoOfOne;
-    if bounds.crashes > 0 && !may_be_split {
+    if bounds.crashes > 0 {
         properties.push(Property::always(
             "the cluster recovers from a crash",
             "if one node stays down, the others end with the same owners of all slots, a replica replaces the node, \
@@ -58,7 +55,18 @@ pub(in super::super) fn lasting_damage(view: &View<'_, Cluster>) -> Option<Flaw>
         return None;
     }
     let fires = FIRES_WITHOUT[usize::from(node.number())];
-    flaw(view.protocol, &view.after_calm(Returning::Nobody, fires))
+    let end = view.after_calm(Returning::Nobody, fires);
+    let is_excused = view.protocol.bounds().takeovers > 0 && has_rival(node, &end);
+    flaw(view.protocol, &end).filter(|_| !is_excused)
+}
+
+/// Whether another node has got the slots of `down` in the same epoch, as a takeover allows. Only the two could settle
+/// that, so nodes that have accepted `down` never accept the other one.
+fn has_rival(down: Node, end: &SystemState<Cluster>) -> bool {
+    let owners = || end.running().flat_map(|(_, state)| &state.config.slots);
+    owners().filter(|(_, owner)| owner.node == down).any(|(slots, owner)| {
+        owners().any(|(its, rival)| (its, rival.epoch) == (slots, owner.epoch) && rival != owner)
+    })
 }
 
 /// For each node, a function that tells which timers fire at the end of a run in which this node is down.
