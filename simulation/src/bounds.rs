@@ -244,6 +244,12 @@ impl Family for Ranges {
         values.into_iter().map(|value| with(bounds, index, value)).collect()
     }
 
+    fn of_usual_size(&self, bounds: &[u8]) -> Bounds {
+        let all = bounds.iter().zip(&self.defaults).zip(&self.roles);
+        all.map(|((now, usual), role)| if *role == Role::Size { *now.max(usual) } else { *now })
+            .collect()
+    }
+
     fn looser(&self, bounds: &[u8]) -> Bounds {
         let budgets = (0..bounds.len()).filter(|index| self.roles[*index] == Role::Budget);
         budgets.fold(bounds.to_vec(), |bounds, index| {

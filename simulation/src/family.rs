@@ -16,6 +16,10 @@ pub(crate) trait Family: Sync {
     fn simpler(&self, bounds: &[u8], index: usize) -> Vec<Bounds>;
     /// Returns bounds with the same actors and extensions, which allow some more events.
     fn looser(&self, bounds: &[u8]) -> Bounds;
+    /// Returns the bounds with at least as many actors as the default has.
+    fn of_usual_size(&self, bounds: &[u8]) -> Bounds {
+        bounds.to_vec()
+    }
 }
 
 pub(crate) trait Member {

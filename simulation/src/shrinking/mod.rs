@@ -83,13 +83,21 @@ impl<'a> Shrinker<'a> {
         if harms.is_empty() || harms.contains(&name) {
             return case;
         }
-        let looser = Case { bounds: self.family.looser(&case.bounds), ..case.clone() };
-        let end = self.spent + self.effort;
-        match self.branch(&looser, harms, (case.steps.len(), 60), end).map(|harm| self.reduce(harm))
-        {
+        match self.harm(&case, harms).map(|harm| self.reduce(harm)) {
             Some(harm @ Case { goal: Goal::Invariant(name), .. }) => self.other_ways(harm, name),
             _ => case,
         }
+    }
+
+    /// Goes on from an early warning, until one of these invariants is violated.
+    fn harm(&mut self, warning: &Case, harms: &[&str]) -> Option<Case> {
+        let looser = self.family.looser(&warning.bounds);
+        // Two servers cannot outvote each other, so the harm may need a third.
+        let larger = Some(self.family.of_usual_size(&looser)).filter(|larger| *larger != looser);
+        [looser].into_iter().chain(larger).find_map(|bounds| {
+            let from = Case { bounds, ..warning.clone() };
+            self.branch(&from, harms, (from.steps.len(), 60), self.spent + self.effort)
+        })
     }
 
     /// Returns the steps of a plan up to the goal, if they reach it. A panic of the model only rules this plan out.
