@@ -9,6 +9,7 @@ timer that writes the commit index to the disk. `events` adds snapshots and chan
 import copy
 import gzip
 import json
+import logging
 import pickle
 import sys
 from typing import Any
@@ -24,6 +25,7 @@ FIELDS += ["noopIDx", "lastSerializedEntry", "forceLogCompaction"] if HAS_EVENTS
 # Time stands still, so a timer fires only if its deadline is moved into the past.
 DEADLINES = {"Election": "raftElectionDeadline", "Heartbeat": "newAppendEntriesTime"}
 syncobj.monotonicTime = lambda: 1
+logging.disable()  # Each repetition of a step would repeat its warnings.
 
 
 class Journal(journal.MemoryJournal):  # type: ignore

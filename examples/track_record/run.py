@@ -56,17 +56,19 @@ ROWS = [
     Row("omnipaxos", "0.2.1", "", "", "holds"),
     Row("omnipaxos", "0.2.1", "", "elections=3 commands=2 reads=0", "agreement"),
 ]
-BEHIND = "--seed 1 --skip 'state machine safety' --skip agreement --skip stability"
+RESTARTS = "servers=3 snapshot=0 membership=9 crashes=9"
 SIMULATED = [
-    Row("PySyncObj", "0.3.17", "large", "", "leader completeness"),
-    Row("PySyncObj", "0.3.17", "events", "", "state machine safety"),
-    Row("PySyncObj", "0.3.17", "events", "membership=0 servers=3", "leader completeness", False, BEHIND),
-    Row("PySyncObj", "0.3.17", "events", "snapshot=0", "leader completeness"),
-    Row("noraft", "0.4.0", "", "", "leader completeness", True),
-    Row("noraft", "0.5.0", "events", "", "suspicion"),
+    Row("PySyncObj", "0.3.17", "large", "", "monotonic commit index"),
+    # This seed finds the early warning with two servers, and the harm needs three.
+    Row("PySyncObj", "0.3.17", "large", "", "leader completeness", True, "--seed 2"),
+    Row("PySyncObj", "0.3.17", "events", "", "leader completeness"),
+    Row("PySyncObj", "0.3.17", "events", "servers=3 membership=0", "leader completeness", False, "--seed 1"),
+    Row("PySyncObj", "0.3.17", "events", RESTARTS, "leader completeness", False, "--seed 3"),
+    Row("noraft", "0.4.0", "", "", "leader completeness"),
+    Row("noraft", "0.5.0", "events", "servers=2", "suspicion"),
     Row("TiKV's raft", "0.7.0", "events", "", "no-violation"),
     Row("etcd's raft", "3.4", "-events", "crashes=3", "no-violation"),
-    Row("omnipaxos", "0.2.1", "events", "crashes=3", "agreement", False, "--skip linearizability"),
+    Row("omnipaxos", "0.2.1", "events", "crashes=3", "agreement"),
 ]
 
 

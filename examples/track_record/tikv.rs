@@ -135,10 +135,10 @@ mod tikv {
                     }
                 }
                 Event::Own(name) if name == "snapshot" => self.compact(),
-                Event::Own(name) if is_leader && is_voter => {
+                Event::Own(name) if is_leader => {
                     self.change_voters(if name == "joint" { 2 } else { 1 })
                 }
-                Event::Command(command) if is_leader && is_voter => {
+                Event::Command(command) if is_leader => {
                     self.node
                         .propose(Vec::new(), vec![command as u8])
                         .expect("a leader takes proposals");
@@ -149,6 +149,10 @@ mod tikv {
                 _ => {}
             }
             self.settle(outbox);
+            // The application has to end a removed leader (issue 373 of raft-rs). Its next commit would panic.
+            if self.node.raft.state == StateRole::Leader && !self.node.raft.promotable() {
+                self.step(Event::Restart, outbox);
+            }
         }
 
         fn timers(&self) -> Vec<&'static str> {

@@ -127,11 +127,7 @@ func (s *server) step(q question) {
 			s.node.Step(message)
 		}
 	case q.Event == "snapshot":
-		index := s.node.BasicStatus().Applied
-		data, _ := json.Marshal(s.applied)
-		if _, err := s.disk.CreateSnapshot(index, &s.conf, data); err != raft.ErrSnapOutOfDate {
-			must(s.disk.Compact(index))
-		}
+		s.compact(s.node.BasicStatus().Applied)
 	case q.Event == "membership":
 		change := pb.ConfChange{Type: pb.ConfChangeAddNode, NodeID: uint64(len(names))}
 		if len(s.conf.Voters) == len(names) {
@@ -164,6 +160,10 @@ func (s *server) handleReady() (sent []object) {
 				var change pb.ConfChange
 				must(change.Unmarshal(entry.Data))
 				s.conf = *s.node.ApplyConfChange(change)
+				// A server refuses a snapshot that was taken while it was no member.
+				if first, _ := s.disk.FirstIndex(); first > 2 && change.Type == pb.ConfChangeAddNode {
+					s.compact(entry.Index)
+				}
 			} else if len(entry.Data) > 0 {
 				s.applied = append(s.applied, json.Number(entry.Data))
 			}
@@ -184,6 +184,13 @@ func brief(message pb.Message) object {
 		}
 	}
 	return object{message.Type.String(): fields}
+}
+
+func (s *server) compact(index uint64) {
+	data, _ := json.Marshal(s.applied)
+	if _, err := s.disk.CreateSnapshot(index, &s.conf, data); err != raft.ErrSnapOutOfDate {
+		must(s.disk.Compact(index))
+	}
 }
 
 func (s *server) restore(snapshot pb.Snapshot) {
