@@ -62,7 +62,7 @@ SIMULATED = [
     # This seed finds the early warning with two servers, and the harm needs three.
     Row("PySyncObj", "0.3.17", "large", "", "leader completeness", True, "--seed 2"),
     Row("PySyncObj", "0.3.17", "events", "", "leader completeness"),
-    Row("PySyncObj", "0.3.17", "events", "servers=3 membership=0", "leader completeness", False, "--seed 1"),
+    Row("PySyncObj", "0.3.17", "events", "servers=3 snapshot=9 membership=0 crashes=0", "state machine safety"),
     Row("PySyncObj", "0.3.17", "events", RESTARTS, "leader completeness", False, "--seed 3"),
     Row("noraft", "0.4.0", "", "", "leader completeness"),
     Row("noraft", "0.5.0", "events", "servers=2", "suspicion"),
@@ -113,8 +113,10 @@ def check(verb: str, row: Row) -> bool:
     verdict = found["property"] if found else "suspicion" if report.get("finding") else report["verdict"]
     result = f"`{verdict}`, {len(found['steps'])} steps" if found else verdict
     settings = [f"`{text}`" if text else "" for text in (row.arguments, f"{row.bounds} {row.options}".strip())]
-    count, time = ("distinct_states", "total_seconds") if verb == "check" else ("runs", "seconds")
-    sizes = [f"{report[count]:,}", f"{report[time]:.1f} s"]
+    if verb == "check":
+        sizes = [f"{report['distinct_states']:,}", f"{report['total_seconds']:.1f} s"]
+    else:
+        sizes = [f"{report['finding']['run'] if report['finding'] else report['runs']:,}"]
     print("|", " | ".join([f"{row.library} {row.version}", *settings, result, *sizes]), "|", flush=True)
     return bool(verdict == row.expected)
 
@@ -125,8 +127,9 @@ chosen = [row for row in chosen if row.is_quick or not IS_QUICK]
 if not chosen:
     sys.exit(__doc__)
 wrong: list[Row] = []
-for verb, unit, rows in [("check", "states", ROWS), ("simulate", "runs", SIMULATED)]:
-    print(f"\n| library | adapter's arguments | `--set`, options | result | {unit} | time |\n" + "|---" * 6 + "|")
+for verb, units, rows in [("check", ["states", "time"], ROWS), ("simulate", ["runs"], SIMULATED)]:
+    head = ["library", "adapter's arguments", "`--set`, options", "result", *units]
+    print(f"\n| {' | '.join(head)} |\n" + "|---" * len(head) + "|")
     wrong += [row for row in rows if row in chosen and not check(verb, row)]
 for row in wrong:
     sys.exit(f"{row.library} {row.version}: expected {row.expected}")
