@@ -136,7 +136,9 @@ impl Handler<'_> {
         if !all_agree || members.iter().next() != Some(self.me) {
             return;
         }
-        let ring = Ring { number: self.state.highest_ring + 1, representative: self.me };
+        // Saturates, because the livelock of this model can use up all numbers.
+        let number = self.state.highest_ring.saturating_add(1);
+        let ring = Ring { number, representative: self.me };
         let mut commit = Commit { ring, members, known: BTreeMap::new() };
         self.record_old_ring(&mut commit);
         if members.len() == 1 {
