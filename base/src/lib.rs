@@ -1,9 +1,11 @@
 //! Small tools that several crates of Quorate share. None of them knows a model or a history, and none is part of the
 //! supported API.
 
+pub mod answers;
 pub mod limits;
 #[cfg(feature = "process")]
 pub mod line_process;
 pub mod nearest_name;
 pub mod sort;
+pub mod spelling;
 pub mod strong_components;

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdout, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel, sync_channel};
 use std::time::{Duration, Instant};
 
@@ -12,6 +13,27 @@ const MOST_BYTES: u64 = 1 << 20;
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// Number of lines that are read before the caller takes them.
 const READ_AHEAD: usize = 32;
+
+/// Time that all processes together get to finish, once this program is in a hurry.
+const LAST_GRACE: Duration = Duration::from_millis(300);
+
+static IS_IN_A_HURRY: OnceLock<fn() -> bool> = OnceLock::new();
+
+/// Sets the condition, such as Ctrl-C, from which on the program does not wait for each process to end by itself.
+pub fn hurry_when(condition: fn() -> bool) {
+    IS_IN_A_HURRY.get_or_init(|| condition);
+}
+
+/// Whether the condition of [`hurry_when`] holds.
+pub fn is_in_a_hurry() -> bool {
+    IS_IN_A_HURRY.get().is_some_and(|is| is())
+}
+
+/// Whether the program is in a hurry, and has given its processes a last moment.
+pub fn is_out_of_patience() -> bool {
+    static SINCE: OnceLock<Instant> = OnceLock::new();
+    is_in_a_hurry() && SINCE.get_or_init(Instant::now).elapsed() > LAST_GRACE
+}
 
 /// A running process. Dropping it ends the process and its children.
 pub struct LineProcess {
@@ -147,10 +169,14 @@ impl LineProcess {
 
     /// Waits for the end of the process; `None` if it still runs after its time of grace.
     pub fn wait_briefly(&mut self) -> Option<ExitStatus> {
+        self.wait_unless(|| false)
+    }
+
+    fn wait_unless(&mut self, is_over: fn() -> bool) -> Option<ExitStatus> {
         let began = Instant::now();
         loop {
             let status = self.child.try_wait().ok()?;
-            if status.is_some() || began.elapsed() >= self.grace {
+            if status.is_some() || began.elapsed() >= self.grace || is_over() {
                 return status;
             }
             std::thread::sleep(Duration::from_millis(2));
@@ -163,7 +189,7 @@ impl Drop for LineProcess {
         // Ends the writing thread, which closes the standard input of the process.
         self.questions = None;
         if !self.is_waiting {
-            self.wait_briefly();
+            self.wait_unless(is_out_of_patience);
         }
         #[cfg(unix)]
         let _ = nix::sys::signal::killpg(

@@ -20,6 +20,11 @@ def words(message: Any) -> set[str]:
     return set(json.dumps(message).replace("{", ",").replace("}", ",").split(","))
 
 
+def respelled(fields: dict[str, Any]) -> dict[str, Any]:
+    fields = {name.lower(): value for name, value in fields.items()} | fields
+    return fields | {"sent": [respelled(one) for one in fields.get("sent") or []]}
+
+
 def is_as_before(answer: dict[str, Any], shown: dict[str, Any]) -> bool:
     replies = [sent["message"] for sent in answer.get("sent") or [] if sent["to"] == "client"]
     state = {name: (answer.get("state") or {}).get(name) for name in shown.get("state", {})}
@@ -39,7 +44,7 @@ class Counterexample(unittest.TestCase):
     def ask(self, question: dict[str, Any]) -> dict[str, Any]:
         print(json.dumps(question), file=self.adapter.stdin, flush=True)
         line = next((line for line in self.adapter.stdout or [] if line.strip()), None)
-        return dict(json.loads(line.lstrip("\ufeff"))) if line else {"error": "the adapter has ended, or hangs"}
+        return respelled(json.loads(line.lstrip("\ufeff"))) if line else {"error": "the adapter has ended, or hangs"}
 
     def test_the_violation_is_gone(self) -> None:
         self.assertFalse(self.ask(BEGIN).get("error"))

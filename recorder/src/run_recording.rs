@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::run_json::{Recorded, RunDescription};
+use crate::journal::{CALLS, HISTORY};
+use crate::run_json::{RUN, Recorded, RunDescription};
 use crate::{
     Credentials, Error, Journal, Output, Plan, System, TRANSACTIONS, TransactionKeys, Watch,
 };
@@ -144,7 +145,11 @@ fn remove_if_useless(directory: &Path, operations: u64) {
     let mut entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
     let has_logs = entries.any(|entry| entry.path().is_dir());
     if operations == 0 && !has_logs {
-        drop(std::fs::remove_dir_all(directory));
+        // Keeps the files that the user's own commands have written there.
+        for name in [SCHEDULE, RUN, HISTORY, CALLS] {
+            drop(std::fs::remove_file(directory.join(name)));
+        }
+        drop(std::fs::remove_dir(directory));
     }
 }
 

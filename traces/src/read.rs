@@ -246,9 +246,17 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
     match marks {
         Marks { is_request: true, .. } | Marks { is_watch: true, .. } => Some(Format::EtcdReport),
         Marks { has_call: false, .. } if is_event => Some(Format::JepsenEdn),
-        _ if !is_recorded && !is_header => None,
+        _ if !is_recorded && !is_header => is_respelled(rest).then_some(Format::JsonLines),
         _ => Some(Format::JsonLines),
     }
+}
+
+/// Whether the first object is an operation or a header in Quorate's own format, with names such as `Invoke`.
+fn is_respelled(text: &[u8]) -> bool {
+    let first = serde_json::Deserializer::from_slice(text).into_iter().next();
+    let Some(Ok(object)) = first else { return false };
+    let has = |name| base::spelling::field(&object, name).is_some();
+    has("invoke") || has("schema") && !has("verdict") && !has("protocol")
 }
 
 /// Recognises the format of EDN maps, which may have a tag, or be in a vector or list.

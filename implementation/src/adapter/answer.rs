@@ -1,6 +1,8 @@
 //! Reads the answer to an event.
 
+use base::answers::{error_text, is_log_line};
 use base::line_process::{Line, excerpt};
+use base::spelling::{self, Spelled};
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -8,9 +10,6 @@ use serde_json::value::RawValue;
 use super::input::index_of;
 use crate::error::Error;
 use crate::json::Json;
-
-/// Greatest number of characters that are kept of an `error`.
-const MOST_OF_AN_ERROR: usize = 1000;
 
 /// The answer to an event. Missing fields are `null` or empty.
 pub(crate) struct Answer {
@@ -42,6 +41,12 @@ struct Sent<'a> {
     #[serde(borrow)]
     message: &'a RawValue,
 }
+
+impl spelling::Fields for Fields<'_> {}
+impl spelling::Fields for Sent<'_> {}
+
+/// Reason why a line of a structured logger is refused.
+pub(crate) const LOG_LINE: &str = "it is a line of a log, which belongs on standard error";
 
 /// Returns the text of a line that is one JSON value.
 pub(crate) fn text_of<'a>(line: &'a Line, question: &str) -> Result<&'a str, Error> {
@@ -79,7 +84,14 @@ impl Answer {
         if !text.starts_with('{') {
             return Err("it is not an object".to_owned());
         }
-        let fields: Fields<'_> = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        let Spelled { fields, unknown } =
+            Spelled::<Fields<'_>>::parse(text).map_err(|error| error.to_string())?;
+        if !unknown.is_empty()
+            && fields.state.is_none()
+            && serde_json::from_str(text).is_ok_and(|line| is_log_line(&line))
+        {
+            return Err(LOG_LINE.to_owned());
+        }
         if let Some(reason) = fields.adapter_error.filter(|reason| !reason.is_empty()) {
             return Err(excerpt(&reason));
         }
@@ -89,15 +101,16 @@ impl Answer {
         let mut timers = timers.collect::<Result<Vec<_>, _>>()?;
         timers.sort();
         timers.dedup();
-        let message = |Sent { to, message }: Sent<'_>| {
+        let message = |sent: Spelled<'_, Sent<'_>>| {
+            let Sent { to, message } = sent.fields;
             let client = (to == "client").then_some(servers);
             let receiver = client.or_else(|| index_of(to.as_str()?, servers));
             let unknown =
                 || format!("`to` is {to}, and neither a name from `begin` nor \"client\"");
             Ok::<_, String>((receiver.ok_or_else(unknown)?, json(Some(message))?))
         };
-        let sent = list::<Sent<'_>>(fields.sent)
-            .ok_or("`sent` is not a list of objects with `to` and `message`")?;
+        let sent =
+            list(fields.sent).ok_or("`sent` is not a list of objects with `to` and `message`")?;
         let mut sent = sent.into_iter().map(message).collect::<Result<Vec<_>, _>>()?;
         // Keeps only the order on each link, because servers often iterate over a hash map of their peers.
         sent.sort_by_key(|(to, _)| *to);
@@ -107,32 +120,11 @@ impl Answer {
             state: json(fields.state)?,
             invariants: json(fields.invariants)?,
             dump: json(fields.dump.filter(|_| reads_dump))?,
-            // Go writes an error that is absent as an empty text.
-            error: fields.error.filter(|error| error != "" && error != false).map(one_line),
+            error: fields.error.as_ref().and_then(error_text),
         })
     }
 }
 
 fn list<'a, T: Deserialize<'a>>(raw: Option<&'a RawValue>) -> Option<Vec<T>> {
     serde_json::from_str(raw.map_or("[]", RawValue::get)).ok()
-}
-
-/// Writes an error as one line. Of a long one, keeps both ends.
-fn one_line(error: Value) -> String {
-    let text = error.as_str().map_or_else(|| error.to_string(), str::to_owned);
-    // Python ends a traceback with its cause, which has to come first if only the beginning is shown.
-    let place = text.lines().rfind(|line| line.trim_start().starts_with("File \""));
-    let text = match (place, text.lines().rfind(|line| !line.trim().is_empty())) {
-        (Some(place), Some(cause)) if text.starts_with("Traceback") => {
-            format!("{cause} ({})", place.trim())
-        }
-        _ => text,
-    };
-    let words = text.split(|c: char| c.is_whitespace() || c.is_control());
-    let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-    let mut characters: Vec<char> = line.chars().collect();
-    if characters.len() > MOST_OF_AN_ERROR {
-        characters.splice(MOST_OF_AN_ERROR / 2..characters.len() - MOST_OF_AN_ERROR / 2, ['…']);
-    }
-    characters.into_iter().collect()
 }

@@ -1,6 +1,10 @@
 //! The answer to `begin`, in which an adapter says what it supports.
 
+use base::answers::is_log_line;
+use base::spelling::{self, whole_number};
 use serde_json::Value;
+
+use super::answer::LOG_LINE;
 
 /// Highest number of an adapter's own events, because a system has a fixed number of bounds.
 const MOST_EVENTS: usize = 16;
@@ -24,19 +28,23 @@ impl Declaration {
         if !answer.is_object() {
             return Err("it is not an object".to_owned());
         }
-        let choice = |field: &str, yes: Value, no: Value| match &answer[field] {
+        if is_log_line(answer) {
+            return Err(LOG_LINE.to_owned());
+        }
+        let value_of = |name: &str| spelling::field(answer, name).unwrap_or(&Value::Null);
+        let choice = |field: &str, yes: Value, no: Value| match value_of(field) {
             value if *value == yes => Ok(true),
             value if *value == no || value.is_null() => Ok(false),
             _ if no.is_null() => Err(format!("`{field}` is not {yes}")),
             _ => Err(format!("`{field}` is neither {yes} nor {no}")),
         };
-        let entries = |field: &str| match &answer[field] {
+        let entries = |field: &str| match value_of(field) {
             Value::Null => Ok(Vec::new()),
             Value::Object(entries) => Ok(entries.iter().collect()),
             _ => Err(format!("`{field}` is not an object with a value for each name")),
         };
         let event = |(name, bound): (&String, &Value)| {
-            let bound = bound.as_u64().and_then(|bound| u8::try_from(bound).ok());
+            let bound = whole_number(bound).and_then(|bound| u8::try_from(bound).ok());
             let bound = bound.ok_or(format!("the bound of `{name}` is no number from 0 to 255"))?;
             // Leaks the name, because bounds have static names.
             Ok::<_, String>((&*name.clone().leak(), bound))

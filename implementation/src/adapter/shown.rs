@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use base::spelling::{field, whole_number};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -87,14 +88,6 @@ impl Field {
     pub(crate) fn of(self, state: &Value) -> Option<&Value> {
         self.names().iter().find_map(|name| field(state, name))
     }
-}
-
-/// Finds a field, whatever the case of its name and the separators in it.
-pub(crate) fn field<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
-    let letters = |name: &str| name.replace(['_', '-'], "").to_lowercase();
-    let (fields, wanted) = (object.as_object()?, letters(name));
-    let respelled = || fields.iter().find(|(known, _)| letters(known) == wanted);
-    fields.get(name).or_else(|| respelled().map(|(_, value)| value))
 }
 
 impl Shown {
@@ -190,8 +183,8 @@ impl Applied {
 }
 
 fn number(value: &Value, name: &str) -> Result<u64, String> {
-    value
-        .as_u64()
+    whole_number(value)
+        .and_then(|number| number.try_into().ok())
         .ok_or_else(|| format!("`{name}` is {value}, and not a whole number from 0 upwards"))
 }
 

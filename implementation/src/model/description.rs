@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use base::line_process::excerpt;
+use base::spelling::field;
 use registry::{
     AddedBounds, Bug, Cell, Describe, LogEntry, LogOf, Picture, Scope, SystemStateOf, Table,
     compact,
@@ -15,7 +16,7 @@ use super::bounds::{Bounds, NoBounds, STALE};
 use super::invariants::Invariants;
 use super::protocol::RealCode;
 use crate::adapter::input::name;
-use crate::adapter::shown::{Applied, Entry, Field, Shown, field};
+use crate::adapter::shown::{Applied, Entry, Field, Shown};
 use crate::error::Error;
 use crate::json::words;
 use crate::servers::node::Node;

@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use base::line_process::{LineProcess, NoAnswer};
+use base::line_process::{LineProcess, NoAnswer, is_in_a_hurry, is_out_of_patience};
 use serde_json::Value;
 
 use crate::live::log::{Log, end_of};
@@ -53,7 +53,12 @@ impl ClientProcess {
             let what = "the client printed two lines for one question; print other text to the standard error";
             return Err(RequestError::Fatal(what.to_owned()));
         }
-        match self.process.ask(&question.to_string(), self.timeout, &|| false) {
+        // Questions that come after Ctrl-C clean up, and get their whole time.
+        let is_late = is_in_a_hurry();
+        match self
+            .process
+            .ask(&question.to_string(), self.timeout, &|| !is_late && is_out_of_patience())
+        {
             Ok(line) => Ok(Some(String::from_utf8_lossy(&line.text).into_owned())),
             Err(NoAnswer::Ended) => Ok(None),
             Err(NoAnswer::Silent | NoAnswer::Stopped) => Err("no answer in time".to_owned().into()),

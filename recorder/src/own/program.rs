@@ -4,6 +4,7 @@
 use std::ffi::OsString;
 use std::time::Duration;
 
+use base::spelling::{field, whole_number};
 use serde_json::{Value, json};
 use traces::passwords::Passwords;
 
@@ -136,6 +137,9 @@ impl Conversation {
                 "is not one line of JSON; print other text to the standard error",
             )
         })?;
+        let known = ["type", "result", "error", "version", "leader"].into_iter();
+        let answer: Value =
+            known.filter_map(|name| Some((name, field(&answer, name)?.clone()))).collect();
         match answer["type"].as_str() {
             Some("ok" | "fail" | "info") => Ok(answer),
             _ => Err(self.wrong(
@@ -169,7 +173,7 @@ fn success(answer: &Value) -> Result<(), RequestError> {
 
 /// Converts the result of an operation. Accepts numbers as texts, because most stores return texts.
 fn returned(result: &Value) -> Option<Returned> {
-    let number = |value: &Value| value.as_i64().or_else(|| value.as_str()?.parse().ok());
+    let number = |value: &Value| whole_number(value)?.try_into().ok();
     match result {
         Value::Null => Some(Returned::Absent),
         Value::Array(elements) => {

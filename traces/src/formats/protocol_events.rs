@@ -3,6 +3,7 @@
 
 use std::fmt::Write as _;
 
+use base::spelling::{self, Spelled};
 use serde_json::value::RawValue;
 
 use crate::error::{Problem, ProblemAtLine, short};
@@ -35,13 +36,15 @@ struct Fields<'a> {
     value: Option<&'a RawValue>,
 }
 
+impl spelling::Fields for Fields<'_> {}
+
 /// Reads an event from a line.
 pub(crate) fn read(
     text: &str,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
-    let fields: Fields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
+    let fields = Spelled::<Fields>::parse(text).map_err(|error| syntax(&error, line))?;
     let name = fields.event.text("event", line)?;
     if ONLY_FOR_MODELS.contains(&name) {
         return Ok(());

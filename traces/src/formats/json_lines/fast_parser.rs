@@ -4,13 +4,15 @@
 
 use std::borrow::Cow;
 
+use base::spelling::{Spelled, letters};
+
 use super::Fields;
 use crate::syntax::json_scalar::Scalar;
 
 /// Returns the fields of a plain object, or `None` for any other line.
-pub(super) fn fields(text: &str) -> Option<Fields<'_>> {
+pub(super) fn fields(text: &str) -> Option<Spelled<'_, Fields<'_>>> {
     let mut plain = Plain { text, at: 0 };
-    let mut fields = Fields::default();
+    let mut read = Spelled::<Fields<'_>>::default();
     let mut seen = 0_u16;
     plain.take(b'{')?;
     loop {
@@ -19,7 +21,10 @@ pub(super) fn fields(text: &str) -> Option<Fields<'_>> {
         plain.take(b':')?;
         plain.skip_blank();
         let value = plain.scalar(0)?;
-        let bit = set(&mut fields, name, value)?;
+        let bit = set(&mut read.fields, name, value)?;
+        if bit == 0 {
+            read.unknown.push(name.into());
+        }
         // A repeated field is a mistake, which the complete parser reports.
         if seen & bit != 0 {
             return None;
@@ -28,7 +33,7 @@ pub(super) fn fields(text: &str) -> Option<Fields<'_>> {
         plain.skip_blank();
         if plain.take(b',').is_none() {
             plain.take(b'}')?;
-            return (plain.at == text.len()).then_some(fields);
+            return (plain.at == text.len()).then_some(read);
         }
         plain.skip_blank();
     }
@@ -57,10 +62,20 @@ fn set<'a>(fields: &mut Fields<'a>, name: &str, value: Scalar<'a>) -> Option<u16
             return Some(1 << 11);
         }
         "schema" | "event" => return None,
+        _ if is_respelled(name) => return None,
         _ => return Some(0),
     };
     *field = value;
     Some(bit)
+}
+
+/// Whether a name, such as `Key`, is another spelling of a field. The complete parser reads those.
+#[cold]
+fn is_respelled(name: &str) -> bool {
+    let usual: String = letters(name).map(char::from).collect();
+    name.is_ascii()
+        && usual != name
+        && set(&mut Fields::default(), &usual, Scalar::Nothing) != Some(0)
 }
 
 struct Plain<'a> {
@@ -193,7 +208,7 @@ mod tests {
                 text += &format!("\"{name}\":{value}");
             }
             text += if round % 9 == 0 { pieces[rng.usize(..pieces.len())] } else { "}" };
-            let Some(found) = fields(&text) else { continue };
+            let Some(Spelled { fields: found, .. }) = fields(&text) else { continue };
             plain += 1;
             let expected: Fields = serde_json::from_str(&text).expect("it is JSON");
             assert_eq!(format!("{found:?}"), format!("{expected:?}"), "{text}");

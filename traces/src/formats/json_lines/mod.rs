@@ -3,8 +3,10 @@
 
 mod fast_parser;
 
+use std::borrow::Cow;
 use std::num::NonZeroU64;
 
+use base::spelling::{self, Spelled};
 use serde::de::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
@@ -56,9 +58,9 @@ fn add(
         return Err(Problem::syntax("a line must be a JSON object, which begins with `{`").at(line));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-    let fields = match fast_parser::fields(text) {
+    let Spelled { fields, unknown } = match fast_parser::fields(text) {
         Some(fields) => fields,
-        None => serde_json::from_str(text).map_err(|error| syntax(&error, line))?,
+        None => Spelled::parse(text).map_err(|error| syntax(&error, line))?,
     };
     if fields.process.is_nothing() && fields.is_header {
         if !is_first {
@@ -85,6 +87,7 @@ fn add(
         return Ok(());
     }
     let operation = operation(text, &fields, line, builder)?;
+    name_unknown(&unknown, line, builder);
     if fields.is_call() {
         return builder.unanswered_call(operation);
     }
@@ -92,6 +95,18 @@ fn add(
         builder.id("id", fields.id.natural("id", line)?, line)?;
     }
     builder.timed_operation(operation).map(drop)
+}
+
+/// Tells the user of fields that are not read, because a misspelt `key` or `initial` changes the verdict.
+fn name_unknown(names: &[Cow<'_, str>], line: u32, builder: &mut HistoryBuilder<'_>) {
+    // A recording may use values as the names of fields.
+    const MOST_NOTICES: usize = 20;
+    for name in names {
+        if builder.history.annotations.notices.len() < MOST_NOTICES {
+            let name = short(name);
+            builder.notice(&["the field `", &name, "` is unknown, and was ignored"].concat(), line);
+        }
+    }
 }
 
 /// Fields of a line with an operation or a fault. All other lines are also parsed into this type first, to
@@ -132,6 +147,11 @@ struct Fields<'a> {
     is_event: bool,
 }
 
+impl spelling::Fields for Fields<'_> {}
+impl spelling::Fields for HeaderFields<'_> {}
+impl spelling::Fields for Answer<'_> {}
+impl spelling::Fields for Detail<'_> {}
+
 impl Fields<'_> {
     /// Whether the line was written at the call of an operation, without its end.
     fn is_call(&self) -> bool {
@@ -161,6 +181,9 @@ struct HeaderFields<'a> {
     keys: Scalar<'a>,
     #[serde(borrow)]
     put_returns: Scalar<'a>,
+    /// The stamp of `generate --save`.
+    #[serde(rename = "written_by")]
+    _written_by: serde::de::IgnoredAny,
 }
 
 fn is_there<'de: 'a, 'a, D>(deserializer: D) -> Result<Option<Scalar<'a>>, D::Error>
@@ -263,7 +286,7 @@ fn store_result(
     let (function, name) = (operation.function, fields.f.text("f", line)?);
     operation.result = match fields.result {
         Some(Scalar::Other(OBJECT)) if is_of_lock(function) => {
-            let answer: Answer = serde_json::from_str(text).map_err(|e| syntax(&e, line))?;
+            let answer = Spelled::<Answer>::parse(text).map_err(|e| syntax(&e, line))?;
             builder.notice(OF_LOCK, line);
             lock_answer(function, answer.result.get().as_bytes())
         }
@@ -338,7 +361,7 @@ fn fault(
         return Err(Problem::ReturnBeforeCall { call: at, at: end }.at(line));
     }
     let function = fields.f.text("f", line)?;
-    let detail: Detail = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
+    let detail = Spelled::<Detail>::parse(text).map_err(|error| syntax(&error, line))?;
     let detail = match &fields.value {
         None | Some(Scalar::Nothing) => None,
         Some(Scalar::Text(text)) => Some(&**text),
@@ -354,7 +377,8 @@ pub(crate) fn header(
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
-    let fields: HeaderFields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
+    let fields = Spelled::<HeaderFields>::parse(text).map_err(|error| syntax(&error, line))?;
+    name_unknown(&fields.unknown, line, builder);
     let schema = fields.schema.natural("schema", line)?;
     if schema != SCHEMA {
         return Err(fields.schema.wrong("schema", "1", line));
