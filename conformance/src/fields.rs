@@ -1,5 +1,6 @@
 //! Compares the fields that a real server reports with those of the model. A missing field matches any value.
 
+use base::spelling::{field, is_same};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -34,8 +35,8 @@ pub fn differences(seen: &Value, model: &Value) -> Vec<Difference> {
     compare(seen, model).differences
 }
 
-/// Compares the fields that both values have. The name of a variant matches this variant with any content. As some
-/// languages write them so, `null` matches an empty list, and `1.0` matches `1`.
+/// Compares the fields that both values have, in any spelling. The name of a variant matches this variant with any
+/// content. As some languages write them so, `null` matches an empty list, and `1.0` matches `1`.
 pub fn compare(seen: &Value, model: &Value) -> Comparison {
     let mut comparison = Comparison::default();
     comparison.add("", seen, model);
@@ -49,12 +50,17 @@ impl Comparison {
         let is_equal = match (seen, model) {
             (Value::Object(fields), Value::Object(known)) if !are_other_variants(seen, model) => {
                 for (name, value) in fields {
-                    match known.get(name) {
-                        Some(expected) => self.add(&below(name), value, expected),
+                    let respelled = || {
+                        known
+                            .iter()
+                            .find(|(own, _)| is_same(own, name) && !fields.contains_key(*own))
+                    };
+                    match known.get_key_value(name).or_else(respelled) {
+                        Some((own, expected)) => self.add(&below(own), value, expected),
                         None => self.unknown.push(below(name)),
                     }
                 }
-                let missing = known.keys().filter(|name| !fields.contains_key(*name));
+                let missing = known.keys().filter(|name| field(seen, name).is_none());
                 return self.left_out.extend(missing.map(|name| below(name)));
             }
             (Value::Array(items), Value::Array(known)) if items.len() == known.len() => {
@@ -92,7 +98,7 @@ fn variant(value: &Value) -> Option<&String> {
 }
 
 fn are_other_variants(one: &Value, other: &Value) -> bool {
-    variant(one).zip(variant(other)).is_some_and(|(one, other)| one != other)
+    variant(one).zip(variant(other)).is_some_and(|(one, other)| !is_same(one, other))
 }
 
 #[cfg(test)]

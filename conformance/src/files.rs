@@ -1,6 +1,6 @@
 //! Finds the files that a user means, and opens them as text or as bytes, as often as necessary.
 
-use std::io::{BufRead, BufReader, Read};
+use std::io::{BufRead, BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 
 use flate2::read::MultiGzDecoder;
@@ -53,8 +53,13 @@ impl File {
     }
 
     fn copied(name: String, mut stream: impl Read) -> Result<File, Error> {
+        // The first copy has no name, so that it vanishes if the program ends while the stream stalls.
+        let mut unnamed = tempfile::tempfile()?;
+        std::io::copy(&mut stream, &mut unnamed)
+            .map_err(|error| Error::unreadable(&name, &error))?;
         let mut copy = NamedTempFile::new()?;
-        std::io::copy(&mut stream, &mut copy).map_err(|error| Error::unreadable(&name, &error))?;
+        unnamed.rewind()?;
+        std::io::copy(&mut unnamed, &mut copy)?;
         let copy = copy.into_temp_path();
         Ok(File { name, path: copy.to_path_buf(), is_named: true, _copy: Some(copy) })
     }

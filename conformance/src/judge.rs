@@ -7,7 +7,7 @@ use base::sort::SharedSort;
 use rayon::prelude::*;
 
 use crate::error::Error;
-use crate::logs::{Format, Logs, Stop};
+use crate::logs::{Format, LINES_BETWEEN_STOPS, Logs, Stop};
 use crate::protocol::{Protocol, Run, Setup, Usage};
 use crate::report::{Coverage, Exposed, Location, Refusal, Report, ServerReport, Suspect, Verdict};
 use crate::schedule::{Blocked, Observer, Order, Pass};
@@ -40,7 +40,12 @@ impl<'a, P: Protocol> Case<'a, P> {
         let mut survey = P::Survey::default();
         for server in logs.logged().iter() {
             let mut lines = logs.spool.cursor(server);
+            let mut count = 0_u64;
             while let Some((place, line)) = lines.next()? {
+                count += 1;
+                if count.is_multiple_of(LINES_BETWEEN_STOPS) && stop() {
+                    return Err(Error::Stopped);
+                }
                 P::survey(&mut survey, server, place, &line);
             }
         }
@@ -86,9 +91,9 @@ impl<'a, P: Protocol> Case<'a, P> {
         }
         let unknown = self.why_unknown(&ended, format.unit);
         let refused = ended.blocked.as_ref().filter(|(blocked, _)| blocked.lacks.is_empty());
-        let mut notes = [&self.logs.notes[..], &ended.usage.notes].concat();
-        let suspects = refused
-            .map_or(Ok(Vec::new()), |(blocked, _)| self.diagnose(&ended, blocked, &mut notes))?;
+        let notes = [&self.logs.notes[..], &ended.usage.notes].concat();
+        let suspects =
+            refused.map_or(Ok(Some(Vec::new())), |(blocked, _)| self.diagnose(&ended, blocked))?;
         let verdict = match (refused, &unknown) {
             (Some(_), _) => Verdict::Refused,
             (None, Some(_)) => Verdict::Unknown,
@@ -104,7 +109,9 @@ impl<'a, P: Protocol> Case<'a, P> {
             skipped: self.logs.skipped,
             servers: self.servers(&ended.explained),
             refusal: refused.map(|(blocked, label)| self.refusal(blocked, label)),
-            suspects,
+            diagnosis_stopped: suspects.is_none(),
+            suspects: suspects.unwrap_or_default(),
+            fields: self.logs.census.unchecked(),
             coverage: self.coverage(ended.usage),
             notes,
             commits: Vec::new(),
@@ -143,18 +150,13 @@ impl<'a, P: Protocol> Case<'a, P> {
         } else if ended.usage.judged_steps == 0 {
             Some(format!("no {unit} shows a step that the model can judge"))
         } else {
-            ended.usage.doubt.clone()
+            ended.usage.doubt.clone().or_else(|| self.logs.doubt.clone())
         }
     }
 
     /// Finds the seeded bugs that explain a refused line. Each pass begins at the first line, because a crash can
-    /// hide the cause long before a line shows it.
-    fn diagnose(
-        &self,
-        ended: &Ended,
-        refused: &Blocked,
-        notes: &mut Vec<String>,
-    ) -> Result<Vec<Suspect>, Error> {
+    /// hide the cause long before a line shows it. Returns `None` if the search was stopped.
+    fn diagnose(&self, ended: &Ended, refused: &Blocked) -> Result<Option<Vec<Suspect>>, Error> {
         let server = usize::from(refused.server);
         let try_bug = |bug: &'static models::registry::Bug, variant: usize| {
             let setup =
@@ -179,8 +181,7 @@ impl<'a, P: Protocol> Case<'a, P> {
         let tried: Vec<_> =
             tried.map(|(bug, variant)| try_bug(bug, variant)).collect::<Result<_, Error>>()?;
         if tried.iter().any(|(_, is_stopped)| *is_stopped) {
-            notes.push("the search for a known mistake was stopped, so none is named".to_owned());
-            return Ok(Vec::new());
+            return Ok(None);
         }
         let mut suspects: Vec<_> = tried.into_iter().filter_map(|(suspect, _)| suspect).collect();
         // Among equals, a bug that could have struck more often than it did is less likely, and is named later.
@@ -194,7 +195,7 @@ impl<'a, P: Protocol> Case<'a, P> {
             suspects[index].rank =
                 1 + suspects.partition_point(|other| merit(other) < merit(&suspects[index]));
         }
-        Ok(suspects)
+        Ok(Some(suspects))
     }
 
     fn refusal(&self, blocked: &Blocked, label: &str) -> Refusal {

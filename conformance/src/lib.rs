@@ -4,6 +4,7 @@
 //! every line, and otherwise the first line that no step explains, with the seeded bugs that do explain it. A protocol
 //! takes part by implementing [`Protocol`]; [`PROTOCOLS`] lists those that come with Quorate.
 
+mod census;
 mod digests;
 mod error;
 mod event_lines;
@@ -33,7 +34,7 @@ pub use protocols::PROTOCOLS;
 pub use registry::{Found, Listed, Options};
 pub use report::{
     Action, Commit, Coverage, Excerpt, Exposed, Knowledge, Location, NearStep, Refusal, Report,
-    ServerReport, ShownLine, ShownMessage, Snapshot, Suspect, Verdict,
+    ServerReport, ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
 };
 pub use search::Flaws;
 pub use servers::{Names, Server, Servers, subject};

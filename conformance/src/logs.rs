@@ -3,6 +3,7 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::census::Census;
 use crate::error::Error;
 use crate::files::File;
 use crate::servers::{Names, Server, Servers};
@@ -53,6 +54,9 @@ pub struct Logs<'a, L> {
     pub(crate) skipped: u64,
     /// Remarks of the reader for the user.
     pub(crate) notes: Vec<String>,
+    pub(crate) census: Census,
+    /// The reason why the lines get no verdict even if the model explains them all.
+    pub(crate) doubt: Option<String>,
     /// Number of lines whose server is not that of the line before.
     switches: u64,
     latest: Option<Server>,
@@ -69,11 +73,18 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             servers: Vec::new(),
             skipped: 0,
             notes: Vec::new(),
+            census: Census::default(),
+            doubt: None,
             switches: 0,
             latest: None,
             calls: 0,
             stop,
         }
+    }
+
+    /// Forgets all lines, for a second reading.
+    pub(crate) fn clear(&mut self) {
+        *self = Logs::new(self.stop);
     }
 
     /// Begins to read a file, and returns the place before its first line.

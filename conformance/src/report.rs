@@ -44,6 +44,10 @@ pub struct Report {
     pub refusal: Option<Refusal>,
     /// Seeded bugs that explain the refused line, the best one first.
     pub suspects: Vec<Suspect>,
+    /// Whether a limit or an interrupt has ended the search for such bugs, so that `suspects` says nothing.
+    pub diagnosis_stopped: bool,
+    /// Fields of event lines that the verdict does not cover.
+    pub fields: UncheckedFields,
     /// The parts of the model that the logs have used.
     pub coverage: Coverage,
     /// Sentences about everything that was believed, left out, or not judged.
@@ -53,6 +57,18 @@ pub struct Report {
     /// The last lines before the refusal, if the caller has asked for them.
     #[serde(skip)]
     pub excerpt: Option<Excerpt>,
+}
+
+/// Names of fields that were not checked, such as `state.voted_for` or `VoteReply.granted`.
+#[derive(Clone, Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct UncheckedFields {
+    /// Fields and kinds of messages that the lines have, and the format does not.
+    pub unknown: Vec<String>,
+    /// Fields of the format that no line has.
+    pub left_out: Vec<String>,
+    /// Fields that some messages of their kind lack.
+    pub incomplete: Vec<String>,
 }
 
 /// The log of one server.
@@ -140,7 +156,7 @@ pub struct Suspect {
 pub struct Coverage {
     /// All kinds of steps.
     pub actions: Vec<Action>,
-    /// Seeded bugs that would have changed a step of these logs.
+    /// Seeded bugs that would have changed something that these lines show.
     pub bugs_exposed: Vec<Exposed>,
     /// Seeded bugs that other logs can show, but for which these logs have no occasion.
     pub bugs_not_exposed: Vec<&'static str>,

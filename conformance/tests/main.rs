@@ -1,6 +1,8 @@
 //! The tests of the crate `conformance`, as one program. `cargo test --test conformance seeded_runs` runs a single
 //! file.
 
+#[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
+mod dialects;
 mod judging;
 mod model_runs;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]

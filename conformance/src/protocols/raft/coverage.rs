@@ -1,16 +1,17 @@
 //! Finds out how much of the model some logs have used: which kinds of steps, and which seeded bugs would have changed
-//! one of these steps.
+//! something that the lines show.
 
 use models::protocols::raft::single_step::{SeededBug, bug_named};
 use models::registry::Describe;
 
 use super::kernel::{Belief, Disk, Kernel, State, Step, Surroundings, bugs_of};
-use super::line::Message;
-use super::survey::Survey;
+use super::line::{Kinds, Message};
+use super::survey::{Sight, Survey};
 use crate::log_tree::Term;
 use crate::protocol::Usage;
 use crate::report::Action;
 use crate::search::Outbox;
+use crate::servers::Server;
 
 use crate::spool::Place;
 
@@ -33,6 +34,8 @@ const ACTIONS: [&str; 10] = [
 pub(super) struct Tally {
     /// Whether a server has led other voters than the first ones, although no entry shows the change.
     pub believes_voters: bool,
+    /// The variables that the current line shows.
+    pub sight_of_line: Sight,
     steps: [u64; ACTIONS.len()],
     judged_steps: u64,
     /// Seeded bugs that would have changed a step; `None` if the pass does not look for them.
@@ -76,7 +79,7 @@ impl Tally {
         &mut self,
         kernel: &mut Kernel,
         around: Surroundings<'_>,
-        place: Place,
+        (survey, place): (&Survey, Place),
         (state, step): (State, Step),
     ) {
         if state.term <= kernel.belief.term {
@@ -113,10 +116,56 @@ impl Tally {
                 Some((after.role, after.term, after.vote, after.log, after.commit, said))
             };
             let flawed = result(flawed_step, Some(bug));
-            if flawed.is_some() && flawed != *correct.get_or_insert_with(|| result(step, None)) {
-                self.exposed.iter_mut().for_each(|exposed| exposed.push((bug, place)));
-                self.suspect.iter_mut().for_each(|(_, occasions)| *occasions += 1);
+            if flawed.is_none() || flawed == *correct.get_or_insert_with(|| result(step, None)) {
+                continue;
             }
+            self.suspect.iter_mut().for_each(|(_, occasions)| *occasions += 1);
+            let (sight, sends) = self.sight(survey, around.me, step);
+            let [flawed, correct] = [flawed, correct.clone().flatten()].map(|result| {
+                let unchanged =
+                    || (state.role, state.term, state.vote, state.log, state.commit, Outbox::new());
+                let (role, term, vote, log, commit, mut said) = result.unwrap_or_else(unchanged);
+                said.retain(|(_, message)| sends.has(message.kind()));
+                let of_election = (
+                    sight.role.then_some(role),
+                    sight.term.then_some(term),
+                    sight.vote.then_some(vote),
+                );
+                (of_election, sight.log.then_some(log), sight.commit.then_some(commit), said)
+            });
+            if flawed != correct {
+                self.exposed.iter_mut().for_each(|exposed| exposed.push((bug, place)));
+            }
+        }
+    }
+
+    /// Returns the variables and the sent messages by which the logs would tell a flawed step from a correct one.
+    fn sight(&self, survey: &Survey, me: Server, step: Step) -> (Sight, Kinds) {
+        let (own, sends) = (survey.servers[usize::from(me)].sight, survey.shown_sends(me));
+        // A wrong count passes if the others could have agreed unseen.
+        let shows_quorum = |kind, shows: fn(Sight) -> bool| {
+            let mut all = (0..).zip(&survey.servers).filter(|(_, one)| one.has_lines());
+            survey.shown_receives(me).has(kind)
+                || all.all(|(server, one)| shows(one.sight) || survey.shown_sends(server).has(kind))
+        };
+        let replicates = sends.has(Kinds::APPEND);
+        let sight = match step {
+            // By a later line, the server may have got back what it has lost.
+            Step::Restart(..) => self.sight_of_line,
+            Step::CountVotes if shows_quorum(Kinds::VOTE, |one| one.vote) => {
+                Sight { role: own.role || replicates, ..own }
+            }
+            Step::Commit(_) if shows_quorum(Kinds::ACK, |one| one.log) => {
+                Sight { commit: own.commit || replicates, ..own }
+            }
+            Step::CountVotes | Step::Commit(_) => return Default::default(),
+            // Only its payload tells an overwritten entry from the new one.
+            Step::Append(_) if !survey.has_payloads => return Default::default(),
+            _ => own,
+        };
+        match survey.belief.entries_term {
+            Term::MAX => (Sight { log: false, commit: false, ..sight }, sends),
+            _ => (sight, sends),
         }
     }
 

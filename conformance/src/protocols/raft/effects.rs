@@ -5,6 +5,7 @@ use super::goal::implies;
 use super::kernel::{State, Step, Surroundings};
 use super::line::{Envelope, Event, Line, Message, Role};
 use super::run::{Path, Run};
+use super::survey::Sight;
 use crate::log_tree::Term;
 use crate::search::Outbox;
 use crate::servers::Server;
@@ -13,7 +14,9 @@ use crate::spool::Place;
 impl Run<'_> {
     /// Records the effects of a line whose states were found.
     pub(super) fn accept(&mut self, me: Server, place: Place, line: &Line) {
+        self.tally.sight_of_line = Sight::of(line);
         self.accept_steps(me, place);
+        self.tally.sight_of_line = Sight::default();
         let (index, survey) = (usize::from(me), self.survey);
         let persisted = match line.event {
             Event::Persist { vote, log } => Some((vote, log)),
@@ -161,6 +164,6 @@ impl Run<'_> {
             network: &self.network,
             inbox: &self.servers[usize::from(me)].inbox,
         };
-        self.tally.probe(&mut self.kernel, around, place, (state, step));
+        self.tally.probe(&mut self.kernel, around, (self.survey, place), (state, step));
     }
 }

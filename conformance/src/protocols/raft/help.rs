@@ -30,14 +30,19 @@ pub(super) fn help(run: &mut Run<'_>, server: Server, next: &[Option<(Place, Lin
         if helper == server || !is_hidden || run.network.covers(helper, server, message) {
             continue;
         }
-        let mut found = Vec::new();
+        let (mut found, survey) = (Vec::new(), run.survey);
         let (mut steps, paths) = run.proposals(helper, false);
         // A server that enters a later term can no longer get the entries of earlier ones, which its next line may show.
         let seen = own_next.map_or(Seen::default(), |line| line.seen);
         let earlier = seen.last.zip(seen.last_term).filter(|(_, term)| *term < message.term());
         let with_log =
             earlier.map(|(last, term)| Goal { says: goal.says, ..Goal::log((last, Some(term))) });
-        for goal in with_log.iter().chain([&goal]) {
+        let (surveyed, last) = (&survey.servers[usize::from(helper)], paths[0].state.log.last);
+        let replaces =
+            surveyed.shows_log && !surveyed.shows_last_term && message.kind() == Kinds::ACK;
+        let as_long =
+            replaces.then(|| Goal { says: goal.says, ..Goal::log((last, Some(message.term()))) });
+        for goal in with_log.iter().chain(&as_long).chain([&goal]) {
             if found.is_empty() {
                 paths.iter().for_each(|from| {
                     search::reach(&mut steps, from, (goal, *place), false, &mut found)
@@ -155,8 +160,12 @@ fn is_unseen(
     let forgets =
         leaves && (!surveyed.starts || next.is_none_or(|line| line.event == Event::Start));
     let is_shorter = seen.last.is_some_and(|last| last < after.log.last);
-    let is_log_unseen =
-        !surveyed.shows_log || after.role == Role::Leader && leaves && (forgets || !is_shorter);
+    // The length of a log does not show that its last entries were replaced.
+    let is_replaced = !surveyed.shows_last_term
+        && (after.term, after.role, after.log.last) == (before.term, before.role, before.log.last);
+    let is_log_unseen = is_replaced
+        || !surveyed.shows_log
+        || after.role == Role::Leader && leaves && (forgets || !is_shorter);
     let position = run.servers[usize::from(server)].lines;
     let next_start = survey::after(&surveyed.starts_with, position);
     // A message leaves a server only when its term is on the disk.

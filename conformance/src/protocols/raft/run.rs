@@ -186,7 +186,7 @@ impl<'a> Run<'a> {
         goal
     }
 
-    /// Explains a line. The states of the server change only if that succeeds.
+    /// Explains a line. If that fails, the states of the server change at most by [`Run::vote_in_time`].
     pub(super) fn explain(
         &mut self,
         me: Server,
@@ -197,6 +197,7 @@ impl<'a> Run<'a> {
         if let Event::Receive(envelope) = line.event {
             self.receive(me, envelope)?;
         }
+        self.vote_in_time(me, place, line);
         let (goal, mut found) = (self.goal(me, line), std::mem::take(&mut self.spare));
         found.clear();
         if self.stage(me, Some(line)).is_leaving {
@@ -239,6 +240,31 @@ impl<'a> Run<'a> {
         }
         self.spare = found;
         checked
+    }
+
+    /// Gives the vote that no state shows and a later line sends, before this line makes it impossible by a new term
+    /// or new entries.
+    fn vote_in_time(&mut self, me: Server, place: Place, line: &Line) {
+        let (State { term, vote, log, is_down, .. }, grants) =
+            (*self.state(me), &self.survey.servers[usize::from(me)].grants);
+        let is_due = || {
+            line.least_term() > term
+                || !Goal::of(line, &self.kernel.belief).is_log_met(&self.kernel.tree, log)
+        };
+        let is_open = vote.is_none()
+            && !is_down
+            && line.event != Event::Start
+            && line.seen.vote != Some(None);
+        let Some(&candidate) = grants.get(&term).filter(|_| is_open && is_due()) else { return };
+        let goal = Goal { says: Some((candidate, Message::Vote { term })), ..Goal::default() };
+        let ((mut steps, paths), mut found) = (self.proposals(me, false), Vec::new());
+        paths
+            .iter()
+            .for_each(|from| search::reach(&mut steps, from, (&goal, place), false, &mut found));
+        if !found.is_empty() {
+            self.servers[usize::from(me)].paths = found;
+            self.accept_steps(me, place);
+        }
     }
 
     /// Lets a leader with a suspected bug replace its entry at `index` by another one of its term. No variable changes
@@ -325,7 +351,24 @@ impl<'a> Run<'a> {
                 }
                 _ => None,
             });
-            goals.extend(latest.map(|says| Goal { says: Some(says), ..Goal::default() }));
+            // Heartbeats may have pushed the last entries out of `recent`.
+            let term = own.paths[0].state.term;
+            let arrived = self.network.leaders(term, term).filter_map(|(_, leader, led)| {
+                let stored = own
+                    .paths
+                    .iter()
+                    .map(|path| self.kernel.tree.common(path.state.log, led.log).last)
+                    .max()?;
+                let index = own.inbox.limits(leader, term, stored).1;
+                (stored < index && index < Index::MAX)
+                    .then_some((leader, Message::Ack { term, index }))
+            });
+            goals.extend(
+                latest
+                    .into_iter()
+                    .chain(arrived)
+                    .map(|says| Goal { says: Some(says), ..Goal::default() }),
+            );
         }
         let state = own.paths[0].state;
         if state.role == Role::Leader

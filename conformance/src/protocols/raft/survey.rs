@@ -24,6 +24,8 @@ pub(crate) struct Survey {
     pub(super) has_numbers: bool,
     /// Whether some message is a pre-vote.
     pub(super) has_prevotes: bool,
+    /// Whether some entry has its payload.
+    pub(super) has_payloads: bool,
     /// Whether the beginning of some log is missing.
     pub(super) begins_late: bool,
     sent: Kinds,
@@ -43,6 +45,12 @@ pub(super) struct ServerSurvey {
     pub sends: bool,
     pub starts: bool,
     pub persists: bool,
+    /// The variables that some line other than a start shows.
+    pub sight: Sight,
+    /// Whether some line shows the term of an entry in the server's log.
+    pub shows_last_term: bool,
+    /// For each term in which the server sends a vote that its `state` does not show, the candidate.
+    pub grants: BTreeMap<Term, Server>,
     /// Whether lines other than requests for votes show where the log ends.
     pub shows_log: bool,
     /// For lines that leave a term and do not show the log: the next line that shows it, by its position among the
@@ -69,6 +77,38 @@ pub(super) struct ServerSurvey {
     voters: Vec<(Term, Servers)>,
 }
 
+/// The variables of a server that lines show.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Sight {
+    pub role: bool,
+    pub term: bool,
+    pub vote: bool,
+    pub log: bool,
+    pub commit: bool,
+}
+
+impl Sight {
+    pub(super) fn of(line: &Line) -> Sight {
+        Sight {
+            role: line.seen.role.is_some(),
+            term: line.seen.term.is_some(),
+            vote: line.seen.vote.is_some(),
+            log: line.seen.last.is_some() || line.own_entry().is_some(),
+            commit: line.seen.commit.is_some(),
+        }
+    }
+
+    fn or(self, other: Sight) -> Sight {
+        Sight {
+            role: self.role || other.role,
+            term: self.term || other.term,
+            vote: self.vote || other.vote,
+            log: self.log || other.log,
+            commit: self.commit || other.commit,
+        }
+    }
+}
+
 /// Returns the first fact in a list by positions of lines, from the position `line` on.
 pub(super) fn after<T: Copy>(facts: &[(u64, T)], line: u64) -> Option<T> {
     facts.get(facts.partition_point(|(position, _)| *position < line)).map(|(_, fact)| *fact)
@@ -93,6 +133,7 @@ impl Survey {
             self.note_index(last_term.unwrap_or(term), last);
         }
         for entry in &line.entries {
+            self.has_payloads |= entry.digest.is_some();
             let Some(term) = entry.term else { continue };
             self.note_index(term, entry.index);
             entry.change.map(|change| self.changes.entry((term, entry.index)).or_insert(change));
@@ -285,6 +326,15 @@ impl ServerSurvey {
         self.starts_in.extend(line.seen.term.filter(|_| is_start).map(|term| (self.lines, term)));
         self.note_first_prev(line);
         self.lines += 1;
+        self.shows_last_term |= line.seen.last_term.is_some() || line.own_entry().is_some();
+        if let Event::Send(Envelope { peer, message: Message::Vote { term }, .. }) = line.event
+            && (line.seen.vote.is_none() || line.seen.term > Some(term))
+        {
+            self.grants.entry(term).or_insert(peer);
+        }
+        if !is_start {
+            self.sight = self.sight.or(Sight::of(line));
+        }
         self.shows_log |= line.seen.last.is_some() && !is_start || line.own_entry().is_some();
         match line.event {
             Event::Send(_) => self.sends = true,

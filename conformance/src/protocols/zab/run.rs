@@ -5,7 +5,7 @@ use models::registry::Describe;
 
 use super::goal::{Goal, Histories};
 use super::kernel::{Call, Kernel, Step, bugs_of};
-use super::line::{Event, Line, Message, Standing, Zxid};
+use super::line::{Event, Line, Message, Seen, Standing, Zxid};
 use super::proposals::Proposals;
 use super::state::{Led, Network, Role, State};
 use super::survey::Survey;
@@ -159,7 +159,7 @@ impl<'a> Run<'a> {
         self.flawed_states[usize::from(me)] = self.flawed_state(me, (&goal, place), &path);
         let afters = path.steps.iter().skip(1).map(|(before, _)| *before).chain([path.state]);
         for ((before, step), after) in path.steps.iter().zip(afters) {
-            self.record(me, place, (before, *step), after);
+            self.record(me, (place, &line.seen), (before, *step), after);
         }
         self.propose_unseen(me, place);
         self.states[usize::from(me)].is_down = line.event == Event::Crash;
@@ -251,7 +251,9 @@ impl<'a> Run<'a> {
         let before = *self.state(me);
         let after =
             self.kernel.play(Call { me, state: &before, network: &self.network, bug: None }, step);
-        after.map(|after| self.record(me, place, (&before, step), after)).is_ok()
+        after
+            .map(|after| self.record(me, (place, &Seen::default()), (&before, step), after))
+            .is_ok()
     }
 
     /// Lets a leader whose log shows no proposals propose all transactions of its epoch that any log shows. They stay
@@ -268,7 +270,14 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn record(&mut self, me: Server, place: Place, (before, step): (&State, Step), after: State) {
+    /// Takes a step that leads to the line at `place`, which shows `seen`.
+    fn record(
+        &mut self,
+        me: Server,
+        (place, seen): (Place, &Seen),
+        (before, step): (&State, Step),
+        after: State,
+    ) {
         for &bug in bugs_of(step) {
             let Some(exposed) = self
                 .exposed
@@ -290,9 +299,16 @@ impl<'a> Run<'a> {
             let [correct, flawed] = [None, Some(bug)].map(|bug| {
                 self.kernel.play(Call { me, state: before, network: &self.network, bug }, step)
             });
+            let own = &self.survey.servers[usize::from(me)];
             // Logs in which most steps are hidden can be explained without the bug even if it has struck.
-            let is_visible = self.survey.servers[usize::from(me)].shows_promises
-                || matches!(bug, SeededBug::NoTruncation | SeededBug::CounterNotReset);
+            let is_visible = match bug {
+                SeededBug::NoTruncation | SeededBug::CounterNotReset => true,
+                _ if !own.shows_promises => false,
+                SeededBug::AcceptedEpochNotPersisted => seen.accepted.is_some(),
+                SeededBug::CurrentEpochNotPersisted => seen.current.is_some(),
+                SeededBug::HistoryNotPersisted => seen.last.is_some(),
+                _ => counts_wrongly || own.shows_history,
+            };
             exposed.extend((is_visible && flawed != correct).then_some((bug, place)));
         }
         let action = match step {

@@ -33,6 +33,8 @@ pub(super) struct ServerSurvey {
     /// Whether the server reports its acceptedEpoch, so that it takes no step of an election unseen.
     pub shows_promises: bool,
     pub shows_proposals: bool,
+    /// Whether the server reports its currentEpoch together with its last transaction.
+    pub shows_history: bool,
     /// Whether the log is that of its disk, and has every transaction that the server has stored.
     pub is_disk: bool,
     /// The elections and starts, by their positions among the lines, with the last transaction and the currentEpoch.
@@ -62,6 +64,7 @@ impl Survey {
         own.elections.extend(shown.map(|last| (own.lines, (last, line.seen.current))));
         own.lines += 1;
         own.shows_promises |= line.seen.accepted.is_some();
+        own.shows_history |= line.seen.current.is_some() && line.seen.last.is_some();
         own.shows_proposals |= line.in_memory().is_some();
         own.is_disk |= matches!(line.event, Event::Stored(_));
         let named = match line.event {

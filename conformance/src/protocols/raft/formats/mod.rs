@@ -1,11 +1,13 @@
 //! The formats of logs of Raft. Each reader turns its files into the lines of `line.rs`, and judges nothing.
 
+mod empty_values;
 mod etcd_log;
 mod etcd_records;
 mod etcd_revisions;
 mod etcd_trace;
 mod etcd_wal;
 mod library_messages;
+mod own_fields;
 mod own_lines;
 mod protobuf;
 mod tikv_trace;

@@ -1,123 +1,109 @@
 //! Reads Quorate's own lines, which engineers write from their servers. Messages and variables have the names of the
 //! model; `docs/server-logs.md` describes them.
 
-use serde::Deserialize;
+use base::spelling::{Spelled, is_same};
 use serde_json::value::RawValue;
 
 use super::super::line::{
     Change, Detail, Entry, Envelope, Event, Line, Members, Message, Role, Seen,
 };
+use super::empty_values::{Evidence, Habits};
+use super::own_fields::{RawEntry, RawMessage, RawState, RawStored, kind_named};
+use crate::census::{Census, STATE};
 use crate::digests::digest;
 use crate::error::Error;
-use crate::event_lines::{EventLine, Name, Number, even_null, number, required, servers, variant};
+use crate::event_lines::{self, EventLine, number, required, servers, variant};
 use crate::files::File;
 use crate::log_tree::Term;
 use crate::logs::{Logs, Mistake};
 use crate::servers::{Names, Server};
+use crate::spool::Place;
 
-#[derive(Default, Deserialize)]
-struct RawState<'a> {
-    #[serde(alias = "term")]
-    current_term: Option<Number>,
-    #[serde(borrow, default, deserialize_with = "even_null")]
-    voted_for: Option<Name<'a>>,
-    #[serde(borrow)]
-    role: Option<&'a RawValue>,
-    /// The whole log, as the states of the model have it.
-    #[serde(borrow)]
-    log: Option<Vec<RawEntry<'a>>>,
-    commit_index: Option<Number>,
-    last_log_index: Option<Number>,
-    last_log_term: Option<Number>,
-    #[serde(borrow)]
-    voters: Option<Vec<Name<'a>>>,
-}
-
-/// The fields of all messages.
-#[derive(Default, Deserialize)]
-struct RawMessage<'a> {
-    term: Option<Number>,
-    last_log_index: Option<Number>,
-    last_log_term: Option<Number>,
-    granted: Option<bool>,
-    prev_log_index: Option<Number>,
-    prev_log_term: Option<Number>,
-    #[serde(borrow)]
-    entries: Option<Vec<RawEntry<'a>>>,
-    leader_commit: Option<Number>,
-    success: Option<bool>,
-    match_index: Option<Number>,
-    index: Option<Number>,
-    last_term: Option<Number>,
-    /// An index up to which the sender of any message knows that the log is committed.
-    commit_index: Option<Number>,
-}
-
-/// The value of the events `persist` and `apply`.
-#[derive(Default, Deserialize)]
-struct RawStored<'a> {
-    #[serde(alias = "term")]
-    current_term: Option<Number>,
-    #[serde(borrow, default, deserialize_with = "even_null")]
-    voted_for: Option<Name<'a>>,
-    #[serde(alias = "log")]
-    last_log_index: Option<Number>,
-    last_log_term: Option<Number>,
-    #[serde(borrow, default)]
-    entries: Vec<RawEntry<'a>>,
-}
-
-#[derive(Deserialize)]
-struct RawEntry<'a> {
-    index: Option<Number>,
-    term: Option<Number>,
-    #[serde(borrow, alias = "digest")]
-    command: Option<&'a RawValue>,
-    #[serde(borrow)]
-    members: Option<RawMembers<'a>>,
-}
-
-#[derive(Deserialize)]
-struct RawMembers<'a> {
-    #[serde(borrow)]
-    voters: Option<Vec<Name<'a>>>,
-    #[serde(borrow, default)]
-    outgoing: Vec<Name<'a>>,
-    #[serde(borrow, default)]
-    add: Vec<Name<'a>>,
-    #[serde(borrow, default)]
-    remove: Vec<Name<'a>>,
+/// What the functions that read one line share.
+struct Reader<'a> {
+    names: &'a mut Names,
+    census: &'a mut Census,
+    habits: &'a Habits,
+    evidence: &'a mut Evidence,
 }
 
 /// Recognises event lines, unless they have the variables of another protocol.
 pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
-    crate::event_lines::recognises(bytes, text)
-        && !text.contains("_epoch\"")
-        && !text.contains("zxid\"")
+    event_lines::recognises(bytes, text)
+        && !event_lines::mentions(text, &["acceptedepoch\"", "currentepoch\"", "zxid\""])
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    files.iter().try_for_each(|file| {
-        logs.each_line(file, |logs, place, text| {
+    let evidence = read_with(&Habits::default(), files, logs)?;
+    let zero = logs.names.find("0").filter(|zero| !logs.logged().contains(*zero));
+    let (habits, unclear) = evidence.conclude(zero);
+    let notes = habits.notes();
+    if !notes.is_empty() {
+        logs.clear();
+        read_with(&habits, files, logs)?;
+        logs.notes.extend(notes);
+    }
+    logs.doubt = unclear.map(|Place { file, line }| {
+        let file = &logs.files[file as usize];
+        format!("{file}:{line} lacks a vote that its server had, which may be lost or only left out; write null for no vote")
+    });
+    Ok(())
+}
+
+fn read_with(
+    habits: &Habits,
+    files: &[&File],
+    logs: &mut Logs<'_, Line>,
+) -> Result<Evidence, Error> {
+    let mut evidence = Evidence::default();
+    for file in files {
+        event_lines::each_event(file, logs, |logs, place, text| {
             let Some(raw) = EventLine::parse(text)? else { return Ok(false) };
             let server = required(raw.node, "node", &mut logs.names)?;
-            let line = parse(&raw, server, &mut logs.names)?;
+            let (names, census) = (&mut logs.names, &mut logs.census);
+            let mut line = parse(
+                &raw,
+                server,
+                &mut Reader { names, census, habits, evidence: &mut evidence },
+            )?;
+            census.add_unknown("", &raw.unknown);
+            count(&line, census);
+            if raw.state.is_some() {
+                evidence.add_state(server, place, &line);
+            }
+            if line.event == Event::Start {
+                habits.complete(place, &mut line.seen);
+            }
             logs.push(server, place, &line)?;
             Ok(true)
-        })
-    })
+        })?;
+    }
+    Ok(evidence)
+}
+
+fn count(line: &Line, census: &mut Census) {
+    let (seen, entry) = (&line.seen, line.own_entry());
+    let fields = [
+        ("current_term", seen.term.is_some()),
+        ("voted_for", seen.vote.is_some()),
+        ("role", seen.role.is_some()),
+        ("commit_index", seen.commit.is_some()),
+        ("last_log_index", seen.last.is_some() || entry.is_some()),
+        ("last_log_term", seen.last_term.or(entry.and_then(|entry| entry.term)).is_some()),
+    ];
+    census.count(STATE, &fields);
 }
 
 fn parse(
-    raw: &EventLine<'_, RawState<'_>>,
+    raw: &EventLine<'_, Spelled<'_, RawState<'_>>>,
     server: Server,
-    names: &mut Names,
+    reader: &mut Reader<'_>,
 ) -> Result<Line, Mistake> {
     let mut line = Line::new(
         Event::State,
-        raw.state.as_ref().map(|state| seen(state, names)).transpose()?.unwrap_or_default(),
+        raw.state.as_ref().map(|state| seen(state, reader)).transpose()?.unwrap_or_default(),
     );
-    let (event, term) = (raw.event.as_deref().unwrap_or_default(), number(raw.term));
+    let (event, term) = (raw.kind(), number(raw.term));
     if !matches!(event, "send" | "receive" | "apply") {
         line.seen.term = line.seen.term.or(term);
     }
@@ -128,10 +114,10 @@ fn parse(
         "lead" => line.seen.role = Some(Role::Leader),
         "send" | "receive" => {
             let (field, peer) = if event == "send" { ("to", raw.to) } else { ("from", raw.from) };
-            let peer = required(peer, field, names)?;
+            let peer = required(peer, field, reader.names)?;
             let envelope = Envelope {
-                number: raw.message,
-                ..message(raw.value, (peer, term), &mut line.entries, names)?
+                number: raw.message.map(|number| number.0),
+                ..message(raw, (peer, event == "send"), &mut line.entries, reader)?
             };
             line.event = match event {
                 _ if peer == server => Event::State,
@@ -139,12 +125,12 @@ fn parse(
                 _ => Event::Receive(envelope),
             };
         }
-        "persist" => persisted(raw.value, &mut line, names)?,
+        "persist" => persisted(raw.value, &mut line, reader)?,
         "apply" => {
             let value = raw
                 .value
                 .ok_or_else(|| "the field `value` with the applied entry is missing".to_owned())?;
-            line.entries.push(entry(&serde_json::from_str(value.get())?, None, names)?);
+            line.entries.push(entry(&serde_json::from_str(value.get())?, None, reader)?);
             line.event = Event::Apply(line.entries[0].index);
         }
         other => {
@@ -158,31 +144,39 @@ fn parse(
     if line.entries.is_empty() && line.envelope().is_none() {
         for (index, raw) in (1..).zip(raw.state.iter().flat_map(|state| state.log.iter().flatten()))
         {
-            line.entries.push(entry(raw, Some(index), names)?);
+            line.entries.push(entry(raw, Some(index), reader)?);
         }
     }
     Ok(line)
 }
 
-fn seen(state: &RawState<'_>, names: &mut Names) -> Result<Seen, String> {
-    let role = state.role.map(|role| {
-        let role = variant(role).map_or(role.get(), |(name, _)| name);
-        let is = |name: &str| role.eq_ignore_ascii_case(name);
-        match () {
-            () if is("leader") => Ok(Role::Leader),
-            () if is("candidate") => Ok(Role::Candidate),
-            () if ["follower", "precandidate", "pre-candidate", "learner"].into_iter().any(is) => {
-                Ok(Role::Follower)
-            }
-            () => Err(format!(
-                "`{role}` is no role; there are follower, precandidate, candidate and leader"
-            )),
-        }
-    });
+/// Reads a role, which may be written like `leader`, `StateLeader`, `Role.LEADER` or `{"Leader":{…}}`.
+fn role(raw: &RawValue) -> Result<Role, String> {
+    let role = variant(raw).map_or(raw.get(), |(name, _)| name);
+    let word = role.rsplit(['.', ':']).next().unwrap_or(role);
+    let is = |name: &str| is_same(word.trim_start_matches("State"), name);
+    match () {
+        () if is("leader") => Ok(Role::Leader),
+        () if is("candidate") => Ok(Role::Candidate),
+        () if ["follower", "precandidate", "learner"].into_iter().any(is) => Ok(Role::Follower),
+        () => Err(format!(
+            "`{role}` is no role; there are follower, precandidate, candidate and leader"
+        )),
+    }
+}
+
+fn seen(state: &Spelled<'_, RawState<'_>>, reader: &mut Reader<'_>) -> Result<Seen, String> {
+    reader.census.add_unknown(STATE, &state.unknown);
+    let as_state =
+        || role(state.state?).inspect_err(|_| reader.census.add_unknown(STATE, &["state"])).ok();
+    let role = state.role.map(role).transpose()?.or_else(as_state);
     Ok(Seen {
         term: number(state.current_term),
-        vote: state.voted_for.map(|vote| vote.or_nobody(false, names)).transpose()?,
-        role: role.transpose()?,
+        vote: state
+            .voted_for
+            .map(|vote| vote.or_nobody(reader.habits.zero_is_nobody, reader.names))
+            .transpose()?,
+        role,
         commit: number(state.commit_index),
         last: number(state.last_log_index).or(state.log.as_ref().map(|log| log.len() as u64)),
         last_term: number(
@@ -191,24 +185,30 @@ fn seen(state: &RawState<'_>, names: &mut Names) -> Result<Seen, String> {
         voters: state
             .voters
             .as_ref()
-            .map(|voters| servers(voters, names))
+            .map(|voters| servers(voters, reader.names))
             .transpose()?
             .filter(|voters| !voters.is_empty()),
     })
 }
 
 /// Reads an entry, whose index is `implied` by its position unless it names one.
-fn entry(raw: &RawEntry<'_>, implied: Option<u64>, names: &mut Names) -> Result<Entry, String> {
+fn entry(
+    raw: &Spelled<'_, RawEntry<'_>>,
+    implied: Option<u64>,
+    reader: &mut Reader<'_>,
+) -> Result<Entry, String> {
+    reader.census.add_unknown("entry", &raw.unknown);
+    raw.members.iter().for_each(|members| reader.census.add_unknown("members", &members.unknown));
     let index = number(raw.index).or(implied).ok_or("an entry lacks the field `index`")?;
     let change = raw.members.as_ref().map(|members| match &members.voters {
         _ if raw.term.is_none() => Err("an entry with `members` lacks the field `term`".to_owned()),
         Some(voters) => Ok(Change::To(Members {
-            voters: servers(voters, names)?,
-            outgoing: servers(&members.outgoing, names)?,
+            voters: servers(voters, reader.names)?,
+            outgoing: servers(&members.outgoing, reader.names)?,
         })),
         None => Ok(Change::By {
-            added: servers(&members.add, names)?,
-            removed: servers(&members.remove, names)?,
+            added: servers(&members.add, reader.names)?,
+            removed: servers(&members.remove, reader.names)?,
             is_joint: false,
         }),
     });
@@ -225,16 +225,24 @@ fn entry(raw: &RawEntry<'_>, implied: Option<u64>, names: &mut Names) -> Result<
     Ok(Entry { index, term: number(raw.term), digest: payload, change: change.transpose()? })
 }
 
-fn persisted(value: Option<&RawValue>, line: &mut Line, names: &mut Names) -> Result<(), Mistake> {
+fn persisted(
+    value: Option<&RawValue>,
+    line: &mut Line,
+    reader: &mut Reader<'_>,
+) -> Result<(), Mistake> {
     let value = value.map(RawValue::get).filter(|value| value.starts_with('{'));
-    let stored: RawStored<'_> = value.map(serde_json::from_str).transpose()?.unwrap_or_default();
+    let stored = value.map(Spelled::<RawStored<'_>>::parse).transpose()?.unwrap_or_default();
+    reader.census.add_unknown("persist", &stored.unknown);
     for raw in &stored.entries {
-        line.entries.push(entry(raw, line.entries.last().map(|before| before.index + 1), names)?);
+        line.entries.push(entry(raw, line.entries.last().map(|before| before.index + 1), reader)?);
     }
     if let Some(index) = number(stored.last_log_index) {
         line.entries.push(Entry { index, term: number(stored.last_log_term), ..Entry::default() });
     }
-    let vote = stored.voted_for.map(|vote| vote.or_nobody(false, names)).transpose()?;
+    let vote = stored
+        .voted_for
+        .map(|vote| vote.or_nobody(reader.habits.zero_is_nobody, reader.names))
+        .transpose()?;
     line.seen.term = line.seen.term.or(number(stored.current_term));
     line.seen.vote = line.seen.vote.or(vote);
     // Without a value, the line says that the whole state is on the disk.
@@ -244,24 +252,51 @@ fn persisted(value: Option<&RawValue>, line: &mut Line, names: &mut Names) -> Re
     Ok(())
 }
 
-/// Reads a message, and adds its entries to `entries`. `term` is the field of that name beside the message.
+/// Reads the message of a line, and adds its entries to `entries`.
 fn message(
-    value: Option<&RawValue>,
-    (peer, term): (Server, Option<Term>),
+    line: &EventLine<'_, Spelled<'_, RawState<'_>>>,
+    (peer, is_sent): (Server, bool),
     entries: &mut Vec<Entry>,
-    names: &mut Names,
+    reader: &mut Reader<'_>,
 ) -> Result<Envelope, Mistake> {
-    let only_term = |term: Option<Term>, detail| {
-        Envelope::new(peer, Message::Term { term: term.unwrap_or(0) }, detail)
+    let only_term = |detail| {
+        Ok(Envelope::new(peer, Message::Term { term: number(line.term).unwrap_or(0) }, detail))
     };
-    let Some((kind, fields)) = value.and_then(variant).filter(|(kind, _)| KINDS.contains(kind))
-    else {
-        let is_named =
-            value.and_then(variant).is_some_and(|(kind, _)| kind.starts_with(char::is_uppercase));
-        return Ok(only_term(term, if is_named { Detail::Other } else { Detail::Unknown }));
+    let Some((name, fields)) = line.value.and_then(variant) else {
+        reader.census.add_unknown("", line.value.map(|_| "value").as_slice());
+        return only_term(Detail::Unknown);
     };
-    let raw: RawMessage<'_> = fields.map(serde_json::from_str).transpose()?.unwrap_or_default();
-    let Some(term) = number(raw.term).or(term) else { return Ok(only_term(None, Detail::Unknown)) };
+    let Some(kind) = kind_named(name) else {
+        reader.census.add_unknown("value", &[name]);
+        return only_term(if name.starts_with(char::is_uppercase) {
+            Detail::Other
+        } else {
+            Detail::Unknown
+        });
+    };
+    let Spelled { fields: mut raw, unknown } =
+        fields.map(Spelled::<RawMessage<'_>>::parse).transpose()?.unwrap_or_default();
+    if let ("VoteReply", answer, _) | ("AppendReply", _, answer) =
+        (kind, &mut raw.granted, &mut raw.success)
+        && fields.is_some()
+    {
+        reader.evidence.add_answer((is_sent, kind == "VoteReply"), *answer);
+        *answer = answer.or(reader.habits.omits_false.then_some(false));
+    }
+    raw.term = raw.term.or(line.term);
+    raw.count(kind, reader.census);
+    reader.census.add_unknown(kind, &unknown);
+    let Some(term) = number(raw.term) else { return only_term(Detail::Unknown) };
+    envelope((kind, &raw), (peer, term), entries, reader)
+}
+
+/// Translates a message of a known kind for the model.
+fn envelope(
+    (kind, raw): (&str, &RawMessage<'_>),
+    (peer, term): (Server, Term),
+    entries: &mut Vec<Entry>,
+    reader: &mut Reader<'_>,
+) -> Result<Envelope, Mistake> {
     let commit = number(raw.leader_commit).unwrap_or(0);
     let (message, detail) = match kind {
         "RequestVote" | "TransferVote" => {
@@ -285,7 +320,7 @@ fn message(
         }
         "Heartbeat" => (Message::heartbeat(term, commit), Detail::Heartbeat),
         "HeartbeatReply" => (Message::Term { term }, Detail::HeartbeatReply),
-        "AppendEntries" => appended(&raw, term, entries, names)?,
+        "AppendEntries" => appended(raw, term, entries, reader)?,
         "InstallSnapshot" => match number(raw.index) {
             Some(last) => {
                 entries.push(Entry {
@@ -318,13 +353,14 @@ fn appended(
     raw: &RawMessage<'_>,
     term: Term,
     entries: &mut Vec<Entry>,
-    names: &mut Names,
+    reader: &mut Reader<'_>,
 ) -> Result<(Message, Detail), Mistake> {
     let commit = number(raw.leader_commit);
     let (Some(prev), Some(new), Some(commit)) = (number(raw.prev_log_index), &raw.entries, commit)
     else {
         return Ok((Message::heartbeat(term, commit.unwrap_or(0)), Detail::Partial));
     };
+    let new = new.as_deref().unwrap_or_default();
     for (index, raw) in (prev + 1..).zip(new) {
         if let Some(named) = number(raw.index).filter(|named| *named != index) {
             return Err(format!(
@@ -332,24 +368,8 @@ fn appended(
             )
             .into());
         }
-        entries.push(entry(raw, Some(index), names)?);
+        entries.push(entry(raw, Some(index), reader)?);
     }
     let last = prev + new.len() as u64;
     Ok((Message::Append { term, prev, last, commit, is_snapshot: false }, Detail::Whole))
 }
-
-/// The messages that matter for safety. Messages with other names say at most a term.
-const KINDS: [&str; 12] = [
-    "AppendEntries",
-    "AppendReply",
-    "Heartbeat",
-    "HeartbeatReply",
-    "RequestVote",
-    "VoteReply",
-    "TransferVote",
-    "AppendConflict",
-    "InstallSnapshot",
-    "PreVote",
-    "PreVoteReply",
-    "ReadIndexReply",
-];

@@ -1,27 +1,30 @@
 //! Reads Quorate's own lines, which engineers write from their servers. Messages and variables have the names of the
 //! model; `docs/server-logs.md` describes them.
 
+use base::spelling::{Fields, Spelled, field, resolve, whole_number};
 use serde::Deserialize;
+use serde_json::Value;
 use serde_json::value::RawValue;
 
 use super::super::line::{Event, Line, Message, Seen, Standing, Zxid};
+use crate::census::{Census, STATE};
 use crate::digests::digest;
 use crate::error::Error;
-use crate::event_lines::{self, EventLine, Name, required, servers, variant};
+use crate::event_lines::{self, EventLine, Name, Whole, required, servers, variant};
 use crate::files::File;
 use crate::logs::{Logs, Mistake};
 use crate::servers::Names;
 
 #[derive(Deserialize)]
 struct RawState<'a> {
-    accepted_epoch: Option<u32>,
-    current_epoch: Option<u32>,
+    accepted_epoch: Option<Whole<u32>>,
+    current_epoch: Option<Whole<u32>>,
     last_zxid: Option<RawZxid>,
     delivered_zxid: Option<RawZxid>,
     /// The whole history with the number of delivered transactions, as the states of the model have them.
     #[serde(borrow)]
-    history: Option<Vec<RawTransaction<'a>>>,
-    delivered: Option<usize>,
+    history: Option<Vec<Spelled<'a, RawTransaction<'a>>>>,
+    delivered: Option<Whole<usize>>,
     #[serde(borrow)]
     role: Option<&'a RawValue>,
     #[serde(borrow, default)]
@@ -35,66 +38,107 @@ struct RawRole<'a> {
     phase: Option<&'a str>,
 }
 
-/// An identifier: its two parts, or ZooKeeper's number.
+/// An identifier: its two parts, or ZooKeeper's number, also in hexadecimal digits.
 #[derive(Clone, Copy, Deserialize)]
-#[serde(untagged, expecting = "a zxid: a number, or an object with `epoch` and `counter`")]
-enum RawZxid {
-    Parts { epoch: u32, counter: u32 },
-    Number(u64),
+#[serde(try_from = "Value")]
+struct RawZxid(Zxid);
+
+impl TryFrom<Value> for RawZxid {
+    type Error = &'static str;
+
+    fn try_from(raw: Value) -> Result<RawZxid, &'static str> {
+        let part = |name| u32::try_from(whole_number(field(&raw, name)?)?).ok().map(u64::from);
+        let number = (whole_number(&raw).and_then(|number| number.try_into().ok()))
+            .or_else(|| u64::from_str_radix(raw.as_str()?.strip_prefix("0x")?, 16).ok())
+            .or_else(|| Some(part("epoch")? << 32 | part("counter")?));
+        number
+            .map(Zxid::of)
+            .map(RawZxid)
+            .ok_or("expected a zxid: a number, or an object with `epoch` and `counter`")
+    }
 }
 
 impl From<RawZxid> for Zxid {
     fn from(raw: RawZxid) -> Zxid {
-        match raw {
-            RawZxid::Parts { epoch, counter } => {
-                Zxid { epoch: epoch.into(), counter: counter.into() }
-            }
-            RawZxid::Number(number) => Zxid::of(number),
-        }
+        raw.0
     }
 }
 
 #[derive(Deserialize)]
 struct RawTransaction<'a> {
     zxid: RawZxid,
-    #[serde(borrow, alias = "digest")]
+    #[serde(borrow)]
     command: Option<&'a RawValue>,
 }
 
 /// The fields of all messages.
 #[derive(Default, Deserialize)]
 struct RawMessage<'a> {
-    epoch: Option<u32>,
-    #[serde(alias = "last", alias = "committed")]
+    epoch: Option<Whole<u32>>,
     zxid: Option<RawZxid>,
     #[serde(borrow)]
-    transaction: Option<RawTransaction<'a>>,
+    transaction: Option<Spelled<'a, RawTransaction<'a>>>,
 }
+
+impl Fields for RawState<'_> {
+    const SYNONYMS: &'static [(&'static str, &'static str)] =
+        &[("last_logged_zxid", "last_zxid"), ("last_committed_zxid", "delivered_zxid")];
+}
+
+impl Fields for RawTransaction<'_> {
+    const SYNONYMS: &'static [(&'static str, &'static str)] = &[("digest", "command")];
+}
+
+impl Fields for RawMessage<'_> {
+    const SYNONYMS: &'static [(&'static str, &'static str)] =
+        &[("last", "zxid"), ("committed", "zxid")];
+}
+
+impl Fields for RawRole<'_> {}
 
 /// Recognises event lines, unless they have the variables or messages of another protocol.
 pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
     event_lines::recognises(bytes, text)
-        && !["\"current_term\"", "\"RequestVote\"", "\"AppendEntries\""]
-            .iter()
-            .any(|word| text.contains(word))
+        && !event_lines::mentions(
+            text,
+            &["\"currentterm\"", "\"requestvote\"", "\"appendentries\""],
+        )
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
     files.iter().try_for_each(|file| {
-        logs.each_line(file, |logs, place, text| {
+        event_lines::each_event(file, logs, |logs, place, text| {
             let Some(raw) = EventLine::parse(text)? else { return Ok(false) };
             let server = required(raw.node, "node", &mut logs.names)?;
-            let line = parse(&raw, &mut logs.names)?;
+            let line = parse(&raw, &mut logs.names, &mut logs.census)?;
+            logs.census.add_unknown("", &raw.unknown);
+            raw.state.iter().for_each(|state| logs.census.add_unknown(STATE, &state.unknown));
+            count(&line.seen, &mut logs.census);
             logs.push(server, place, &line)?;
             Ok(true)
         })
     })
 }
 
-fn parse(raw: &EventLine<'_, RawState<'_>>, names: &mut Names) -> Result<Line, Mistake> {
+fn count(seen: &Seen, census: &mut Census) {
+    let fields = [
+        ("accepted_epoch", seen.accepted.is_some()),
+        ("current_epoch", seen.current.is_some()),
+        ("last_zxid", seen.last.is_some()),
+        ("delivered_zxid", seen.delivered.is_some()),
+        ("role", seen.role.is_some()),
+    ];
+    census.count(STATE, &fields);
+}
+
+fn parse(
+    raw: &EventLine<'_, Spelled<'_, RawState<'_>>>,
+    names: &mut Names,
+    census: &mut Census,
+) -> Result<Line, Mistake> {
     let mut line =
         raw.state.as_ref().map(|state| state_line(state, names)).transpose()?.unwrap_or_default();
-    match raw.event.as_deref().unwrap_or_default() {
+    match raw.kind() {
         "state" | "persist" => {}
         "start" => line.event = Event::Start,
         "crash" => line.event = Event::Crash,
@@ -104,11 +148,14 @@ fn parse(raw: &EventLine<'_, RawState<'_>>, names: &mut Names) -> Result<Line, M
                 (Some(Standing::Established), line.seen.current.or(epoch));
         }
         "send" => {
-            line.event = Event::Send(required(raw.to, "to", names)?, message(raw.value, &mut line)?)
+            line.event =
+                Event::Send(required(raw.to, "to", names)?, message(raw.value, &mut line, census)?)
         }
         "receive" => {
-            line.event =
-                Event::Receive(required(raw.from, "from", names)?, message(raw.value, &mut line)?)
+            line.event = Event::Receive(
+                required(raw.from, "from", names)?,
+                message(raw.value, &mut line, census)?,
+            )
         }
         other => {
             let known = "start, crash, state, send, receive, persist and lead";
@@ -118,7 +165,7 @@ fn parse(raw: &EventLine<'_, RawState<'_>>, names: &mut Names) -> Result<Line, M
     Ok(line)
 }
 
-fn payload(transaction: &RawTransaction<'_>) -> Option<(Zxid, u32)> {
+fn payload(transaction: &Spelled<'_, RawTransaction<'_>>) -> Option<(Zxid, u32)> {
     Some((transaction.zxid.into(), digest(transaction.command?.get().as_bytes())))
 }
 
@@ -131,10 +178,13 @@ fn state_line(state: &RawState<'_>, names: &mut Names) -> Result<Line, Mistake> 
             .map(|part| part.last().map_or(Zxid::default(), |last| last.zxid.into()))
     };
     let seen = Seen {
-        accepted: state.accepted_epoch.map(u64::from),
-        current: state.current_epoch.map(u64::from),
+        accepted: state.accepted_epoch.map(|epoch| epoch.0.into()),
+        current: state.current_epoch.map(|epoch| epoch.0.into()),
         last: state.last_zxid.map(Zxid::from).or(history.and_then(|history| end(history.len()))),
-        delivered: state.delivered_zxid.map(Zxid::from).or(state.delivered.and_then(end)),
+        delivered: state
+            .delivered_zxid
+            .map(Zxid::from)
+            .or(state.delivered.and_then(|count| end(count.0))),
         role: state.role.map(|role| standing(role, names)).transpose()?,
     };
     let before = history.and_then(|history| end(history.len().checked_sub(1)?));
@@ -145,7 +195,7 @@ fn state_line(state: &RawState<'_>, names: &mut Names) -> Result<Line, Mistake> 
 fn standing(role: &RawValue, names: &mut Names) -> Result<Standing, Mistake> {
     let (name, fields) = variant(role).unwrap_or((role.get(), None));
     let RawRole { leader, phase } =
-        fields.map(serde_json::from_str).transpose()?.unwrap_or_default();
+        fields.map(Spelled::<RawRole<'_>>::parse).transpose()?.unwrap_or_default().fields;
     Ok(match (&*name.to_lowercase(), phase) {
         ("looking", _) => Standing::Looking,
         ("following", _) => {
@@ -161,23 +211,37 @@ fn standing(role: &RawValue, names: &mut Names) -> Result<Standing, Mistake> {
     })
 }
 
-fn message(value: Option<&RawValue>, line: &mut Line) -> Result<Message, Mistake> {
+fn message(
+    value: Option<&RawValue>,
+    line: &mut Line,
+    census: &mut Census,
+) -> Result<Message, Mistake> {
     const KINDS: [&str; 7] =
         ["NewEpoch", "NewLeader", "AckLeader", "Ack", "Propose", "Commit", "UpToDate"];
-    let Some((kind, Some(fields))) =
-        value.and_then(variant).filter(|(kind, _)| KINDS.contains(kind))
-    else {
+    let Some((name, fields)) = value.and_then(variant) else {
+        census.add_unknown("", value.map(|_| "value").as_slice());
         return Ok(Message::Other);
     };
-    let raw: RawMessage<'_> = serde_json::from_str(fields)?;
+    let Some(kind) = resolve(name, &KINDS, &[("Proposal", "Propose")]) else {
+        census.add_unknown("value", &[name]);
+        return Ok(Message::Other);
+    };
+    let raw = fields.map(Spelled::<RawMessage<'_>>::parse).transpose()?.unwrap_or_default();
     line.digests.extend(raw.transaction.as_ref().and_then(payload));
-    let zxid = raw.transaction.map(|transaction| transaction.zxid).or(raw.zxid).map(Zxid::from);
+    let zxid =
+        raw.transaction.as_ref().map(|transaction| transaction.zxid).or(raw.zxid).map(Zxid::from);
+    census.add_unknown(kind, &raw.unknown);
+    raw.transaction.iter().for_each(|one| census.add_unknown("transaction", &one.unknown));
     let message = match kind {
-        "NewEpoch" => raw.epoch.map(|epoch| Message::NewEpoch(epoch.into())),
-        "NewLeader" => raw.epoch.map(|epoch| Message::NewLeader(epoch.into())),
+        "NewEpoch" => raw.epoch.map(|epoch| Message::NewEpoch(epoch.0.into())),
+        "NewLeader" => raw.epoch.map(|epoch| Message::NewLeader(epoch.0.into())),
         "AckLeader" | "Ack" => zxid.map(Message::Ack),
         "Propose" => zxid.map(Message::Propose),
         _ => zxid.map(Message::Commit),
     };
+    census.count(
+        kind,
+        &[(if kind.starts_with("New") { "epoch" } else { "zxid" }, message.is_some())],
+    );
     Ok(message.unwrap_or(Message::Other))
 }

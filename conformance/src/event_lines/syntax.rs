@@ -1,63 +1,83 @@
-//! The parts of Quorate's own lines that are the same for all protocols: how they are recognised, their outer fields,
-//! and names and numbers in JSON.
+//! How Quorate's own lines are recognised, their outer fields, and names and numbers in JSON.
 
 use std::borrow::Cow;
 
+use base::spelling::{self, Spelled};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use crate::logs::{GREATEST_NUMBER, Mistake};
 use crate::servers::{Names, Server, Servers};
 
-/// Name of the format in reports.
-pub(crate) const FORMAT: &str = "event-lines";
+const EVENTS: [&str; 8] =
+    ["send", "receive", "state", "persist", "apply", "lead", "start", "crash"];
 
 /// Returns whether one of the first lines of a text is an event.
 pub(crate) fn recognises(_: &[u8], text: &str) -> bool {
-    let has_text = |line: &str, field: &str| {
-        let after =
-            line.split_once(field).and_then(|(_, rest)| rest.trim_start().strip_prefix(':'));
-        after.is_some_and(|value| value.trim_start().starts_with('"'))
-    };
     text.lines().any(|line| {
         line.trim_start().starts_with('{')
-            && has_text(line, "\"event\"")
-            && line.contains("\"node\"")
+            && value_of(line, "event").is_some_and(|value| value.starts_with('"'))
+            && mentions(line, &["\"node\"", "\"nodeid\""])
     })
+}
+
+/// Whether a text has one of these words in any spelling. The words have no capitals, `_` or `-`.
+pub(crate) fn mentions(text: &str, words: &[&str]) -> bool {
+    let text = String::from_utf8(spelling::letters(text).collect()).unwrap_or_default();
+    words.iter().any(|word| text.contains(word))
+}
+
+/// Finds the text or number of the first field with this name, also in a line that is not valid JSON.
+pub(super) fn value_of<'a>(line: &'a str, field: &str) -> Option<&'a str> {
+    let end = line.to_ascii_lowercase().find(&format!("\"{field}\""))? + field.len() + 2;
+    Some(line[end..].trim_start().strip_prefix(':')?.split_once([',', '}'])?.0.trim())
 }
 
 /// A line with an event, whose state has the type `S`.
 #[derive(Deserialize)]
 pub(crate) struct EventLine<'a, S> {
     #[serde(borrow)]
-    pub(crate) event: Option<Cow<'a, str>>,
+    event: Option<Cow<'a, str>>,
     #[serde(borrow)]
     pub(crate) node: Option<Name<'a>>,
     #[serde(borrow)]
     pub(crate) to: Option<Name<'a>>,
     #[serde(borrow)]
     pub(crate) from: Option<Name<'a>>,
-    pub(crate) message: Option<u64>,
+    pub(crate) message: Option<Whole>,
     pub(crate) term: Option<Number>,
     #[serde(borrow)]
     pub(crate) value: Option<&'a RawValue>,
     pub(crate) state: Option<S>,
+    /// The time, which only histories need.
+    #[serde(default, rename = "at")]
+    _at: serde::de::IgnoredAny,
+}
+
+impl<S> spelling::Fields for EventLine<'_, S> {
+    const SYNONYMS: &'static [(&'static str, &'static str)] = &[("node_id", "node")];
 }
 
 impl<'a, S: Deserialize<'a>> EventLine<'a, S> {
     /// Parses a line. Returns `None` for other text that a server prints, and for JSON without an event, such as the
     /// operations of clients.
-    pub(crate) fn parse(text: &'a str) -> Result<Option<Self>, Mistake> {
-        let is_event = || text.contains("\"event\"");
+    pub(crate) fn parse(text: &'a str) -> Result<Option<Spelled<'a, Self>>, Mistake> {
+        let is_event = || ["\"event\"", "\"Event\""].iter().any(|name| text.contains(name));
         if !text.starts_with('{') {
             let problem = "an event must be a JSON object that fills its line";
             return if is_event() { Err(problem.to_owned().into()) } else { Ok(None) };
         }
-        match serde_json::from_str::<Self>(text) {
+        match Spelled::<Self>::parse(text) {
             Ok(line) => Ok(line.event.is_some().then_some(line)),
             Err(error) if error.is_data() && !is_event() => Ok(None),
             Err(error) => Err(error.into()),
         }
+    }
+
+    /// Returns the name of the event, in the documented spelling if it has one.
+    pub(crate) fn kind(&self) -> &str {
+        let name = self.event.as_deref().unwrap_or_default();
+        spelling::resolve(name, &EVENTS, &[]).unwrap_or(name)
     }
 }
 
@@ -70,14 +90,14 @@ pub(crate) fn required(
     name.ok_or_else(|| format!("the field `{field}` is missing"))?.server(names)
 }
 
-/// The name of a server in JSON: a text or a number, so that `3` and `"3"` are the same server.
+/// The name of a server in JSON: a text or a number, so that `3`, `3.0` and `"3"` are the same server.
 #[derive(Clone, Copy, Deserialize)]
 #[serde(transparent)]
 pub(crate) struct Name<'a>(#[serde(borrow)] &'a RawValue);
 
 impl Name<'_> {
     pub(crate) fn text(&self) -> &str {
-        self.0.get().trim_matches('"')
+        self.0.get().trim_end_matches(".0").trim_matches('"')
     }
 
     pub(crate) fn server(self, names: &mut Names) -> Result<Server, String> {
@@ -89,10 +109,10 @@ impl Name<'_> {
         }
     }
 
-    /// Returns the server, or `None` for the usual ways to write "nobody": null, "", -1, and `zero`, if it is set.
+    /// Returns the server, or `None` for the usual ways to write "nobody": null, "", "none", -1, and `zero`, if it is set.
     pub(crate) fn or_nobody(self, zero: bool, names: &mut Names) -> Result<Option<Server>, String> {
         match self.text() {
-            "null" | "" | "-1" => Ok(None),
+            "null" | "" | "-1" | "None" | "none" | "nil" => Ok(None),
             "0" if zero => Ok(None),
             _ => self.server(names).map(Some),
         }
@@ -111,15 +131,32 @@ pub(crate) fn even_null<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
     T::deserialize(field).map(Some)
 }
 
+/// A whole number from 0 upwards, which may be written as `1.0` or `"1"`.
+#[derive(Clone, Copy)]
+pub(crate) struct Whole<T = u64>(pub(crate) T);
+
+impl<'de, T: TryFrom<i128>> Deserialize<'de> for Whole<T> {
+    fn deserialize<D: Deserializer<'de>>(field: D) -> Result<Self, D::Error> {
+        let value = serde_json::Value::deserialize(field)?;
+        let number = spelling::whole_number(&value).and_then(|number| number.try_into().ok());
+        number.map(Whole).ok_or_else(|| {
+            let (shown, bits) = (value.to_string(), 8 * size_of::<T>());
+            serde::de::Error::custom(format!(
+                "{shown:.60} is no whole number from 0 upwards of at most {bits} bits"
+            ))
+        })
+    }
+}
+
 /// A term or an index.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
-#[serde(try_from = "u64")]
+#[serde(try_from = "Whole")]
 pub(crate) struct Number(pub(crate) u64);
 
-impl TryFrom<u64> for Number {
+impl TryFrom<Whole> for Number {
     type Error = String;
 
-    fn try_from(number: u64) -> Result<Number, String> {
+    fn try_from(Whole(number): Whole) -> Result<Number, String> {
         match number <= GREATEST_NUMBER {
             true => Ok(Number(number)),
             false => Err(format!("{number} is too large for a term or an index")),
