@@ -48,10 +48,10 @@ impl<'a> CandidateFiles<'a> {
         let file = |name| BlockFile::new(context.disk.map(|disk| disk.join(name)));
         CandidateFiles {
             context,
-            rows: file("candidates.rows"),
+            rows: file("quorate-candidates.rows"),
             batches: Mutex::default(),
             count: AtomicU64::new(0),
-            entries: file("candidates.keys"),
+            entries: file("quorate-candidates.keys"),
             parts: Mutex::new(vec![Vec::new(); PARTS]),
         }
     }

@@ -17,6 +17,7 @@ mod in_memory;
 mod in_runs;
 mod journal;
 mod levels;
+mod ownership;
 mod row_blocks;
 mod runs;
 mod settings;
@@ -192,8 +193,12 @@ fn open(
 ) -> Result<Option<Checkpoint>, ScaleError> {
     let (Some(directory), Some(disk)) = (context.checkpoint, context.disk) else { return Ok(None) };
     let made = std::fs::create_dir_all(disk).map_err(|error| Halt::of_file(disk, &error));
-    let opened = made.and_then(|()| Checkpoint::open(context, directory, identity, trusted));
+    let opened = made
+        .and_then(|()| ownership::verify(directory, disk))
+        .and_then(|()| Checkpoint::open(context, directory, identity, trusted));
     let opened = opened.unwrap_or_else(|halt| Err(not_begun(halt)));
+    let opened = opened
+        .and_then(|opened| ownership::tie(directory, disk).map(|()| opened).map_err(not_begun));
     let own = opened.as_ref().map(drop).map_err(|error| Halt::Refused(error.to_string()));
     let agreed = context.exchange.gather(own);
     let opened = opened?;
