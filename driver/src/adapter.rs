@@ -15,6 +15,15 @@ pub trait Adapter {
 
     /// Discards everything that the adapter remembers, as if it were started again.
     fn reset(&mut self);
+
+    /// Waits a moment for output that no question has asked for. After such a line, each answer is taken for that to
+    /// the next question.
+    ///
+    /// # Errors
+    /// There is such output.
+    fn expect_silence(&mut self) -> Result<(), Fault> {
+        Ok(())
+    }
 }
 
 /// Reason why an adapter has given no usable answer.
@@ -39,9 +48,27 @@ pub enum Fault {
     /// A second line followed the answer; with the beginnings of both.
     #[error("the adapter answered one question with two lines: {0} and then {1}")]
     TwoLines(String, String),
+    /// A line is JSON, but no answer; with its beginning.
+    #[error("the adapter printed a line that is no answer: {0}")]
+    Stray(String),
+    /// The adapter has answered with an `adapter_error`; with its text.
+    #[error("the adapter reports a failure of its own: {0}")]
+    Reported(String),
     /// The run was interrupted, or has reached a limit, while it waited for the answer.
     #[error("the run was stopped before the adapter answered")]
     Stopped,
+}
+
+impl Fault {
+    /// Says how the process has ended, if a panic or a failed assertion of a server can be the reason.
+    pub(crate) fn abort(&self) -> Option<&str> {
+        match self {
+            Fault::Ended(how) if how.contains("ended") && !how.ends_with("exit code 0") => {
+                Some(how)
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Reason why a run has no verdict.

@@ -17,15 +17,18 @@ pub enum Topic {
     Order,
     /// A field of the state or of a message has another value.
     Field,
+    /// The server answers with an error, or its process aborts.
+    Error,
 }
 
 /// The first word of each form of rule, with its topic, and whether it ends the path.
-const WORDS: [(&str, Topic, bool); 5] = [
+const WORDS: [(&str, Topic, bool); 6] = [
     ("missing", Topic::Missing, false),
     ("extra", Topic::Extra, false),
     ("order", Topic::Order, false),
     ("ignore", Topic::Field, false),
     ("stop", Topic::Field, true),
+    ("error", Topic::Error, true),
 ];
 
 /// One line of a file of rules, such as `missing VoteReply after stale RequestVote`.
@@ -33,7 +36,7 @@ const WORDS: [(&str, Topic, bool); 5] = [
 #[serde(into = "String", try_from = "String")]
 pub struct Rule {
     pub(crate) topic: Topic,
-    /// Kind of a message, or name of a field without the indices of lists.
+    /// Kind of a message or an event, or name of a field without the indices of lists.
     pub(crate) name: String,
     /// Cause to which the rule is limited.
     pub(crate) after: Option<Cause>,
@@ -53,8 +56,8 @@ pub(crate) struct Cause {
 /// A line that is no rule.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "`{0}` is no rule; expected `missing KIND`, `extra KIND`, `order KIND`, `ignore FIELD` or \
-     `stop FIELD`, perhaps followed by `after EVENT` or `after stale KIND`"
+    "`{0}` is no rule; expected `missing KIND`, `extra KIND`, `order KIND`, `ignore FIELD`, \
+     `stop FIELD` or `error EVENT`, perhaps followed by `after EVENT` or `after stale KIND`"
 )]
 pub struct RuleError(String);
 
@@ -78,6 +81,11 @@ impl Rule {
         let (_, topic, stops) =
             WORDS.into_iter().find(|(word, ..)| *word == first).ok_or_else(wrong)?;
         Ok(Some(Rule { topic, name: name.to_owned(), after, stops }))
+    }
+
+    /// Whether the rule switches the comparison of a field off, so that it can hide a violation of safety.
+    pub fn ignores_field(&self) -> bool {
+        self.topic == Topic::Field && !self.stops
     }
 
     /// Whether the rule covers a kind of message or a field. A rule for a field also covers the fields within it.

@@ -1,6 +1,8 @@
 //! The lines that go to and from an adapter: builds questions, and reads answers.
 
+use base::answers::{error_text, is_log_line};
 use base::line_process::excerpt;
+use base::spelling;
 use registry::{EventView, Instance};
 use serde_json::{Map, Value, json};
 
@@ -65,6 +67,7 @@ pub(crate) fn as_word(name: &str) -> String {
 pub(crate) struct Answer<'a> {
     pub(crate) sent: Option<Vec<Shown<'a>>>,
     pub(crate) state: Option<&'a Value>,
+    pub(crate) error: Option<String>,
 }
 
 /// A message as the adapter shows it.
@@ -82,7 +85,13 @@ impl<'a> Answer<'a> {
         if !line.is_object() {
             return Err(wrong("it is not an object"));
         }
-        let sent = match line.get("sent") {
+        if is_log_line(line) {
+            return Err(Fault::Stray(excerpt(&line.to_string())));
+        }
+        if let Some(reason) = present(line, "adapter_error").and_then(error_text) {
+            return Err(Fault::Reported(reason));
+        }
+        let sent = match spelling::field(line, "sent") {
             None => None,
             // Go writes an empty list as `null`.
             Some(Value::Null) => Some(Vec::new()),
@@ -91,7 +100,11 @@ impl<'a> Answer<'a> {
             }
             Some(_) => return Err(wrong("`sent` is not a list")),
         };
-        Ok(Answer { sent, state: present(line, "state") })
+        Ok(Answer {
+            sent,
+            state: present(line, "state"),
+            error: present(line, "error").and_then(error_text),
+        })
     }
 }
 
@@ -121,5 +134,5 @@ impl<'a> Shown<'a> {
 }
 
 fn present<'a>(object: &'a Value, field: &str) -> Option<&'a Value> {
-    object.get(field).filter(|value| !value.is_null())
+    spelling::field(object, field).filter(|value| !value.is_null())
 }

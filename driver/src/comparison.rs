@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use base::line_process::excerpt;
 use conformance::fields::{self, Comparison};
 use registry::{MessageView, compact};
+use rustc_hash::FxHashMap;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -34,6 +35,26 @@ pub struct Difference {
     pub rule: Rule,
 }
 
+impl Difference {
+    /// Whether two runs have had the same difference. The text of an error may contain times and addresses.
+    pub(crate) fn is_like(&self, other: &Difference) -> bool {
+        self == other || self.topic == Topic::Error && other.topic == Topic::Error
+    }
+}
+
+/// Merges differences that read alike, and adds their number to the sentence.
+pub(crate) fn merged(mut differences: Vec<Difference>) -> Vec<Difference> {
+    let mut counts = FxHashMap::<String, u64>::default();
+    differences.iter().for_each(|one| *counts.entry(one.sentence.clone()).or_default() += 1);
+    differences.retain_mut(|one| {
+        let count = counts.remove(&one.sentence);
+        one.sentence
+            .extend(count.filter(|count| *count > 1).map(|count| format!(" ({count} times)")));
+        count.is_some()
+    });
+    differences
+}
+
 /// Compares the answers to one question, and counts in `tally` what was compared.
 pub(crate) struct Comparer<'a> {
     pub(crate) allowed: &'a Allowed,
@@ -50,6 +71,30 @@ pub(crate) struct Comparer<'a> {
 }
 
 impl Comparer<'_> {
+    /// Records that the server has failed in the step. The model never does.
+    pub(crate) fn error(&mut self, text: &str) {
+        self.is_judged = true;
+        self.add(Difference {
+            topic: Topic::Error,
+            to: None,
+            kind: None,
+            field: None,
+            seen: text.into(),
+            model: Value::Null,
+            sentence: format!(
+                "{} fails, but the model does not: {}",
+                self.server,
+                text.trim_end_matches('.')
+            ),
+            rule: Rule {
+                topic: Topic::Error,
+                name: self.cause.name.clone(),
+                after: None,
+                stops: true,
+            },
+        });
+    }
+
     /// Compares the state after the step.
     pub(crate) fn state(&mut self, answer: &Answer<'_>, model: &Value) {
         let nothing = Value::Object(serde_json::Map::new());
@@ -106,7 +151,12 @@ impl Comparer<'_> {
             let sentence =
                 format!("{} sends {text} to {to}, but the model does not", excerpt(from));
             let message = extra.message.cloned().unwrap_or_default();
-            self.message(Topic::Extra, (&to, &kind(&message)), (message, Value::Null), sentence);
+            self.message(
+                Topic::Extra,
+                (extra.to.unwrap_or("?"), &kind(&message)),
+                (message, Value::Null),
+                sentence,
+            );
         }
         partners
     }

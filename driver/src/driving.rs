@@ -70,11 +70,11 @@ pub fn drive(
     let (mut report, mut result, stepper) = (Report::default(), Ok(()), session.stepper);
     let explored = stepper.with_graph(&options.limits, watch, &mut |graph, follow| {
         let mut driver = Driver::new(&mut session, &mut report, options, graph, follow);
-        result = driver
+        let driven = driver
             .ask_all(began)
             .and_then(|()| driver.crash_behind_each())
             .and_then(|()| driver.walk());
-        driver.finish();
+        result = driver.finish().and(driven);
     });
     match explored.map_err(Error::from).and(result) {
         Err(error) if error.is_stop() => report.cut = watch.stopped(),
@@ -293,7 +293,7 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
     }
 
     /// Counts the questions, and shortens the failure if there is one.
-    fn finish(&mut self) {
+    fn finish(&mut self) -> Result<(), Error> {
         let questions = self.graph.questions().iter().enumerate().filter(|(_, q)| !q.is_stale);
         let (asked, unreached): (Vec<_>, Vec<_>) =
             questions.partition(|(_, q)| self.asked.contains(&q.key));
@@ -303,7 +303,7 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
         if self.report.failure.is_none()
             && (unreached.is_empty() || self.session.watch.stopped().is_some())
         {
-            return;
+            return Ok(());
         }
         if let Some(found) = self.report.failure.take() {
             let mut way = |index: usize| {
@@ -313,8 +313,8 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
             let same = found.key.and_then(|key| way(*self.index.get(&key)?));
             // The graph has its questions in the order of a breadth-first search.
             let others = (0..self.graph.questions().len().min(NEAREST)).filter_map(way);
-            self.report.failure = Some(self.session.shorten(found, same, others));
-            return;
+            self.report.failure = Some(self.session.shorten(found, same, others)?);
+            return Ok(());
         }
         for (index, question) in unreached {
             let events = self.events(&self.shortest.path_to(index), 0).unwrap_or_default();
@@ -323,6 +323,7 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
                 *self.report.unreached.entry(kind).or_default() += 1;
             }
         }
+        Ok(())
     }
 
     /// Executes events in the model alone, up to the question with this key. Returns the index of its event, and the

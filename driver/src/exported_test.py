@@ -4,6 +4,7 @@ Run this file with `python3` or `pytest`, in the directory in which COMMAND star
 """
 
 import json
+import re
 import subprocess
 import threading
 import unittest
@@ -13,16 +14,21 @@ SECONDS = 60
 
 
 def kind(message):
-    """Returns the name of a variant, or None."""
-    if isinstance(message, dict) and len(message) == 1:
-        return next(iter(message))
-    return message if isinstance(message, str) else None
+    """Returns the name of a variant as one word, or None."""
+    name = next(iter(message)) if isinstance(message, dict) and len(message) == 1 else message
+    return (re.sub(r"[\s#\x00-\x1f\x7f-\x9f]", "_", name) or "_") if isinstance(name, str) else None
+
+
+def get(fields, name, otherwise=None):
+    """Returns a field, whatever the case of its name and the separators in it."""
+    spellings = {re.sub("[-_]", "", key).lower(): value for key, value in fields.items()}
+    return fields.get(name, spellings.get(re.sub("[-_]", "", name).lower(), otherwise))
 
 
 def messages(answer, to, wanted):
     """Returns the messages of an answer that can have this receiver and kind."""
-    sent = [one for one in answer.get("sent") or [] if one.get("to") in (None, to)]
-    return [one for one in sent if wanted in (None, "message") or kind(one.get("message")) in (None, wanted)]
+    sent = [one for one in get(answer, "sent") or [] if get(one, "to") in (None, to)]
+    return [one for one in sent if wanted in (None, "message") or kind(get(one, "message")) in (None, wanted)]
 
 
 def fits(seen, model):
@@ -34,6 +40,8 @@ def fits(seen, model):
     if isinstance(model, list):
         seen = [] if seen is None else seen
         return isinstance(seen, list) and len(seen) == len(model) and all(map(fits, seen, model))
+    if isinstance(seen, bool) != isinstance(model, bool):
+        return False
     return seen == model or kind(seen) is not None and kind(seen) == kind(model)
 
 
@@ -41,9 +49,9 @@ def field(value, path):
     """Returns the field with this name, in which dots separate nested fields."""
     try:
         for name in filter(None, path.split(".")):
-            value = value[int(name)] if isinstance(value, list) else value[name]
+            value = value[int(name)] if isinstance(value, list) else get(value, name, "(absent)")
         return value
-    except (LookupError, TypeError):
+    except (LookupError, TypeError, AttributeError, ValueError):
         return "(absent)"
 
 
@@ -59,11 +67,12 @@ class ServersFollowTheModel(unittest.TestCase):
                     if step["id"]:
                         sent = messages(answers[step["id"]["answer"]], question["at"], kind(question["message"]))
                         self.assertGreater(len(sent), step["id"]["index"], f"never sent: {question}")
-                        question["id"] = sent[step["id"]["index"]]["id"]
+                        question["id"] = get(sent[step["id"]["index"]], "id")
                     print(json.dumps(question), file=adapter.stdin, flush=True)
                     line = next(filter(str.strip, adapter.stdout), None)
                     self.assertIsNotNone(line, f"no answer to {question}")
                     answers.append(json.loads(line.lstrip("\ufeff")))
+                    self.assertIn(get(answers[-1], "error"), (None, "", False), question)
                 return answers[-1]
             finally:
                 watchdog.cancel()
@@ -72,19 +81,22 @@ class ServersFollowTheModel(unittest.TestCase):
     def test_last_step(self):
         answer = self.last_answer()
         for check in CHECKS:
-            sent = [one.get("message") for one in messages(answer, check["to"], check["kind"])]
+            sent = [get(one, "message") for one in messages(answer, check["to"], check["kind"])]
             if check["topic"] == "field":
-                values = [field(one, check["field"]) for one in (sent if check["to"] else [answer.get("state")])]
+                values = [field(one, check["field"]) for one in (sent if check["to"] else [get(answer, "state")])]
                 self.assertTrue(
                     any(fits(value, check["model"]) for value in values),
                     f"{check['field']} is {json.dumps(values)[1:-1]}, but {json.dumps(check['model'])} in the model",
                 )
+                if len(values) > 1:
+                    right = [field(one, check["field"]) for one in check["messages"]]
+                    self.assertLessEqual(values.count(check["seen"]), right.count(check["seen"]), check["field"])
             elif check["topic"] == "order":
-                kinds = [kind(one.get("message")) for one in messages(answer, check["to"], None)]
+                kinds = [kind(get(one, "message")) for one in messages(answer, check["to"], None)]
                 shared = [name for name in check["kinds"] if name in kinds]
                 self.assertEqual([name for name in kinds if name in shared], shared, f"order to {check['to']}")
-            else:
-                wanted = check["kinds"].count(check["kind"])
+            elif check["topic"] != "error":
+                wanted = sum(check["kind"] in (name, "message") for name in check["kinds"])
                 self.assertEqual(len(sent), wanted, f"number of {check['kind']} to {check['to']}")
 
 

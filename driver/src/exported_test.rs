@@ -27,6 +27,8 @@ pub fn exported_test(failure: &Failure, command: &[String]) -> String {
             "kind": difference.kind,
             "field": difference.field,
             "model": difference.model,
+            "seen": difference.seen,
+            "messages": to_receiver.clone().map(|sent| &sent.message).collect::<Vec<_>>(),
             "kinds": to_receiver.map(|sent| kind(&sent.message)).collect::<Vec<_>>(),
         })
     });
@@ -35,7 +37,11 @@ pub fn exported_test(failure: &Failure, command: &[String]) -> String {
         .map(|(number, (event, _))| format!("# {number:3}  {}", event.label));
     let sentences =
         failure.differences.iter().map(|difference| format!("# {}.", difference.sentence));
-    let story: Vec<_> = labels.chain(["#".to_owned()]).chain(sentences).collect();
+    let story: Vec<_> = labels
+        .chain(["#".to_owned()])
+        .chain(sentences)
+        .map(|line| line.replace(char::is_control, " "))
+        .collect();
     let data = format!(
         "{}\n\nCOMMAND = {}\nSTEPS = {}\nCHECKS = {}",
         story.join("\n"),

@@ -10,6 +10,7 @@ use registry::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::adapter::Error;
 use crate::allowed::Allowed;
 use crate::comparison::Difference;
 
@@ -34,6 +35,8 @@ pub struct Failure {
     pub(crate) asked: Vec<Asked>,
     /// Messages that the model sends in the last step.
     pub(crate) expected: Vec<MessageView>,
+    /// The end of the adapter's process, if that is the difference.
+    pub(crate) abort: Option<Error>,
 }
 
 impl std::fmt::Debug for Failure {

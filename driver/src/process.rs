@@ -6,6 +6,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use base::line_process::{Line, LineProcess, NoAnswer, excerpt};
+use base::spelling::field;
 use checker::Watch;
 use serde_json::Value;
 
@@ -14,18 +15,25 @@ use crate::adapter::{Adapter, Fault};
 /// Time that a process gets to end by itself, for example to write its coverage, before it is killed.
 const GRACE: Duration = Duration::from_secs(1);
 
+/// Time to wait for a further line, which shows that an odd one was no answer.
+const SILENCE: Duration = Duration::from_millis(500);
+
 /// A command that is started at the first question, and ended when this value is dropped.
 pub struct Process<'a> {
     command: &'a [OsString],
     patience: Duration,
     watch: &'a Watch,
     running: Option<LineProcess>,
+    /// Whether the process has ended by itself. Shortening repeats that often, so its standard error is dropped then.
+    has_ended: bool,
+    /// The first line that had fields, but none of an answer.
+    oddity: Option<String>,
 }
 
 impl<'a> Process<'a> {
     /// Prepares a command, given as a program with its arguments. `patience` is the time for each answer.
     pub fn new(command: &'a [OsString], patience: Duration, watch: &'a Watch) -> Process<'a> {
-        Process { command, patience, watch, running: None }
+        Process { command, patience, watch, running: None, has_ended: false, oddity: None }
     }
 
     /// Starts the command, unless it is running.
@@ -37,10 +45,10 @@ impl<'a> Process<'a> {
             return Ok(());
         }
         let program = self.command.first().cloned().unwrap_or_default();
-        let running =
-            LineProcess::start(self.command, Stdio::inherit(), GRACE).map_err(|error| {
-                Fault::NotStarted(program.to_string_lossy().into_owned(), error.to_string())
-            })?;
+        let stderr = if self.has_ended { Stdio::null() } else { Stdio::inherit() };
+        let running = LineProcess::start(self.command, stderr, GRACE).map_err(|error| {
+            Fault::NotStarted(program.to_string_lossy().into_owned(), error.to_string())
+        })?;
         self.running = Some(running);
         Ok(())
     }
@@ -52,8 +60,17 @@ impl Adapter for Process<'_> {
         let running = self.running.as_mut().ok_or(Fault::Stopped)?;
         match running.ask(&question.to_string(), self.patience, &|| self.watch.stopped().is_some())
         {
-            Ok(line) => parse(&line),
-            Err(NoAnswer::Ended) => Err(Fault::Ended(running.describe_end())),
+            Ok(line) => parse(&line).inspect(|answer| {
+                let is_odd =
+                    || ["state", "sent", "error"].iter().all(|name| field(answer, name).is_none());
+                if self.oddity.is_none() && line.text != b"{}" && is_odd() {
+                    self.oddity = Some(excerpt(&answer.to_string()));
+                }
+            }),
+            Err(NoAnswer::Ended) => {
+                self.has_ended = true;
+                Err(Fault::Ended(running.describe_end()))
+            }
             Err(NoAnswer::Silent) => Err(Fault::Silent(self.patience)),
             Err(NoAnswer::Stopped) => Err(Fault::Stopped),
         }
@@ -61,6 +78,14 @@ impl Adapter for Process<'_> {
 
     fn reset(&mut self) {
         self.running = None;
+    }
+
+    fn expect_silence(&mut self) -> Result<(), Fault> {
+        let Some((running, oddity)) = self.running.as_mut().zip(self.oddity.as_ref()) else {
+            return Ok(());
+        };
+        let surplus = running.receive(SILENCE, &|| self.watch.stopped().is_some());
+        surplus.map_or(Ok(()), |_| Err(Fault::Stray(oddity.clone())))
     }
 }
 

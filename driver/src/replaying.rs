@@ -29,7 +29,7 @@ pub fn replay(
     report.tally = std::mem::take(&mut session.tally);
     if !run.differences.is_empty() {
         let failure = session.failure(&run);
-        report.failure = Some(session.repeat(failure, 1));
+        report.failure = Some(session.confirm(failure)?);
     }
     Ok(Report { waiting: session.waiting, ..report })
 }

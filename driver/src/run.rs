@@ -9,12 +9,12 @@ use checker::system::Ending;
 use registry::{
     EventView, Instance, MessageView, SingleEvent, StateView, Stepped, SteppedState, Stepper,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::adapter::{Adapter, Error, Fault};
 use crate::allowed::{Allowed, Cause};
 use crate::answer::{self, Answer};
-use crate::comparison::{Comparer, Difference};
+use crate::comparison::{Comparer, Difference, merged};
 use crate::failure::{Asked, Failure, Origin, Repeated};
 use crate::tally::Tally;
 
@@ -69,6 +69,8 @@ pub(crate) struct Run {
     /// Messages that the model has sent in the last step.
     expected: Vec<MessageView>,
     is_stale: bool,
+    /// The end of the adapter's process in the last step.
+    abort: Option<Error>,
     initial: SteppedState,
 }
 
@@ -96,6 +98,7 @@ impl<'a> Session<'a> {
             differences: Vec::new(),
             expected: Vec::new(),
             is_stale: false,
+            abort: None,
             is_ended: false,
         };
         let question = answer::begin(self.instance, &self.names);
@@ -160,18 +163,26 @@ impl<'a> Session<'a> {
             let questions = run.asked.iter().map(|asked| asked.question.clone()).collect();
             Error::Adapter { fault, questions }
         };
-        let line = line.map_err(broken)?;
+        let line = line.or_else(|fault| {
+            let Some(how) = fault.abort().filter(|_| event.is_some()) else {
+                return Err(broken(fault));
+            };
+            let line = json!({ "error": format!("the process {how}") });
+            self.adapter.reset();
+            run.abort = Some(broken(fault));
+            Ok(line)
+        })?;
         let mut answer = Answer::read(&line).map_err(broken)?;
         run.expected =
             stepped.sent.iter().filter_map(|sent| self.stepper.message_view(sent)).collect();
         run.is_stale = event.is_some_and(|event| event.message.is_some()) && !stepped.is_changed;
         let partners = match event.is_some_and(|event| event.kind.name == "crash") {
             // Compares nothing after a crash. The network, and no server, closes the connections.
-            true => {
+            true if answer.error.is_none() => {
                 answer.sent = None;
                 Vec::new()
             }
-            false => self.compare(run, &answer, event),
+            _ => self.compare(run, &answer, event),
         };
         for (index, (delivery, view)) in stepped.sent.iter().zip(&run.expected).enumerate() {
             let partner = partners.get(index).copied().flatten();
@@ -210,19 +221,22 @@ impl<'a> Session<'a> {
             is_judged: false,
             stops: false,
         };
-        if let Some(event) = event {
+        if let Some(text) = &answer.error {
+            comparer.error(text);
+        } else if let Some(event) = event {
             comparer.state(answer, &self.stepper.actor_view(&run.state, event.actor).state);
         }
-        let partners = answer.sent.as_ref().map(|sent| comparer.messages(sent, &run.expected));
+        let sent = answer.sent.as_ref().filter(|_| answer.error.is_none());
+        let partners = sent.map(|sent| comparer.messages(sent, &run.expected));
         let Comparer { differences, is_judged, stops, .. } = comparer;
         if event.is_some() {
             let counts = self.tally.events.entry(kind_of_event(question)).or_default();
             counts.steps += 1;
             counts.judged += u64::from(is_judged);
-            counts.without_messages += u64::from(partners.is_none());
+            counts.without_messages += u64::from(partners.is_none() && answer.error.is_none());
         }
-        run.is_ended = stops;
-        run.differences = if stops { Vec::new() } else { differences };
+        run.is_ended = stops || answer.error.is_some();
+        run.differences = if stops { Vec::new() } else { merged(differences) };
         partners.unwrap_or_default()
     }
 
@@ -248,6 +262,7 @@ impl<'a> Session<'a> {
             events: run.steps.iter().map(|(event, _)| event.clone()).collect(),
             key: self.last_question(run),
             asked: run.asked.clone(),
+            abort: run.abort.clone(),
             expected: run.expected.clone(),
         }
     }

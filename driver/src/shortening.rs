@@ -23,26 +23,44 @@ impl Session<'_> {
         found: Failure,
         same: Option<Way>,
         others: impl Iterator<Item = Way>,
-    ) -> Failure {
-        let found = self.repeat(found, 1);
+    ) -> Result<Failure, Error> {
+        let found = self.confirm(found)?;
         if found.repeated != Repeated::Same {
-            return found;
+            return Ok(found);
         }
         let mut best = found.clone();
         // Keeps the best failure so far if the adapter breaks on a shorter path.
         let _ = self.improve(&mut best, same, others);
         best.found_after = found.found_after;
         match self.repeat(best, REPETITIONS) {
-            Failure { repeated: Repeated::NotTried, .. } => found,
-            short => short,
+            Failure { repeated: Repeated::NotTried, .. }
+            | Failure { repeated: Repeated::Changed(_), abort: Some(_), .. } => Ok(found),
+            short => Ok(short),
+        }
+    }
+
+    /// Repeats a failure once. Fails if the adapter is to blame: it has printed a surplus line, or has ended once and
+    /// not again.
+    pub(crate) fn confirm(&mut self, found: Failure) -> Result<Failure, Error> {
+        let silence = self.adapter.expect_silence();
+        silence.map_err(|fault| Error::Adapter { fault, questions: Vec::new() })?;
+        match self.repeat(found, 1) {
+            Failure { repeated: Repeated::Changed(_), abort: Some(error), .. } => Err(error),
+            found => Ok(found),
         }
     }
 
     /// Runs a failure again with an adapter that is started again, and sets [`Failure::repeated`].
-    pub(crate) fn repeat(&mut self, failure: Failure, times: usize) -> Failure {
+    fn repeat(&mut self, failure: Failure, times: usize) -> Failure {
         self.adapter.reset();
         let is_same = |again: &Failure| {
-            again.events.len() == failure.events.len() && again.differences == failure.differences
+            again.events.len() == failure.events.len()
+                && again.differences.len() == failure.differences.len()
+                && again
+                    .differences
+                    .iter()
+                    .zip(&failure.differences)
+                    .all(|(one, other)| one.is_like(other))
         };
         for _ in 0..times {
             let repeated = match self.attempt(&failure.events, None) {

@@ -8,6 +8,8 @@ use crate::comparison::Difference;
 /// First words of a file with suggested rules.
 pub const SUGGESTED: &str = "# Suggested by `quorate drive`";
 
+const WARNING: &str = "# Warning: this rule can hide a safety bug. `quorate check -- COMMAND` checks invariants, and needs no rules.\n";
+
 /// Rules that would allow the differences of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Suggestions(BTreeMap<Rule, Suggestion>);
@@ -28,7 +30,7 @@ impl Suggestions {
     pub(crate) fn add(&mut self, difference: &Difference, event: &str, may_follow: bool) {
         let new = || Suggestion {
             times: 0,
-            example: format!("{event}.\n# {}.", difference.sentence),
+            example: format!("{event}.\n# {}.", difference.sentence.replace(char::is_control, " ")),
             may_follow,
         };
         let known = self.0.entry(difference.rule.clone()).or_insert_with(new);
@@ -43,6 +45,11 @@ impl Suggestions {
         self.0.len()
     }
 
+    /// Iterates over the suggested rules.
+    pub fn rules(&self) -> impl Iterator<Item = &Rule> {
+        self.0.keys()
+    }
+
     /// Returns the text of a file with the rules that were already `allowed`, followed by the suggested ones.
     pub fn text(&self, allowed: &Allowed) -> String {
         let mut text = format!(
@@ -55,11 +62,11 @@ impl Suggestions {
         }
         let (later, first): (Vec<_>, Vec<_>) =
             self.0.iter().partition(|(_, found)| found.may_follow);
-        let paragraph =
-            |(rule, Suggestion { times, example, .. }): (&Rule, &Suggestion)| match times {
-                1 => format!("\n# Once, when {example}\n{rule}\n"),
-                _ => format!("\n# {times} times, as when {example}\n{rule}\n"),
-            };
+        let paragraph = |(rule, Suggestion { times, example, .. }): (&Rule, &Suggestion)| {
+            let when = if *times == 1 { "Once,".to_owned() } else { format!("{times} times, as") };
+            let warning = if rule.ignores_field() { WARNING } else { "" };
+            format!("\n# {when} when {example}\n{warning}{rule}\n")
+        };
         text.extend(first.into_iter().map(paragraph));
         if !later.is_empty() {
             text += "\n# ---- These appeared only behind a difference in a field, and may follow from it. ----\n";
