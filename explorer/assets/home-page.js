@@ -108,26 +108,30 @@ function StartForm({ models, wanted, start, simulate }) {
   const [form, setForm] = useState(() => initialForm(models, wanted));
   const protocol = models.protocols.find((one) => one.name === form.protocol) ?? models.protocols[0];
   const set = (change) => setForm({ ...form, ...change });
-  const choose = (name) => set({ protocol: name, scope: scopeOf(models, name), bug: '', bounds: {} });
+  const choose = (name) => set({ protocol: name, scope: scopeOf(models, name), bug: '', network: '', bounds: {} });
   const scope = protocol.scopes.find((one) => one.name === form.scope) ?? protocol.scopes[0];
-  const bug = protocol.bugs.find((one) => one.name === form.bug);
+  const bugs = [...protocol.bugs, ...protocol.liveness_bugs];
+  const bug = bugs.find((one) => one.name === form.bug);
+  const network = form.network || bug?.network;
   const bounds = Object.fromEntries(Object.entries(form.bounds).filter(([, value]) => value !== ''));
   const submit = (event) => {
     event.preventDefault();
-    start({ protocol: protocol.name, scope: scope?.name, bug: bug?.name ?? null, set: bounds, keep_going: form.keepGoing });
+    start({ protocol: protocol.name, scope: scope?.name, bug: bug?.name ?? null, network, set: bounds, keep_going: form.keepGoing });
   };
   const chooseBug = (name) => {
-    const chosen = protocol.bugs.find((one) => one.name === name);
-    set({ bug: name, scope: chosen?.scope ?? form.scope, bounds: {} });
+    const chosen = bugs.find((one) => one.name === name);
+    set({ bug: name, network: '', scope: chosen?.scope ?? form.scope, bounds: {} });
   };
   return html`<form onSubmit=${submit}>
     <div class="fields">
       <label>Protocol<select name="protocol" value=${protocol.name} onChange=${(event) => choose(event.target.value)}>
         ${models.protocols.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
       <label>Seeded bug<select name="bug" value=${form.bug} onChange=${(event) => chooseBug(event.target.value)}>
-        <option value="">none</option>${protocol.bugs.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
+        <option value="">none</option>${bugs.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
       <label>Scope<select name="scope" value=${scope?.name} onChange=${(event) => set({ scope: event.target.value, bounds: {} })}>
         ${protocol.scopes.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
+      ${(protocol.networks.length > 0 || network) && html`<${NetworkChoice} networks=${protocol.networks} chosen=${network} isNeeded=${Boolean(bug?.network)}
+        choose=${(name, fitting) => set({ network: name, ...(fitting && fitting !== form.scope && { scope: fitting, bounds: {} }) })} />`}
     </div>
     <div class="go"><button type="submit" class="text-button primary">${icon('play')} Start</button>
       <button type="button" class="text-button simulate" title="Random runs for 30 seconds, without a scope: all bounds that you leave empty are drawn"
@@ -141,6 +145,15 @@ function StartForm({ models, wanted, start, simulate }) {
   </form>`;
 }
 
+// `choose` gets the name of a network, and a scope in which it is defined. The command line may have chosen a list of
+// links, which `networks` lacks.
+function NetworkChoice({ networks, chosen = '', isNeeded, choose }) {
+  const all = !chosen || networks.some(({ name }) => name === chosen) ? networks : [...networks, { name: chosen }];
+  const onChange = ({ target }) => choose(target.value, all.find(({ name }) => name === target.value)?.scope);
+  return html`<label>Liveness in the network<select name="network" value=${chosen} onChange=${onChange}>
+    <option value="" disabled=${isNeeded}>not checked</option>${all.map(({ name, summary }) => html`<option key=${name} value=${name} title=${summary}>${name}</option>`)}</select></label>`;
+}
+
 function paperText(paper) {
   return label(typeof paper === 'string' ? paper : paper.title ?? JSON.stringify(paper), 300);
 }
@@ -152,7 +165,7 @@ function scopeOf(models, name) {
 
 function initialForm(models, wanted) {
   const protocol = models.protocols.find((one) => one.name === wanted?.protocol)?.name ?? models.protocols[0]?.name;
-  return { protocol, scope: wanted?.scope ?? scopeOf(models, protocol), bug: wanted?.bug ?? '', bounds: { ...wanted?.set }, keepGoing: Boolean(wanted?.keep_going) };
+  return { protocol, scope: wanted?.scope ?? scopeOf(models, protocol), bug: wanted?.bug ?? '', network: wanted?.network ?? '', bounds: { ...wanted?.set }, keepGoing: Boolean(wanted?.keep_going) };
 }
 
 function Bound({ bound, value, otherwise, change }) {

@@ -29,6 +29,7 @@ export function Run({ run, samples, stop, isNew }) {
     ${run.limit_reached && html`<p class="quiet">ended early (${label(run.limit_reached, 60)}), so the properties marked inconclusive were not decided</p>`}
     ${run.not_reached.length > 0 && html`<p class="quiet">the changed bounds may be the reason why properties were not reached, so this is no violation</p>`}
     ${run.report?.ignored.map((sentence) => html`<p class="problem" key=${sentence}>${label(sentence, 400)}</p>`)}
+    ${run.liveness && html`<${Liveness} run=${run} />`}
     <${RunProperties} run=${run} />
     ${!isRunning && !run.error && html`<p class="graph-link"><button type="button" class="link-button" onClick=${() => openGraph(run)}>${icon('branch')} state graph</button> <span class="quiet">${progress?.distinct > DRAWN_WHOLE ? 'of the first levels' : 'of all states'}</span></p>`}
   </article>`;
@@ -45,6 +46,21 @@ export function fact(name, value) {
   return html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
 }
 
+function Liveness({ run: { id, status, verdict, liveness: { network, summary, properties } } }) {
+  if (!network) return verdict === 'holds' && html`<p class="quiet liveness">Only safety was checked. For liveness, choose a network.</p>`;
+  const isSkipped = status !== 'running' && properties.length === 0;
+  return html`<div class="run-properties liveness"><p>Liveness in the network <strong>${label(network, 80)}</strong>: ${isSkipped ? 'not checked, because safety has to hold first' : label(summary, 300)}</p>
+    <ul class="properties">${properties.map((property) => propertyRow(id, property))}</ul>
+    <p>Safety and reachability, within the bounds of the scope:</p></div>`;
+}
+
+function propertyRow(id, property) {
+  return html`<li key=${property.name} class=${verdictClass(property.verdict)}>
+    <span class="plain" title=${property.statement}>${verdictIcon(property.verdict)}<span class="name">${label(property.name, 120)}</span>
+    <span class="verdict">${property.outlook ?? property.verdict ?? 'not decided'}</span><span class="quiet steps">${property.steps === null || property.steps === undefined ? '' : plural(property.steps, 'step')}</span>
+    ${property.trace ? html`<a class="text-button" href=${`#/run/${encodeURIComponent(id)}/${encodeURIComponent(property.name)}`} aria-label=${`Open the trace: ${property.name}`}>open the trace</a>` : html`<span></span>`}</span></li>`;
+}
+
 function RunProperties({ run }) {
   const [all, setAll] = useState(false);
   // A question that is never reached does not count as violated. With changed bounds, no such property does.
@@ -53,10 +69,7 @@ function RunProperties({ run }) {
   const decided = properties.filter((one) => one.trace || ['violated', 'not reached'].includes(one.verdict));
   const shown = all ? properties : decided;
   const rest = properties.length - decided.length;
-  return html`<div class="run-properties"><ul class="properties">${shown.map((property) => html`<li key=${property.name} class=${verdictClass(property.verdict)}>
-      <span class="plain" title=${property.statement}>${verdictIcon(property.verdict)}<span class="name">${label(property.name, 120)}</span>
-      <span class="verdict">${property.verdict ?? 'not decided'}</span><span class="quiet steps">${property.steps === null || property.steps === undefined ? '' : plural(property.steps, 'step')}</span>
-      ${property.trace ? html`<a class="text-button" href=${`#/run/${encodeURIComponent(run.id)}/${encodeURIComponent(property.name)}`} aria-label=${`Open the trace: ${property.name}`}>open the trace</a>` : html`<span></span>`}</span></li>`)}</ul>
+  return html`<div class="run-properties"><ul class="properties">${shown.map((property) => propertyRow(run.id, property))}</ul>
     ${rest > 0 && html`<button type="button" class="link-button" aria-expanded=${String(all)} onClick=${() => setAll(!all)}>${icon(all ? 'up' : 'down')} ${all ? 'fewer' : plural(rest, decided.length ? 'more property' : 'property', decided.length ? 'more properties' : 'properties')}</button>`}
   </div>`;
 }

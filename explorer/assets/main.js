@@ -85,7 +85,7 @@ async function loadPage(route) {
   const what = await get('/opened?brief=1');
   if (page === undefined && what.kind === 'trace') return { kind: 'trace', tabs: tabsOf(what.trace, (form) => loadTrace(['trace'], form)), first: placeIn(route.query), address: '#/trace' };
   if (page === undefined && what.kind === 'history') return { kind: 'history', data: what.history, columns: await columnsFor(what.history), isLasting: true, look: historyLook(route.query), address: '#/history' };
-  return { kind: 'home', wanted: what.start ?? null };
+  return { kind: 'home', wanted: what.start ? { ...what.start, network: what.network } : null };
 }
 
 async function openTrace(trace) {

@@ -32,7 +32,13 @@ function TableCell({ cell: { text, remark, tint: number, entries }, old }) {
 }
 
 // Draws the members of a ring clockwise on a circle. The token is a dot on the arc before its receiver.
-function Ring({ ring: { name, members, absent, token_to: tokenTo, token } }) {
+function Ring({ ring: { name, members, absent, token_to: tokenTo, token, other_tokens: others = [] } }) {
+  const tokens = [[tokenTo, token], ...others];
+  // Tokens on one link lie beside each other.
+  const places = tokens.map(([to], index) => {
+    const beside = (some) => some.filter(([other]) => other === to).length;
+    return members.indexOf(to) - 0.5 + (beside(tokens.slice(index + 1)) - beside(tokens.slice(0, index))) * 0.025 * members.length;
+  });
   const at = (place) => {
     const angle = (2 * Math.PI * place) / members.length;
     return { cx: (RING_SIZE / 2 + RING_RADIUS * Math.sin(angle)).toFixed(1), cy: (RING_SIZE / 2 - RING_RADIUS * Math.cos(angle)).toFixed(1) };
@@ -41,7 +47,7 @@ function Ring({ ring: { name, members, absent, token_to: tokenTo, token } }) {
   return html`<figure class="ring"><svg width=${RING_SIZE} height=${RING_SIZE} role="img" aria-label=${`${name}: ${members.join(', ')}`}>
       <circle class="track-of-token" cx=${RING_SIZE / 2} cy=${RING_SIZE / 2} r=${RING_RADIUS} />
       ${members.map(member)}
-      ${members.includes(tokenTo) && html`<circle class="token" ...${at(members.indexOf(tokenTo) - 0.5)} r="5" />`}
-    </svg><figcaption><b>${label(name, 40)}</b><span>${tokenTo !== null && html`<span class="token-sign" aria-hidden="true"></span>`}${label(token, 120)}</span>
+      ${tokens.map(([to], index) => members.includes(to) && html`<circle key=${index} class="token" ...${at(places[index])} r="5" />`)}
+    </svg><figcaption><b>${label(name, 40)}</b>${tokens.map(([to, text], index) => html`<span key=${index}>${to !== null && html`<span class="token-sign" aria-hidden="true"></span>`}${label(text, 120)}</span>`)}
       ${absent.length > 0 && html`<span class="quiet">not working on it: ${label(absent.join(' '), 80)}</span>`}</figcaption></figure>`;
 }

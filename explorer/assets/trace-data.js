@@ -326,8 +326,8 @@ export function changesOf(trace, row) {
     const old = before.actors[lane];
     if (actor === old || actor.crashed) return;
     const hasRestarted = trace.state(row - 1).actors[lane].crashed;
-    const fields = changedFields(actor, old).filter(([, text]) => text !== undefined);
-    const texts = fields.map(([name, text, was]) => (hasRestarted && was !== undefined ? `${name} ${was} → ${text}` : `${name} ${text}`));
+    const fields = changedFields(actor, old).filter(([, text]) => hasRestarted || text !== undefined);
+    const texts = fields.map(([name, text = 'gone', was]) => (hasRestarted && was !== undefined ? `${name} ${was} → ${text}` : `${name} ${text}`));
     if (hasRestarted && !old.crashed && !texts.length) texts.push('shows no change');
     if (texts.length) parts.push(`${actor.name}: ${texts.join(' · ')}`);
   });

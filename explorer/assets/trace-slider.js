@@ -61,10 +61,10 @@ function isEventful(property) {
 }
 
 // Selects at most four properties that are always visible: the property that the trace violates or reaches,
-// and those whose verdict changes along the trace.
-function propertiesToShowFirst({ properties, property }) {
+// and those whose verdict changes along the trace. What was reached once says nothing about liveness.
+function propertiesToShowFirst({ properties, property, kind }) {
   const own = properties.filter((one) => one.name === property);
-  const others = properties.filter((one) => one.name !== property && isEventful(one));
+  const others = properties.filter((one) => one.name !== property && isEventful(one) && !(kind === 'liveness' && one.kind === 'sometimes'));
   const few = [...own, ...others].slice(0, 4);
   return few.length ? few : properties.slice(0, 1);
 }

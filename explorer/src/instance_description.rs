@@ -58,15 +58,17 @@ impl Subject {
         registry: Registry,
         create: impl Fn(&'static dyn Listed, &Request) -> Result<Box<dyn Instance>, RequestError>,
     ) -> Result<Box<dyn Instance>, Problem> {
-        let set = self.set.iter().map(|(name, value)| (name.clone(), value.to_string()));
-        let request =
-            Request { scope: self.scope.clone(), set: set.collect(), bug: self.bug.clone() };
-        let instance = || create(find(registry, &self.protocol)?, &request);
+        let instance = || create(find(registry, &self.protocol)?, &self.request());
         // Panics are caught, because the script of a scope may panic with bounds that it was not
         // written for.
         let built = checker::search::guarded(instance)
             .map_err(|error| Problem::Panicked(error.to_string()))?;
         Ok(built?)
+    }
+
+    pub(crate) fn request(&self) -> Request {
+        let set = self.set.iter().map(|(name, value)| (name.clone(), value.to_string()));
+        Request { scope: self.scope.clone(), set: set.collect(), bug: self.bug.clone() }
     }
 
     /// Describes an instance as briefly as possible: lists only the bounds that differ from those of the

@@ -438,3 +438,20 @@ fn the_server_returns_the_protocol_that_it_was_started_with() {
         (&json!("protocol"), &json!("raft"))
     );
 }
+
+#[test]
+#[ignore = "slow"]
+fn no_bug_of_liveness_passes_a_check() {
+    let served = TestServer::new();
+    let bugs = models::PROTOCOLS
+        .iter()
+        .flat_map(|protocol| protocol.liveness_bugs().iter().map(|one| (protocol.name(), one)));
+    for (protocol, one) in testing::slow_test_sample::part(bugs, 4, |(_, one)| one.bug.name) {
+        let run = served.checked(&json!({ "protocol": protocol, "bug": one.bug.name }));
+        assert_eq!(
+            (&run["verdict"], &run["liveness"]["network"]),
+            (&json!("violated"), &json!(one.network)),
+            "{run}"
+        );
+    }
+}

@@ -33,6 +33,7 @@ pub use listed_protocol::{Listed, find, instance_with_property, missing_bound};
 pub use liveness::{GoalView, LassoView, LoopView, is_after_faults};
 pub use networks::{
     NETWORKS, Network, NetworkError, NetworkGroup, group_by_scope, instance_in_network,
+    network_of_bug, network_of_event,
 };
 pub use paths::replay::{ReplayError, Replayed};
 pub use paths::saved_counterexample::{

@@ -8,6 +8,7 @@ use crate::instance::Instance;
 use crate::listed_protocol::Listed;
 use crate::liveness::describe;
 use crate::request::{Request, RequestError};
+use crate::view::EventView;
 
 /// Names of the networks that are not given as pairs, in the order of a table's columns.
 pub const NETWORKS: [&str; 5] =
@@ -140,6 +141,28 @@ impl Network {
             question: LivenessQuestion { links, down, starts },
         })
     }
+}
+
+/// Returns the name of the network in which a seeded bug breaks liveness; `None` for a bug of safety.
+pub fn network_of_bug(protocol: &dyn Listed, bug: Option<&str>) -> Option<&'static str> {
+    let found = protocol.liveness_bugs().iter().find(|found| bug == Some(found.bug.name));
+    found.map(|found| found.network)
+}
+
+/// Describes the network of the event that ends the faults, with its name if it is one of the [`NETWORKS`].
+pub fn network_of_event(instance: &dyn Instance, ending: &EventView) -> String {
+    let names: Vec<_> =
+        instance.begin().state().actors.into_iter().map(|actor| actor.name).collect();
+    let links = ending.label.split_once(": ").map_or(&*ending.label, |(_, links)| links);
+    let fits = |name: &&str| {
+        Network::parse(name, instance).is_ok_and(|Network { question, .. }| {
+            question.down.iter().any(|down| describe(question.links, *down, &names) == links)
+        })
+    };
+    NETWORKS
+        .into_iter()
+        .find(fits)
+        .map_or_else(|| links.to_owned(), |name| format!("`{name}`, in which {links}"))
 }
 
 /// Parses a list of pairs. Returns the links, and the actors that are down as a bitmask.

@@ -1,7 +1,9 @@
 //! Tests the page of a path that ends in a loop, which shows that a goal of liveness is missed.
 
+use quorate_browser::{Explorer, with_browser};
+
 use crate::readability::assert_readable;
-use crate::{count, on_trace, step};
+use crate::{assert_no_errors, choose, count, on_trace, step, texts};
 
 #[test]
 fn a_loop_is_marked_and_another_timeout_can_be_chosen() {
@@ -13,6 +15,8 @@ fn a_loop_is_marked_and_another_timeout_can_be_chosen() {
         );
         assert_eq!(count(browser, ".row.repeats").await, 4);
         assert!(browser.text("#row-10 .loop-begins").await.contains("the loop begins here"));
+        assert_eq!(texts(browser, ".strip .name").await, ["one leader lasts: violated"]);
+        assert!(browser.text(".statement.network").await.contains("quorum-loss"));
         assert_readable(browser, "a loop").await;
 
         browser.click("#row-9").await;
@@ -24,5 +28,27 @@ fn a_loop_is_marked_and_another_timeout_can_be_chosen() {
             .await;
         assert_eq!(step(browser).await, "10");
         assert!(browser.text("#row-10 .event-label").await.contains("election timeout"));
+    });
+}
+
+#[test]
+fn the_page_checks_liveness_in_the_chosen_network() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&["raft", "--bug", "no-heartbeats"]);
+        let of_run = |number: u8, part: &str| {
+            format!(".run[data-run=\"{number}\"][data-status=finished] {part}")
+        };
+        browser.goto(&explorer.page("")).await;
+        assert_eq!(browser.text(&of_run(1, ".badge")).await, "violated");
+        assert!(browser.text(&of_run(1, ".liveness")).await.contains("never, from some states"));
+        assert_readable(browser, "a check of liveness").await;
+        choose(browser, "protocol", "omni-paxos").await;
+        choose(browser, "network", "chained").await;
+        browser.click("button[type=submit]").await;
+        assert_eq!(browser.text(&of_run(2, ".badge")).await, "holds");
+        assert_eq!(browser.text(&of_run(2, ".liveness strong")).await, "chained");
+        browser.click(&of_run(1, ".liveness a")).await;
+        assert!(browser.text(".statement.network").await.contains("all reach each other"));
+        assert_no_errors(browser, explorer.address(), None).await;
     });
 }

@@ -65,3 +65,10 @@ fn each_protocol_names_its_table_its_columns_and_its_legend() {
         }
     });
 }
+
+#[test]
+fn a_ring_shows_each_of_its_tokens() {
+    crate::on_trace(&["check", "totem", "--bug", "two-tokens"], async |browser, _| {
+        assert_eq!(count(browser, ".ring circle.token").await, 2);
+    });
+}

@@ -29,3 +29,12 @@ fn a_counterexample_of_real_code_has_its_logs_and_other_steps() {
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }
+
+#[test]
+fn a_difference_from_the_model_opens_without_its_adapter() {
+    crate::on_trace(&["drive", "raft", "--bug", "vote-not-persisted"], async |browser, _| {
+        assert_eq!(browser.text("h1").await, "The servers differ from the model in step 3.");
+        assert!(browser.text(".verdict .statement").await.contains("voted_for"));
+        crate::readability::assert_readable(browser, "a difference").await;
+    });
+}

@@ -205,8 +205,14 @@ async fn saved_trace(
     Query(options): Query<TraceOptions>,
     body: RequestBody,
 ) -> Answer {
-    let saved: SavedCounterexample = parse_json(body)?;
+    let saved: serde_json::Value = parse_json(body)?;
     on_own_thread(move || {
+        if saved["driven"] == true || saved["failure"]["driven"] == true {
+            return json(&trace::difference(all.config.registry, &saved)?);
+        }
+        let saved = SavedCounterexample::deserialize(saved).map_err(|error| {
+            Problem::Malformed(format!("this is no saved counterexample: {error}"))
+        })?;
         let whole = crate::saved_trace(all.config.registry, &saved, false)?;
         let instance = whole.subject.instance_with(all.config.registry, whole.property)?;
         let mut trace = whole;
@@ -383,6 +389,8 @@ struct OpenedView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     start: Option<&'a Subject>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    network: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     trace: Option<&'a Trace>,
     #[serde(skip_serializing_if = "Option::is_none")]
     history: Option<OpenedHistory<'a>>,
@@ -411,6 +419,7 @@ async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> An
             kind: "none",
             name: None,
             start: None,
+            network: all.network.as_deref(),
             trace: None,
             history: None,
         };

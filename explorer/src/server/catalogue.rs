@@ -1,7 +1,7 @@
 //! The catalogue: all protocols with their scopes, bounds, properties, bugs and experiments, as JSON.
 
 use checker::Engine;
-use registry::Listed;
+use registry::{Bug, Listed, NETWORKS, Request, group_by_scope, instance_in_network};
 use serde::Serialize;
 
 use crate::view_helpers::Bounds;
@@ -24,6 +24,8 @@ struct ProtocolView {
     scopes: Vec<ScopeView>,
     properties: Vec<PropertyView>,
     bugs: Vec<BugView>,
+    liveness_bugs: Vec<BugView>,
+    networks: Vec<NetworkView>,
     experiments: Vec<ExperimentView>,
 }
 
@@ -65,6 +67,16 @@ struct BugView {
     scope: &'static str,
     summary: &'static str,
     seen_in: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    network: Option<&'static str>,
+}
+
+#[derive(Serialize)]
+struct NetworkView {
+    name: String,
+    summary: String,
+    /// A scope in which the network is defined.
+    scope: &'static str,
 }
 
 pub(crate) fn catalogue(registry: Registry) -> Catalogue {
@@ -74,6 +86,21 @@ pub(crate) fn catalogue(registry: Registry) -> Catalogue {
         protocols: registry.iter().map(|listed| protocol(*listed)).collect(),
         engines: engines.map(Engine::name).collect(),
     }
+}
+
+fn networks(listed: &'static dyn Listed) -> Vec<NetworkView> {
+    let defined = NETWORKS
+        .iter()
+        .filter_map(|name| instance_in_network(listed, &Request::default(), name).ok());
+    let views = group_by_scope(defined.enumerate()).into_iter().flat_map(|(instance, networks)| {
+        let scope = instance.scope();
+        networks.into_iter().map(move |(_, one)| NetworkView {
+            name: one.name,
+            summary: one.summary,
+            scope,
+        })
+    });
+    views.collect()
 }
 
 fn protocol(listed: &'static dyn Listed) -> ProtocolView {
@@ -99,13 +126,14 @@ fn protocol(listed: &'static dyn Listed) -> ProtocolView {
         kind: property.kind.name(),
         statement: property.statement,
     });
-    let bugs = listed.bugs().iter().map(|bug| BugView {
+    let bug = |bug: &Bug, network| BugView {
         name: bug.name,
         breaks: bug.breaks,
         scope: bug.scope,
         summary: bug.summary,
         seen_in: bug.seen_in,
-    });
+        network,
+    };
     ProtocolView {
         name: listed.name(),
         paper: listed.paper(),
@@ -113,7 +141,13 @@ fn protocol(listed: &'static dyn Listed) -> ProtocolView {
         bounds: bounds.collect(),
         scopes: scopes.collect(),
         properties: properties.collect(),
-        bugs: bugs.collect(),
+        bugs: listed.bugs().iter().map(|one| bug(one, None)).collect(),
+        liveness_bugs: listed
+            .liveness_bugs()
+            .iter()
+            .map(|one| bug(&one.bug, Some(one.network)))
+            .collect(),
+        networks: networks(listed),
         experiments: experiments(listed),
     }
 }

@@ -8,6 +8,7 @@ mod answer;
 mod api;
 mod catalogue;
 mod guard;
+mod liveness;
 mod measuring_api;
 mod recording_api;
 mod runs;
@@ -56,6 +57,8 @@ pub enum Opened {
 /// Data that all requests share.
 struct Shared {
     config: Config,
+    /// The network for the check of [`Opened::Protocol`].
+    network: Option<String>,
     runs: Runs,
     simulation: simulation_api::Latest,
     traces: StoredTraces,
@@ -71,6 +74,7 @@ pub struct Server {
     config: Config,
     recordings: StoredRecordings,
     stop: Stop,
+    network: Option<String>,
 }
 
 /// Stops a server from another thread.
@@ -106,7 +110,7 @@ impl Server {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         let (recordings, stop) = (StoredRecordings::default(), Stop::default());
-        Ok(Server { listener, address, config, recordings, stop })
+        Ok(Server { listener, address, config, recordings, stop, network: None })
     }
 
     /// Stores the whole recording that [`Opened::History`] shows, so that the page can request any part of it.
@@ -118,6 +122,12 @@ impl Server {
             view.handle = Some(handle);
         }
         self
+    }
+
+    /// Lets the check of [`Opened::Protocol`] include liveness in the network with this name.
+    #[must_use]
+    pub fn in_network(self, network: Option<String>) -> Server {
+        Server { network, ..self }
     }
 
     /// Returns the address on which the server listens.
@@ -135,18 +145,20 @@ impl Server {
     /// # Errors
     /// The operating system refuses the connections or the threads that the server needs.
     pub fn serve(self) -> io::Result<()> {
-        let Server { listener, address, mut config, recordings, stop } = self;
+        let Server { listener, address, mut config, recordings, stop, network } = self;
         let port = address.port();
         let hosts = ["127.0.0.1", "localhost"].map(|name| format!("{name}:{port}"));
         let runs = Runs::new(config.registry, config.memory);
         let traces = StoredTraces::default();
         if let Opened::Trace(trace) = &mut config.opened
+            && trace.initial["observed"].is_null()
             && let Ok(instance) = trace.subject.instance_with(config.registry, trace.property)
         {
             traces.store(Arc::from(instance), trace);
         }
         let shared = Arc::new(Shared {
             config,
+            network,
             runs,
             simulation: Default::default(),
             traces,

@@ -7,10 +7,11 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use base::limits::resident_bytes;
 use checker::search::PropertyVerdict;
-use checker::{Engine, Limits, Options, Watch};
-use registry::{CheckReport, Instance, Listed, SavedBound};
+use checker::{Engine, Limits, Options, Verdict, Watch};
+use registry::{CheckReport, GoalView, Instance, Listed, Network, SavedBound};
 use serde::{Deserialize, Serialize};
 
+use super::liveness::{self, LivenessView};
 use crate::instance_description::property;
 use crate::view_helpers::Bounds;
 use crate::{Action, Problem, Registry, SCHEMA, Subject};
@@ -36,6 +37,9 @@ pub(crate) struct CheckRequest {
     set: BTreeMap<String, SavedBound>,
     #[serde(default)]
     bug: Option<String>,
+    /// The network in which liveness is checked; by default that of the seeded bug, if it has one.
+    #[serde(default)]
+    network: Option<String>,
     #[serde(default)]
     engine: Option<String>,
     #[serde(default)]
@@ -84,6 +88,7 @@ pub(crate) struct Run {
     pub(crate) subject: Subject,
     pub(crate) instance: Arc<dyn Instance>,
     options: Options,
+    network: Option<Network>,
     /// Whether the check was asked to answer the protocol's questions.
     questions: bool,
     watch: Arc<Watch>,
@@ -99,6 +104,8 @@ struct Ended {
     /// change it.
     memory: u64,
     outcome: Result<CheckReport, String>,
+    /// Verdicts on liveness; empty without a network, and unless safety holds.
+    goals: Vec<GoalView>,
 }
 
 /// Locks a mutex, even if it is poisoned because a thread has panicked while it held the lock. Such a panic
@@ -122,8 +129,9 @@ impl Runs {
     /// Starts a check on a thread of its own, unless [`MOST_RUNNING`] checks are running.
     pub(crate) fn start(&self, request: CheckRequest) -> Result<Arc<Run>, Problem> {
         let options = request.options(self.memory)?;
-        let CheckRequest { protocol, scope, set, bug, questions, .. } = request;
-        let wanted = Subject { protocol, scope, set, bug };
+        let CheckRequest { protocol, scope, set, bug, questions, network, .. } = request;
+        let mut wanted = Subject { protocol, scope, set, bug };
+        let network = liveness::network(self.registry, &mut wanted, network.as_deref())?;
         let instance: Arc<dyn Instance> = Arc::from(match questions {
             true => wanted.build(self.registry, Listed::questioned)?,
             false => wanted.instance(self.registry)?,
@@ -141,6 +149,7 @@ impl Runs {
             subject: Subject::of(self.registry, &*instance),
             instance,
             options,
+            network,
             questions,
             watch: Arc::new(Watch::new()),
             began: Instant::now(),
@@ -179,12 +188,24 @@ impl Runs {
 
 impl Run {
     fn check(&self) {
+        let mut goals = Vec::new();
         // A panic of the model is an error of the search. Any other panic must be caught as well, or
         // the check would appear to run forever.
-        let checked = checker::search::guarded(|| self.instance.check(&self.options, &self.watch));
+        let checked = checker::search::guarded(|| {
+            let checked = self.instance.check(&self.options, &self.watch)?;
+            if let Some(network) = &self.network
+                && self.instance.judge(&checked).verdict == Verdict::Holds
+            {
+                let mut options = self.options.clone();
+                options.limits.time =
+                    options.limits.time.map(|time| time.saturating_sub(self.began.elapsed()));
+                goals = liveness::check(&*self.instance, network, &options, &self.watch)?;
+            }
+            Ok(checked)
+        });
         let outcome = checked.and_then(|checked| checked).map_err(|error| error.to_string());
         let seconds = self.began.elapsed().as_secs_f64();
-        *locked(&self.ended) = Some(Ended { seconds, memory: resident_bytes(), outcome });
+        *locked(&self.ended) = Some(Ended { seconds, memory: resident_bytes(), outcome, goals });
     }
 
     pub(crate) fn is_running(&self) -> bool {
@@ -198,8 +219,15 @@ impl Run {
     /// Returns the steps, after the scope's script, of the path that the check has found for a
     /// property.
     pub(crate) fn path(&self, name: &str) -> Result<Vec<Action>, Problem> {
-        let name = property(&*self.instance, name)?.name;
         let ended = locked(&self.ended);
+        let goal = ended.iter().flat_map(|ended| &ended.goals).find(|one| one.goal.name == name);
+        if let Some(lasso) = goal.and_then(|goal| goal.lasso.as_ref()) {
+            return Ok(lasso.path.steps[lasso.prefix_steps..]
+                .iter()
+                .map(|(action, _)| action.clone())
+                .collect());
+        }
+        let name = property(&*self.instance, name)?.name;
         let report = match ended.as_ref().map(|ended| &ended.outcome) {
             Some(Ok(report)) => report,
             _ => return Err(no_path("the check is still running or has failed", name)),
@@ -244,6 +272,7 @@ impl Run {
         };
         let report = checked.map(|checked| &checked.report);
         let judgement = checked.map(|checked| self.instance.judge(checked));
+        let goals = ended.as_ref().map_or(&[][..], |ended| &ended.goals);
         RunView {
             schema: SCHEMA,
             id: self.id.clone(),
@@ -256,11 +285,14 @@ impl Run {
             began_ms: self.began_ms,
             seconds: progress.seconds,
             progress,
-            verdict: judgement.as_ref().map(|judgement| judgement.verdict.name()),
+            verdict: judgement
+                .as_ref()
+                .map(|safety| liveness::overall(safety.verdict, goals).name()),
             not_reached: judgement.map_or_else(Vec::new, |judgement| judgement.not_reached),
             limit_reached: report.and_then(|report| report.cut).map(|cut| cut.name()),
             properties: self.properties(checked),
-            report: checked.map(|checked| self.report(checked)),
+            report: checked.map(|checked| self.report(checked, goals)),
+            liveness: LivenessView::of(&*self.instance, self.network.as_ref(), goals),
             error,
         }
     }
@@ -283,10 +315,10 @@ impl Run {
         self.instance.properties().into_iter().map(view).collect()
     }
 
-    fn report(&self, checked: &CheckReport) -> ReportView {
+    fn report(&self, checked: &CheckReport, goals: &[GoalView]) -> ReportView {
         let report = &checked.report;
         ReportView {
-            verdict: self.instance.judge(checked).verdict.name(),
+            verdict: liveness::overall(self.instance.judge(checked).verdict, goals).name(),
             distinct_states: report.distinct,
             generated_states: report.generated,
             depth: report.depth,
@@ -340,6 +372,7 @@ pub(crate) struct RunView {
     limit_reached: Option<&'static str>,
     properties: Vec<PropertyView>,
     report: Option<ReportView>,
+    liveness: Option<LivenessView>,
     error: Option<String>,
 }
 

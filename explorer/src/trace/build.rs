@@ -5,13 +5,14 @@ use std::time::Duration;
 use checker::fingerprint::Fingerprint;
 use checker::search::liveness::GoalInfo;
 use registry::{
-    Instance, LoopView, Possible, PropertyInfo, SentView, StateView, Walk, step_number,
+    Instance, LoopView, Possible, PropertyInfo, SentView, StateView, Walk, network_of_event,
+    step_number,
 };
 use serde_json::Value;
 
 use super::messages::{MessageEffects, Traffic};
 use super::states::{Judged, Votes, advance, changed, state};
-use super::{Bounds, KEYFRAME, Lane, Next, SeededBugView, Step, Trace};
+use super::{Bounds, KEYFRAME, Next, SeededBugView, Step, Trace};
 use crate::instance_description::property;
 use crate::view_helpers::is_shown;
 use crate::{Action, Problem, SCHEMA, Subject};
@@ -118,22 +119,37 @@ fn execute(request: &TraceRequest<'_>) -> Result<Trace, Problem> {
     }
     let mut trace = builder.finish(request, property, prefix_steps);
     if let Some(goal) = goal {
-        describe_loop(&mut trace, goal, walk.final_loop(Some(goal.name)));
+        describe_loop(&mut trace, instance, goal, walk.final_loop(Some(goal.name)));
     }
     Ok(trace)
 }
 
 /// Makes a trace one about a goal, which is missed if the path ends in a loop.
-fn describe_loop(trace: &mut Trace, goal: GoalInfo, repeats: Option<LoopView>) {
+fn describe_loop(
+    trace: &mut Trace,
+    instance: &dyn Instance,
+    goal: GoalInfo,
+    repeats: Option<LoopView>,
+) {
     (trace.property, trace.kind, trace.statement) =
         (Some(goal.name), Some("liveness"), Some(goal.statement));
     trace.witness = None;
     trace.violation = repeats.as_ref().map(|_| trace.steps.len() as isize - 1);
     let no_loop = || format!("This path does not end in a loop that misses `{}`.", goal.name);
     trace.sentence = repeats.as_ref().map_or_else(no_loop, LoopView::conclusion);
+    let missed = repeats.iter().map(|repeats| (repeats.first, "violated"));
+    let spans = [(0, "not judged")].into_iter().chain(missed).collect();
+    trace.properties.push(Judged {
+        name: goal.name,
+        kind: "liveness",
+        statement: goal.statement,
+        spans,
+    });
     // Puts the loop into the initial state. `Trace` cannot get a field for it, because programs construct that type.
     if let Some(repeats) = repeats {
         trace.initial["loop"] = serde_json::json!(repeats);
+        trace.initial["loop"]["network"] =
+            network_of_event(instance, &trace.steps[repeats.faults_end].action).into();
     }
 }
 
@@ -285,11 +301,6 @@ impl Builder {
         let witness =
             witness.and_then(|property| request.instance.witness(property.name, request.actions));
         let view = self.initial["view"]["kind"].as_str().unwrap_or("none").to_owned();
-        let clients = self.actors.len();
-        let has_clients =
-            self.traffic.messages.iter().any(|message| message.from.max(message.to) == clients);
-        let lanes = self.actors.into_iter().map(|name| Lane { name, client: false });
-        let client = has_clients.then(|| Lane { name: "client".to_owned(), client: true });
         Trace {
             schema: SCHEMA,
             handle: None,
@@ -309,7 +320,7 @@ impl Builder {
             violation: shown.map(|state| state as isize - 1),
             minimised: false,
             minimal: None,
-            lanes: lanes.chain(client).collect(),
+            lanes: self.traffic.lanes(),
             initial: self.initial,
             fingerprint: self.first_fingerprint,
             steps: self.trace_steps,

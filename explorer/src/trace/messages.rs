@@ -8,6 +8,8 @@ use registry::{EventView, MessageView, SentView, Vanished};
 use serde::Serialize;
 use serde_json::Value;
 
+use super::Lane;
+
 use crate::view_helpers::variant;
 
 /// A message of the path, with its send and every delivery or loss.
@@ -98,6 +100,14 @@ impl Traffic {
     /// clients share one index, which comes after those of the actors.
     pub(crate) fn lane(&self, name: &str) -> usize {
         self.names.iter().position(|known| known == name).unwrap_or(self.names.len())
+    }
+
+    /// Returns a lane for each actor, and one for the clients if they have sent or received a message.
+    pub(super) fn lanes(&self) -> Vec<Lane> {
+        let has_clients =
+            self.messages.iter().any(|message| message.from.max(message.to) == self.names.len());
+        let lanes = self.names.iter().map(|name| Lane { name: name.clone(), client: false });
+        lanes.chain(has_clients.then(|| Lane { name: "client".to_owned(), client: true })).collect()
     }
 
     /// Registers the messages that are in flight in the initial state, and returns their entries in

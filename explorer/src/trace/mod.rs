@@ -5,6 +5,7 @@
 //! [`KEYFRAME`] steps, so that it can compute any state with few patches.
 
 mod build;
+mod difference;
 mod messages;
 mod observed;
 mod states;
@@ -17,6 +18,7 @@ use serde_json::Value;
 
 pub use build::{TraceRequest, minimised, trace};
 pub(crate) use build::{catch_panics, describe_events, hex};
+pub use difference::difference;
 pub(crate) use messages::Traffic;
 pub use messages::{End, Message};
 pub use observed::{ObservedLine, ObservedRun, observed};

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::messages::Traffic;
 use super::states::{Votes, advance, changed, state};
-use super::{Bounds, KEYFRAME, Lane, Step, Trace};
+use super::{Bounds, KEYFRAME, Step, Trace};
 use crate::{SCHEMA, Subject};
 
 /// Some lines of the logs of real servers.
@@ -39,17 +39,43 @@ pub struct ObservedLine {
     pub after: StateView,
 }
 
+/// An event with all its effects.
+pub(super) struct ObservedStep {
+    pub(super) event: EventView,
+    pub(super) sent: Vec<MessageView>,
+    pub(super) vanished: Vanished,
+    pub(super) after: StateView,
+}
+
 /// Returns the trace that shows a run of real servers.
-pub fn observed(run: ObservedRun) -> Trace {
+pub fn observed(mut run: ObservedRun) -> Trace {
+    let network = sent_before(&run.lines);
+    let step = |ObservedLine { event, sent, after }| ObservedStep {
+        event,
+        sent: Vec::from_iter(sent),
+        vanished: Vanished::default(),
+        after,
+    };
+    let steps = run.lines.drain(..).map(step).collect();
+    of_steps(run, &network, steps)
+}
+
+/// Returns a trace with these steps instead of the lines of `run`. `network` is in flight at the beginning.
+pub(super) fn of_steps(
+    run: ObservedRun,
+    network: &[MessageView],
+    observed: Vec<ObservedStep>,
+) -> Trace {
     let names: Vec<_> = run.initial.actors.iter().map(|actor| actor.name.clone()).collect();
     let (mut traffic, mut votes) = (Traffic::new(names.clone()), Votes::default());
-    let mut initial = state(&run.initial, None, traffic.begin(&sent_before(&run.lines)));
+    let mut initial = state(&run.initial, None, traffic.begin(network));
     let (mut current, mut steps, mut keyframes) = (initial.clone(), Vec::new(), BTreeMap::new());
     let mut latest = vec![None; names.len() + 1];
-    for (index, ObservedLine { event, sent, after }) in run.lines.into_iter().enumerate() {
-        let sent = Vec::from_iter(sent.map(|message| SentView { message, arrives: None }));
+    for (index, ObservedStep { event, sent, vanished, after }) in observed.into_iter().enumerate() {
+        let sent =
+            Vec::from_iter(sent.into_iter().map(|message| SentView { message, arrives: None }));
         let (effects, lane) =
-            (traffic.step(index, &event, &sent, &Vanished::default()), traffic.lane(&event.actor));
+            (traffic.step(index, &event, &sent, &vanished), traffic.lane(&event.actor));
         let sending =
             effects.consumes.and_then(|id| usize::try_from(traffic.messages[id].sent).ok());
         let before = current.clone();
@@ -58,7 +84,7 @@ pub fn observed(run: ObservedRun) -> Trace {
             keyframes.insert(index + 1, current.clone());
         }
         steps.push(Step {
-            lane: Some(lane),
+            lane: (lane < names.len()).then_some(lane),
             label: event.label.clone(),
             action: event,
             fingerprint: index.to_string(),
@@ -91,7 +117,7 @@ pub fn observed(run: ObservedRun) -> Trace {
         violation: run.is_violation.then(|| steps.len() as isize - 1),
         minimised: false,
         minimal: None,
-        lanes: names.into_iter().map(|name| Lane { name, client: false }).collect(),
+        lanes: traffic.lanes(),
         view: initial["view"]["kind"].as_str().unwrap_or("none").to_owned(),
         initial,
         fingerprint: String::new(),

@@ -16,12 +16,12 @@ use crate::view_helpers::verdict;
 pub struct Judged {
     /// Name of the property.
     pub name: &'static str,
-    /// Kind of the property: `always` or `sometimes`.
+    /// Kind of the property: `always`, `sometimes` or `liveness`.
     pub kind: &'static str,
     /// Statement of the property as a sentence.
     pub statement: &'static str,
     /// Verdicts along the path. Each entry is the index of the first state with a new verdict, and that
-    /// verdict: `holds`, `violated`, `reached` or `not reached`.
+    /// verdict: `holds`, `violated`, `reached` or `not reached`. Liveness is `not judged` before a loop.
     pub spans: Vec<(usize, &'static str)>,
 }
 

@@ -2,6 +2,7 @@
 
 mod after_faults;
 
+use checker::Verdict;
 use checker::search::Path;
 use checker::search::liveness::{GoalInfo, Outlook};
 
@@ -25,6 +26,36 @@ pub struct GoalView {
     pub order_mattered: u64,
     /// A run that misses the goal for ever, unless the goal is always reached or the verdict is open.
     pub lasso: Option<LassoView>,
+}
+
+impl GoalView {
+    /// Returns the verdict of a check. With `surely`, a goal that needs luck is violated.
+    pub fn verdict(&self, surely: bool) -> Verdict {
+        match self.outlook {
+            Outlook::WithLuck { .. } if surely => Verdict::Violated,
+            Outlook::Always { .. } | Outlook::WithLuck { .. } => Verdict::Holds,
+            Outlook::Never => Verdict::Violated,
+            _ => Verdict::Inconclusive,
+        }
+    }
+
+    /// Says in a few words whether the goal is reached, and how soon.
+    pub fn summary(&self) -> String {
+        match self.outlook {
+            Outlook::Always { .. } if self.starts == 0 => "not asked, no leader lasts".to_owned(),
+            Outlook::Always { rounds: Some(0) } => "always, at once".to_owned(),
+            Outlook::Always { rounds: Some(1) } => "always, within 1 round of timeouts".to_owned(),
+            Outlook::Always { rounds: Some(rounds) } => {
+                format!("always, within {rounds} rounds of timeouts")
+            }
+            Outlook::Always { rounds: None } => "always, but after any number of rounds".to_owned(),
+            Outlook::WithLuck { mean_rounds } => {
+                format!("with luck, in {mean_rounds:.1} rounds on average")
+            }
+            Outlook::Never => "never, from some states".to_owned(),
+            _ => "inconclusive".to_owned(),
+        }
+    }
 }
 
 /// A path that ends in a loop.

@@ -136,13 +136,22 @@ pub struct TokenRing {
     pub token_to: Option<String>,
     /// Describes the token, or its absence, in a few words.
     pub token: String,
+    /// Further tokens in flight, each as its receiver and a few words.
+    pub other_tokens: Vec<(String, String)>,
 }
 
 impl TokenRing {
     /// Creates a ring without a token, on which all members work.
     pub fn new(name: String, members: Vec<String>) -> TokenRing {
         let token = "no token in flight".to_owned();
-        TokenRing { name, members, absent: Vec::new(), token_to: None, token }
+        TokenRing {
+            name,
+            members,
+            absent: Vec::new(),
+            token_to: None,
+            token,
+            other_tokens: Vec::new(),
+        }
     }
 }
 

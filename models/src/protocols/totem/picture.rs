@@ -53,12 +53,17 @@ fn token_ring(state: &SystemStateOf<Totem>, ring: &RingState) -> TokenRing {
         Message::Token(token) if token.ring == ring.id => Some((token, envelope.to)),
         _ => None,
     });
-    if let Some((token, to)) = tokens.max_by_key(|(token, _)| token.number) {
+    let mut tokens: Vec<_> = tokens.collect();
+    tokens.sort_by_key(|(token, _)| token.number);
+    let mut described = tokens.into_iter().rev().map(|(token, to)| {
         let to = Processor(usize::from(to) as u8).to_string();
-        drawn.token =
-            format!("token {} to {to}, seq {}, aru {}", token.number, token.seq, token.aru);
-        drawn.token_to = Some(to);
+        let text = format!("token {} to {to}, seq {}, aru {}", token.number, token.seq, token.aru);
+        (to, text)
+    });
+    if let Some((to, text)) = described.next() {
+        (drawn.token_to, drawn.token) = (Some(to), text);
     }
+    drawn.other_tokens = described.collect();
     drawn
 }
 

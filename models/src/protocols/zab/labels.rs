@@ -101,8 +101,13 @@ pub(super) fn fields(state: &State) -> Vec<(String, String)> {
             }
         }
         Role::Leading { learners, .. } => {
-            let texts: Vec<_> = learners.iter().map(learner).collect();
-            fields.push(("learners", texts.join(" ")));
+            let present = (1..).zip(learners).filter(|(_, one)| **one != Learner::Absent);
+            let texts: Vec<_> =
+                present.map(|(number, one)| format!("S{number} {}", learner(one))).collect();
+            fields.push((
+                "learners",
+                if texts.is_empty() { "-".to_owned() } else { texts.join(", ") },
+            ));
         }
     }
     if let Some(Election { round, vote: Some(for_whom), .. }) = &state.election {

@@ -1,0 +1,108 @@
+//! The steps after which driven servers differed from a model, as a trace. Only the model executes them, so no adapter
+//! is needed.
+
+use std::collections::{BTreeMap, HashMap};
+
+use registry::{EventView, SavedBound, StateView, Stepped, Stepper, Vanished};
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::observed::{ObservedRun, ObservedStep, of_steps};
+use super::{Bounds, Trace, catch_panics};
+use crate::{Problem, Registry, Subject};
+
+/// Number of differences that the head of the page lists.
+const MOST_SHOWN: usize = 5;
+
+/// The fields that a page needs of a file of `drive --save`.
+#[derive(Deserialize)]
+struct Saved {
+    protocol: String,
+    scope: String,
+    bounds: BTreeMap<String, SavedBound>,
+    steps: Vec<EventView>,
+    #[serde(default)]
+    differences: Vec<Difference>,
+}
+
+#[derive(Deserialize)]
+struct Difference {
+    sentence: String,
+}
+
+/// Returns the trace for the JSON that `drive` has saved or printed.
+///
+/// # Errors
+/// The JSON has another form, names something that does not exist, or has a step that is impossible in the model.
+pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
+    let Saved { protocol, scope, bounds, steps, differences } =
+        Saved::deserialize(json.get("failure").unwrap_or(json))
+            .map_err(|error| Problem::Malformed(format!("this is no saved difference: {error}")))?;
+    let subject = Subject { protocol, scope: Some(scope), set: bounds, bug: None };
+    let instance = subject.instance(registry)?;
+    let no_actors = || Problem::Malformed("the protocol has no actors".to_owned());
+    let stepper = instance.stepper().ok_or_else(no_actors)?;
+    let sentences = differences.iter().take(MOST_SHOWN).map(|one| format!("{}.", one.sentence));
+    let more = match differences.len().saturating_sub(MOST_SHOWN) {
+        0 => String::new(),
+        more => format!("The saved file has {more} more. "),
+    };
+    let last = format!("{more}The page shows the states and messages of the model.");
+    catch_panics(|| {
+        let started = stepper.start();
+        let run = ObservedRun {
+            protocol: subject.protocol,
+            headline: match steps.len() {
+                0 => "The servers differ from the model when they start.".to_owned(),
+                step => format!("The servers differ from the model in step {step}."),
+            },
+            details: sentences.chain([last]).collect(),
+            initial: state(stepper, &started),
+            lines: Vec::new(),
+            is_violation: true,
+        };
+        let network: Vec<_> =
+            started.sent.iter().filter_map(|one| stepper.message_view(one)).collect();
+        let trace = of_steps(run, &network, execute(stepper, started, &steps)?);
+        Ok(Trace {
+            subject: Subject::of(registry, &*instance),
+            bounds: Bounds(instance.bounds()),
+            ..trace
+        })
+    })
+}
+
+fn execute(
+    stepper: &dyn Stepper,
+    mut now: Stepped,
+    wanted: &[EventView],
+) -> Result<Vec<ObservedStep>, Problem> {
+    let sent_by = |stepped: &Stepped| -> Vec<_> {
+        stepped.sent.iter().filter_map(|one| one.message.zip(stepper.message_view(one))).collect()
+    };
+    let (mut known, mut steps) = (HashMap::<_, _>::from_iter(sent_by(&now)), Vec::new());
+    for (step, view) in wanted.iter().enumerate() {
+        let mut events = stepper.single_events(&now.state).into_iter();
+        let event = events.find(|event| stepper.event_view(event).is_same(view));
+        now = event.and_then(|event| stepper.step(&now.state, &event)).ok_or_else(|| {
+            let message = format!("step {} ({}) is impossible in the model", step + 1, view.label);
+            Problem::Stale { step, message }
+        })?;
+        let sent = sent_by(&now);
+        known.extend(sent.clone());
+        let lost = now.lost.iter().filter_map(|lost| known.get(lost).cloned()).collect();
+        steps.push(ObservedStep {
+            event: view.clone(),
+            sent: sent.into_iter().map(|(_, message)| message).collect(),
+            vanished: Vanished { lost, ..Vanished::default() },
+            after: state(stepper, &now),
+        });
+    }
+    Ok(steps)
+}
+
+fn state(stepper: &dyn Stepper, stepped: &Stepped) -> StateView {
+    let actors = (0..stepper.names().len()).map(|actor| stepper.actor_view(&stepped.state, actor));
+    let (history, spent) = (Value::Null, Value::Null);
+    StateView { actors: actors.collect(), network: Vec::new(), history, spent, view: None }
+}
