@@ -2,7 +2,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 use models::judge::Judge;
@@ -22,7 +22,7 @@ use crate::commands::{
 use crate::files::junit;
 use crate::runtime::command_context::{Context, Registry, Systems};
 use crate::runtime::error::{Exit, Failure, Kind};
-use crate::runtime::{missing_features, panics};
+use crate::runtime::{missing_features, panics, waiting};
 use crate::suite::Suite;
 use crate::{args, output};
 
@@ -77,8 +77,10 @@ fn run_main(
     match outcome {
         Ok(exit) => ExitCode::from(exit.code()),
         Err(failure) => {
+            let exit =
+                if failure.kind == Kind::Stopped { Exit::Inconclusive } else { Exit::Failed };
             output::failure(&failure.masked(&context.command), format);
-            ExitCode::from(Exit::Failed.code())
+            ExitCode::from(exit.code())
         }
     }
 }
@@ -93,6 +95,7 @@ fn run(context: &Context) -> Result<Exit, Failure> {
             return junit::with_failure(context, junit.as_deref(), unparsed(&error));
         }
     };
+    waiting::limit_to(time_limit(&cli.verb));
     match cli.verb {
         Verb::List(args) => list::run(context, &args),
         Verb::Check(args) => {
@@ -105,7 +108,9 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Verb::Compare(args) => compare::run(context, &args),
         Verb::Measure(args) => measure::run(context, &args),
         Verb::Replay(args) => replay::run(context, &args),
-        Verb::Drive(args) => drive::run(context, &args),
+        Verb::Drive(args) => {
+            junit::with_failure(context, args.junit.as_deref(), drive::run(context, &args))
+        }
         #[cfg(feature = "explore")]
         Verb::Explore(args) => explore::run(context, &args),
         #[cfg(feature = "record")]
@@ -122,6 +127,18 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Verb::Workload(args) => bench::workload_process::run(context, &args),
         #[cfg(feature = "bench")]
         Verb::Judge(args) => bench::judge_process::run(context, &args),
+    }
+}
+
+/// Returns the time limit of a verb that reads or writes files, or talks to other programs.
+fn time_limit(verb: &Verb) -> Option<Duration> {
+    match verb {
+        Verb::Check(args) => args.time.limit,
+        Verb::Simulate(args) => args.time.limit,
+        Verb::Measure(args) => args.time.limit,
+        Verb::Drive(args) => args.time.limit,
+        Verb::Validate(args) => args.time.limit,
+        _ => None,
     }
 }
 

@@ -78,7 +78,10 @@ fn every_command_has_a_manual_page_with_its_options() {
         // Removes the backslashes that manual pages have before the hyphens of options.
         page.replace('\\', "")
     };
-    assert_eq!(printed(&["manual"]).0.replace('\\', ""), read("quorate.1"));
+    assert_eq!(
+        printed(&["manual"]).0.replace('\\', ""),
+        read("quorate.1").split_once('\n').expect("a stamp").1
+    );
     assert!(commands().len() >= 10);
     for command in commands() {
         let page = read(&format!("quorate-{command}.1"));

@@ -19,7 +19,7 @@ fn handles_interrupts(process: u32) -> bool {
 
 /// Interrupts a process, as Ctrl-C does, as soon as it handles the signal.
 #[cfg(target_os = "linux")]
-fn interrupt(process: &mut Child) {
+pub fn interrupt(process: &mut Child) {
     while !handles_interrupts(process.id()) {
         assert!(process.try_wait().expect("a child").is_none(), "it has ended");
         std::thread::yield_now();

@@ -189,7 +189,8 @@ fn the_saved_counterexample_is_the_reported_one() {
     let output = common::run(&program, &check, directory.path());
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let saved = std::fs::read(directory.path().join("a b")).expect("the file");
-    let saved: Value = serde_json::from_slice(&saved).expect("JSON");
+    let mut saved: Value = serde_json::from_slice(&saved).expect("JSON");
+    saved.as_object_mut().and_then(|fields| fields.remove("written_by")).expect("a stamp");
     assert_eq!(report["counterexample"], saved);
     let files = std::fs::read_dir(directory.path()).expect("the directory").count();
     assert_eq!(files, 1, "a temporary file was left behind");

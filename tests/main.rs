@@ -37,4 +37,6 @@ mod server_logs;
 mod simulate;
 mod transactions;
 mod transcripts;
+mod unchecked;
 mod validate;
+mod waits;

@@ -1,5 +1,5 @@
 //! Tests the files that options such as `--save` and `--report` write. They are written completely, also
-//! through symbolic links and into pipes, and never replace a file of another kind.
+//! through symbolic links and into pipes, and never replace a file of somebody else.
 
 #![cfg(unix)]
 
@@ -9,6 +9,8 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::common;
+use crate::common::options::{INPUTS, in_help};
+use crate::common::shell::shell;
 
 const BUG: [&str; 4] = ["check", "raft", "--bug", "votes-twice"];
 
@@ -43,40 +45,113 @@ fn output_to_a_named_pipe_does_not_replace_the_pipe() {
     assert!(!pipe.is_file());
 }
 
-/// Checks that options never overwrite a file of another kind, such as a recording, which cannot be made
-/// again, or the report of another tool.
+/// Commands with all their options that write a file, and the end of each command.
+const WRITERS: [(&str, &str, &str); 11] = [
+    ("check raft --bug votes-twice", "--save --report --junit", ""),
+    ("check --threads 1", "--export --transcript", FAULTY),
+    ("simulate --threads 1", "--save --report --junit --export --transcript", FAULTY),
+    ("replay saved.json", "--report --export --transcript", FAULTY),
+    (
+        "drive raft --scope lone-server",
+        "--save --suggest --report --junit --export --transcript",
+        FAULTY,
+    ),
+    ("validate one.jsonl", "--witness --report --junit", ""),
+    ("validate --protocol raft log.jsonl", "--report --junit", ""),
+    ("measure gossip --runs 1", "--report", ""),
+    ("generate", "--save", ""),
+    ("generate --format jepsen-edn", "--save", ""),
+    ("manual .", "", ""),
+];
+
+/// An adapter whose servers fail at the first timeout.
+const FAULTY: &str = r#"-- sed -u -e 's/.*"timeout".*/{"error":"no"}/;t' -e 's/.*/{"timers":["T"],"state":{"term":0},"dump":0}/'"#;
+
+/// Options that only read, and those that `directories_and_transcripts_of_others_are_left_alone` tests.
+const OTHERS: &str = "--allow --hosts --secret-file --schedule --password-file --cacert --cert --key --histories \
+                      --checkpoint --disk --out";
+
 #[test]
-fn files_of_other_kinds_are_not_overwritten() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let recording = r#"{"process":0, "f":"read", "result":0, "type":"ok", "invoke":1, "return":2}"#;
-    for name in ["one.jsonl", "other.jsonl"] {
-        std::fs::write(folder.path().join(name), recording).expect("a recording");
-    }
-    for (name, text, option) in [
-        ("page.html", "<!doctype html>\n<title>Another</title>", "--report"),
-        ("junit.xml", "<?xml version=\"1.0\"?>\n<testsuites name=\"unit tests\"/>", "--junit"),
-    ] {
-        std::fs::write(folder.path().join(name), text).expect("a file");
-        assert_eq!(
-            run(&["validate", "one.jsonl", option, name], folder.path()).0,
-            Some(2),
-            "{name}"
+fn each_option_with_a_file_is_in_a_table() {
+    for (verb, option) in in_help(r"(--[a-z-]+) <(?:FILE|DIR|PATH)") {
+        let rows = WRITERS.iter().chain(&[("explore", "--transcript", "")]);
+        let lists = rows.filter(|row| row.0.starts_with(&verb)).map(|row| row.1).chain([OTHERS]);
+        assert!(
+            lists.flat_map(str::split_whitespace).any(|known| known == option),
+            "{verb} {option}"
         );
     }
-    for option in ["--report", "--witness", "--junit"] {
-        let (code, said) = run(&["validate", "one.jsonl", option, "other.jsonl"], folder.path());
-        assert!(code == Some(2) && said.contains("would be overwritten"), "{option}: {said}");
+}
+
+#[test]
+fn each_option_replaces_only_what_it_has_written_and_nobody_has_changed() {
+    let read = |path: &Path| std::fs::read_to_string(path).expect("a file");
+    let mut foreign = ["own-config.json", "own-recording.jsonl"]
+        .map(|name| read(&Path::new(INPUTS).join(name)))
+        .to_vec();
+    foreign.push(r#"<title>Quorate</title> <testsuites name="quorate"> "orders" "driven" Exported by `quorate drive`"#.into());
+    for (command, options, end) in WRITERS {
+        let folder = tempfile::tempdir().expect("a temporary directory");
+        let run = |command: &str| shell(command, folder.path());
+        run(&format!(
+            "cp '{INPUTS}/own-recording.jsonl' one.jsonl; cp '{INPUTS}/log-floats.jsonl' log.jsonl"
+        ));
+        if command.starts_with("replay") {
+            run(&format!("quorate check --save saved.json {FAULTY}"));
+        }
+        let named: String =
+            options.split_whitespace().map(|one| format!("{one} {} ", &one[2..])).collect();
+        let command = format!("quorate {command} {named}{end}");
+        for _ in 0..2 {
+            let printed = run(&command);
+            assert!(matches!(printed.status.code(), Some(0 | 1)), "{command}: {}", printed.stderr);
+        }
+        for option in options.split(' ') {
+            let path = folder.path().join(option.strip_prefix("--").unwrap_or("quorate-check.1"));
+            let own = read(&path);
+            for text in foreign.iter().chain([&format!("{own}\n")]) {
+                std::fs::write(&path, text).expect("a file");
+                let printed = run(&command);
+                assert!(
+                    printed.stderr.contains("would be overwritten"),
+                    "{option} in {command}: {}",
+                    printed.stderr
+                );
+                assert_eq!((printed.status.code(), &read(&path)), (Some(2), text));
+            }
+            std::fs::write(&path, own).expect("a file");
+        }
     }
-    for option in ["--save", "--report", "--junit"] {
-        let (code, said) = run(&[&BUG[..], &[option, "other.jsonl"]].concat(), folder.path());
-        assert!(code == Some(2) && said.contains("would be overwritten"), "{option}: {said}");
+}
+
+#[test]
+fn directories_and_transcripts_of_others_are_left_alone() {
+    let folder = tempfile::tempdir().expect("a temporary directory");
+    let run = |command: &str| {
+        shell(&command.replace("CHECK", "quorate check raft --scope lone-server"), folder.path())
+    };
+    let first = "CHECK --disk one && CHECK --checkpoint two --disk two-disk";
+    run(&format!(
+        "mkdir one own; echo mine | tee one/candidates.keys > own/level-0001.rows; {first}"
+    ));
+    let contents = || run("cksum one/* own/* two/* two-disk/*").stdout;
+    let before = contents();
+    for command in [
+        "CHECK --disk own",
+        "CHECK --checkpoint own",
+        "CHECK --checkpoint new --disk one",
+        "CHECK --checkpoint new --disk two-disk",
+        "CHECK --checkpoint one --disk two-disk",
+        "CHECK --checkpoint two --disk own",
+        "CHECK --disk two-disk",
+        "CHECK --save own/a --report ./own/a",
+        "quorate record raft-rs --out own",
+        "quorate explore --port 0 --transcript one/candidates.keys -- cat",
+    ] {
+        assert_eq!((run(command).status.code(), &contents()), (Some(2), &before), "{command}");
     }
-    let (code, said) = run(&["generate", "--save", "other.jsonl"], folder.path());
-    assert!(code == Some(2) && said.contains("would be overwritten"), "generate: {said}");
-    let (code, said) = run(&[&BUG[..], &["--save", "a", "--report", "a"]].concat(), folder.path());
-    assert!(code == Some(2) && said.contains("two options name this file"), "{said}");
-    let kept = std::fs::read_to_string(folder.path().join("other.jsonl"));
-    assert_eq!(kept.expect("a recording"), recording);
+    let again = run(&format!("{first} && cat one/candidates.keys"));
+    assert!(again.stdout.ends_with("mine\n") && again.stderr.is_empty(), "{}", again.stderr);
 }
 
 /// Checks that `generate` succeeds if the reader of its output stops early, and that `-` is no file.
@@ -100,17 +175,14 @@ fn generate_writes_to_a_pipe_that_its_reader_closes() {
 }
 
 #[test]
-fn output_files_of_an_earlier_run_are_replaced() {
+fn results_of_a_version_without_stamps_are_replaced() {
     let folder = tempfile::tempdir().expect("a temporary directory");
-    let generate = ["generate", "--save", "made.jsonl"];
-    let generate_edn = ["generate", "--save", "made.edn", "--format", "jepsen-edn"];
-    let check =
-        [&BUG[..], &["--save", "c.json", "--report", "c.html", "--junit", "c.xml"]].concat();
-    let judge =
-        ["validate", "made.jsonl", "--witness", "w.json", "--report", "w.html", "--junit", "w.xml"];
-    for (command, code) in [(&generate[..], 0), (&generate_edn, 0), (&check, 1), (&judge, 0)] {
-        for _ in 0..2 {
-            assert_eq!(run(command, folder.path()), (Some(code), String::new()), "{command:?}");
-        }
-    }
+    let all = format!(
+        "quorate check raft --bug votes-twice --save a --report b --junit c; quorate manual .
+        quorate validate '{INPUTS}/own-recording.jsonl' --witness d; quorate drive raft --scope lone-server --save e {FAULTY}"
+    );
+    let printed =
+        shell(&format!("{all}; sed -i '/quorate (.*), checksum/d' *; {all}"), folder.path());
+    assert_eq!(printed.stderr, "");
+    assert_eq!(shell("grep -L 'quorate (.*), checksum' *", folder.path()).stdout, "");
 }

@@ -29,6 +29,12 @@ pub(crate) struct DriveArgs {
     /// Write the steps to a difference to this file; `replay` can run them again
     #[arg(long, value_name = "FILE")]
     pub(crate) save: Option<PathBuf>,
+    /// Write the steps to a difference to this file, as a page for a browser
+    #[arg(long, value_name = "FILE")]
+    pub(crate) report: Option<PathBuf>,
+    /// Write the verdict to this file as JUnit XML, which CI systems can read
+    #[arg(long, value_name = "FILE")]
+    pub(crate) junit: Option<PathBuf>,
     /// Also deliver every message that becomes stale, ask the timeouts and commands that the model ignores, and crash
     /// a server behind each question
     #[arg(long)]

@@ -21,11 +21,14 @@ const EXPLAIN_TIME: Duration = Duration::from_secs(5);
 #[command(mut_arg("export", |arg| arg.hide(true)))]
 pub(crate) struct ExploreArgs {
     /// The protocol, counterexample or recording to open: a name from `list`, a file that `check --save`
-    /// wrote, or a file or directory with a recording
+    /// or `drive --save` wrote, or a file or directory with a recording
     #[arg(value_name = "PROTOCOL or FILE")]
     pub(crate) what: Option<String>,
     #[command(flatten)]
     pub(crate) instance: InstanceArgs,
+    /// Also check liveness in this network, as `check` does; the page offers the others [default: that of the bug]
+    #[arg(long, value_name = "NETWORK", conflicts_with = "command")]
+    pub(crate) network: Option<String>,
     /// Read the file or directory as logs of servers, and hold them against the model of this protocol
     #[arg(long, value_name = "PROTOCOL", requires = "what")]
     pub(crate) protocol: Option<String>,

@@ -275,7 +275,7 @@ pub(crate) struct ReplayArgs {
 
 #[derive(Debug, Default, Args)]
 #[command(mut_arg("time_limit", |arg| arg.help(
-    "Stop judging a recording after this time, for example 60s or 5min"
+    "Stop reading and judging a recording after this time, for example 60s or 5min"
 )))]
 pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read

@@ -23,9 +23,12 @@ pub(crate) struct ScaleArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     pub(crate) processes: Option<u16>,
     /// Divide the states among the machines in this file, which has a line `host:port` for each process. Start the
-    /// same command on each machine. The network must be private, because nothing is encrypted or authenticated
+    /// same command on each machine. The network must be private, because nothing is encrypted
     #[arg(long, value_name = "FILE", conflicts_with = "processes")]
     pub(crate) hosts: Option<PathBuf>,
+    /// With --hosts, admit only processes that have the secret in this file [default: the variable QUORATE_SECRET]
+    #[arg(long, value_name = "FILE", requires = "hosts")]
+    pub(crate) secret_file: Option<PathBuf>,
 }
 
 impl ScaleArgs {

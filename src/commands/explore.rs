@@ -5,15 +5,15 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
 use explorer::{Config, Opened, Recording, Server, Subject};
-use models::registry::{Request, find, nearest};
+use models::registry::{find, instance_in_network, nearest};
 
 use super::real_code::{self, RealCode};
 use super::validate;
 use crate::args::ExploreArgs;
-use crate::files::{ResultFile, file_kinds, html_report};
+use crate::files::{ResultFile, Saved, file_kinds, html_report};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
-use crate::runtime::{interrupt, memory};
+use crate::runtime::{interrupt, memory, waiting};
 use crate::{files, output};
 
 /// Default port. A fixed number keeps links working after a restart of the server.
@@ -33,7 +33,9 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
                 "--skip and --transcript need the command of an adapter",
             ));
         }
-        return serve(context, args, listener, opened(context, args)?);
+        let opened = opened(context, args)?;
+        interrupt::on_first_ctrl_c(|| {})?;
+        return serve(context, args, listener, opened);
     }
     let file =
         args.what.as_deref().filter(|what| !real_code::is_named(context, what)).map(Path::new);
@@ -55,7 +57,7 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
         context,
         (&args.adapter, &args.skip.invariants),
         &request,
-        Default::default(),
+        interrupt::watch()?,
     )?;
     let opened = match file {
         Some(path) => counterexample(&real.context, path),
@@ -79,12 +81,18 @@ fn serve(
         memory: memory::limit(args.memory.limit),
     };
     let internal = |error| Failure::new(Kind::Internal, format!("the server failed: {error}"));
-    let mut server = Server::new(listener, config).map_err(internal)?;
+    let mut server =
+        Server::new(listener, config).map_err(internal)?.in_network(args.network.clone());
     if let Some(recording) = recording {
         server = server.holding(recording);
     }
     let stop = server.stop();
-    interrupt::on_first_ctrl_c(move || stop.stop())?;
+    std::thread::spawn(move || {
+        while !interrupt::is_requested() {
+            std::thread::sleep(waiting::LOOK_EVERY * 10);
+        }
+        stop.stop();
+    });
     let address = format!("http://{}/", server.address());
     let text = if args.output.format.is_json() {
         output::json::address(&address)?
@@ -148,6 +156,9 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
 /// Fails if the user gave options that are only possible with a protocol. `why` completes the error with the
 /// reason why there is no protocol.
 fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
+    if args.network.is_some() {
+        return Err(Failure::new(Kind::Usage, format!("--network needs a protocol, but {why}")));
+    }
     if args.instance.scope.is_some() || args.instance.bug.is_some() || !args.instance.set.is_empty()
     {
         let message = format!("--scope, --set and --bug need a protocol, but {why}");
@@ -157,16 +168,21 @@ fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
 }
 
 fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened, Failure> {
-    let instance = find(context.registry, name)?.instance(&Request {
-        scope: args.instance.scope.clone(),
-        set: args.instance.set.clone(),
-        bug: args.instance.bug.clone(),
-    })?;
+    let (protocol, request) = (find(context.registry, name)?, args.instance.request());
+    let instance = match &args.network {
+        Some(network) => instance_in_network(protocol, &request, network)?.0,
+        None => protocol.instance(&request)?,
+    };
     Ok(Opened::Protocol(Subject::of(context.registry, &*instance)))
 }
 
 fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
-    let saved = files::read_counterexample(path)?;
+    let Saved::Counterexample(saved) = files::read_saved(path)? else {
+        let trace = explorer::trace::difference(context.registry, &files::read_difference(path)?);
+        return Ok(Opened::Trace(Box::new(
+            trace.map_err(|problem| Failure::from(problem).in_file(path))?,
+        )));
+    };
     if real_code::is_named(context, &saved.protocol) {
         return Err(real_code::lacks_command("explore", path));
     }

@@ -5,25 +5,23 @@ use std::path::Path;
 
 use models::generate::{Kind, Recipe, Violation};
 use models::isolation::{self, generate::Planted};
-use traces::{write_jepsen_edn, write_json_lines};
+use traces::{History, write_jepsen_edn, write_json_lines};
 
 use crate::args::{GenerateArgs, ViolationArg, WORKLOADS};
 use crate::files::{self, ResultFile};
+use crate::output::formatting::{bytes, thousands};
 use crate::runtime::error::{Exit, Failure, Kind as FailureKind};
+use crate::runtime::{memory, waiting};
+
+/// Least memory for an operation. Transactions and growing values need more.
+const BYTES_PER_OPERATION: u64 = 120;
 
 pub(crate) fn run(args: &GenerateArgs) -> Result<Exit, Failure> {
     let path = args.save.as_deref().filter(|path| *path != Path::new("-"));
     if let Some(path) = path {
         files::check_writable(path, ResultFile::GeneratedRecording)?;
     }
-    let history = match (WORKLOADS.contains(&args.object.as_str()), &args.level) {
-        (true, _) => transactions(args).generate(),
-        (false, None) => recipe(args).generate(),
-        (false, Some(_)) => {
-            let failure = Failure::new(FailureKind::Usage, "--level is only for transactions");
-            return Err(failure.hint(format!("choose --object {}", WORKLOADS.join(" or "))));
-        }
-    };
+    let history = generate(args)?;
     let write = |to: &mut dyn Write| {
         let to = BufWriter::new(to);
         let is_edn = args.format == "jepsen-edn";
@@ -36,12 +34,40 @@ pub(crate) fn run(args: &GenerateArgs) -> Result<Exit, Failure> {
         })
     };
     match path {
-        Some(path) => files::replace_file(path, |file| write(file))?,
+        Some(path) => files::replace_file(path, ResultFile::GeneratedRecording, write)?,
         None => write(&mut std::io::stdout().lock()).map_err(|error| {
             Failure::new(FailureKind::File, format!("standard output: cannot be written: {error}"))
         })?,
     }
     Ok(Exit::Holds)
+}
+
+/// Generates the recording within the available memory.
+fn generate(args: &GenerateArgs) -> Result<History, Failure> {
+    let has_transactions = WORKLOADS.contains(&args.object.as_str());
+    if !has_transactions && args.level.is_some() {
+        let failure = Failure::new(FailureKind::Usage, "--level is only for transactions");
+        return Err(failure.hint(format!("choose --object {}", WORKLOADS.join(" or "))));
+    }
+    // A history numbers the calls and returns of its operations with 32 bits.
+    let room = memory::limit(None).unwrap_or(u64::MAX).min(BYTES_PER_OPERATION << 30);
+    let too_large = |needed: u64| {
+        (needed > room).then(|| {
+            let operations = thousands(args.operations as u64);
+            let message = format!(
+                "{operations} operations do not fit into the {} of memory that are available",
+                bytes(room)
+            );
+            Failure::new(FailureKind::Usage, message)
+                .hint("choose a smaller number for --operations")
+        })
+    };
+    too_large((args.operations as u64).saturating_mul(BYTES_PER_OPERATION)).map_or(Ok(()), Err)?;
+    let recipes = (transactions(args), recipe(args));
+    waiting::until(
+        || too_large(memory::resident()),
+        move || if has_transactions { recipes.0.generate() } else { recipes.1.generate() },
+    )
 }
 
 fn transactions(args: &GenerateArgs) -> isolation::generate::Recipe {

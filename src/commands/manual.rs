@@ -1,11 +1,10 @@
 //! `manual`: generates manual pages from the definitions of the arguments.
 
-use std::path::Path;
-
 use clap::Command;
 use clap_mangen::Man;
 
 use crate::args::{self, ManualArgs};
+use crate::files::{self, ResultFile};
 use crate::output;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
@@ -18,19 +17,17 @@ pub(crate) fn run(context: &Context, args: &ManualArgs) -> Result<Exit, Failure>
         None => output::print(&page(&command)?)?,
         Some(directory) => {
             let verbs = command.get_subcommands().filter(|verb| !verb.is_hide_set());
-            for command in std::iter::once(&command).chain(verbs) {
-                write(directory, command)?;
+            let path = |command: &Command| directory.join(Man::new(command.clone()).get_filename());
+            let commands: Vec<_> = std::iter::once(&command).chain(verbs).collect();
+            commands.iter().try_for_each(|command| {
+                files::check_writable(&path(command), ResultFile::Manual)
+            })?;
+            for command in commands {
+                files::write_text(&path(command), ResultFile::Manual, &page(command)?)?;
             }
         }
     }
     Ok(Exit::Holds)
-}
-
-fn write(directory: &Path, command: &Command) -> Result<(), Failure> {
-    let path = directory.join(Man::new(command.clone()).get_filename());
-    std::fs::write(&path, page(command)?).map_err(|error| {
-        Failure::new(Kind::File, format!("{}: cannot be written: {error}", path.display()))
-    })
 }
 
 fn page(command: &Command) -> Result<String, Failure> {

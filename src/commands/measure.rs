@@ -43,7 +43,7 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
         false => output::measure::table(&view, &plan, began.elapsed()),
     })?;
     if let Some(path) = &args.report {
-        files::write_text(path, &explorer::report_on_measured(&view)?)?;
+        files::write_text(path, ResultFile::Page, &explorer::report_on_measured(&view)?)?;
     }
     Ok(exit(&view))
 }

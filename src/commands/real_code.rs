@@ -1,18 +1,20 @@
 //! Connects the commands to real code behind an adapter, which they then treat like a protocol of the registry.
 
-use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use checker::Watch;
 use implementation::{Implementation, NAME, Settings};
 use models::registry::{Instance, Request, SavedCounterexample};
 
 use crate::args::AdapterArgs;
+use crate::files::{ResultFile, Stream};
 use crate::output::formatting::shell_word;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
+use crate::runtime::waiting;
 use crate::{files, output};
 
 /// An adapter that is running.
@@ -35,14 +37,25 @@ impl<'a> RealCode<'a> {
         let (mut settings, unwritten) = (Settings::default(), Arc::default());
         (settings.answer_time, settings.skipped) = (args.answer_time, skipped.to_vec());
         if let Some(path) = &args.transcript {
-            let file = File::create(path).map_err(|error| files::unwritable(path, error))?;
+            let file = Stream::create(path).map_err(|error| files::unwritable(path, error))?;
             settings.transcript =
                 Some(Box::new(Transcript { file, error: Arc::clone(&unwritten) }));
         }
-        let code = Implementation::connect(&args.command, request, settings, &watch)?;
+        let code = waiting::watching(&watch, || {
+            Implementation::connect(&args.command, request, settings, &watch)
+        });
+        let code = watch
+            .stopped()
+            .and(waiting::given_up("the first answers of the adapter"))
+            .map_or_else(|| Ok(code?), Err)?;
         let registry = vec![code.listed()].leak();
         let context = Context { registry, command: context.command.clone(), ..*context };
         Ok(RealCode { code, context, watch, args, unwritten })
+    }
+
+    /// Returns what the start of the adapter has left of a time limit.
+    pub(crate) fn time_left(&self, limit: Option<Duration>) -> Option<Duration> {
+        limit.map(|limit| limit.saturating_sub(self.context.began.elapsed()))
     }
 
     /// Ends the adapter after a command. A failure that the adapter has caused is replaced by its own error.
@@ -75,13 +88,13 @@ impl<'a> RealCode<'a> {
         let actions: Vec<_> = saved.steps.iter().map(|step| step.action.clone()).collect();
         let text = instance.python_test(&saved.property, &actions)?;
         let text = text.map_err(|reason| Failure::new(Kind::Adapter, reason));
-        Some(text.and_then(|text| files::write_text(path, &text)))
+        Some(text.and_then(|text| files::write_text(path, ResultFile::CodeTest, &text)))
     }
 }
 
 /// The file of `--transcript`, which remembers its first error.
 struct Transcript {
-    file: File,
+    file: Stream,
     error: Arc<OnceLock<io::Error>>,
 }
 

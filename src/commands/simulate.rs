@@ -53,7 +53,8 @@ fn simulate(
     (protocol, real): (&'static dyn Listed, Option<&RealCode<'_>>),
     watch: &Watch,
 ) -> Result<Exit, Failure> {
-    let (simulation, settings) = (Simulation::new(protocol, &request(args))?, settings(args));
+    let (simulation, mut settings) = (Simulation::new(protocol, &request(args))?, settings(args));
+    settings.time = real.map_or(settings.time, |real| real.time_left(settings.time));
     let outcome = progress::simulating(watch, || simulation.run(&settings, watch))?;
     let finding = outcome.finding.as_ref();
     let saved = finding.and_then(Finding::saved);

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use explorer::{HistoryPage, MOST_STEPS_WITH_EVENTS, Words};
 use models::registry::SavedCounterexample;
 
+use crate::files::ResultFile;
 use crate::output::validate::{Transactions, Validated};
 use crate::runtime::command_context::Registry;
 use crate::runtime::error::Failure;
@@ -25,7 +26,17 @@ pub(crate) fn write_counterexample(
 ) -> Result<(), Failure> {
     let with_next = saved.steps.len() <= MOST_STEPS_WITH_EVENTS;
     let trace = explorer::saved_trace(registry, saved, with_next)?;
-    files::write_text(path, &explorer::report_on_trace(&trace)?)
+    files::write_text(path, ResultFile::Page, &explorer::report_on_trace(&trace)?)
+}
+
+/// Writes a page about the steps after which servers differ from a model.
+pub(crate) fn write_difference(
+    path: &Path,
+    registry: Registry,
+    saved: &serde_json::Value,
+) -> Result<(), Failure> {
+    let trace = explorer::trace::difference(registry, saved)?;
+    files::write_text(path, ResultFile::Page, &explorer::report_on_trace(&trace)?)
 }
 
 /// Returns the content of a page about a recording. `files` are the files that the user named.

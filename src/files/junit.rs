@@ -15,7 +15,7 @@ pub(crate) fn write(path: &Path, report: &Report) -> Result<(), Failure> {
     let text = report.to_string().map_err(|error| {
         Failure::new(Kind::Internal, format!("the JUnit report cannot be generated: {error}"))
     })?;
-    files::write_text(path, &text)
+    files::write_text(path, ResultFile::Junit, &text)
 }
 
 /// Writes a JUnit report if the outcome is a failure, so that a CI system notices it. Returns the outcome

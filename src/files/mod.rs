@@ -4,6 +4,8 @@
 pub(crate) mod file_kinds;
 pub(crate) mod html_report;
 pub(crate) mod junit;
+mod stamp;
+mod stream;
 
 use std::fs::{self, File};
 use std::io::{Read, Write};
@@ -15,53 +17,13 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, from_str};
 
+use self::stamp::Origin;
+pub(crate) use self::stamp::{ResultFile, checksum};
+pub(crate) use self::stream::Stream;
 use crate::runtime::error::{Failure, Kind};
 
 /// Largest size of a counterexample in bytes. Larger files are refused without parsing them.
 const MOST_BYTES: u64 = 64 << 20;
-
-/// Kind of a result file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ResultFile {
-    Counterexample,
-    Page,
-    Junit,
-    Witness,
-    /// Recording that `generate` made. If it is lost, `generate` can make it again.
-    GeneratedRecording,
-    /// Steps after which servers differ from a model.
-    Difference,
-    /// Rules that `drive` suggests.
-    Rules,
-    /// Test that `drive` exports.
-    Test,
-    /// Test that `check` exports for real code.
-    CodeTest,
-    /// Questions to an adapter, and its answers.
-    Transcript,
-}
-
-impl ResultFile {
-    /// Returns a text that every file of this kind contains near its beginning.
-    fn mark(self) -> &'static str {
-        match self {
-            ResultFile::Counterexample => "\"protocol\"",
-            ResultFile::Page => "<title>Quorate",
-            ResultFile::Junit => "<testsuites name=\"quorate\"",
-            ResultFile::Witness => "\"orders\"",
-            // Recordings of real clusters have times in nanoseconds instead.
-            ResultFile::GeneratedRecording => "\"clock\":\"order\"",
-            ResultFile::Difference => "\"driven\"",
-            ResultFile::Rules => driver::SUGGESTED,
-            ResultFile::Test => driver::EXPORTED,
-            ResultFile::CodeTest => implementation::EXPORTED,
-            ResultFile::Transcript => "→ {\"do\":\"begin\"",
-        }
-    }
-}
-
-/// Number of bytes at the beginning of a file in which [`has_mark`] searches.
-const HEAD_BYTES: u64 = 4096;
 
 /// Checks that the files of several options can be written, and that no two options name the same file. This
 /// happens before a long search, whose result would otherwise be lost.
@@ -69,7 +31,9 @@ pub(crate) fn check_all_writable(files: &[(&Option<PathBuf>, ResultFile)]) -> Re
     let named = files.iter().filter_map(|(path, kind)| Some((path.as_ref()?, *kind)));
     let named: Vec<_> = named.collect();
     for (index, (path, kind)) in named.iter().enumerate() {
-        if named[..index].iter().any(|(other, _)| other == path) && !is_special(path) {
+        if named[..index].iter().any(|(other, _)| target(other) == target(path))
+            && !is_special(path)
+        {
             let message = format!("{}: two options name this file", path.display());
             return Err(
                 Failure::new(Kind::Usage, message).hint("name a different file for each option")
@@ -80,21 +44,12 @@ pub(crate) fn check_all_writable(files: &[(&Option<PathBuf>, ResultFile)]) -> Re
     Ok(())
 }
 
-/// Checks that a file can be written to `path`. An existing file is replaced only if it is of the same kind.
-/// For any other file, such as a recording, the command is probably wrong, and the file would be lost.
+/// Checks that a file can be written to `path`, and that nobody would lose anything by it.
 pub(crate) fn check_writable(path: &Path, kind: ResultFile) -> Result<(), Failure> {
     if is_special(path) {
         return Ok(());
     }
-    if path.is_file() && !has_mark(path, kind)? {
-        let message = format!(
-            "{}: the file exists, is of another kind than the new one, and would be overwritten",
-            path.display()
-        );
-        return Err(
-            Failure::new(Kind::Usage, message).hint("name another file, or delete this one")
-        );
-    }
+    check_replaceable(path, kind)?;
     if path.is_dir() {
         return Err(unwritable(path, "it is a directory"));
     }
@@ -107,14 +62,35 @@ pub(crate) fn check_writable(path: &Path, kind: ResultFile) -> Result<(), Failur
     temporary_file(path).map(drop)
 }
 
-/// Whether a file contains the text by which files of this kind are recognised. Also returns true for an
-/// empty file, which can be overwritten without a loss.
-fn has_mark(path: &Path, kind: ResultFile) -> Result<bool, Failure> {
-    let mut head = Vec::new();
-    File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head)).map_err(
-        |error| unwritable(path, format!("it exists, and cannot be read to see its kind: {error}")),
-    )?;
-    Ok(head.is_empty() || String::from_utf8_lossy(&head).contains(kind.mark()))
+/// Fails if `path` has a file, unless Quorate has written it as this kind of file and nobody has changed it since.
+fn check_replaceable(path: &Path, kind: ResultFile) -> Result<(), Failure> {
+    let reason = match path.is_file().then(|| kind.origin(path)) {
+        None | Some(Ok(Origin::Own)) => return Ok(()),
+        Some(Ok(Origin::Edited)) => "was changed after Quorate wrote it",
+        Some(Ok(Origin::Foreign)) => "exists, does not show that this option wrote it",
+        Some(Err(error)) => {
+            return Err(unwritable(
+                path,
+                format!("it exists, and cannot be read to see its kind: {error}"),
+            ));
+        }
+    };
+    let message = format!("the file {reason}, and would be overwritten");
+    Err(Failure::new(Kind::Usage, message)
+        .in_file(path)
+        .hint("name another file, or delete this one"))
+}
+
+/// Returns the path of the file that is written for `path`, behind all symbolic links. The file need not exist.
+fn target(path: &Path) -> PathBuf {
+    const MOST_LINKS: usize = 40;
+    let follow = |link: &PathBuf| Some(link.parent()?.join(link.read_link().ok()?));
+    let last =
+        std::iter::successors(std::path::absolute(path).ok(), follow).take(MOST_LINKS).last();
+    let real = last
+        .as_ref()
+        .and_then(|last| Some(last.parent()?.canonicalize().ok()?.join(last.file_name()?)));
+    real.or(last).unwrap_or_else(|| path.to_owned())
 }
 
 /// Whether `path` is a device or a pipe. Output is then written directly to it, and does not replace it.
@@ -124,34 +100,40 @@ fn is_special(path: &Path) -> bool {
 
 /// Writes a value as JSON. An existing file is replaced in one step, so that nobody ever reads an incomplete
 /// file.
-pub(crate) fn write_json(path: &Path, saved: &impl serde::Serialize) -> Result<(), Failure> {
+pub(crate) fn write_json(
+    path: &Path,
+    kind: ResultFile,
+    saved: &impl serde::Serialize,
+) -> Result<(), Failure> {
     let text = serde_json::to_vec_pretty(saved).map_err(|error| unwritable(path, error))?;
-    replace_file(path, |file| file.write_all(&text).and_then(|()| file.write_all(b"\n")))
+    replace_file(path, kind, |file| file.write_all(&text).and_then(|()| file.write_all(b"\n")))
 }
 
 /// Writes a text. An existing file is replaced in one step, as in [`write_json`].
-pub(crate) fn write_text(path: &Path, text: &str) -> Result<(), Failure> {
-    replace_file(path, |file| file.write_all(text.as_bytes()))
+pub(crate) fn write_text(path: &Path, kind: ResultFile, text: &str) -> Result<(), Failure> {
+    replace_file(path, kind, |file| file.write_all(text.as_bytes()))
 }
 
 /// Writes a temporary file with `write`, and then renames it to `path`, so that nobody ever reads an
 /// incomplete file. A device or a pipe is written directly.
 pub(crate) fn replace_file(
     path: &Path,
-    write: impl FnOnce(&mut File) -> std::io::Result<()>,
+    kind: ResultFile,
+    write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>,
 ) -> Result<(), Failure> {
     if is_special(path) {
-        let written = File::options().write(true).open(path).and_then(|mut file| write(&mut file));
+        let written = Stream::create(path).and_then(|mut file| write(&mut file));
         return written.map_err(|error| unwritable(path, error));
     }
-    // If the path is a symbolic link, its target is replaced, and not the link.
-    let path = &fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    // A file may have appeared during the search.
+    check_replaceable(path, kind)?;
+    let path = &if path.is_symlink() { target(path) } else { path.to_owned() };
     let mut file = temporary_file(path)?;
     if let Ok(before) = fs::metadata(path) {
         // The new file keeps the permissions of the old one.
         drop(file.as_file().set_permissions(before.permissions()));
     }
-    let written = write(file.as_file_mut());
+    let written = kind.write(file.as_file_mut(), write);
     written.and_then(|()| file.as_file().sync_all()).map_err(|error| unwritable(path, error))?;
     file.persist(path).map_err(|error| unwritable(path, error.error))?;
     Ok(())
@@ -196,6 +178,14 @@ pub(crate) fn read_saved(path: &Path) -> Result<Saved, Failure> {
     saved.map_err(|failure| failure.in_file(path))
 }
 
+/// Reads a file of `drive` with the sentences about its differences, which [`SavedFailure`] skips.
+pub(crate) fn read_difference(path: &Path) -> Result<Value, Failure> {
+    let parse = |text: String| {
+        from_str(without_byte_order_mark(&text)).map_err(|error| invalid_json(&error))
+    };
+    read_text(path).and_then(parse).map_err(|failure| failure.in_file(path))
+}
+
 /// Removes the mark with which editors on Windows begin a file.
 pub(crate) fn without_byte_order_mark(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
@@ -209,7 +199,7 @@ pub(crate) fn read_counterexample(path: &Path) -> Result<SavedCounterexample, Fa
         Saved::Difference(_) => {
             Err(Failure::new(Kind::File, "was saved by `drive`, and is no counterexample")
                 .in_file(path)
-                .hint("`replay FILE -- COMMAND` runs its steps against an adapter"))
+                .hint("`explore FILE` shows it without an adapter, and `replay FILE -- COMMAND` runs its steps against an adapter"))
         }
     }
 }

@@ -166,11 +166,16 @@ fn changes(before: Option<&ActorView>, after: &ActorView) -> Vec<String> {
 
 /// Returns the fields of a restarted actor that differ from their values before the crash, with both values.
 fn changes_by_restart(memory: &ActorView, after: &ActorView) -> Vec<String> {
-    let pairs = after.fields.iter().filter_map(|(name, now)| {
-        let (_, was) = memory.fields.iter().find(|(known, _)| known == name)?;
-        (was != now).then(|| format!("{name} {was} → {now}"))
+    let value = |of: &ActorView, name: &str| {
+        of.fields.iter().find(|(known, _)| known == name).map(|(_, value)| value.clone())
+    };
+    let changed = after.fields.iter().filter_map(|(name, now)| match value(memory, name) {
+        Some(was) => (was != *now).then(|| format!("{name} {was} → {now}")),
+        None => Some(format!("{name} {now}")),
     });
-    let pieces: Vec<_> = pairs.collect();
+    let gone = memory.fields.iter().filter(|(name, _)| value(after, name).is_none());
+    let pieces: Vec<_> =
+        changed.chain(gone.map(|(name, was)| format!("{name} {was} → gone"))).collect();
     if pieces.is_empty() { vec!["shows no change".to_owned()] } else { pieces }
 }
 

@@ -210,6 +210,18 @@ pub(crate) fn shell_word(word: &str) -> String {
     }
 }
 
+/// Greatest number of names in one list of the text; the JSON has all of them.
+pub(crate) const MOST_NAMES: usize = 12;
+
+/// Joins names by commas, and counts those beyond [`MOST_NAMES`].
+pub(crate) fn listed(names: impl IntoIterator<Item = String>) -> String {
+    let names: Vec<String> = names.into_iter().collect();
+    match names.len().saturating_sub(MOST_NAMES) {
+        0 => names.join(", "),
+        more => format!("{}, and {more} more", names[..MOST_NAMES].join(", ")),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -13,6 +13,7 @@ use super::check;
 use super::check::result_data::{CheckRun, NetworkRun, NetworkTable};
 use super::check::scope_all as check_scope_all;
 use super::counterexample::{self, ShownPath};
+use super::drive::{self, DriveRun};
 use super::liveness;
 use super::simulate::Simulated;
 use super::validate::{ServerLogs, Text, Transactions, Validated};
@@ -58,18 +59,34 @@ fn suite(run: &CheckRun<'_>) -> TestSuite {
 
 /// Returns the report on a simulation. It is one test case, because the properties differ between runs.
 pub(crate) fn simulation(simulated: &Simulated<'_>) -> Report {
-    let (verdict, message, details) =
-        (simulated.outcome.verdict, simulated.headline(), simulated.text());
-    let status = match verdict {
-        Verdict::Holds => TestCaseStatus::success(),
-        Verdict::Violated => problem(NonSuccessKind::Failure, verdict.name(), &message, &details),
-        Verdict::Inconclusive => problem(NonSuccessKind::Error, verdict.name(), &message, &details),
-    };
-    let (mut suite, mut case) =
-        (TestSuite::new(simulated.subject()), TestCase::new("simulation", status));
+    let texts = (simulated.headline(), simulated.text());
+    let mut case =
+        TestCase::new("simulation", of_verdict(simulated.outcome.verdict, &texts.0, &texts.1));
+    let mut suite = TestSuite::new(simulated.subject());
     case.set_classname(simulated.report.protocol);
     suite.set_time(simulated.outcome.summary.elapsed).add_test_case(case);
     of_suites(vec![suite])
+}
+
+/// Returns the report on servers that were driven through a model.
+pub(crate) fn drive(run: &DriveRun<'_>) -> Report {
+    let (message, details) = (drive::first_line(run), drive::report(run));
+    let mut case = TestCase::new(
+        "the servers do the same as the model",
+        of_verdict(run.report.verdict(), message.trim_end(), &details),
+    );
+    case.set_classname(format!("{}.{}", run.instance.protocol(), run.instance.scope()));
+    let mut suite = TestSuite::new(check::subject(run.instance));
+    suite.set_time(Duration::from_secs_f64(run.total_seconds)).add_test_case(case);
+    of_suites(vec![suite])
+}
+
+fn of_verdict(verdict: Verdict, message: &str, details: &str) -> TestCaseStatus {
+    match verdict {
+        Verdict::Holds => TestCaseStatus::success(),
+        Verdict::Violated => problem(NonSuccessKind::Failure, verdict.name(), message, details),
+        Verdict::Inconclusive => problem(NonSuccessKind::Error, verdict.name(), message, details),
+    }
 }
 
 /// Returns the report on a table of networks, with a suite for each row.
@@ -106,11 +123,7 @@ fn goals(judged: &NetworkRun, class: &str) -> Vec<TestCase> {
             .lasso
             .as_ref()
             .map_or_else(String::new, |lasso| liveness::text::show(lasso, WIDTH));
-        let status = match verdict {
-            Verdict::Holds => TestCaseStatus::success(),
-            Verdict::Violated => problem(NonSuccessKind::Failure, verdict.name(), &message, &steps),
-            Verdict::Inconclusive => problem(NonSuccessKind::Error, verdict.name(), &message, ""),
-        };
+        let status = of_verdict(verdict, &message, &steps);
         let mut case = TestCase::new(
             format!("{} in the network {}", goal.goal.name, judged.network.name),
             status,

@@ -19,16 +19,26 @@ pub(crate) mod simulate;
 pub(crate) mod validate;
 
 use std::io::{self, IsTerminal, Write};
+use std::time::Instant;
 
 use crate::args::Format;
 use crate::runtime::error::{Failure, Kind};
-use formatting::{ERROR, HINT};
+use crate::runtime::{interrupt, waiting};
+use formatting::{ERROR, HINT, OPEN};
 
 /// Prints a result on stdout. If a reader such as `head` closes the pipe early, that is no failure.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
-    let mut stdout = anstream::stdout().lock();
-    let written = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
-    match written {
+    let (text, began) = (text.to_owned(), Instant::now());
+    // The time limit does not apply, because the reader may be a person with a pager.
+    let stop = || (interrupt::is_requested() && began.elapsed() > waiting::GRACE).then_some(());
+    let written = waiting::until(stop, move || {
+        let mut stdout = anstream::stdout().lock();
+        stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush())
+    });
+    match written.unwrap_or_else(|()| {
+        note("interrupted while nobody read the output, which is incomplete");
+        Ok(())
+    }) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(Failure::new(Kind::File, format!("the result cannot be printed: {error}")))
         }
@@ -46,6 +56,11 @@ pub(crate) fn note(text: &str) {
     to_stderr(&format!("{HINT}note:{HINT:#} {text}\n"));
 }
 
+/// Prints on stderr that a verdict may mean less than it seems.
+pub(crate) fn warning(text: &str) {
+    to_stderr(&format!("{OPEN}warning:{OPEN:#} {text}\n"));
+}
+
 /// Prints the help on stderr, because the user did not ask for it.
 pub(crate) fn help(text: &str) {
     to_stderr(text);
@@ -53,7 +68,9 @@ pub(crate) fn help(text: &str) {
 
 /// Prints a failure on stderr as text, whatever the output format is.
 pub(crate) fn diagnose(failure: &Failure) {
-    let mut text = format!("{ERROR}error:{ERROR:#} {}\n", failure.message);
+    let (style, word) =
+        if failure.kind == Kind::Stopped { (OPEN, "inconclusive") } else { (ERROR, "error") };
+    let mut text = format!("{style}{word}:{style:#} {}\n", failure.message);
     for line in failure.hint.iter().flat_map(|hint| hint.lines()) {
         text += &format!("{HINT}hint:{HINT:#} {line}\n");
     }

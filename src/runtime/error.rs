@@ -64,6 +64,8 @@ pub(crate) enum Kind {
     Model,
     /// A saved counterexample was executed, but does not show the violation that it claims.
     NotConfirmed,
+    /// The time limit or Ctrl-C has ended a wait before the work could begin.
+    Stopped,
     /// There is a bug in this program.
     Internal,
 }
@@ -82,12 +84,13 @@ impl Kind {
             Kind::Adapter => "adapter",
             Kind::Model => "model",
             Kind::NotConfirmed => "not-confirmed",
+            Kind::Stopped => "stopped",
             Kind::Internal => "internal",
         }
     }
 }
 
-/// The reason why there is no result. The exit code is then always 2.
+/// The reason why there is no result. The exit code is then 2, or 3 for [`Kind::Stopped`].
 #[derive(Debug)]
 pub(crate) struct Failure {
     pub(crate) kind: Kind,

@@ -2,7 +2,7 @@
 //! ends the program at once. SIGTERM and a closed terminal have the same effect as Ctrl-C.
 
 use std::process::exit;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -19,6 +19,13 @@ const EXIT_CODE: i32 = 130;
 /// twice.
 const IGNORED_AFTER_FIRST: Duration = Duration::from_millis(100);
 
+static IS_REQUESTED: AtomicBool = AtomicBool::new(false);
+
+/// Whether the first Ctrl-C has come.
+pub(crate) fn is_requested() -> bool {
+    IS_REQUESTED.load(Ordering::SeqCst)
+}
+
 /// Returns a [`Watch`] for a single search. The first Ctrl-C then interrupts this search.
 pub(crate) fn watch() -> Result<Arc<Watch>, Failure> {
     let watch = Arc::new(Watch::new());
@@ -28,7 +35,7 @@ pub(crate) fn watch() -> Result<Arc<Watch>, Failure> {
 }
 
 /// Creates a [`Watch`] for each of several searches that run one after the other. The first Ctrl-C interrupts
-/// the search that is running.
+/// the search that is running, and all later ones.
 pub(crate) struct Watches(Arc<Mutex<Arc<Watch>>>);
 
 impl Watches {
@@ -45,13 +52,16 @@ impl Watches {
     pub(crate) fn next(&self) -> Arc<Watch> {
         let watch = Arc::new(Watch::new());
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Arc::clone(&watch);
+        if is_requested() {
+            watch.interrupt();
+        }
         watch
     }
 }
 
 /// Returns a flag that the first Ctrl-C sets, for work that has no [`Watch`].
-pub(crate) fn flag() -> Result<Arc<std::sync::atomic::AtomicBool>, Failure> {
-    let flag = Arc::<std::sync::atomic::AtomicBool>::default();
+pub(crate) fn flag() -> Result<Arc<AtomicBool>, Failure> {
+    let flag = Arc::<AtomicBool>::default();
     let raised = Arc::clone(&flag);
     on_first_ctrl_c(move || raised.store(true, Ordering::Relaxed))?;
     Ok(flag)
@@ -74,6 +84,7 @@ pub(crate) fn on_first_ctrl_c(first: impl Fn() + Send + 'static) -> Result<(), F
         Some(_) => exit(EXIT_CODE),
         None => {
             since = Some(Instant::now());
+            IS_REQUESTED.store(true, Ordering::SeqCst);
             first();
         }
     };

@@ -6,3 +6,4 @@ pub(crate) mod interrupt;
 pub(crate) mod memory;
 pub(crate) mod missing_features;
 pub(crate) mod panics;
+pub(crate) mod waiting;

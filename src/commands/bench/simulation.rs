@@ -17,7 +17,7 @@ use crate::output::{json, print};
 use crate::progress::StepBar;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
-use crate::runtime::interrupt::Watches;
+use crate::runtime::interrupt::{self, Watches};
 
 /// `None` is `simulate`.
 const SEARCHES: [Option<Engine>; 3] =
@@ -79,13 +79,14 @@ pub(super) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> 
             steps_per_second: bench.speeds(protocol)?,
             bugs: Vec::new(),
         };
-        for bug in protocol.bugs() {
+        for bug in protocol.bugs().iter().take_while(|_| !interrupt::is_requested()) {
             steps.next(&format!("{} {}", protocol.name(), bug.name));
             let request = Request { bug: Some(bug.name.to_owned()), ..Request::default() };
             let times =
                 hunting.iter().map(|engine| bench.median_time((protocol, &request), *engine));
             row.bugs.push((bug.name, times.collect::<Result<_, _>>()?));
         }
+        bench.is_interrupted |= interrupt::is_requested();
         if bench.is_interrupted {
             break;
         }
@@ -161,7 +162,7 @@ impl Bench {
         let (middle, mut times) = (self.seeds as usize / 2, Vec::new());
         for seed in 0..self.seeds {
             // A seed cannot change the median once it has taken longer than most others, or most have missed the bug.
-            if times.len() + (self.seeds - seed) as usize > middle {
+            if !self.is_interrupted && times.len() + (self.seeds - seed) as usize > middle {
                 times.extend(self.time_to_find(
                     subject,
                     engine,

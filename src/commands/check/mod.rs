@@ -51,6 +51,7 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
     let adapter = (&args.adapter, &*args.skip.invariants);
     let real = RealCode::connect(context, adapter, &args.instance.request(), interrupt::watch()?)?;
     let result = Plan::new(&real.context, args, Some(&real)).and_then(|mut plan| {
+        plan.options.limits.time = real.time_left(plan.options.limits.time);
         let fit = || real.code.fit(&plan.asked.request, &mut plan.options, &real.watch);
         let (code, request) = (real.code.listed(), progress::fitting(fit)?);
         check_one(&plan, code, (&*code.instance(&request)?, None))
@@ -251,7 +252,7 @@ pub(super) fn save_counterexample(
 ) -> Result<(), Failure> {
     match (file, saved) {
         (Some(path), Some((instance, saved))) => {
-            files::write_json(path, &instance.explained(saved))
+            files::write_json(path, ResultFile::Counterexample, &instance.explained(saved))
         }
         (Some(path), None) => {
             output::note(&format!(

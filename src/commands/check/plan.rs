@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use checker::{Engine, Limits, Options};
-use models::registry::{Listed, NETWORKS, RequestError, find, nearest};
+use models::registry::{Listed, NETWORKS, RequestError, find, nearest, network_of_bug};
 
 use crate::args::{CheckArgs, Format};
 use crate::commands::real_code::{self, RealCode};
@@ -244,10 +244,7 @@ fn network_name<'a>(
     protocol: &dyn Listed,
     args: &'a CheckArgs,
 ) -> Result<Option<&'a str>, Failure> {
-    let mut bugs = protocol.liveness_bugs().iter();
-    let of_bug = bugs
-        .find(|found| args.instance.bug.as_deref() == Some(found.bug.name))
-        .map(|found| found.network);
+    let of_bug = network_of_bug(protocol, args.instance.bug.as_deref());
     let name = args.liveness.network.as_deref().or(of_bug);
     let refuse = |message: String, hint| Err(Failure::new(Kind::Usage, message).hint(hint));
     match (name, args.liveness.dependent_option()) {

@@ -1,8 +1,8 @@
 //! `check` with a checkpoint, on disk, or in several processes.
 
 use std::fs::File;
-use std::io::Read;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::{Options, Watch};
@@ -13,7 +13,7 @@ use super::plan::Plan;
 use super::processes::Group;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
-use crate::runtime::memory;
+use crate::runtime::{memory, waiting};
 use crate::{files, output, progress};
 
 /// Name of the build in the identity of a search.
@@ -32,7 +32,7 @@ pub(super) struct Scaled {
 pub(super) fn check(
     (plan, options): (&Plan<'_>, &Options),
     instance: &dyn Instance,
-    watch: &Watch,
+    watch: &Arc<Watch>,
 ) -> Result<(CheckReport, Option<Scaled>), Failure> {
     let mut scale = Scale::default();
     scale.identity = identity(plan.context, instance)?;
@@ -49,7 +49,10 @@ pub(super) fn check(
     let group = Group::form(plan, watch, &mut prepare)?;
     scale.peers = group.as_ref().map(Group::peers);
     let is_first = scale.peers.is_none_or(|peers| peers.index() == 0);
-    let search = || instance.check_at_scale(options, &scale, watch);
+    let mut options = options.clone();
+    options.limits.time =
+        options.limits.time.map(|time| time.saturating_sub(plan.context.began.elapsed()));
+    let search = || instance.check_at_scale(&options, &scale, watch);
     let found = progress::searching(watch, &options.limits, search);
     let peak_of_others = group.map_or(0, |group| group.leave(memory::peak()));
     let (checked, facts) = found.map_err(failure)?;
@@ -95,14 +98,7 @@ fn identity(context: &Context, instance: &dyn Instance) -> Result<Vec<(String, S
 /// Returns the checksum of the running program. The number of the version is not enough, because it stays the same
 /// when a user changes a protocol.
 fn checksum_of_program() -> std::io::Result<u32> {
-    let mut file = File::open(std::env::current_exe()?)?;
-    let (mut checksum, mut buffer) = (crc32fast::Hasher::new(), vec![0; 1 << 18]);
-    loop {
-        match file.read(&mut buffer)? {
-            0 => return Ok(checksum.finalize()),
-            length => checksum.update(&buffer[..length]),
-        }
-    }
+    files::checksum(File::open(std::env::current_exe()?)?)
 }
 
 /// Creates the directories, and keeps other searches out of them until the result is dropped.
@@ -133,6 +129,7 @@ fn lock(directory: &Path) -> Result<Lock, Failure> {
     for _ in 0..100 {
         let file = File::open(directory).map_err(|error| files::unwritable(directory, error))?;
         match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
+            Err((_, nix::Error::EWOULDBLOCK)) if waiting::why_over().is_some() => break,
             Err((_, nix::Error::EWOULDBLOCK)) => {
                 std::thread::sleep(std::time::Duration::from_millis(20))
             }

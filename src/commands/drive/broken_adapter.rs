@@ -10,8 +10,7 @@ pub(super) fn explain(error: Error) -> Failure {
     match error {
         Error::Adapter { fault, questions } => {
             let Some(last) = questions.last() else {
-                return Failure::new(Kind::Adapter, fault.to_string())
-                    .hint("a program in the current directory needs `./` before its name");
+                return Failure::new(Kind::Adapter, fault.to_string()).hint(hint(&fault, &[]));
             };
             let place = match questions.len() - 1 {
                 0 => String::new(),
@@ -29,10 +28,11 @@ pub(super) fn explain(error: Error) -> Failure {
 fn hint(fault: &Fault, questions: &[Value]) -> &'static str {
     let has_no_id = |question: &Value| question["do"] == "deliver" && question.get("id").is_none();
     match fault {
+        Fault::NotStarted(..) => "a program in the current directory needs `./` before its name",
         Fault::Silent(_) => {
             "end each answer with a line break and flush it; --answer-time gives a slow adapter more time"
         }
-        Fault::NotJson(..) | Fault::TwoLines(..) => {
+        Fault::NotJson(..) | Fault::TwoLines(..) | Fault::Stray(_) => {
             "print each answer on one line of standard output, and everything else on standard error"
         }
         Fault::Malformed(..) => {

@@ -14,45 +14,57 @@ use self::broken_adapter::explain;
 use self::transcript::Transcribed;
 use super::check;
 use crate::args::{AdapterArgs, DriveArgs, Format, ReplayArgs, limits};
-use crate::files::ResultFile;
+use crate::files::{ResultFile, html_report, junit};
 use crate::output::drive::DriveRun;
-use crate::output::formatting::shell_word;
+use crate::output::formatting::{listed, shell_word};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
-use crate::runtime::{interrupt, memory};
+use crate::runtime::{interrupt, memory, waiting};
 use crate::{files, output, progress};
 
 pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> {
     let request = args.instance.request();
     let models = Models::new(context, &args.protocol, request)?;
     let mut options = driver::Options::default();
-    options.allowed = args.allow.as_deref().map(read_rules).transpose()?.unwrap_or_default();
+    let watch = interrupt::watch()?;
+    if let Some(path) = &args.allow {
+        let owned = path.clone();
+        options.allowed =
+            waiting::until(|| waiting::given_up(path.display()), move || read_rules(&owned))??;
+    }
     options.limits = limits(args.time, args.memory);
     (options.suggest, options.walks, options.seed) =
         (args.suggest.is_some(), args.walks, args.seed);
     options.thorough = args.thorough;
     check_output_files(args)?;
 
-    let watch = interrupt::watch()?;
     let report = models.with_adapter(&args.adapter, &watch, |adapter| {
+        options.limits.time =
+            args.time.limit.map(|time| time.saturating_sub(context.began.elapsed()));
         progress::driving(|| driver::drive(&*models.correct, adapter, &options, &watch))
     })?;
     let mut run = models.describe(context, &report, &options.allowed);
     let saved = args.save.as_deref().zip(run.saved.as_ref());
-    let stored = saved.map(|(path, saved)| files::write_json(path, saved));
+    let stored = saved.map(|(path, saved)| files::write_json(path, ResultFile::Difference, saved));
     if let Some((path, _)) = saved.filter(|_| matches!(stored, Some(Ok(())))) {
         run.replay = Some(replay_command(context, path, &args.adapter));
     }
     let text = report.suggestions.text(&options.allowed);
     // Keeps earlier suggestions if the run was stopped before it had any.
     let is_of_use = report.cut.is_none() || report.suggestions.count() > 0;
-    let suggested =
-        args.suggest.as_deref().filter(|_| is_of_use).map(|path| files::write_text(path, &text));
+    let suggested = args
+        .suggest
+        .as_deref()
+        .filter(|_| is_of_use)
+        .map(|path| files::write_text(path, ResultFile::Rules, &text));
     run.suggested = args.suggest.as_deref().filter(|_| matches!(suggested, Some(Ok(()))));
     run.seed = args.walks.map(|_| args.seed);
     let exported = export(&report, &args.adapter);
     print(&run, args.output.format)?;
-    Ok(check::exit(report.verdict(), [stored, suggested, exported]))
+    warn_of_ignored_fields(context, &report, &args.adapter);
+    let reported = write_page(context, args.report.as_deref(), &run);
+    let told = args.junit.as_ref().map(|path| junit::write(path, &output::junit::drive(&run)));
+    Ok(check::exit(report.verdict(), [stored, suggested, exported, reported, told]))
 }
 
 /// Runs the steps of a saved difference against an adapter.
@@ -61,14 +73,27 @@ pub(crate) fn replay(
     args: &ReplayArgs,
     saved: &SavedFailure,
 ) -> Result<Exit, Failure> {
-    if args.report.is_some() {
-        let message = "--report is not possible for a file that `drive --save` wrote";
-        return Err(Failure::new(Kind::Usage, message).hint("--export writes the steps as a test"));
+    if let Some(path) =
+        args.report.as_ref().filter(|_| args.adapter.command.is_empty() && saved.bug.is_none())
+    {
+        html_report::write_difference(
+            path,
+            context.registry,
+            &files::read_difference(&args.file)?,
+        )?;
+        output::note(
+            "the page shows the saved difference; to run its steps again, name the adapter behind `--`",
+        );
+        return Ok(Exit::Inconclusive);
     }
     let models = Models::new(context, &saved.protocol, saved.request());
     let models = models.map_err(|failure| failure.in_file(&args.file))?;
     let AdapterArgs { export: test, transcript, .. } = &args.adapter;
-    files::check_all_writable(&[(test, ResultFile::Test), (transcript, ResultFile::Transcript)])?;
+    files::check_all_writable(&[
+        (test, ResultFile::Test),
+        (&args.report, ResultFile::Page),
+        (transcript, ResultFile::Transcript),
+    ])?;
     let watch = interrupt::watch()?;
     let report = models.with_adapter(&args.adapter, &watch, |adapter| {
         driver::replay(&*models.correct, adapter, (&saved.steps, &saved.allowed), &watch)
@@ -76,7 +101,7 @@ pub(crate) fn replay(
     let run = DriveRun { is_replay: true, ..models.describe(context, &report, &saved.allowed) };
     let exported = export(&report, &args.adapter);
     print(&run, args.output.format)?;
-    Ok(check::exit(report.verdict(), [exported]))
+    Ok(check::exit(report.verdict(), [exported, write_page(context, args.report.as_deref(), &run)]))
 }
 
 /// The model that the servers are held against, and the one with a seeded bug, if that plays the servers.
@@ -176,6 +201,8 @@ fn check_output_files(args: &DriveArgs) -> Result<(), Failure> {
     files::check_all_writable(&[
         (&args.save, ResultFile::Difference),
         (&args.suggest, ResultFile::Rules),
+        (&args.report, ResultFile::Page),
+        (&args.junit, ResultFile::Junit),
         (&args.adapter.export, ResultFile::Test),
         (&args.adapter.transcript, ResultFile::Transcript),
     ])
@@ -187,7 +214,33 @@ fn words(args: &AdapterArgs) -> Vec<String> {
 
 fn export(report: &Report, args: &AdapterArgs) -> Option<Result<(), Failure>> {
     let (path, failure) = args.export.as_deref().zip(report.failure.as_ref())?;
-    Some(files::write_text(path, &driver::exported_test(failure, &words(args))))
+    Some(files::write_text(path, ResultFile::Test, &driver::exported_test(failure, &words(args))))
+}
+
+fn write_page(
+    context: &Context,
+    path: Option<&Path>,
+    run: &DriveRun<'_>,
+) -> Option<Result<(), Failure>> {
+    let Some(saved) = &run.saved else {
+        output::note(&format!("there is no difference, so {} is not written", path?.display()));
+        return None;
+    };
+    Some(html_report::write_difference(path?, context.registry, &serde_json::json!(saved)))
+}
+
+/// Warns of the rules, suggested or used, under which a field may have any value.
+fn warn_of_ignored_fields(context: &Context, report: &Report, args: &AdapterArgs) {
+    let rules = report.tally.allowed.keys().chain(report.suggestions.rules());
+    let rules = listed(rules.filter(|rule| rule.ignores_field()).map(|rule| format!("`{rule}`")));
+    let command: Vec<_> = words(args).iter().map(|word| shell_word(word)).collect();
+    let command = if command.is_empty() { "COMMAND".to_owned() } else { command.join(" ") };
+    if !rules.is_empty() {
+        output::warning(&format!(
+            "{rules} can hide safety bugs. To check invariants, which needs no rules:\n  {} check -- {command}",
+            context.program()
+        ));
+    }
 }
 
 fn replay_command(context: &Context, path: &Path, args: &AdapterArgs) -> String {

@@ -1,20 +1,19 @@
 //! Writes the questions to an adapter and its answers to the file of `--transcript`.
 
-use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
 use driver::{Adapter, Fault};
 use serde_json::Value;
 
-use crate::files::unwritable;
+use crate::files::{Stream, unwritable};
 use crate::runtime::error::Failure;
 
 /// An adapter whose conversation is written to a file, if the user has named one.
 pub(super) struct Transcribed<'a> {
     adapter: Box<dyn Adapter + 'a>,
     /// The file with its path. An error takes the place of the file, and ends the writing.
-    file: Option<(&'a Path, io::Result<BufWriter<File>>)>,
+    file: Option<(&'a Path, io::Result<BufWriter<Stream>>)>,
 }
 
 impl<'a> Transcribed<'a> {
@@ -22,7 +21,7 @@ impl<'a> Transcribed<'a> {
         adapter: Box<dyn Adapter + 'a>,
         path: Option<&'a Path>,
     ) -> Result<Self, Failure> {
-        let create = |path| match File::create(path) {
+        let create = |path| match Stream::create(path) {
             Ok(file) => Ok((path, Ok(BufWriter::new(file)))),
             Err(error) => Err(unwritable(path, error)),
         };
@@ -53,5 +52,9 @@ impl Adapter for Transcribed<'_> {
 
     fn reset(&mut self) {
         self.adapter.reset();
+    }
+
+    fn expect_silence(&mut self) -> Result<(), Fault> {
+        self.adapter.expect_silence()
     }
 }

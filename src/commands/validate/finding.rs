@@ -2,7 +2,7 @@
 
 use std::io;
 use std::path::Path;
-use std::sync::atomic::Ordering;
+use std::time::Instant;
 
 use traces::directory::{Found, RecordingFiles};
 
@@ -12,20 +12,24 @@ use crate::runtime::error::{Failure, Kind};
 /// Finds the recordings, and checks that the plan is possible for them.
 pub(super) fn find(plan: &Plan<'_>) -> Result<Found, Failure> {
     // Limits the size of unpacked archives, because a small archive can fill a disk.
-    let mut unpacked = 0_u64;
+    let (mut unpacked, mut stopped, began) = (0_u64, None, Instant::now());
     let mut go_on = |bytes: u64| {
         unpacked = unpacked.saturating_add(bytes);
         if plan.memory_limit.is_some_and(|most| unpacked > most) {
             let text = "its recordings are larger than the memory limit; unpack the archive first";
             return Err(io::Error::other(text));
         }
-        match plan.attention.interrupt.load(Ordering::Relaxed) {
-            true => Err(io::Error::other("interrupted")),
-            false => Ok(()),
-        }
+        stopped = plan.stops_reading(began);
+        stopped.map_or(Ok(()), |_| Err(io::Error::other("stopped")))
     };
-    let found = traces::directory::find(&plan.paths, &mut go_on)
-        .map_err(|error| Failure::new(Kind::File, error.to_string()))?;
+    let found = traces::directory::find(&plan.paths, &mut go_on);
+    if let Some(reason) = stopped {
+        return Err(Failure::new(
+            Kind::Stopped,
+            format!("{}: nothing was judged", plan.why_stopped(reason)),
+        ));
+    }
+    let found = found.map_err(|error| Failure::new(Kind::File, error.to_string()))?;
     if found.recordings.is_empty() {
         return Err(nothing(&found));
     }

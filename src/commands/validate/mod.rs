@@ -19,6 +19,7 @@ mod transactions;
 mod verdict;
 
 use std::sync::atomic::Ordering;
+use std::time::Instant;
 
 use checker::linearize::Reason;
 use traces::directory::RecordingFiles;
@@ -93,12 +94,13 @@ pub(crate) fn judge_all(plan: &Plan<'_>) -> Result<Verdicts, Failure> {
 
 /// Takes one recording through all steps. `is_brief` says that its report will be a single line.
 fn judge_one(plan: &Plan<'_>, files: &RecordingFiles, is_brief: bool) -> Result<Outcome, Failure> {
+    let began = Instant::now();
     let history = match reading::read(plan, files)? {
         Read::Recorded(history) => *history,
         Read::NotARecording(failure) => return Ok(Outcome::NotARecording(failure)),
         Read::Stopped(reason) => return Ok(Outcome::Stopped(reason)),
     };
-    telling::one(plan, files, &verdict::decide(plan, history, !is_brief)?)
+    telling::one(plan, files, &verdict::decide(&plan.since(began), history, !is_brief)?)
 }
 
 /// Takes the only recording of a plan through all steps, and returns it with its page instead of a report.

@@ -1,8 +1,10 @@
 //! Works out the options of `validate` once, so that no later step has to interpret the command line.
 
+use std::borrow::Cow;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
 
 use checker::linearize::{Attention, Level, Limits, Reason};
 use models::isolation::{self, Assumption};
@@ -13,7 +15,7 @@ use crate::args::{
     ClockArg, FailedCasArg, Format, KeysArg, NilReadArg, PutReturnsArg, ValidateArgs,
 };
 use crate::runtime::command_context::Context;
-use crate::runtime::memory;
+use crate::runtime::{memory, waiting};
 
 /// Time for the work after a verdict, unless judging took longer. A little less than half a second, because a step
 /// notices only after a moment that its time is over.
@@ -43,7 +45,7 @@ pub(crate) struct Plan<'a> {
     pub(super) assumptions: Vec<Assumption>,
     /// Whether keys may have any initial value.
     pub(super) any_initial: bool,
-    /// Maximum time for judging each recording.
+    /// Maximum time for reading and judging each recording.
     pub(super) time_limit: Option<Duration>,
     /// Maximum memory of the process in bytes: the user's limit, or the default.
     pub(super) memory_limit: Option<u64>,
@@ -119,10 +121,34 @@ impl<'a> Plan<'a> {
         self.explain_time.unwrap_or(self.time_limit.map_or(usual, |most| usual.min(left(most))))
     }
 
+    /// Says why reading that has begun at this time must not go on.
+    pub(super) fn stops_reading(&self, began: Instant) -> Option<Reason> {
+        let is_late =
+            self.time_limit.is_some_and(|most| began.elapsed() >= most.max(waiting::GRACE));
+        self.attention
+            .interrupt
+            .load(Ordering::Relaxed)
+            .then_some(Reason::Interrupt)
+            .or(is_late.then_some(Reason::Time))
+    }
+
+    /// Returns the plan for the rest of a work that has begun at this time.
+    pub(super) fn since(&self, began: Instant) -> Cow<'_, Plan<'a>> {
+        match self.time_limit {
+            // Copying the paths would take longer than reading a small file.
+            Some(most) if began.elapsed() > waiting::LOOK_EVERY => Cow::Owned(Plan {
+                time_limit: Some(most.saturating_sub(began.elapsed())),
+                ..self.clone()
+            }),
+            _ => Cow::Borrowed(self),
+        }
+    }
+
     /// Explains why a recording was not read to its end.
     pub(super) fn why_stopped(&self, reason: Reason) -> &'static str {
         match (reason, self.has_own_memory_limit) {
             (Reason::Interrupt, _) => "interrupted while reading",
+            (Reason::Time, _) => "--time-limit was reached while reading",
             (_, true) => "the recording takes more memory than --memory-limit allows",
             (_, false) => "the recording takes more than three quarters of the available memory",
         }

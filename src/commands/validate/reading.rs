@@ -1,7 +1,8 @@
-//! Reads one recording, within the memory limit.
+//! Reads one recording, within the limits on time and memory.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
 
 use checker::linearize::Reason;
 use traces::directory::RecordingFiles;
@@ -9,7 +10,7 @@ use traces::{History, Problem, WarningKind};
 
 use super::plan::Plan;
 use crate::runtime::error::{Failure, Kind};
-use crate::runtime::memory;
+use crate::runtime::{memory, waiting};
 use crate::{output, progress};
 
 /// Result of reading a recording.
@@ -18,7 +19,7 @@ pub(super) enum Read {
     Recorded(Box<History>),
     /// The files seem to be something else than a recording. In a directory, such files are skipped.
     NotARecording(Failure),
-    /// Reading was interrupted by Ctrl-C, or reached the memory limit.
+    /// Reading was interrupted by Ctrl-C, or reached a limit.
     Stopped(Reason),
 }
 
@@ -29,31 +30,44 @@ fn unreadable(error: traces::Error) -> Failure {
 /// Number of bytes that are read between two checks of the memory limit.
 const LOOK_EVERY: u64 = 4 << 20;
 
-/// Reads one recording. Stops early on Ctrl-C or at the memory limit.
-pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Failure> {
-    let (most, attention) = (plan.memory_limit, &plan.attention);
-    let sources = files.open().map_err(unreadable)?;
-    let (read, is_too_large) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
-    let watched = sources.into_iter().map(|source| {
-        let (read, attention) = (Arc::clone(&read), Arc::clone(attention));
-        let is_too_large = Arc::clone(&is_too_large);
-        source.watched(move |bytes| {
+/// Reads the files on a thread of their own, because a pipe can block for ever.
+fn within_limits(
+    plan: &Plan<'_>,
+    files: &RecordingFiles,
+) -> Result<Result<History, traces::Error>, Reason> {
+    let (most, began) = (plan.memory_limit, Instant::now());
+    let (read, stopped) = (Arc::new(AtomicU64::new(0)), Arc::new(OnceLock::new()));
+    let go_on = {
+        let (read, stopped) = (Arc::clone(&read), Arc::clone(&stopped));
+        move |bytes: usize| {
             let before = read.fetch_add(bytes as u64, Ordering::Relaxed);
             let is_due = before / LOOK_EVERY != (before + bytes as u64) / LOOK_EVERY;
             if is_due && most.is_some_and(|most| memory::resident() > most) {
-                is_too_large.store(true, Ordering::Relaxed);
+                stopped.get_or_init(|| Reason::Memory);
             }
-            !attention.interrupt.load(Ordering::Relaxed) && !is_too_large.load(Ordering::Relaxed)
-        })
-    });
-    let history =
-        progress::reading(&read, || traces::read_with(watched, &plan.reading, &plan.dialect));
-    if attention.interrupt.load(Ordering::Relaxed) && history.is_err() {
-        return Ok(Read::Stopped(Reason::Interrupt));
-    }
-    if is_too_large.load(Ordering::Relaxed) {
-        return Ok(Read::Stopped(Reason::Memory));
-    }
+            stopped.get().is_none()
+        }
+    };
+    let (files, options, dialect) = (files.clone(), plan.reading.clone(), plan.dialect.clone());
+    let work = move || {
+        let sources = files.open()?.into_iter().map(|source| source.watched(go_on.clone()));
+        // Lets go of an unpacked archive, which a thread that is left behind would never delete.
+        drop(files);
+        traces::read_with(sources, &options, &dialect)
+    };
+    let stop = || plan.stops_reading(began).map(|reason| *stopped.get_or_init(|| reason));
+    let history = progress::reading(&read, || waiting::until(stop, work))?;
+    // Ctrl-C also ends the program that writes to a pipe, so that the recording seems to be cut off.
+    let is_interrupted = plan.attention.interrupt.load(Ordering::Relaxed);
+    stopped.get().copied().or(is_interrupted.then_some(Reason::Interrupt)).map_or(Ok(history), Err)
+}
+
+/// Reads one recording. Stops early on Ctrl-C or at a limit.
+pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Failure> {
+    let history = match within_limits(plan, files) {
+        Ok(history) => history,
+        Err(reason) => return Ok(Read::Stopped(reason)),
+    };
     match history {
         Err(error) if matches!(error.problem, Problem::UnknownFormat { .. }) => {
             let is_named_as_recording = is_named_as_recording(&error.file);

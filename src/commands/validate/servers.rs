@@ -2,10 +2,12 @@
 //! judges that, too, and explains its violation by what the servers did.
 
 use std::path::PathBuf;
+use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use base::limits::{Meter, Resource};
+use checker::linearize::Reason;
 use conformance::{Found, Listed, Verdict};
 
 use super::finding;
@@ -13,8 +15,10 @@ use super::plan::Plan;
 use super::reading::{self, Read};
 use super::telling::{self, Outcome, Verdicts};
 use super::verdict::{self, Decided};
+use crate::files::ResultFile;
 use crate::output::validate::{Joined, Printed, ServerLogs};
 use crate::runtime::error::{Exit, Failure, Kind};
+use crate::runtime::waiting;
 use crate::{files, output, progress};
 
 /// The history of the clients, with its verdict.
@@ -28,8 +32,12 @@ struct Clients {
 /// Judges the logs and the history that a plan names, and writes the page of `--report`.
 pub(super) fn judge_all(plan: &Plan<'_>, protocol: &str) -> Result<Verdicts, Failure> {
     let (logs, clients) = judge(plan, protocol, plan.report.is_some())?;
-    if let Some(path) = &plan.report {
-        files::write_text(path, &explorer::report_on_trace(&output::validate::page(&logs)?)?)?;
+    if let Some(path) = plan.report.as_ref().filter(|_| !logs.reports.is_empty()) {
+        files::write_text(
+            path,
+            ResultFile::Page,
+            &explorer::report_on_trace(&output::validate::page(&logs)?)?,
+        )?;
     }
     let exits = logs.reports.iter().map(|report| match report.verdict {
         Verdict::Conforms => Exit::Holds,
@@ -45,10 +53,14 @@ pub(super) fn judge_all(plan: &Plan<'_>, protocol: &str) -> Result<Verdicts, Fai
         Some(exit) if exit == Exit::Violated || of_servers == Exit::Holds => exit,
         _ => of_servers,
     };
+    // A limit may have kept another format, or the history, from showing a violation.
+    let stopped = logs.stopped.filter(|_| exit != Exit::Violated);
+    let exit = stopped.map_or(exit, |_| Exit::Inconclusive);
     let mut cases: Vec<_> =
         logs.reports.iter().map(|report| output::junit::server_logs(&logs, report)).collect();
     let (printed, case) = clients.map(|clients| (clients.printed, clients.case)).unzip();
     cases.extend(case.flatten());
+    cases.extend(stopped.map(|why| output::junit::unjudged(&logs.name(), why)));
     Ok(Verdicts { exit, text: logs.text(plan.format, exit, printed)?, cases })
 }
 
@@ -64,59 +76,61 @@ fn judge<'a>(
     wants_excerpt: bool,
 ) -> Result<(ServerLogs<'a>, Option<Clients>), Failure> {
     let protocol = named(plan, protocol)?;
-    let found =
-        protocol.find(&plan.paths).map_err(|error| Failure::new(Kind::File, error.to_string()))?;
-    let is_input = |path: &PathBuf| {
-        path.canonicalize().is_ok_and(|path| {
-            found.logs().any(|log| log.path.canonicalize().is_ok_and(|log| log == path))
-        })
+    let (began, paths) = (Instant::now(), plan.paths.clone());
+    let mut logs = ServerLogs {
+        context: plan.context,
+        protocol: protocol.name(),
+        paths: &plan.paths,
+        reports: Vec::new(),
+        joined: None,
+        stopped: None,
+        took: Duration::ZERO,
     };
-    if let Some(path) =
-        [&plan.report, &plan.junit].into_iter().flatten().find(|path| is_input(path))
-    {
-        let message =
-            format!("{}: this file is one of the logs, which would be overwritten", path.display());
-        return Err(Failure::new(Kind::Usage, message).hint("name another file"));
-    }
+    let found = match waiting::until(|| plan.stops_reading(began), move || protocol.find(&paths)) {
+        Ok(found) => found.map_err(|error| Failure::new(Kind::File, error.to_string()))?,
+        Err(reason) => {
+            return Ok((
+                ServerLogs { stopped: Some(words(reason)), took: began.elapsed(), ..logs },
+                None,
+            ));
+        }
+    };
     if found.logs().next().is_none() {
         return Err(no_logs(protocol, &plan.paths));
     }
-    let clients = clients(plan, protocol, &found)?;
-    let joined = clients.as_ref().and_then(|clients| {
+    let stopped = OnceLock::new();
+    let clients = clients(&plan.since(began), protocol, &found, &stopped)?;
+    logs.joined = clients.as_ref().and_then(|clients| {
         let Decided::Operations(reasoned) = &clients.decided else { return None };
         Joined::of(&reasoned.judged.history, &reasoned.judged.decision)
     });
+    let meter = Meter::start(plan.since(began).time_limit, plan.memory_limit);
     let (began, attention) = (Instant::now(), &plan.attention);
-    let meter = Meter::start(plan.time_limit, plan.memory_limit);
     let reason = || match meter.exceeded() {
-        _ if attention.interrupt.load(Ordering::Relaxed) => Some("judging was interrupted"),
-        Some(Resource::Time) => Some("the time limit was reached"),
-        Some(Resource::Memory) => Some("the memory limit was reached"),
+        _ if attention.interrupt.load(Ordering::Relaxed) => Some(Reason::Interrupt),
+        Some(Resource::Time) => Some(Reason::Time),
+        Some(Resource::Memory) => Some(Reason::Memory),
         None => None,
     };
-    let stopped = std::sync::OnceLock::new();
     let stop = || reason().inspect(|reason| _ = stopped.set(*reason)).is_some();
     let mut options = conformance::Options::default();
-    options.versions = joined.iter().flat_map(Joined::versions).collect();
+    options.versions = logs.joined.iter().flat_map(Joined::versions).collect();
     (options.stop, options.wants_excerpt) = (&stop, wants_excerpt);
-    let reports = match progress::conforming(|| protocol.judge(&found, &options)) {
-        Ok(reports) => reports,
-        Err(conformance::Error::Stopped) => Vec::new(),
+    match progress::conforming(|| protocol.judge(&found, &options)) {
+        Ok(reports) => logs.reports = reports,
+        Err(conformance::Error::Stopped) => {}
         Err(error) => return Err(Failure::new(Kind::File, error.to_string())),
-    };
-    let (context, stopped, took) = (plan.context, stopped.get().copied(), began.elapsed());
-    Ok((
-        ServerLogs {
-            context,
-            protocol: protocol.name(),
-            paths: &plan.paths,
-            reports,
-            joined,
-            stopped,
-            took,
-        },
-        clients,
-    ))
+    }
+    (logs.stopped, logs.took) = (stopped.get().copied().map(words), began.elapsed());
+    Ok((logs, clients))
+}
+
+fn words(reason: Reason) -> &'static str {
+    match reason {
+        Reason::Interrupt => "judging was interrupted",
+        Reason::Time => "the time limit was reached",
+        _ => "the memory limit was reached",
+    }
 }
 
 fn named(plan: &Plan<'_>, name: &str) -> Result<&'static dyn Listed, Failure> {
@@ -173,6 +187,7 @@ fn clients(
     plan: &Plan<'_>,
     protocol: &dyn Listed,
     found: &Found,
+    stopped: &OnceLock<Reason>,
 ) -> Result<Option<Clients>, Failure> {
     let is_recording = |path: &&PathBuf| {
         ["history.jsonl", "history.jsonl.gz"].iter().any(|name| path.join(name).is_file())
@@ -190,6 +205,7 @@ fn clients(
         return Ok(None);
     }
     let plan = &Plan { paths, report: None, ..plan.clone() };
+    let began = Instant::now();
     let histories = finding::find(plan)?;
     let files =
         finding::only(&histories, "--protocol is for the logs and the history of a single run")?;
@@ -202,9 +218,16 @@ fn clients(
                 None => Ok(None),
             };
         }
-        Read::Stopped(_) => return Ok(None),
+        Read::Stopped(reason) => {
+            output::note(&format!(
+                "{}: the history of the clients was not judged",
+                plan.why_stopped(reason)
+            ));
+            stopped.get_or_init(|| reason);
+            return Ok(None);
+        }
     };
-    let decided = verdict::decide(plan, history, true)?;
+    let decided = verdict::decide(&plan.since(began), history, true)?;
     Ok(match telling::one(plan, files, &decided)? {
         Outcome::Told(exit, printed, case) => {
             Some(Clients { decided, exit, printed, case: case.map(|case| *case) })

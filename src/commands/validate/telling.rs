@@ -14,7 +14,7 @@ use super::plan::Plan;
 use super::reasoning::Reasoned;
 use super::transactions::Isolated;
 use super::verdict::Decided;
-use crate::files::html_report;
+use crate::files::{ResultFile, html_report};
 use crate::output::validate::{LeftOut, MOST_IN_FULL, Printed, Several, Transactions, Validated};
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::{files, output};
@@ -74,6 +74,7 @@ fn of_transactions(
     match (&plan.witness, &isolated.report.order) {
         (Some(path), Some(order)) => files::write_json(
             path,
+            ResultFile::Witness,
             &output::validate::witness(&isolated.history, std::slice::from_ref(order)),
         )?,
         (Some(path), None) if exit == Exit::Holds => {
@@ -87,7 +88,7 @@ fn of_transactions(
     }
     if let Some(path) = &plan.report {
         let page = html_report::transactions_view(&plan.paths, &judged);
-        files::write_text(path, &explorer::report_on_history_page(&page)?)?;
+        files::write_text(path, ResultFile::Page, &explorer::report_on_history_page(&page)?)?;
     }
     let case = plan.junit.is_some().then(|| Box::new(output::junit::transactions(&judged)));
     Ok(Outcome::Told(exit, Printed::of_transactions(&judged, plan.format), case))
@@ -108,7 +109,7 @@ fn of_operations(
             plan.limits(history.operations.len(), None),
         );
         page.add_states(history, *object, &plan.options(&limits, Duration::ZERO));
-        files::write_text(path, &explorer::report_on_history_page(&page)?)?;
+        files::write_text(path, ResultFile::Page, &explorer::report_on_history_page(&page)?)?;
     }
     let case = plan.junit.is_some().then(|| Box::new(output::junit::recording(&validated)));
     Ok(Outcome::Told(exit, Printed::new(&validated, plan.format), case))
@@ -233,7 +234,7 @@ fn several(plan: &Plan<'_>, found: &Found, outcomes: Vec<Outcome>) -> Result<Ver
     Ok(Verdicts { exit: all.exit(), text: all.text(plan.format)?, cases })
 }
 
-/// Returns the result if reading was stopped before the end, by Ctrl-C or because the recording is too large.
+/// Returns the result if reading was stopped before the end, by Ctrl-C or a limit.
 /// Nothing is judged then.
 fn nothing_read(plan: &Plan<'_>, reason: Reason) -> Result<Verdicts, Failure> {
     let why = plan.why_stopped(reason);
@@ -290,5 +291,9 @@ fn write_witness(plan: &Plan<'_>, judged: &Judged) -> Result<(), Failure> {
     for order in &mut orders {
         order.retain(|&place| (place as usize) < judged.recorded);
     }
-    files::write_json(path, &output::validate::witness(&judged.history, &orders))
+    files::write_json(
+        path,
+        ResultFile::Witness,
+        &output::validate::witness(&judged.history, &orders),
+    )
 }

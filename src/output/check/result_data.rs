@@ -110,12 +110,7 @@ impl NetworkRun {
     }
 
     pub(crate) fn verdict_on(&self, goal: &GoalView) -> Verdict {
-        match goal.outlook {
-            Outlook::WithLuck { .. } if self.surely => Verdict::Violated,
-            Outlook::Always { .. } | Outlook::WithLuck { .. } => Verdict::Holds,
-            Outlook::Never => Verdict::Violated,
-            _ => Verdict::Inconclusive,
-        }
+        goal.verdict(self.surely)
     }
 
     pub(crate) fn verdict(&self) -> Verdict {

@@ -14,11 +14,9 @@ pub(crate) use self::json::json;
 use super::check::bounds;
 use super::counterexample::steps_as_table;
 use super::formatting::{
-    BAD, BOLD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, thousands, width,
+    BAD, BOLD, GOOD, MOST_NAMES, OPEN, and, bytes, counted, listed, paragraph, seconds, thousands,
+    width,
 };
-
-/// Greatest number of names in one list of the text; the JSON has all of them.
-const MOST_NAMES: usize = 12;
 
 /// Everything that the report of `drive` shows.
 pub(crate) struct DriveRun<'a> {
@@ -55,7 +53,7 @@ pub(crate) fn report(run: &DriveRun<'_>) -> String {
     text
 }
 
-fn first_line(run: &DriveRun<'_>) -> String {
+pub(super) fn first_line(run: &DriveRun<'_>) -> String {
     let report = run.report;
     let servers =
         run.bug.map_or("the servers".to_owned(), |bug| format!("servers with the bug `{bug}`"));
@@ -174,14 +172,6 @@ fn with_counts(counts: &BTreeMap<String, u64>, noun: &str) -> String {
     listed(counts.iter().map(|(name, count)| format!("{name} ({})", counted(*count, noun))))
 }
 
-fn listed(names: impl IntoIterator<Item = String>) -> String {
-    let names: Vec<String> = names.into_iter().collect();
-    match names.len().saturating_sub(MOST_NAMES) {
-        0 => names.join(", "),
-        more => format!("{}, and {more} more", names[..MOST_NAMES].join(", ")),
-    }
-}
-
 /// Draws the steps with the states of the model, and says what the server did instead in the last one.
 fn steps_to_difference(failure: &driver::Failure) -> String {
     let sentence = |text: &str| paragraph("", text, width());
@@ -196,9 +186,12 @@ fn steps_to_difference(failure: &driver::Failure) -> String {
         }
         None => "The servers differ from the model when they start:".to_owned(),
     });
-    for difference in &failure.differences {
+    for difference in failure.differences.iter().take(MOST_NAMES) {
         let line = paragraph("  ", &format!("{}.", difference.sentence), width());
         text += &format!("{BAD}{}{BAD:#}\n", line.trim_end());
+    }
+    if let more @ 1.. = failure.differences.len().saturating_sub(MOST_NAMES) {
+        text += &format!("  and {} more, which --save writes.\n", thousands(more as u64));
     }
     if failure.is_stale {
         text += &sentence("In the model, this message does not change the state of its receiver.");

@@ -26,7 +26,7 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> String {
     let row = |goal: &GoalView| {
         vec![
             goal.goal.name.to_owned(),
-            verdict(goal),
+            goal.summary(),
             thousands(goal.starts),
             thousands(goal.states),
         ]
@@ -90,23 +90,7 @@ pub(super) fn style(outlook: &Outlook) -> Style {
 pub(crate) fn headline(goal: &GoalView) -> String {
     match &goal.outlook {
         Outlook::Undecided(reason) => format!("inconclusive, {reason}"),
-        _ => format!("`{}`: {}", goal.goal.name, verdict(goal)),
-    }
-}
-
-fn verdict(goal: &GoalView) -> String {
-    match goal.outlook {
-        Outlook::Always { .. } if goal.starts == 0 => "not asked, no leader lasts".to_owned(),
-        Outlook::Always { rounds: Some(0) } => "always, at once".to_owned(),
-        Outlook::Always { rounds: Some(rounds) } => {
-            format!("always, within {} of timeouts", counted(rounds.into(), "round"))
-        }
-        Outlook::Always { rounds: None } => "always, but after any number of rounds".to_owned(),
-        Outlook::WithLuck { mean_rounds } => {
-            format!("with luck, in {mean_rounds:.1} rounds on average")
-        }
-        Outlook::Never => "never, from some states".to_owned(),
-        _ => "inconclusive".to_owned(),
+        _ => format!("`{}`: {}", goal.goal.name, goal.summary()),
     }
 }
 

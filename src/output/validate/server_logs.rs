@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use conformance::{Coverage, Refusal, Report, Suspect, Verdict};
+use conformance::{Coverage, Refusal, Report, Suspect, UncheckedFields, Verdict};
 use models::registry::{SCHEMA, compact};
 use serde_json::json;
 
@@ -11,7 +11,7 @@ use super::joined::Joined;
 use super::several::Printed;
 use crate::args::Format;
 use crate::output::formatting::{
-    BAD, BOLD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, table, thousands, width,
+    BAD, BOLD, GOOD, OPEN, and, bytes, counted, listed, paragraph, seconds, table, thousands, width,
 };
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
@@ -162,6 +162,7 @@ impl ServerLogs<'_> {
         if report.verdict != Verdict::Refused {
             coverage(&report.coverage).iter().for_each(|(name, said)| text += &line(name, said));
         }
+        unchecked(&report.fields).iter().for_each(|(name, said)| text += &line(name, said));
         report.notes.iter().for_each(|note| text += &line("note", note));
         text += &line(
             "took",
@@ -197,7 +198,7 @@ fn coverage(coverage: &Coverage) -> Vec<(&'static str, String)> {
     let untaken: Vec<_> = untaken.iter().map(|action| action.name).collect();
     let exposed: Vec<_> = coverage.bugs_exposed.iter().map(|exposed| exposed.bug).collect();
     let all = exposed.len() + coverage.bugs_not_exposed.len() + coverage.bugs_beyond_logs.len();
-    let bugs = format!("{} of the {all} seeded bugs would have changed a step", exposed.len());
+    let bugs = format!("{} of the {all} seeded bugs would have shown in these logs", exposed.len());
     vec![
         ("steps", taken.join(", ")),
         ("never", untaken.join(", ")),
@@ -205,6 +206,18 @@ fn coverage(coverage: &Coverage) -> Vec<(&'static str, String)> {
             "coverage",
             if exposed.is_empty() { bugs } else { format!("{bugs}: {}", exposed.join(", ")) },
         ),
+    ]
+}
+
+/// Returns the rows about the fields that the verdict does not cover. Empty rows are not printed.
+fn unchecked(fields: &UncheckedFields) -> [(&'static str, String); 3] {
+    let row = |why: &str, names: &[String]| {
+        if names.is_empty() { String::new() } else { format!("{why}: {}", listed(names.to_vec())) }
+    };
+    [
+        ("not shown", row("in no line, so not checked", &fields.left_out)),
+        ("incomplete", row("missing in some messages", &fields.incomplete)),
+        ("ignored", row("not in the format", &fields.unknown)),
     ]
 }
 
@@ -240,6 +253,11 @@ fn refused(refusal: &Refusal, unit: &str) -> String {
 /// Returns the sentences about the seeded bugs that explain a refused line.
 pub(super) fn diagnosis(report: &Report) -> Vec<String> {
     let unit = report.unit;
+    if report.diagnosis_stopped {
+        return vec![format!(
+            "The search for a seeded bug that explains this {unit} was stopped before its end."
+        )];
+    }
     let (best, others) =
         report.suspects.split_at(report.suspects.partition_point(|suspect| suspect.rank == 1));
     let Some(first) = best.first() else {

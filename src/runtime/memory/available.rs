@@ -1,5 +1,5 @@
 //! Finds out how much memory this process can still use on Linux. The free memory of the machine, the control
-//! groups and the limit on the address space restrict it, and the strictest of them counts.
+//! groups and the limits on the address space and on data restrict it, and the strictest of them counts.
 
 use std::fs::read_to_string;
 use std::path::Path;
@@ -15,6 +15,7 @@ const GROUPS: [&str; 3] = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified", "/sys/fs/
 pub(super) fn bytes(resident: u64, addresses: u64) -> Option<u64> {
     let machine = free_on_machine(&read_to_string("/proc/meminfo").ok()?)?;
     let (most_addresses, _) = getrlimit(Resource::RLIMIT_AS).ok()?;
+    let (most_data, _) = getrlimit(Resource::RLIMIT_DATA).ok()?;
     let groups = read_to_string("/proc/self/cgroup").unwrap_or_default();
     let free_in_groups = groups.lines().filter_map(memory_group_path).flat_map(|path| {
         let roots = GROUPS.map(Path::new).into_iter();
@@ -22,7 +23,8 @@ pub(super) fn bytes(resident: u64, addresses: u64) -> Option<u64> {
     });
     // Only a third of the free addresses counts: a vector that grows needs its old memory and twice as much
     // new memory at the same time.
-    let addresses = most_addresses.saturating_sub(addresses) / 3;
+    let addresses =
+        most_addresses.saturating_sub(addresses).min(most_data.saturating_sub(resident)) / 3;
     let free = free_in_groups.chain([machine, addresses]).min()?;
     Some(resident.saturating_add(free))
 }

@@ -2,29 +2,31 @@
 //! file of hosts.
 
 mod connecting;
+mod frames;
+mod handshake;
 mod hosts;
+mod secret;
 mod transport;
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::process::{Child, Command, Stdio};
-use std::time::Duration;
+use std::sync::Arc;
 
 use checker::Watch;
 use checker::search::scale::Peers;
 
 use self::connecting::Member;
+use self::secret::Secret;
 use self::transport::Transport;
 use super::plan::Plan;
 use crate::output;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
+use crate::runtime::waiting;
 
 /// Name of the environment variable by which the first process tells each other one its index.
 const INDEX: &str = "QUORATE_PROCESS";
-
-/// Time for which a process waits for the others to start, unless `--time-limit` is shorter.
-const PATIENCE: Duration = Duration::from_secs(120);
 
 /// This process as a member of a search.
 pub(super) struct Group {
@@ -53,18 +55,24 @@ impl Group {
     /// this process, as soon as the index is known.
     pub(super) fn form(
         plan: &Plan<'_>,
-        watch: &Watch,
+        watch: &Arc<Watch>,
         prepare: &mut dyn FnMut(usize) -> Result<(), Failure>,
     ) -> Result<Option<Group>, Failure> {
         let (count, mut children) = (plan.asked.scale.local_processes(), Children::default());
-        let (index, listener, members) = match &plan.asked.scale.hosts {
+        let (index, listener, members, secret) = match &plan.asked.scale.hosts {
             Some(path) => {
-                let members = hosts::read(path)?;
+                // Looking up a name can take long.
+                let owned = path.clone();
+                let members = waiting::until(
+                    || waiting::given_up("the addresses of the hosts"),
+                    move || hosts::read(&owned),
+                )??;
                 let (index, listener) = hosts::listen(path, &members)?;
                 prepare(index)?;
+                let secret = Secret::of_user(plan.asked.scale.secret_file.as_deref())?;
                 let (own, count) = (&members[index].name, members.len());
                 output::note(&format!("this is process {} of {count}, at {own}", index + 1));
-                (index, listener, members)
+                (index, listener, members, secret)
             }
             None if count == 1 => return prepare(0).map(|()| None),
             None => {
@@ -73,21 +81,23 @@ impl Group {
                 prepare(index)?;
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).map_err(not_started)?;
                 let own = listener.local_addr().map_err(not_started)?;
-                let addresses = match index {
+                let (addresses, secret) = match index {
                     0 => start_others(plan.context, (own, count), &mut children)?,
                     _ => ask_first(own).map_err(not_started)?,
                 };
-                (index, listener, addresses.into_iter().map(Member::at).collect())
+                (index, listener, addresses.into_iter().map(Member::at).collect(), secret)
             }
         };
         if members.len() == 1 {
             return Ok(None);
         }
-        let patience = plan.options.limits.time.filter(|_| plan.asked.scale.hosts.is_some());
-        let patience = patience.map_or(PATIENCE, |limit| limit.min(PATIENCE));
-        let sockets = connecting::connect((index, &members), &listener, patience, watch)?;
+        let connected = connecting::connect((index, &members), &listener, secret);
+        // A missing host is a mistake of the user, but processes of this machine are only slow.
+        let too_slow = || waiting::given_up("the other processes").filter(|_| count > 1);
+        let sockets = connected.map_err(|failure| too_slow().unwrap_or(failure))?;
         let names = members.into_iter().map(|member| member.name).collect();
-        let transport = Transport::start(index, names, sockets).map_err(not_started)?;
+        let transport =
+            Transport::start(index, names, sockets, Arc::clone(watch)).map_err(not_started)?;
         Ok(Some(Group { transport, children, _listener: listener }))
     }
 
@@ -108,12 +118,12 @@ fn not_started(error: impl std::fmt::Display) -> Failure {
 }
 
 /// Starts the other processes with the same command. Each of them prints the address at which it listens, and then
-/// reads the addresses of all processes. Returns these addresses.
+/// reads a random secret and the addresses of all processes. Returns these.
 fn start_others(
     context: &Context,
     (own, count): (SocketAddr, usize),
     children: &mut Children,
-) -> Result<Vec<SocketAddr>, Failure> {
+) -> Result<(Vec<SocketAddr>, Secret), Failure> {
     let program = std::env::current_exe().map_err(not_started)?;
     for index in 1..count {
         let mut command = Command::new(&program);
@@ -124,20 +134,20 @@ fn start_others(
     let others = children.0.iter_mut().zip(2..).map(|(child, number)| address_of(child, number));
     let addresses = [Ok(own)].into_iter().chain(others).collect::<Result<Vec<_>, _>>()?;
     let list: Vec<_> = addresses.iter().map(SocketAddr::to_string).collect();
+    let secret = Secret::random().map_err(not_started)?;
     for input in children.0.iter_mut().filter_map(|child| child.stdin.as_mut()) {
-        writeln!(input, "{}", list.join(" ")).map_err(not_started)?;
+        writeln!(input, "{} {}", secret.0, list.join(" ")).map_err(not_started)?;
     }
-    Ok(addresses)
+    Ok((addresses, secret))
 }
 
 /// Reads the address that a started process prints. If the process fails instead, returns its error.
 fn address_of(child: &mut Child, number: usize) -> Result<SocketAddr, Failure> {
-    let mut text = String::new();
-    let printed = child.stdout.take().map(|output| BufReader::new(output).read_line(&mut text));
-    let (address, errors) = (text.trim().parse(), child.stderr.take());
-    printed.transpose().map_err(not_started)?;
-    address.map_err(|_| {
-        text.clear();
+    let (output, errors) = (child.stdout.take(), child.stderr.take());
+    let read = || output.and_then(|output| BufReader::new(output).lines().next()).transpose();
+    let line = waiting::until(|| waiting::given_up(format_args!("process {number}")), read)?;
+    line.map_err(not_started)?.unwrap_or_default().parse().map_err(|_| {
+        let mut text = String::new();
         // Ignores an error, because the message then says only that the process has ended.
         let _ = errors.map(|mut errors| errors.read_to_string(&mut text));
         let reason = text.lines().find_map(|line| line.strip_prefix("error: "));
@@ -145,9 +155,9 @@ fn address_of(child: &mut Child, number: usize) -> Result<SocketAddr, Failure> {
     })
 }
 
-/// Tells the first process the address of this one, and returns the addresses of all processes. From then on, this
+/// Tells the first process the address of this one, and returns all addresses and the secret. From then on, this
 /// process ends as soon as the first one does, which closes the standard input.
-fn ask_first(own: SocketAddr) -> std::io::Result<Vec<SocketAddr>> {
+fn ask_first(own: SocketAddr) -> std::io::Result<(Vec<SocketAddr>, Secret)> {
     writeln!(std::io::stdout(), "{own}")?;
     let mut line = String::new();
     std::io::stdin().read_line(&mut line)?;
@@ -156,5 +166,7 @@ fn ask_first(own: SocketAddr) -> std::io::Result<Vec<SocketAddr>> {
         let _ = std::io::stdin().read(&mut [0]);
         std::process::exit(Exit::Inconclusive.code().into())
     })?;
-    line.trim().split(' ').map(|address| address.parse().map_err(std::io::Error::other)).collect()
+    let (secret, list) = line.trim().split_once(' ').unwrap_or_default();
+    let addresses: Result<_, _> = list.split(' ').map(str::parse).collect();
+    Ok((addresses.map_err(std::io::Error::other)?, Secret(secret.to_owned())))
 }

@@ -2,7 +2,7 @@
 //!
 //! timely has a thread for each direction of each connection. Its channels have no limit, and it reports a broken
 //! connection by a panic. This file adds what a long search needs: a limit on the bytes that are on their way, a sign
-//! of life every second, and an error that names the lost process.
+//! of life ten times a second, and an error that names the lost process.
 
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -12,55 +12,29 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread::Thread;
 use std::time::{Duration, Instant};
 
+use checker::Watch;
+use checker::search::Cut;
 use checker::search::scale::Peers;
-use timely_bytes::arc::Bytes;
 use timely_communication::allocator::ProcessBuilder;
 use timely_communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
 use timely_communication::allocator::zero_copy::stream::Stream;
-use timely_communication::{Allocator, Bytesable, Hooks};
+use timely_communication::{Allocator, Hooks};
+
+use super::frames::{Frame, GOODBYE, Lengths, MESSAGE, MOST_CONTENT, RECEIPT};
+use crate::runtime::waiting;
 
 /// Number of bytes that may be on their way to all other processes together before a sender waits.
 const MOST_UNDER_WAY: u64 = 32 << 20;
 /// Time between two signs of life.
-const BEAT: Duration = Duration::from_secs(1);
+const BEAT: Duration = Duration::from_millis(100);
 /// Number of signs of life that a process sends without hearing from another one, before that one counts as lost.
-const MOST_SILENT: u32 = 60;
+const MOST_SILENT: u32 = 600;
+/// The same after Ctrl-C or a limit on time or memory.
+const MOST_SILENT_AT_STOP: u32 = 6;
 /// Time for which a process waits for the others after its search has ended.
 const FAREWELL: Duration = Duration::from_secs(5);
 
-// Kinds of frames.
-const MESSAGE: u64 = 0;
-/// The frame's number says how many bytes of messages have arrived. Also the sign of life.
-const RECEIPT: u64 = 1;
-/// The sender needs no further message. The frame's number is the peak of its memory.
-const GOODBYE: u64 = 2;
-
-/// Unit that timely sends.
-struct Frame {
-    kind: u64,
-    from: usize,
-    number: u64,
-    content: Vec<u8>,
-}
-
-impl Bytesable for Frame {
-    fn from_bytes(bytes: Bytes) -> Frame {
-        let (head, content) = bytes.split_at(24);
-        let word = |index: usize| u64::from_le_bytes(head.as_chunks().0[index]);
-        Frame { kind: word(0), from: word(1) as usize, number: word(2), content: content.to_vec() }
-    }
-
-    fn length_in_bytes(&self) -> usize {
-        24 + self.content.len()
-    }
-
-    fn into_bytes<W: Write>(&self, writer: &mut W) {
-        let head = [self.kind, self.from as u64, self.number].map(u64::to_le_bytes);
-        let written =
-            writer.write_all(head.as_flattened()).and_then(|()| writer.write_all(&self.content));
-        written.expect("timely has reserved room for the frame");
-    }
-}
+const ENDED: &str = "has ended, or its connection broke";
 
 /// State that the threads of the search share with the thread that talks to timely.
 #[derive(Default)]
@@ -69,8 +43,8 @@ struct State {
     under_way: u64,
     /// Peaks of memory of the processes that have said goodbye.
     peaks: Vec<u64>,
-    /// Index of the first process whose connection has broken.
-    broken: Option<usize>,
+    /// Index of the first process whose connection has broken, and what has happened.
+    broken: Option<(usize, &'static str)>,
     /// Reason why no further message arrives.
     failure: Option<String>,
 }
@@ -99,6 +73,7 @@ struct Link {
     socket: TcpStream,
     to: usize,
     shared: Arc<Shared>,
+    lengths: Lengths,
 }
 
 impl Link {
@@ -108,7 +83,7 @@ impl Link {
             match call(&self.socket) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 result @ (Ok(0) | Err(_)) => {
-                    self.shared.lock().broken.get_or_insert(self.to);
+                    self.shared.lock().broken.get_or_insert((self.to, ENDED));
                     return result;
                 }
                 result => return result,
@@ -119,7 +94,15 @@ impl Link {
 
 impl Read for Link {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.attempt(|mut socket| socket.read(buffer))
+        let length = self.attempt(|mut socket| socket.read(buffer))?;
+        if !self.lengths.accept(&buffer[..length]) {
+            self.shared
+                .lock()
+                .broken
+                .get_or_insert((self.to, "has sent a frame of an impossible length"));
+            return Err(io::ErrorKind::InvalidData.into());
+        }
+        Ok(length)
     }
 }
 
@@ -135,7 +118,12 @@ impl Write for Link {
 
 impl Stream for Link {
     fn try_clone(&self) -> io::Result<Link> {
-        Ok(Link { socket: self.socket.try_clone()?, to: self.to, shared: Arc::clone(&self.shared) })
+        Ok(Link {
+            socket: self.socket.try_clone()?,
+            to: self.to,
+            shared: Arc::clone(&self.shared),
+            lengths: Lengths::default(),
+        })
     }
 
     fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {
@@ -162,10 +150,16 @@ impl Transport {
         index: usize,
         names: Vec<String>,
         sockets: Vec<Option<TcpStream>>,
+        watch: Arc<Watch>,
     ) -> io::Result<Transport> {
         let (shared, count, hooks) = (Arc::<Shared>::default(), names.len(), Hooks::default());
         let link = |(to, socket): (usize, Option<_>)| {
-            Some(Link { socket: socket?, to, shared: Arc::clone(&shared) })
+            Some(Link {
+                socket: socket?,
+                to,
+                shared: Arc::clone(&shared),
+                lengths: Lengths::default(),
+            })
         };
         let links = sockets.into_iter().enumerate().map(link).collect();
         let one_thread = ProcessBuilder::new_bytes_vector(1, hooks.refill.clone(), None);
@@ -179,15 +173,17 @@ impl Transport {
             // Leaks the allocator, because dropping it after a broken connection panics again.
             let allocator = Box::leak(Box::new(None));
             let silent = catch_unwind(AssertUnwindSafe(|| {
-                talk(allocator.insert(Allocator::Tcp(builder.build())), &waiting, &state)
+                talk(allocator.insert(Allocator::Tcp(builder.build())), &waiting, &state, &watch)
             }));
             let mut locked = state.lock();
             let (lost, how) = match silent {
-                Ok(silent) => (silent, format!("has not answered for {MOST_SILENT} seconds")),
-                Err(_) => (
-                    locked.broken.unwrap_or(index),
-                    "has ended, or its connection broke".to_owned(),
-                ),
+                Ok((silent, time)) => {
+                    (silent, format!("has not answered for {:.1} seconds", time.as_secs_f64()))
+                }
+                Err(_) => {
+                    let (lost, how) = locked.broken.unwrap_or((index, ENDED));
+                    (lost, how.to_owned())
+                }
             };
             locked.failure = Some(format!("process {} at {} {how}", lost + 1, names[lost]));
             state.changed.notify_all();
@@ -226,8 +222,14 @@ impl Peers for Transport {
         let mut state = self.shared.wait(Duration::MAX, |state| state.under_way < MOST_UNDER_WAY);
         state.failure.clone().map_or(Ok(()), Err)?;
         state.under_way += message.len() as u64;
-        drop(state);
-        self.post(to, MESSAGE, 0, message);
+        if message.len() <= MOST_CONTENT {
+            self.post(to, MESSAGE, 0, message);
+            return Ok(());
+        }
+        // Holds the lock, so that no other thread sends between the parts.
+        for (following, part) in message.chunks(MOST_CONTENT).rev().enumerate().rev() {
+            self.post(to, MESSAGE, following as u64, part.to_vec());
+        }
         Ok(())
     }
 
@@ -240,13 +242,19 @@ impl Peers for Transport {
     }
 }
 
-/// Passes frames between timely and the search until a process is silent for too long, and returns its index. Panics
-/// when a connection breaks.
-fn talk(allocator: &mut Allocator, outgoing: &Receiver<(usize, Frame)>, shared: &Shared) -> usize {
+/// Passes frames between timely and the search until a process is silent for too long, and returns its index and
+/// this time. Panics when a connection breaks.
+fn talk(
+    allocator: &mut Allocator,
+    outgoing: &Receiver<(usize, Frame)>,
+    shared: &Shared,
+    watch: &Watch,
+) -> (usize, Duration) {
     let (index, count) = (allocator.index(), allocator.peers());
     let (pushers, puller) = Box::leak(Box::new(allocator.allocate::<Frame>(0)));
     let (mut silences, mut unconfirmed, mut last_beat) =
         (vec![0; count], vec![0; count], Instant::now());
+    let mut parts = vec![Vec::new(); count];
     loop {
         allocator.receive();
         allocator.events().borrow_mut().clear();
@@ -255,8 +263,12 @@ fn talk(allocator: &mut Allocator, outgoing: &Receiver<(usize, Frame)>, shared: 
             unconfirmed[from] += content.len() as u64;
             let mut state = shared.lock();
             match kind {
-                MESSAGE => state.arrived.push_back((from, content)),
-                RECEIPT => state.under_way -= number,
+                MESSAGE if number > 0 => parts[from].extend(content),
+                MESSAGE if parts[from].is_empty() => state.arrived.push_back((from, content)),
+                MESSAGE => state
+                    .arrived
+                    .push_back((from, [std::mem::take(&mut parts[from]), content].concat())),
+                RECEIPT => state.under_way = state.under_way.saturating_sub(number),
                 _ => state.peaks.push(number),
             }
             shared.changed.notify_all();
@@ -265,18 +277,40 @@ fn talk(allocator: &mut Allocator, outgoing: &Receiver<(usize, Frame)>, shared: 
         if is_beat {
             last_beat = Instant::now();
         }
+        let has_to_stop = waiting::why_over().is_some() || watch.stopped() == Some(Cut::Memory);
         for to in (0..count).filter(|to| *to != index) {
             if is_beat || unconfirmed[to] >= MOST_UNDER_WAY / (4 * count as u64) {
                 let number = std::mem::take(&mut unconfirmed[to]);
                 pushers[to].send(Frame { kind: RECEIPT, from: index, number, content: Vec::new() });
             }
             silences[to] += u32::from(is_beat);
-            if silences[to] > MOST_SILENT {
-                return to;
+            if silences[to] > if has_to_stop { MOST_SILENT_AT_STOP } else { MOST_SILENT } {
+                return (to, BEAT * silences[to]);
             }
         }
         outgoing.try_iter().for_each(|(to, frame)| pushers[to].send(frame));
         allocator.release();
         std::thread::park_timeout(BEAT.saturating_sub(last_beat.elapsed()));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn messages_longer_than_a_frame_arrive_whole_and_in_order() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let start = |index, sockets| {
+            Transport::start(index, vec![String::new(); 2], sockets, Arc::default()).unwrap()
+        };
+        let second = start(1, vec![TcpStream::connect(listener.local_addr().unwrap()).ok(), None]);
+        let first = start(0, vec![None, Some(listener.accept().unwrap().0)]);
+        let lengths = [MOST_CONTENT, 2 * MOST_CONTENT + 1, 1];
+        let messages = lengths.map(|length| Vec::from_iter((0..length).map(|at| (at % 251) as u8)));
+        messages.iter().for_each(|message| first.send(1, message.clone()).unwrap());
+        for message in messages {
+            assert!(second.receive(Duration::MAX) == Ok(Some((0, message))));
+        }
     }
 }
