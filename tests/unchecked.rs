@@ -102,6 +102,33 @@ fn each_kind_of_difference_is_short_saved_and_exported() {
 }
 
 #[test]
+fn what_may_be_a_loss_or_a_failure_is_inconclusive() {
+    let replay = format!("{DRIVE} --save d -- {ADAPTER} none forgets-vote > log; quorate replay d");
+    assert_says(&format!("{DRIVE} -- {ADAPTER} omitempty"), 0, "the same as the model");
+    assert_says(
+        &format!("{replay} -- {ADAPTER} omitempty forgets-vote"),
+        3,
+        "`voted_for` is missing after a restart",
+    );
+    assert_says(&format!("{DRIVE} -- {ADAPTER} bare-assert"), 3, "may be a failure");
+    let blank = r#"sed -E '/receive/d; s/, "[a-z_]+": 0//g; /start/s/"current_term": ., //' "$I/log-omitempty.jsonl""#;
+    assert_says(
+        &format!("{blank} | quorate validate --protocol raft -"),
+        3,
+        "lacks `current_term`",
+    );
+}
+
+#[test]
+fn the_exported_test_of_a_violation_passes_only_after_the_repair() {
+    let script = format!(
+"echo 'exec {ADAPTER} $ODD' > a; ODD='none votes-twice' quorate check --export t.py -- sh a > log
+        for odd in 'go votes-twice' omitempty 'adapter_error votes-twice' log-line go; do ODD=$odd python3 t.py 2> log; echo $?; done"
+);
+    assert_says(&script, 0, "1 1 1 1 0");
+}
+
+#[test]
 fn rules_that_ignore_a_field_come_with_a_warning() {
     let faulty = format!("-- {ADAPTER} none forgets-vote");
     let suggest = format!("{DRIVE} --suggest rules {faulty}");

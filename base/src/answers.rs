@@ -16,7 +16,10 @@ pub fn error_text(error: &Value) -> Option<String> {
 /// Whether a line comes from a structured logger, and is no answer.
 pub fn is_log_line(line: &Value) -> bool {
     let has_any = |names: &[&str]| names.iter().any(|name| field(line, name).is_some());
-    !has_any(&["sent", "state", "dump"])
+    let is_error =
+        has_any(&["error", "adapter_error"]) && !has_any(&["msg", "message", "@message"]);
+    !is_error
+        && !has_any(&["sent", "state", "dump"])
         && has_any(&["level", "@level", "lvl", "levelname", "log.level", "severity"])
 }
 

@@ -101,8 +101,8 @@ struct Keys<'de> {
     given: u64,
     /// Entries in other spellings. They wait for the end of the object, because the documented name may follow.
     respelled: Vec<(&'static str, Cow<'de, str>, &'de RawValue)>,
-    /// Value of the respelled key that the struct has just received.
-    value: Option<&'de RawValue>,
+    /// The respelled entry whose key the struct has just received.
+    value: Option<(Cow<'de, str>, &'de RawValue)>,
     is_at_end: bool,
     unknown: Vec<Cow<'de, str>>,
 }
@@ -133,7 +133,7 @@ impl<'de> Keys<'de> {
         }
         while let Some((meant, name, value)) = self.respelled.pop() {
             if let Some(index) = index(meant).filter(|index| self.given >> index & 1 == 0) {
-                (self.given, self.value) = (self.given | 1 << index, Some(value));
+                (self.given, self.value) = (self.given | 1 << index, Some((name, value)));
                 return Ok(Some(meant));
             }
             self.unknown.push(name);
@@ -200,7 +200,9 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Respelling<'_, 'de, A> {
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, A::Error> {
         match self.keys.value.take() {
-            Some(value) => seed.deserialize(value).map_err(A::Error::custom),
+            Some((name, value)) => seed
+                .deserialize(value)
+                .map_err(|error| A::Error::custom(format!("`{name}`: {error}"))),
             None => self.inner.next_value_seed(seed),
         }
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::report::UncheckedFields;
+use crate::servers::{Server, Servers};
 
 /// Number of unknown names that are kept, because a log may use values as keys.
 const MOST_UNKNOWN: usize = 100;
@@ -15,6 +16,8 @@ pub(crate) struct Census {
     /// For the state and each kind of message, its fields.
     groups: Vec<(&'static str, Vec<Field>)>,
     unknown: BTreeSet<String>,
+    /// The servers that have had a line.
+    started: Servers,
     /// Buffer for a full name, because most logs have an unknown field in every line.
     name: String,
 }
@@ -38,6 +41,20 @@ impl Census {
             field.is_shown |= is_shown;
             field.is_missed |= !is_shown;
         }
+    }
+
+    /// Notes the variables of a line, of which the first three must survive a restart.
+    pub(crate) fn count_state(
+        &mut self,
+        server: Server,
+        is_start: bool,
+        fields: &[(&'static str, bool)],
+    ) {
+        self.count(STATE, fields);
+        if is_start && self.started.contains(server) {
+            self.count("start", &fields[..3]);
+        }
+        self.started = self.started.with(server);
     }
 
     /// Notes fields that the format does not have. `group` is empty for those at the top of a line.

@@ -1,6 +1,6 @@
 //! Compares the fields that a real server reports with those of the model. A missing field matches any value.
 
-use base::spelling::{field, is_same};
+use base::spelling::is_same;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -51,16 +51,16 @@ impl Comparison {
             (Value::Object(fields), Value::Object(known)) if !are_other_variants(seen, model) => {
                 for (name, value) in fields {
                     let respelled = || {
-                        known
-                            .iter()
-                            .find(|(own, _)| is_same(own, name) && !fields.contains_key(*own))
+                        known.iter().find(|(own, _)| means(name, own) && !fields.contains_key(*own))
                     };
                     match known.get_key_value(name).or_else(respelled) {
                         Some((own, expected)) => self.add(&below(own), value, expected),
                         None => self.unknown.push(below(name)),
                     }
                 }
-                let missing = known.keys().filter(|name| field(seen, name).is_none());
+                let missing = known.keys().filter(|own| {
+                    !fields.contains_key(*own) && !fields.keys().any(|name| means(name, own))
+                });
                 return self.left_out.extend(missing.map(|name| below(name)));
             }
             (Value::Array(items), Value::Array(known)) if items.len() == known.len() => {
@@ -90,6 +90,12 @@ impl Comparison {
             }),
         }
     }
+}
+
+/// Whether a server's name for a field stands for this name in the model.
+fn means(name: &str, own: &str) -> bool {
+    const SHORT: [(&str, &str); 2] = [("term", "current_term"), ("commit", "commit_index")];
+    is_same(name, own) || SHORT.iter().any(|(short, long)| own == *long && is_same(name, short))
 }
 
 /// Returns the name of a variant with content, whose JSON is an object with one field.

@@ -87,6 +87,14 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         *self = Logs::new(self.stop);
     }
 
+    /// Withholds the verdict, because a variable has vanished at this line of a log that writes no empty values.
+    pub(crate) fn doubt_loss(&mut self, Place { file, line }: Place, variable: &str) {
+        let file = &self.files[file as usize];
+        self.doubt = Some(format!(
+            "{file}:{line} lacks `{variable}`, which may be lost or only left out; also write null and 0"
+        ));
+    }
+
     /// Begins to read a file, and returns the place before its first line.
     pub fn begin(&mut self, file: &File) -> Place {
         self.files.push(file.name.clone());

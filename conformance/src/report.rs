@@ -67,7 +67,7 @@ pub struct UncheckedFields {
     pub unknown: Vec<String>,
     /// Fields of the format that no line has.
     pub left_out: Vec<String>,
-    /// Fields that some messages of their kind lack.
+    /// Fields that some restarts, or some messages of their kind, lack.
     pub incomplete: Vec<String>,
 }
 

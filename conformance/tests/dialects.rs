@@ -133,6 +133,14 @@ fn entries_that_no_line_shows_to_be_stored_accuse_nobody() {
 }
 
 #[test]
+fn epochs_that_vanish_in_a_log_without_zeros_leave_the_verdict_open() {
+    let run = ZAB_RUN.replace(r#"{"delivered_zxid":4"#, r#"{"current_epoch":1,"delivered_zxid":4"#)
+        + r#"{"event":"start","node":2,"state":{"role":"looking"}}"#;
+    assert!(judge("zab", &[&run]).fields.left_out.contains(&"start.current_epoch".to_owned()));
+    assert_eq!(judge("zab", &[rewritten(&run, DIALECTS[4].1)]).verdict, Verdict::Unknown);
+}
+
+#[test]
 fn a_loss_is_covered_only_if_the_lines_show_its_variable() {
     let covers =
         |report: &Report, bug| report.coverage.bugs_exposed.iter().any(|one| one.bug == bug);

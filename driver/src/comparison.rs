@@ -100,7 +100,29 @@ impl Comparer<'_> {
         let nothing = Value::Object(serde_json::Map::new());
         let seen = answer.state.unwrap_or(&nothing);
         if answer.state.is_some() || model.is_object() {
-            self.fields(fields::compare(seen, model), None);
+            let comparison = fields::compare(seen, model);
+            let is_empty = |name: &String| {
+                model.get(name).map(|value| {
+                    value.is_null()
+                        || value == 0
+                        || value == false
+                        || value.as_array().is_some_and(Vec::is_empty)
+                })
+            };
+            self.tally.has_states |= answer.state.is_some();
+            self.tally.shown_empty.extend(
+                comparison.equal.iter().filter(|name| is_empty(name) == Some(true)).cloned(),
+            );
+            if answer.state.is_some() && self.cause.name == "restart" {
+                self.tally.vanished.extend(
+                    comparison
+                        .left_out
+                        .iter()
+                        .filter(|name| is_empty(name) == Some(false))
+                        .cloned(),
+                );
+            }
+            self.fields(comparison, None);
         }
     }
 

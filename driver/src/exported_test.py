@@ -22,6 +22,8 @@ def kind(message):
 def get(fields, name, otherwise=None):
     """Returns a field, whatever the case of its name and the separators in it."""
     spellings = {re.sub("[-_]", "", key).lower(): value for key, value in fields.items()}
+    short = {"current_term": "term", "commit_index": "commit"}.get(name)
+    otherwise = spellings.get(short, otherwise)
     return fields.get(name, spellings.get(re.sub("[-_]", "", name).lower(), otherwise))
 
 

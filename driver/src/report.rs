@@ -55,7 +55,8 @@ impl Report {
         let is_complete = self.cut.is_none()
             && self.asked == self.questions
             && self.paths.ended_early + self.walks.ended_early == 0
-            && self.tally.unjudged().is_empty();
+            && self.tally.unjudged().is_empty()
+            && self.tally.doubt().is_none();
         match (&self.failure, is_complete) {
             (Some(_), _) => Verdict::Violated,
             (None, true) => Verdict::Holds,

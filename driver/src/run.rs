@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use base::line_process::excerpt;
 use checker::Watch;
 use checker::fingerprint::Fingerprint;
 use checker::search::Path;
@@ -182,7 +183,14 @@ impl<'a> Session<'a> {
                 answer.sent = None;
                 Vec::new()
             }
-            _ => self.compare(run, &answer, event),
+            _ => {
+                if let (Answer { sent: None, state: None, error: None }, Some(_)) = (&answer, event)
+                    && line != json!({})
+                {
+                    self.tally.odd_answer.get_or_insert_with(|| excerpt(&line.to_string()));
+                }
+                self.compare(run, &answer, event)
+            }
         };
         for (index, (delivery, view)) in stepped.sent.iter().zip(&run.expected).enumerate() {
             let partner = partners.get(index).copied().flatten();

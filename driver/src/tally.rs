@@ -18,6 +18,14 @@ pub struct Tally {
     pub values: u64,
     /// Names of the fields that were met.
     pub(crate) fields: Compared,
+    /// Fields that the state after a restart has left out, although they are not empty in the model.
+    pub(crate) vanished: BTreeSet<String>,
+    /// Fields of the state that were shown while they were empty, so that leaving them out means something else.
+    pub(crate) shown_empty: BTreeSet<String>,
+    /// Whether some answer had a state.
+    pub(crate) has_states: bool,
+    /// The first answer that had fields, but nothing to compare.
+    pub(crate) odd_answer: Option<String>,
     /// For each rule that was needed, the number of differences that it allowed.
     pub allowed: BTreeMap<Rule, u64>,
 }
@@ -51,6 +59,23 @@ impl Tally {
     pub fn unjudged(&self) -> Vec<&str> {
         let unjudged = self.events.iter().filter(|(_, counts)| counts.judged == 0);
         unjudged.map(|(kind, _)| kind.as_str()).collect()
+    }
+
+    /// Says why the answers may hide a difference, although none was found.
+    pub fn doubt(&self) -> Option<String> {
+        let mut lost = self
+            .vanished
+            .difference(&self.shown_empty)
+            .filter(|name| self.fields.compared.contains(*name));
+        let lost = lost.next().map(|name| {
+            format!(
+                "`{name}` is missing after a restart, so it may be lost; also show null, 0 and []"
+            )
+        });
+        let odd = self.odd_answer.as_ref().filter(|_| self.has_states);
+        lost.or(
+            odd.map(|answer| format!("the answer {answer} has no `state`, and may be a failure"))
+        )
     }
 
     /// Returns the names of the fields. A field that was compared in some step is in no other list.

@@ -21,15 +21,19 @@ def words(message: Any) -> set[str]:
 
 
 def respelled(fields: dict[str, Any]) -> dict[str, Any]:
-    fields = {name.lower(): value for name, value in fields.items()} | fields
-    return fields | {"sent": [respelled(one) for one in fields.get("sent") or []]}
+    return {name.lower().replace("_", "").replace("-", ""): value for name, value in fields.items()}
 
 
 def is_as_before(answer: dict[str, Any], shown: dict[str, Any]) -> bool:
-    replies = [sent["message"] for sent in answer.get("sent") or [] if sent["to"] == "client"]
-    state = {name: (answer.get("state") or {}).get(name) for name in shown.get("state", {})}
-    now = {"error": answer.get("error"), "state": state, "invariants": answer.get("invariants"), "replies": replies}
-    return all(now[part] == shown[part] for part in shown)
+    state, before = respelled(answer.get("state") or {}), respelled(shown.get("state", {}))
+    missing = [name for name in before if name not in state]
+    missing += [name for name in shown.get("invariants") or {} if name not in (answer.get("invariants") or {})]
+    if missing:
+        raise AssertionError(f"the answer lacks {missing}, so it cannot show that the violation is gone: {answer}")
+    state["role"], before["role"] = (str(one.get("role")).lower() for one in (state, state | before))
+    replies = [sent["message"] for sent in answer["sent"] if sent["to"] == "client"]
+    now = {"error": answer.get("error"), "invariants": answer.get("invariants"), "replies": replies}
+    return state | before == state and all(now[part] == shown[part] for part in shown if part != "state")
 
 
 class Counterexample(unittest.TestCase):
@@ -44,7 +48,9 @@ class Counterexample(unittest.TestCase):
     def ask(self, question: dict[str, Any]) -> dict[str, Any]:
         print(json.dumps(question), file=self.adapter.stdin, flush=True)
         line = next((line for line in self.adapter.stdout or [] if line.strip()), None)
-        return respelled(json.loads(line.lstrip("\ufeff"))) if line else {"error": "the adapter has ended, or hangs"}
+        answer = respelled(json.loads(line.lstrip("\ufeff")) if line else {"error": "the adapter has ended, or hangs"})
+        self.assertFalse(answer.get("adaptererror"), question)
+        return answer | {"sent": [respelled(one) for one in answer.get("sent") or []]}
 
     def test_the_violation_is_gone(self) -> None:
         self.assertFalse(self.ask(BEGIN).get("error"))
@@ -62,7 +68,7 @@ class Counterexample(unittest.TestCase):
             self.assertFalse(answer.get("error"), question)
             if not is_as_before(answer, step["shown"]):
                 return
-            for one in answer.get("sent") or []:
+            for one in answer["sent"]:
                 links.setdefault((question["at"], one["to"]), []).append(one["message"])
         self.fail("the servers still violate the invariant")
 

@@ -11,7 +11,7 @@ use crate::args::{GenerateArgs, ViolationArg, WORKLOADS};
 use crate::files::{self, ResultFile};
 use crate::output::formatting::{bytes, thousands};
 use crate::runtime::error::{Exit, Failure, Kind as FailureKind};
-use crate::runtime::{memory, waiting};
+use crate::runtime::{interrupt, memory, waiting};
 
 /// Least memory for an operation. Transactions and growing values need more.
 const BYTES_PER_OPERATION: u64 = 120;
@@ -34,12 +34,31 @@ pub(crate) fn run(args: &GenerateArgs) -> Result<Exit, Failure> {
         })
     };
     match path {
-        Some(path) => files::replace_file(path, ResultFile::GeneratedRecording, write)?,
+        Some(path) => {
+            interrupt::on_first_ctrl_c(|| {})?;
+            files::replace_file(path, ResultFile::GeneratedRecording, |file| {
+                write(&mut UntilCtrlC(file))
+            })?
+        }
         None => write(&mut std::io::stdout().lock()).map_err(|error| {
             Failure::new(FailureKind::File, format!("standard output: cannot be written: {error}"))
         })?,
     }
     Ok(Exit::Holds)
+}
+
+/// Fails at Ctrl-C, so that the unfinished file is deleted.
+struct UntilCtrlC<'a>(&'a mut dyn Write);
+
+impl Write for UntilCtrlC<'_> {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        waiting::why_over()
+            .map_or_else(|| self.0.write(bytes), |why| Err(std::io::Error::other(why)))
+    }
+
+    fn flush(&mut self) -> std::io::Result<()> {
+        self.0.flush()
+    }
 }
 
 /// Generates the recording within the available memory.

@@ -32,6 +32,10 @@ def answer_oddly(line, **_):
         os._exit(9)
     if state:
         answer["sent"] += EXTRA.get(oddity, [])
+        if oddity == "omitempty":
+            answer["state"] = {name: value for name, value in state.items() if value}
+        if state["log"] and oddity == "bare-assert" and count % 2 and not answer["sent"]:
+            answer = {"error": ""}
         if oddity == "go":
             state["current_term"] = float(state["current_term"])
             answer = titled(answer | {"state": titled(state), "sent": list(map(titled, answer["sent"])), "error": ""})

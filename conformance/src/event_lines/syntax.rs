@@ -62,13 +62,20 @@ impl<'a, S: Deserialize<'a>> EventLine<'a, S> {
     /// Parses a line. Returns `None` for other text that a server prints, and for JSON without an event, such as the
     /// operations of clients.
     pub(crate) fn parse(text: &'a str) -> Result<Option<Spelled<'a, Self>>, Mistake> {
-        let is_event = || ["\"event\"", "\"Event\""].iter().any(|name| text.contains(name));
+        // Other output of a server may have a field such as `Event`.
+        let is_known =
+            |name: &str| spelling::resolve(name.trim_matches('"'), &EVENTS, &[]).is_some();
+        let is_event = || {
+            text.contains("\"event\"")
+                || recognises(&[], text) && value_of(text, "event").is_some_and(is_known)
+        };
         if !text.starts_with('{') {
             let problem = "an event must be a JSON object that fills its line";
             return if is_event() { Err(problem.to_owned().into()) } else { Ok(None) };
         }
         match Spelled::<Self>::parse(text) {
-            Ok(line) => Ok(line.event.is_some().then_some(line)),
+            Ok(line) if line.node.is_some() && EVENTS.contains(&line.kind()) => Ok(Some(line)),
+            Ok(line) => Ok((line.event.is_some() && is_event()).then_some(line)),
             Err(error) if error.is_data() && !is_event() => Ok(None),
             Err(error) => Err(error.into()),
         }

@@ -98,7 +98,7 @@ fn open_reason(report: &Report) -> String {
             thousands(unreached),
             counted(report.questions, "question")
         ),
-        None => "a path ended early".to_owned(),
+        None => report.tally.doubt().unwrap_or_else(|| "a path ended early".to_owned()),
     }
 }
 

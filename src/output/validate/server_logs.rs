@@ -216,7 +216,7 @@ fn unchecked(fields: &UncheckedFields) -> [(&'static str, String); 3] {
     };
     [
         ("not shown", row("in no line, so not checked", &fields.left_out)),
-        ("incomplete", row("missing in some messages", &fields.incomplete)),
+        ("incomplete", row("missing in some lines", &fields.incomplete)),
         ("ignored", row("not in the format", &fields.unknown)),
     ]
 }

@@ -151,9 +151,9 @@ impl Evidence {
         }
     }
 
-    /// Returns the habits, and a line at which a vote may have been lost or merely left out. `zero` is the server with
-    /// the name 0, unless it has a log.
-    pub(super) fn conclude(&self, zero: Option<Server>) -> (Habits, Option<Place>) {
+    /// Returns the habits, and a line at which a variable may have been lost or merely left out. `zero` is the server
+    /// with the name 0, unless it has a log.
+    pub(super) fn conclude(&self, zero: Option<Server>) -> (Habits, Option<(Place, &'static str)>) {
         let is_certain = |one: &Variable| {
             self.shows_grant && one.is_omitted && !one.is_optional && !one.flickers
         };
@@ -170,7 +170,12 @@ impl Evidence {
                 .flat_map(|(which, one)| one.gaps.iter().map(move |at| (*at, which)))
                 .collect(),
         };
-        let vote = &self.variables[VOTE];
-        (habits, vote.gaps.first().copied().filter(|_| !vote.is_optional && !is_certain(vote)))
+        let unclear = self.variables.iter().enumerate().find_map(|(which, one)| {
+            let may_be_empty =
+                !one.is_optional && (which == VOTE || !self.shows_zero && !one.flickers);
+            let first = *one.gaps.first().filter(|_| may_be_empty)?;
+            (!habits.lost.contains(&(first, which))).then_some((first, DURABLE[which]))
+        });
+        (habits, unclear)
     }
 }

@@ -17,7 +17,6 @@ use crate::files::File;
 use crate::log_tree::Term;
 use crate::logs::{Logs, Mistake};
 use crate::servers::{Names, Server};
-use crate::spool::Place;
 
 /// What the functions that read one line share.
 struct Reader<'a> {
@@ -43,10 +42,9 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
         read_with(&habits, files, logs)?;
         logs.notes.extend(notes);
     }
-    logs.doubt = unclear.map(|Place { file, line }| {
-        let file = &logs.files[file as usize];
-        format!("{file}:{line} lacks a vote that its server had, which may be lost or only left out; write null for no vote")
-    });
+    if let Some((place, variable)) = unclear {
+        logs.doubt_loss(place, variable);
+    }
     Ok(())
 }
 
@@ -67,13 +65,13 @@ fn read_with(
                 &mut Reader { names, census, habits, evidence: &mut evidence },
             )?;
             census.add_unknown("", &raw.unknown);
-            count(&line, census);
             if raw.state.is_some() {
                 evidence.add_state(server, place, &line);
             }
             if line.event == Event::Start {
                 habits.complete(place, &mut line.seen);
             }
+            count(server, &line, census);
             logs.push(server, place, &line)?;
             Ok(true)
         })?;
@@ -81,17 +79,17 @@ fn read_with(
     Ok(evidence)
 }
 
-fn count(line: &Line, census: &mut Census) {
+fn count(server: Server, line: &Line, census: &mut Census) {
     let (seen, entry) = (&line.seen, line.own_entry());
     let fields = [
         ("current_term", seen.term.is_some()),
         ("voted_for", seen.vote.is_some()),
+        ("last_log_index", seen.last.is_some() || entry.is_some()),
         ("role", seen.role.is_some()),
         ("commit_index", seen.commit.is_some()),
-        ("last_log_index", seen.last.is_some() || entry.is_some()),
         ("last_log_term", seen.last_term.or(entry.and_then(|entry| entry.term)).is_some()),
     ];
-    census.count(STATE, &fields);
+    census.count_state(server, line.event == Event::Start, &fields);
 }
 
 fn parse(
@@ -220,7 +218,7 @@ fn entry(
                 digest(value.to_string().as_bytes())
             })
         }
-        text => digest(text),
+        text => digest(text.strip_suffix(b".0").unwrap_or(text)),
     });
     Ok(Entry { index, term: number(raw.term), digest: payload, change: change.transpose()? })
 }

@@ -1,6 +1,8 @@
 //! Reads Quorate's own lines, which engineers write from their servers. Messages and variables have the names of the
 //! model; `docs/server-logs.md` describes them.
 
+use std::collections::BTreeMap;
+
 use base::spelling::{Fields, Spelled, field, resolve, whole_number};
 use serde::Deserialize;
 use serde_json::Value;
@@ -13,7 +15,8 @@ use crate::error::Error;
 use crate::event_lines::{self, EventLine, Name, Whole, required, servers, variant};
 use crate::files::File;
 use crate::logs::{Logs, Mistake};
-use crate::servers::Names;
+use crate::servers::{Names, Server};
+use crate::spool::Place;
 
 #[derive(Deserialize)]
 struct RawState<'a> {
@@ -106,6 +109,7 @@ pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    let mut omissions = Omissions::default();
     files.iter().try_for_each(|file| {
         event_lines::each_event(file, logs, |logs, place, text| {
             let Some(raw) = EventLine::parse(text)? else { return Ok(false) };
@@ -113,22 +117,51 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             let line = parse(&raw, &mut logs.names, &mut logs.census)?;
             logs.census.add_unknown("", &raw.unknown);
             raw.state.iter().for_each(|state| logs.census.add_unknown(STATE, &state.unknown));
-            count(&line.seen, &mut logs.census);
+            let (is_start, fields) = (line.event == Event::Start, shown(&line.seen));
+            logs.census.count_state(server, is_start, &fields);
+            if raw.state.is_some() {
+                omissions.add(server, is_start.then_some(place), &line.seen);
+            }
             logs.push(server, place, &line)?;
             Ok(true)
         })
-    })
+    })?;
+    if let Some(((_, variable), place)) =
+        omissions.gaps.pop_first().filter(|_| !omissions.shows_zero)
+    {
+        logs.doubt_loss(place, variable);
+    }
+    Ok(())
 }
 
-fn count(seen: &Seen, census: &mut Census) {
-    let fields = [
+/// Finds the variables that vanish at a restart. In a log that never writes 0, as with Go's `omitempty`, they may be lost.
+#[derive(Default)]
+struct Omissions {
+    shows_zero: bool,
+    latest: BTreeMap<Server, Seen>,
+    gaps: BTreeMap<(Server, &'static str), Place>,
+}
+
+impl Omissions {
+    /// Notes a `state`. `start` is the place of its line, if the server starts there.
+    fn add(&mut self, server: Server, start: Option<Place>, seen: &Seen) {
+        self.shows_zero |=
+            [seen.accepted, seen.current].contains(&Some(0)) || seen.last == Some(Zxid::default());
+        let before = self.latest.insert(server, *seen).unwrap_or_default();
+        for ((name, is), (_, was)) in shown(seen).into_iter().zip(shown(&before)).take(3) {
+            self.gaps.extend(start.filter(|_| was && !is).map(|place| ((server, name), place)));
+        }
+    }
+}
+
+fn shown(seen: &Seen) -> [(&'static str, bool); 5] {
+    [
         ("accepted_epoch", seen.accepted.is_some()),
         ("current_epoch", seen.current.is_some()),
         ("last_zxid", seen.last.is_some()),
         ("delivered_zxid", seen.delivered.is_some()),
         ("role", seen.role.is_some()),
-    ];
-    census.count(STATE, &fields);
+    ]
 }
 
 fn parse(
