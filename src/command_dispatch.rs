@@ -92,7 +92,7 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Ok(cli) => cli,
         Err(error) => {
             let junit = args::requested_junit(&context.command);
-            return junit::with_failure(context, junit.as_deref(), unparsed(&error));
+            return junit::with_failure(context, junit.as_deref(), unparsed(context, &error));
         }
     };
     waiting::limit_to(time_limit(&cli.verb));
@@ -145,7 +145,7 @@ fn time_limit(verb: &Verb) -> Option<Duration> {
 /// Decides what to do if clap returns an error instead of arguments. Help and version are results, because
 /// the user asked for them. A command without a verb prints the help on stderr and fails. Everything else is
 /// a usage error.
-fn unparsed(error: &clap::Error) -> Result<Exit, Failure> {
+fn unparsed(context: &Context, error: &clap::Error) -> Result<Exit, Failure> {
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
         output::print(&error.render().ansi().to_string())?;
         return Ok(Exit::Holds);
@@ -154,7 +154,8 @@ fn unparsed(error: &clap::Error) -> Result<Exit, Failure> {
         output::help(&error.render().ansi().to_string());
         return Ok(Exit::Failed);
     }
-    Err(Failure::usage(error))
+    let failure = Failure::usage(error);
+    Err(Failure { hint: args::guesses::hint(context, error).or(failure.hint), ..failure })
 }
 
 fn internal_error() -> Failure {

@@ -129,7 +129,7 @@ pub(crate) fn explaining<T>(work: impl FnOnce() -> T) -> T {
 pub(crate) fn conforming<T>(work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {
         format!(
-            "holding the logs against the model for {} s; Ctrl-C ends it early",
+            "checking the logs against the model for {} s; Ctrl-C ends it early",
             elapsed.as_secs()
         )
     })

@@ -18,8 +18,7 @@ fn printed(arguments: &[&str]) -> (String, String, Option<i32>) {
 /// Returns the names of all commands in the help.
 pub fn commands() -> Vec<String> {
     let (help, ..) = printed(&["--help"]);
-    let (_, rest) = help.split_once("Commands:\n").expect("a list of commands");
-    let lines = rest.lines().take_while(|line| !line.is_empty());
+    let lines = help.lines().take_while(|line| *line != "Options:");
     let names = lines.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
     names.filter(|name| !["", "help"].contains(name)).map(str::to_owned).collect()
 }
@@ -30,6 +29,23 @@ fn the_program_prints_its_help_if_no_command_is_given() {
     let (result, said, code) = printed(&[]);
     assert_eq!((&*result, code), ("", Some(2)));
     assert_eq!(said.trim_end(), help.trim_end());
+}
+
+#[test]
+fn the_help_says_what_the_program_is_and_groups_the_commands_by_use() {
+    let (help, ..) = printed(&["--help"]);
+    assert!(help.starts_with("Quorate is a model checker"), "{help}");
+    for (title, command) in [
+        ("Check a protocol", "check"),
+        ("Check your code", "drive"),
+        ("Check what a cluster did", "validate"),
+        ("Other commands", "bench"),
+    ] {
+        let group = help.split("\n\n").find(|group| group.starts_with(title)).expect(title);
+        assert!(group.contains(&format!("\n  {command} ")), "{group}");
+        // clap does not wrap these lines.
+        assert!(group.lines().all(|line| line.len() <= 80), "{group}");
+    }
 }
 
 #[test]

@@ -111,6 +111,7 @@ fn no_line_of_list_and_check_is_longer_than_the_terminal() {
         let (name, bug) = (protocol.name(), protocol.bugs()[0].name);
         let check = format!("check {name} --bug {bug} --coverage --max-states 30000");
         commands.extend([format!("list {name}"), format!("list {name} --bugs"), check]);
+        commands.push(format!("list {name} --all"));
     }
     commands.push("check omni-paxos --scope all --max-states 1000".to_owned());
     for command in commands {

@@ -4,13 +4,13 @@
 const SLIP: usize = 2;
 
 /// Returns the known name that is most similar to `name`, for a hint such as "did you mean …?". `None` if all
-/// of them differ from `name` in more than half of the characters, and none contains it as a word.
+/// of them differ from `name` in more than a third of the characters, and none contains it as a word.
 pub fn nearest<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let names: Vec<&str> = names.into_iter().collect();
-    let half = |known: &str| known.len().max(name.len()) / 2;
-    closest(name, &names, |known| half(known).min(SLIP))
+    let third = |known: &str| (known.len().max(name.len()) + 1) / 3;
+    closest(name, &names, |known| third(known).min(SLIP))
         .or_else(|| names.iter().copied().find(|known| has_word(known, name)))
-        .or_else(|| closest(name, &names, half))
+        .or_else(|| closest(name, &names, third))
 }
 
 /// Returns the name with the smallest edit distance to `name`. `most` gives the largest distance for each known name.

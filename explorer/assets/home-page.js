@@ -7,6 +7,7 @@ import { Runs } from './home-checks-data.js';
 import { Run } from './home-runs.js';
 import { Simulation, useSimulation } from './home-simulation.js';
 import { icon } from './icons.js';
+import { scopeOptions } from './scope-options.js';
 import { bytes, capital, fileNames, label, shorten } from './text.js';
 
 /** The home page. `wanted` is the check that the command line asked for. `openTrace` and `openHistory` show
@@ -129,7 +130,7 @@ function StartForm({ models, wanted, start, simulate }) {
       <label>Seeded bug<select name="bug" value=${form.bug} onChange=${(event) => chooseBug(event.target.value)}>
         <option value="">none</option>${bugs.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
       <label>Scope<select name="scope" value=${scope?.name} onChange=${(event) => set({ scope: event.target.value, bounds: {} })}>
-        ${protocol.scopes.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
+        ${scopeOptions(protocol.scopes)}</select></label>
       ${(protocol.networks.length > 0 || network) && html`<${NetworkChoice} networks=${protocol.networks} chosen=${network} isNeeded=${Boolean(bug?.network)}
         choose=${(name, fitting) => set({ network: name, ...(fitting && fitting !== form.scope && { scope: fitting, bounds: {} }) })} />`}
     </div>
@@ -172,7 +173,7 @@ function Bound({ bound, value, otherwise, change }) {
   const names = (bound.values ?? []).map((one) => (typeof one === 'string' ? one : one.name));
   const onInput = (event) => change(event.target.value);
   const asIs = otherwise === undefined ? 'as in the scope' : `${otherwise}`;
-  return html`<label title=${bound.summary}>${bound.name}${names.length
+  return html`<label title=${bound.summary}>${bound.name}${bound.aliases.map((alias) => ` / ${alias}`)}${names.length
     ? html`<select value=${value} onChange=${onInput}><option value="">${asIs}</option>${names.map((name) => html`<option key=${name} value=${name}>${name}</option>`)}</select>`
     : html`<input type="number" min=${bound.min} max=${bound.max} value=${value} placeholder=${asIs} onInput=${onInput} />`}</label>`;
 }

@@ -5,6 +5,7 @@ import { HelpDialog, Notice, TopBar } from './dialogs.js';
 import { Runs } from './home-checks-data.js';
 import { icon } from './icons.js';
 import { pageKeys } from './measure-page.js';
+import { scopeOptions } from './scope-options.js';
 import { count, label, plural } from './text.js';
 
 // Time limit for each scope, in seconds. The command `compare` has the same default.
@@ -33,7 +34,7 @@ export function ScopesPage({ models, wanted }) {
         <label>Protocol<select name="protocol" value=${protocol.name} onChange=${(event) => { location.hash = `#/compare/${encodeURIComponent(event.target.value)}`; }}>
           ${models.protocols.map(({ name }) => html`<option key=${name} value=${name}>${name}</option>`)}</select></label>
         ${[...chosen, ''].slice(0, MOST_SCOPES).map((name, place) => html`<label key=${place}>Scope ${place + 1}<select name=${`scope-${place + 1}`} value=${name} onChange=${(event) => choose(place, event.target.value)}>
-          <option value="">none</option>${protocol.scopes.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>`)}</div>
+          <option value="">none</option>${scopeOptions(protocol.scopes)}</select></label>`)}</div>
         <div class="go"><button type="submit" class="text-button primary" disabled=${chosen.length === 0}>${icon('play')} Compare</button>
           ${running && html`<button type="button" class="text-button" onClick=${() => stop(running.id)}>${icon('stop')} Stop</button>
             <span class="quiet" role="status">exploring ${label(running.scope, 40)}: ${plural(running.progress?.distinct ?? 0, 'state')}</span>`}</div></form></section>

@@ -65,6 +65,7 @@ pub(crate) static ASSETS: &[Asset] = assets! {
     "preact-helpers.js",
     "protocol-views.js",
     "protocol-table.js",
+    "scope-options.js",
     "scopes-page.js",
     "server-cards.js",
     "style.css",

@@ -84,7 +84,10 @@ impl Implementation {
         watch: &Watch,
     ) -> Result<Implementation, Error> {
         let launcher = Arc::new(Launcher::new(launch, answer_time, transcript));
-        let asked = request.set.iter().find(|(name, _)| name == SERVERS.name);
+        let asked = request
+            .set
+            .iter()
+            .find(|(name, _)| registry::Naming::default().bound(&[SERVERS], name).is_some());
         let asked = asked.and_then(|(_, value)| SERVERS.value_of(value));
         let describe = || -> Result<Description, NoOutcome> {
             let mut servers = Servers::connect(&launcher, asked.unwrap_or(DEFAULT_SERVERS).into())?;

@@ -40,6 +40,8 @@ pub use paths::saved_counterexample::{
     Explained, SCHEMA, SavedBound, SavedCounterexample, SavedStep,
 };
 pub use paths::walk::{Hindrance, Mark, Minimised, Possible, Walk, WalkError};
+#[doc(hidden)]
+pub use protocol_description::naming::{Naming, SHORT_LIST};
 pub use protocol_description::simulation_hints::SimulationHints;
 pub use protocol_description::{
     Bug, Describe, Excerpt, LivenessBug, PropertyInfo, Scope, ScopeInfo, SystemStateOf, Variant,

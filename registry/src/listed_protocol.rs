@@ -11,6 +11,7 @@ use super::bounds::BoundSpec;
 use super::bounds::added_bounds::AllBounds;
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
+use super::protocol_description::naming::Naming;
 use super::protocol_description::simulation_hints::SimulationHints;
 use super::protocol_description::{Bug, Describe, LivenessBug, PropertyInfo, ScopeInfo, Variant};
 use super::request::{FullScope, Request, RequestError, protocol, resolve, scopes, unknown};
@@ -58,6 +59,18 @@ pub trait Listed: Send + Sync {
     fn simulation_hints(&self) -> SimulationHints {
         SimulationHints::default()
     }
+    /// Returns the aliases of the protocol and its bounds, and the order of its scopes.
+    #[doc(hidden)]
+    fn naming(&self) -> Naming {
+        Naming::default()
+    }
+    /// Returns the scopes, beginning with those that users want first.
+    #[doc(hidden)]
+    fn scopes_for_users(&self) -> Vec<ScopeInfo> {
+        let mut scopes = self.scopes();
+        scopes.sort_by_key(by_rank(self.naming()));
+        scopes
+    }
     /// Runs `work`. Handlers that wait for another process give up once `is_stopped` returns true. Returns whether
     /// one of them had waited so long that it may hang.
     #[doc(hidden)]
@@ -101,6 +114,11 @@ pub trait Listed: Send + Sync {
     fn questioned(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
         self.instance(request)
     }
+}
+
+/// Returns a key whose type is the same for all protocols, so that the sort is compiled once.
+fn by_rank(naming: Naming) -> impl Fn(&ScopeInfo) -> usize {
+    move |scope| naming.rank(scope.name)
 }
 
 impl<D: Describe> Listed for D {
@@ -165,6 +183,10 @@ impl<D: Describe> Listed for D {
 
     fn simulation_hints(&self) -> SimulationHints {
         self.hints_for_simulation()
+    }
+
+    fn naming(&self) -> Naming {
+        self.naming_for_users()
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
@@ -249,11 +271,11 @@ pub fn find(
     registry: &'static [&'static dyn Listed],
     name: &str,
 ) -> Result<&'static dyn Listed, RequestError> {
-    registry
-        .iter()
-        .find(|protocol| protocol.name() == name)
-        .copied()
-        .ok_or_else(|| unknown("protocol", name, registry.iter().map(|protocol| protocol.name())))
+    registry.iter().find(|protocol| protocol.name() == name).copied().ok_or_else(|| {
+        let related = registry.iter().find(|one| one.naming().suggests(name, one.name()));
+        unknown("protocol", name, registry.iter().map(|protocol| protocol.name()))
+            .suggesting(related.map(|protocol| protocol.name()))
+    })
 }
 
 /// Creates the instance that a request describes, for a path that shows `property`. If this property is one of the

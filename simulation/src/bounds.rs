@@ -108,7 +108,11 @@ impl Ranges {
             Err(error) => return Err(error),
         };
         for (name, value) in &asked.set {
-            let index = self.index(name).expect("the protocol has accepted the name");
+            let index = self
+                .protocol
+                .naming()
+                .bound(self.specs, name)
+                .expect("the protocol has accepted the name");
             self.defaults[index] = self.specs[index].value_of(value).expect("and the value");
             self.roles[index] = Role::Pinned;
         }

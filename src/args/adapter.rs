@@ -13,7 +13,7 @@ pub(crate) struct AdapterArgs {
     /// Quorate
     #[arg(long, value_name = "FILE")]
     pub(crate) export: Option<PathBuf>,
-    /// Write every question to the adapter and every answer to this file
+    /// Write every request to the adapter and every answer to this file
     #[arg(long, value_name = "FILE")]
     pub(crate) transcript: Option<PathBuf>,
     /// Time that the adapter has for each answer, including the first one

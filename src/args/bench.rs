@@ -10,10 +10,10 @@ use super::{engine_help, parse_bound, parse_positive};
 
 #[derive(Debug, Args)]
 #[command(mut_arg("time_limit", |arg| arg.default_value("20s").help(
-    "Stop a judge that needs more time than this for a comparison"
+    "Stop a checker of histories that needs more time than this for a comparison"
 )))]
 #[command(mut_arg("memory_limit", |arg| arg.help(
-    "Stop a judge that uses more memory than this [default: 4GiB, or three quarters of the available memory if \
+    "Stop a checker of histories that uses more memory than this [default: 4GiB, or three quarters of the available memory if \
      that is less]"
 )))]
 #[command(mut_arg("threads", |arg| arg.help("Worker threads of each engine [default: one per core]")))]
@@ -25,7 +25,7 @@ pub(crate) struct BenchArgs {
     /// the runs are too short to measure speed
     #[arg(long, conflicts_with_all = ["protocol", "scope", "threads"])]
     pub(crate) quick: bool,
-    /// Compare the judges, which are programs that check linearizability, on all recordings in this directory
+    /// Compare linearizability checkers on all recordings in this directory
     #[arg(long, value_name = "DIR", conflicts_with_all = ["only", "quick", "protocol", "scope", "threads"])]
     pub(crate) histories: Option<PathBuf>,
     #[command(flatten)]
@@ -57,7 +57,7 @@ pub(crate) struct BenchArgs {
     pub(crate) no_symmetry: bool,
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,
-    /// Number of runs of each engine or judge; the results are the medians of these runs [default: 5, or 3 with
+    /// Number of runs of each engine or checker; the results are the medians of these runs [default: 5, or 3 with
     /// --scale or a command]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) runs: Option<u32>,

@@ -36,10 +36,10 @@ pub(crate) struct DriveArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) junit: Option<PathBuf>,
     /// Also deliver every message that becomes stale, ask the timeouts and commands that the model ignores, and crash
-    /// a server behind each question
+    /// a server behind each local transition
     #[arg(long)]
     pub(crate) thorough: bool,
-    /// After all questions, drive random walks: a number of them, or for a time such as 10min
+    /// After all local transitions, drive random walks: a number of them, or for a time such as 10min
     #[arg(long, value_name = "N|TIME", value_parser = parse_walks)]
     pub(crate) walks: Option<Walks>,
     /// Seed for the random walks, and for the choice among servers that differ only in their names

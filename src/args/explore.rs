@@ -29,7 +29,7 @@ pub(crate) struct ExploreArgs {
     /// Also check liveness in this network, as `check` does; the page offers the others [default: that of the bug]
     #[arg(long, value_name = "NETWORK", conflicts_with = "command")]
     pub(crate) network: Option<String>,
-    /// Read the file or directory as logs of servers, and hold them against the model of this protocol
+    /// Read the file or directory as logs of servers, for trace validation with the model of this protocol
     #[arg(long, value_name = "PROTOCOL", requires = "what")]
     pub(crate) protocol: Option<String>,
     /// The object that the clients of a recording used [default: the object that the recording names, or else
@@ -42,7 +42,7 @@ pub(crate) struct ExploreArgs {
     /// Order the events of a recording by their lines or by their times, as in `validate` [default: order]
     #[arg(long, value_name = "WHAT", value_enum)]
     pub(crate) clock: Option<ClockArg>,
-    /// The level by which a recording is judged, as in `validate` [default: linearizable or strict-serializable]
+    /// The level by which a recording is checked, as in `validate` [default: linearizable or strict-serializable]
     #[arg(long, value_name = "LEVEL", value_parser = levels(), hide_possible_values = true)]
     pub(crate) level: Option<String>,
     /// Time for all work after the verdict on a recording, such as finding the reason [default: 5s]

@@ -5,7 +5,8 @@ use clap::{Args, ValueEnum};
 
 #[derive(Clone, Debug, Args)]
 pub(crate) struct LivenessArgs {
-    /// Also judge liveness: does the protocol recover if the faults end, and this network lasts? One of full, one-down,
+    /// Also check liveness: does the protocol recover if the faults end, and this network lasts? If not, the
+    /// counterexample is a lasso. One of full, one-down,
     /// quorum-loss, constrained-election and chained; or the pairs that reach each other, as in S1-S2,S1-S3; or
     /// S3-down. `all` prints a table of the named networks, and with the protocol `all` one of all protocols
     #[arg(long, value_name = "NETWORK")]
@@ -13,7 +14,7 @@ pub(crate) struct LivenessArgs {
     /// End the faults in the states in which all follow one leader, or in any state [default: `leader` if there is one]
     #[arg(long, value_name = "STATES", value_enum)]
     pub(crate) from: Option<FromArg>,
-    /// Count the verdict "with luck" as a violation
+    /// Count the verdict "with luck" (with probability 1) as a violation
     #[arg(long)]
     pub(crate) surely: bool,
     /// Largest distance between two terms that renumbering keeps [default: 2]

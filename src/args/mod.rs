@@ -9,7 +9,10 @@ mod credentials;
 mod drive;
 #[cfg(feature = "explore")]
 mod explore;
+mod front_page;
+pub(crate) mod guesses;
 mod history_conventions;
+mod list;
 mod liveness;
 mod parser_with_help_examples;
 #[cfg(feature = "record")]
@@ -41,6 +44,7 @@ pub(crate) use drive::DriveArgs;
 #[cfg(feature = "explore")]
 pub(crate) use explore::ExploreArgs;
 pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
+pub(crate) use list::ListArgs;
 pub(crate) use liveness::{FromArg, LivenessArgs};
 pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
@@ -54,9 +58,8 @@ pub(crate) use simulate::SimulateArgs;
 #[command(
     name = "quorate",
     version,
-    about = "Checks models of consensus protocols exhaustively, and judges recordings of real \
-             clusters",
-    after_help = EXIT_CODES,
+    about = "Quorate is a model checker for consensus protocols and their implementations, and a checker of \
+             what real clusters did.",
     styles = Styles::styled()
         .header(AnsiColor::Green.on_default().bold())
         .usage(AnsiColor::Green.on_default().bold())
@@ -73,38 +76,38 @@ const EXIT_CODES: &str = "Exit codes: 0 no violation, 1 violation, 2 wrong usage
 /// A command of the program, with its arguments.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Verb {
-    /// List the protocols, and the objects and formats of recordings
+    /// List protocols, scopes, and seeded bugs for mutation testing
     List(ListArgs),
-    /// Explore every reachable state of a protocol, or of your own code, within a scope
+    /// Check invariants in every reachable state, and liveness
     Check(CheckArgs),
-    /// Look for violations by random runs, in clusters too large for `check`
+    /// Try random runs, in clusters too large for `check`
     Simulate(SimulateArgs),
-    /// Print an adapter to begin with, through which `check` runs your own code
+    /// Print an adapter, through which your code is model-checked
     Skeleton(SkeletonArgs),
-    /// Explore several scopes of a protocol, and show their results side by side
+    /// Check several scopes, and show their results side by side
     Compare(CompareArgs),
-    /// Simulate a protocol many times, and estimate how fast it is and what it costs
+    /// Estimate by simulation how fast a protocol is, and its cost
     Measure(MeasureArgs),
-    /// Execute a saved counterexample again, step by step
+    /// Execute a saved counterexample or lasso again, step by step
     Replay(ReplayArgs),
-    /// Run your own servers through the schedules of a model, and show the first step in which they differ
+    /// Model-based testing: compare your servers with a model
     Drive(DriveArgs),
     /// Look at checks, counterexamples and recordings in the browser
     #[cfg(feature = "explore")]
     Explore(ExploreArgs),
-    /// Run clients and faults against a real cluster, and record what the clients see
+    /// Record the history of a real cluster under fault injection
     #[cfg(feature = "record")]
     Record(RecordArgs),
-    /// Judge a recording: is the history of its clients linearizable, and did its servers follow a model
+    /// Check linearizability or isolation; trace validation of logs
     Validate(ValidateArgs),
-    /// Generate a random recording: linearizable by construction, or with one planted violation
+    /// Generate a random history, correct or with a planted violation
     Generate(GenerateArgs),
-    /// Measure time and memory of engines on the same model or history, side by side
+    /// Compare time and memory with those of other checkers
     #[cfg(feature = "bench")]
     Bench(BenchArgs),
-    /// Print a script with which a shell completes commands, options and names
+    /// Print a script with which a shell completes commands and names
     Completions(CompletionsArgs),
-    /// Print the manual page, or write the pages of all commands to a directory
+    /// Print the manual page, or write those of all commands
     Manual(ManualArgs),
     /// Explore a model of the benchmark suite; `bench` runs this hidden command
     #[cfg(feature = "bench")]
@@ -128,17 +131,6 @@ impl Format {
     pub(crate) fn is_json(self) -> bool {
         self == Format::Json
     }
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct ListArgs {
-    /// Show only this protocol, in detail
-    pub(crate) protocol: Option<String>,
-    /// Show only the seeded bugs of the protocol, a line for each
-    #[arg(long, requires = "protocol")]
-    pub(crate) bugs: bool,
-    #[command(flatten)]
-    pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
@@ -176,14 +168,14 @@ pub(crate) struct CheckArgs {
     /// Show how often each kind of event fired, and which kinds never did
     #[arg(long)]
     pub(crate) coverage: bool,
-    /// Explore every state. Without this option, a state is skipped if it differs from an explored one only
+    /// Switch off symmetry reduction, which skips a state if it differs from an explored one only
     /// in the names of interchangeable actors
     #[arg(long)]
     pub(crate) no_symmetry: bool,
     /// Seed for the engines that walk at random [default: 0]
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,
-    /// Show a path that reaches this `sometimes` property or question of `compare`, or violates this `always` property
+    /// Show a path that reaches this `sometimes` property or question of `compare`, or violates this invariant
     #[arg(long, value_name = "PROPERTY")]
     pub(crate) example: Option<String>,
     /// Write the counterexample, or the path of --example, to this file; `replay` can execute it again
@@ -275,16 +267,16 @@ pub(crate) struct ReplayArgs {
 
 #[derive(Debug, Default, Args)]
 #[command(mut_arg("time_limit", |arg| arg.help(
-    "Stop reading and judging a recording after this time, for example 60s or 5min"
+    "Stop reading and checking a recording after this time, for example 60s or 5min"
 )))]
 pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read
     /// as parts of one recording. A directory or a tar archive can contain one recording, as `record` writes it, or
-    /// several at any depth, such as Jepsen's `store`, which are judged separately
+    /// several at any depth, such as Jepsen's `store`, which are checked separately
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
-    /// Read the files as logs of servers, and hold them against the model of this protocol. A history of clients
-    /// among them is judged as usual
+    /// Trace validation: read the files as logs of servers, and check that the model of this protocol allows them. A
+    /// history of clients among them is checked as usual
     #[arg(long, value_name = "PROTOCOL")]
     pub(crate) protocol: Option<String>,
     /// The object that clients used, for example `register`; `list` shows all objects [default: the object
@@ -304,7 +296,7 @@ pub(crate) struct ValidateArgs {
     /// Meaning of a failed compare-and-set [default: as the recording states, or else as usual in its format]
     #[arg(long, value_name = "MEANING", value_enum)]
     pub(crate) failed_cas: Option<FailedCasArg>,
-    /// Meaning of the answer to a put or write [default: as the recording states; otherwise answers are not judged,
+    /// Meaning of the answer to a put or write [default: as the recording states; otherwise answers are not checked,
     /// with a warning]
     #[arg(long, value_name = "MEANING", value_enum)]
     pub(crate) put_returns: Option<PutReturnsArg>,
@@ -331,7 +323,7 @@ pub(crate) struct ValidateArgs {
     #[command(flatten)]
     pub(crate) time: TimeArg,
     /// Time for all work after a verdict: the reason, other conventions, and weaker levels [default: as long as
-    /// judging took, or half a second if that is more]
+    /// the verdict took, or half a second if that is more]
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(crate) explain_time: Option<Duration>,
     #[command(flatten)]
@@ -353,7 +345,7 @@ pub(crate) struct ValidateArgs {
     pub(crate) junit: Option<PathBuf>,
 }
 
-const LEVEL_HELP: &str = "Judge whether the recording satisfies this consistency or isolation level [default: \
+const LEVEL_HELP: &str = "Check whether the recording satisfies this consistency or isolation level [default: \
                           linearizable, and for transactions strict-serializable]";
 
 fn levels() -> clap::builder::PossibleValuesParser {

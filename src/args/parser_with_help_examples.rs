@@ -7,7 +7,7 @@ use clap::{Command, CommandFactory, FromArgMatches};
 
 #[cfg(feature = "record")]
 use super::record;
-use super::{Cli, EXIT_CODES};
+use super::{Cli, EXIT_CODES, front_page};
 use crate::runtime::command_context::{Registry, Systems, program};
 use crate::runtime::missing_features;
 use crate::suite::Suite;
@@ -37,8 +37,10 @@ pub(crate) fn command(
             + &examples(verb, &program, registry, suite)
             + &lines(verb, suite)
     };
-    let mut parser =
-        Cli::command().bin_name(program.clone()).before_help(first_examples(&program, registry));
+    let parser = Cli::command().bin_name(program.clone());
+    let template = front_page::template(&parser);
+    let ending = format!("{}\n\n{EXIT_CODES}", first_examples(&program, registry));
+    let mut parser = parser.help_template(template).after_help(ending);
     let shown = parser.get_subcommands().filter(|verb| !verb.is_hide_set());
     let verbs: Vec<String> = shown.map(|verb| verb.get_name().to_owned()).collect();
     for verb in verbs {
@@ -58,13 +60,14 @@ pub(crate) fn command(
     parser
 }
 
-/// Returns the three examples with which the help of the program begins.
+/// Returns the examples in the help of the program.
 fn first_examples(program: &str, registry: Registry) -> String {
     let (name, bug) = first_protocol_and_bug(registry);
     let second = if missing_features::is_built("explore") { "explore" } else { "check" };
     let bug = bug.map_or_else(String::new, |bug| format!(" --bug {bug}"));
     format!(
-        "Examples:\n  {program} check {name}\n  {program} {second} {name}{bug}\n  {program} validate history.jsonl"
+        "Examples:\n  {program} check {name}\n  {program} {second} {name}{bug}\n  \
+         {program} check -- python3 adapter.py\n  {program} validate history.jsonl"
     )
 }
 
@@ -111,7 +114,8 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
         "list" => vec![
             String::new(),
             name.to_owned(),
-            format!("{name} --bugs"),
+            format!("{name} {bug}"),
+            format!("{name} --scopes"),
             "--format json".to_owned(),
         ],
         "compare" => compare_examples(registry),
@@ -189,14 +193,14 @@ fn listed_systems(verb: &str, systems: Systems) -> String {
 fn exit_codes(verb: &str) -> Option<String> {
     Some(match verb {
         "check" => EXIT_CODES.to_owned(),
-"simulate" => format!("{EXIT_CODES}\nThe end of the time is a normal end, and 0 is no proof."),
+        "simulate" => format!("{EXIT_CODES}\nThe end of the time is a normal end, and 0 is no proof."),
         "replay" => format!(
             "{EXIT_CODES}\n`replay` exits with 1 if the steps violate the property of a counterexample, with 0 if \
              they reach the `sometimes` property of an example, and with 2 if they show neither. With an adapter, it \
              exits with 0 if the steps no longer violate the property. For a file of `drive`, the exit codes are those of `drive`."
         ),
         "drive" => "Exit codes: 0 the same as the model, 1 different, 2 wrong usage or a broken adapter, 3 a \
-                    question was not reached, or nothing was compared for a kind of event."
+                    local transition was not reached, or nothing was compared for a kind of event."
             .to_owned(),
         "validate" => "Exit codes: 0 linearizable, 1 not linearizable, 2 wrong usage or input, 3 unknown."
             .to_owned(),
@@ -233,7 +237,6 @@ mod tests {
         for verb in verbs.filter(|verb| verb.get_name() != "help") {
             helps.push((verb.get_name().to_owned(), verb.render_long_help().to_string()));
         }
-        assert!(helps[0].1.starts_with("Examples:"));
         for (verb, help) in helps {
             let (_, examples) = help.split_once("Examples:\n").expect("every help has examples");
             let examples = examples.split("\n\n").next().unwrap_or_default();

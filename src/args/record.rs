@@ -85,10 +85,10 @@ pub(crate) struct RecordArgs {
     /// Keep the data of the nodes after the recording, and not only their logs
     #[arg(long)]
     pub(crate) keep_data: bool,
-    /// Judge the recording afterwards, with the report and the exit code of `validate`
+    /// Check the recording afterwards, with the report and the exit code of `validate`
     #[arg(long)]
     pub(crate) validate: bool,
-    /// Record and judge each demonstration this many times, and print a table of the results. Without SYSTEM,
+    /// Record and check each demonstration this many times, and print a table of the results. Without SYSTEM,
     /// this includes the demonstrations of all systems
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     #[arg(conflicts_with = "CredentialArgs")]

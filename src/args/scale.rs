@@ -7,7 +7,7 @@ use clap::Args;
 #[derive(Clone, Debug, Args)]
 #[command(group = clap::ArgGroup::new("saved").multiple(true))]
 pub(crate) struct ScaleArgs {
-    /// Save each complete level of the search in this directory. A later run continues from there
+    /// Save each complete level of the search in this directory. The same command resumes from there
     #[arg(long, value_name = "DIR", group = "saved")]
     pub(crate) checkpoint: Option<PathBuf>,
     /// Keep the visited states in this directory, and not in memory. The directory is also the checkpoint, unless

@@ -17,7 +17,7 @@ pub(crate) struct InstanceArgs {
     /// Change one bound of the scope; can be repeated
     #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
     pub(crate) set: Vec<(String, String)>,
-    /// Switch on a seeded bug, which is a deliberate mistake in the protocol
+    /// Switch on a seeded bug: a mutant of the protocol that the check should catch
     #[arg(long, value_name = "BUG")]
     pub(crate) bug: Option<String>,
 }

@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
 use explorer::{Config, Opened, Recording, Server, Subject};
-use models::registry::{find, instance_in_network, nearest};
+use models::registry::{find, instance_in_network};
 
 use super::real_code::{self, RealCode};
 use super::validate;
@@ -135,13 +135,12 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
     }
     let path = Path::new(what);
     if !path.exists() {
-        let names = context.registry.iter().map(|protocol| protocol.name());
         let failure = Failure::new(
             Kind::UnknownName,
             format!("there is no protocol `{what}`, and no file or directory of that name"),
         );
-        return Err(match nearest(what, names) {
-            Some(nearest) => failure.hint(format!("did you mean `{nearest}`?")),
+        return Err(match find(context.registry, what).err().and_then(|error| error.hint()) {
+            Some(hint) => failure.hint(hint),
             None => failure.hint(format!("`{} list` shows the protocols", context.program())),
         });
     }

@@ -19,7 +19,17 @@ const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
 pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure> {
     let protocol = find(context.registry, &args.protocol)?;
     let experiment = protocol.experiment(args.experiment.as_deref())?;
-    let cases = measure::cases(experiment, &args.set, args.published)?;
+    // Parameters that are named like a bound have its aliases.
+    let real_name = |typed: &str| {
+        let (bounds, parameters) = (protocol.bounds(), experiment.parameters());
+        let name = bounds[protocol.naming().bound(bounds, typed)?].name;
+        parameters.iter().all(|one| one.name != typed).then_some(name)
+    };
+    let set = args
+        .set
+        .iter()
+        .map(|(name, value)| (real_name(name).unwrap_or(name).to_owned(), value.clone()));
+    let cases = measure::cases(experiment, &set.collect::<Vec<_>>(), args.published)?;
     if cases.is_empty() {
         let message = format!(
             "there are no published results with which `{}` could be compared",

@@ -16,6 +16,7 @@ use super::check::result_data::{CheckRun, ImpossibleScope};
 use super::check::scale as check_scale;
 use super::check::scale::ScaleJson;
 pub(crate) use super::json_text::{Pairs, text};
+use super::list::entries::{Entry, Section};
 use super::liveness::json::{Liveness, liveness};
 use crate::runtime::error::Failure;
 use crate::runtime::memory;
@@ -310,11 +311,16 @@ struct Object {
     functions: Vec<&'static str>,
 }
 
+/// With `only`, the protocols have no other scopes, bounds, properties, bugs and experiments.
 pub(crate) fn list(
     protocols: &[&'static dyn Listed],
     objects: &[&'static dyn Judge],
+    only: Option<&[Entry]>,
 ) -> Result<String, Failure> {
-    let protocols = protocols.iter().map(|listed| protocol(*listed)).collect();
+    let mut protocols: Vec<_> = protocols.iter().map(|listed| protocol(*listed)).collect();
+    if let Some(entries) = only {
+        protocols.iter_mut().for_each(|protocol| protocol.keep_only(entries));
+    }
     let formats = traces::Format::ALL.map(traces::Format::name);
     let objects = objects.iter().map(|object| Object {
         name: object.name(),
@@ -326,6 +332,21 @@ pub(crate) fn list(
             .collect(),
     });
     text(&List { schema: SCHEMA, protocols, objects: objects.collect(), formats })
+}
+
+impl Protocol<'_> {
+    fn keep_only(&mut self, entries: &[Entry]) {
+        let has = |section, name: &str| {
+            entries.iter().any(|one| one.section == section && one.name == name)
+        };
+        self.scopes.retain(|one| has(Section::Scopes, one.name));
+        self.bounds.retain(|one| has(Section::Bounds, one.name));
+        self.properties.retain(|one| has(Section::Properties, one.name));
+        self.goals.retain(|one| has(Section::Properties, one.name));
+        self.bugs.retain(|one| has(Section::Bugs, one.name));
+        self.liveness_bugs.retain(|one| has(Section::Bugs, one.bug.name));
+        self.experiments.retain(|one| has(Section::Experiments, one.name));
+    }
 }
 
 fn protocol(listed: &'static dyn Listed) -> Protocol<'static> {

@@ -148,9 +148,9 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
         None => {
             let place = shell_word(&place.to_string());
             let command = format!("{} validate", context.program());
-            text += &format!("\n{BOLD}To judge it:{BOLD:#}\n  {command} {place}\n");
+            text += &format!("\n{BOLD}To check it:{BOLD:#}\n  {command} {place}\n");
             if let Some(protocol) = system.protocol().filter(|_| plan.endpoints.is_empty()) {
-                text += &format!("\n{BOLD}To judge what its servers did, too:{BOLD:#}\n");
+                text += &format!("\n{BOLD}To check what its servers did, too:{BOLD:#}\n");
                 text += &format!("  {command} --protocol {protocol} {place}\n");
             }
             text

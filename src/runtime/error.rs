@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use checker::SearchError;
-use models::registry::RequestError;
+use models::registry::{RequestError, SHORT_LIST};
 use traces::passwords::Passwords;
 
 /// Exit code of the process. Scripts depend on the numbers, so they never change.
@@ -149,8 +149,42 @@ impl From<RequestError> for Failure {
             | RequestError::Twice(_)
             | RequestError::Impossible { .. } => Kind::Bounds,
         };
-        Failure { kind, message: error.to_string(), hint: error.hint() }
+        let hint = match &error {
+            RequestError::Unknown { what: "protocol", name, .. } => {
+                hint_for_a_file(name).or(error.hint()).or(Some(NO_MODEL.to_owned()))
+            }
+            RequestError::Unknown {
+                what: what @ ("scope" | "bug"), known, nearest: None, ..
+            } if known.split(", ").count() > SHORT_LIST => {
+                Some(format!("`list PROTOCOL --{what}s` shows all"))
+            }
+            _ => error.hint(),
+        };
+        Failure { kind, message: error.to_string(), hint }
     }
+}
+
+const NO_MODEL: &str = "no such model is built in. You can write one in Rust (docs/first-protocol.md), or check an \
+                        implementation without a model: `check -- ./my-adapter`";
+
+/// Names the command for a file that was given instead of a protocol.
+fn hint_for_a_file(name: &str) -> Option<String> {
+    let path = std::path::Path::new(name);
+    Some(match path.extension().and_then(|extension| extension.to_str()) {
+        None if !name.contains('/') && !path.exists() => return None,
+        Some("tla" | "cfg" | "rs") => {
+            "models are written in Rust, and compiled into the program (docs/first-protocol.md)"
+                .to_owned()
+        }
+        Some("py") => format!("an adapter stands behind two hyphens: `check -- python3 {name}`"),
+        Some("json") => {
+            format!("`validate {name}` checks a recording, `replay {name}` a counterexample")
+        }
+        None | Some("sh" | "js") if !path.is_dir() => {
+            format!("`validate {name}` checks a recording, `check -- {name}` an adapter")
+        }
+        _ => format!("`validate {name}` checks a recording"),
+    })
 }
 
 impl From<models::registry::NetworkError> for Failure {

@@ -67,6 +67,12 @@ fn scopes_are_compared_and_each_path_can_be_opened() {
         choose(browser, "protocol", "quorum-register").await;
         browser.click(".to-scopes").await;
         choose(browser, "scope-1", "small").await;
+        let main = "[...document.querySelectorAll('[name=scope-1] > option')].map((one) => one.value).join(' ')";
+        assert_eq!(
+            browser.js(main).await,
+            " small default large crash atomic regular stale read-repair hinted-handoff consistent available \
+             sloppy-quorum"
+        );
         choose(browser, "scope-2", "stale").await;
         browser.click("button[type=submit]").await;
         let is_done = "/\\d$/.test(document.querySelector('.scopes tbody:last-child td:last-child')?.textContent)";

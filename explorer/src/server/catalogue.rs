@@ -1,7 +1,7 @@
 //! The catalogue: all protocols with their scopes, bounds, properties, bugs and experiments, as JSON.
 
 use checker::Engine;
-use registry::{Bug, Listed, NETWORKS, Request, group_by_scope, instance_in_network};
+use registry::{Bug, Listed, NETWORKS, Request, SHORT_LIST, group_by_scope, instance_in_network};
 use serde::Serialize;
 
 use crate::view_helpers::Bounds;
@@ -33,6 +33,7 @@ struct ProtocolView {
 struct BoundView {
     name: &'static str,
     summary: &'static str,
+    aliases: Vec<&'static str>,
     min: u8,
     max: u8,
     /// Names of the values 0, 1, 2 and so on; empty if the values are plain numbers.
@@ -51,6 +52,8 @@ struct ScopeView {
     summary: &'static str,
     bounds: Bounds,
     prefix_steps: usize,
+    /// Whether the scope is among those that users want first.
+    main: bool,
 }
 
 #[derive(Serialize)]
@@ -107,6 +110,7 @@ fn protocol(listed: &'static dyn Listed) -> ProtocolView {
     let bounds = listed.bounds().iter().map(|bound| BoundView {
         name: bound.name,
         summary: bound.summary,
+        aliases: listed.naming().aliases(bound.name),
         min: bound.min,
         max: bound.max,
         values: bound
@@ -115,12 +119,14 @@ fn protocol(listed: &'static dyn Listed) -> ProtocolView {
             .map(|value| NamedView { name: value.name, summary: value.summary })
             .collect(),
     });
-    let scopes = listed.scopes().into_iter().map(|scope| ScopeView {
-        name: scope.name,
-        summary: scope.summary,
-        bounds: Bounds(scope.bounds),
-        prefix_steps: scope.prefix_steps,
-    });
+    let scopes =
+        listed.scopes_for_users().into_iter().enumerate().map(|(index, scope)| ScopeView {
+            main: index < SHORT_LIST,
+            name: scope.name,
+            summary: scope.summary,
+            bounds: Bounds(scope.bounds),
+            prefix_steps: scope.prefix_steps,
+        });
     let properties = listed.properties().into_iter().map(|property| PropertyView {
         name: property.name,
         kind: property.kind.name(),

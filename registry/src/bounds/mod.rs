@@ -40,10 +40,14 @@ impl BoundSpec {
     }
 
     /// Parses a value that a user wrote as its name or as its number. Returns `None` for an unknown name or a
-    /// number outside of the range.
+    /// number outside of the range. A switch also takes `true`, `false`, `on` and `off`.
     pub fn value_of(&self, text: &str) -> Option<u8> {
         let named = (0..=self.max).find(|number| self.name_of(*number) == Some(text));
-        let number = named.or_else(|| text.parse().ok())?;
+        let number = named.or_else(|| match (text, self.max, self.values) {
+            ("true" | "on", 1, []) => Some(1),
+            ("false" | "off", 1, []) => Some(0),
+            _ => text.parse().ok(),
+        })?;
         (self.min..=self.max).contains(&number).then_some(number)
     }
 }

@@ -1,5 +1,6 @@
 //! Interface by which a protocol describes itself: scopes, seeded bugs, names and labels.
 
+pub(crate) mod naming;
 pub(crate) mod seeded_bugs_macro;
 pub(crate) mod simulation_hints;
 
@@ -8,6 +9,7 @@ use checker::system::{self, Cue, Kind};
 use serde::Serialize;
 use stateright::actor::Actor;
 
+use self::naming::Naming;
 use self::simulation_hints::SimulationHints;
 use super::bounds::added_bounds::AddedBounds;
 use super::bounds::{BoundSet, BoundSetting};
@@ -162,6 +164,12 @@ pub trait Describe: Send + Sync + 'static {
     /// Returns what `quorate simulate` should know about the bounds and invariants.
     fn hints_for_simulation(&self) -> SimulationHints {
         SimulationHints::default()
+    }
+
+    /// Returns the aliases of the protocol and its bounds, and the order of its scopes.
+    #[doc(hidden)]
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
     }
 
     /// Returns the source files of the algorithm as pairs of name and text. Reports use them to show the line

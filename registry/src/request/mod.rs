@@ -7,6 +7,7 @@ use checker::system::CONTRADICTS_ITSELF;
 
 use super::bounds::added_bounds::AllBounds;
 use super::bounds::{BoundSet, BoundSpec};
+use super::protocol_description::naming::{Naming, SHORT_LIST};
 use super::protocol_description::{Bug, Describe, Scope};
 
 /// Description of a finite instance of a protocol by names, as a user writes them.
@@ -25,7 +26,7 @@ pub struct Request {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
     /// A protocol, scope, bound or bug has an unknown name.
-    #[error("there is no {what} `{name}`; available: {known}")]
+    #[error("there is no {what} `{name}`; available: {}", shortened(what, known))]
     Unknown {
         /// Kind of thing that the name should stand for, such as `scope`.
         what: &'static str,
@@ -80,6 +81,14 @@ impl RequestError {
         matches!(self, RequestError::Impossible { reason } if reason.starts_with(CONTRADICTS_ITSELF))
     }
 
+    /// Replaces the suggestion for an unknown name, if there is a `better` one.
+    pub(crate) fn suggesting(mut self, better: Option<&str>) -> RequestError {
+        if let (RequestError::Unknown { nearest, .. }, Some(better)) = (&mut self, better) {
+            *nearest = Some(better.to_owned());
+        }
+        self
+    }
+
     /// Suggests the name that the user probably meant.
     pub fn hint(&self) -> Option<String> {
         match self {
@@ -95,6 +104,17 @@ impl RequestError {
             }
             _ => None,
         }
+    }
+}
+
+/// Cuts a list of scopes or bugs, of which a protocol can have over a hundred.
+fn shortened(what: &str, known: &str) -> String {
+    let names: Vec<_> = known.split(", ").collect();
+    match (what, names.split_at_checked(SHORT_LIST)) {
+        ("scope" | "bug", Some((first, rest @ [_, ..]))) => {
+            format!("{} and {} more", first.join(", "), rest.len())
+        }
+        _ => known.to_owned(),
     }
 }
 
@@ -116,6 +136,17 @@ pub(super) fn unknown<'a>(
         nearest: nearest(name, names).map(str::to_owned),
         known: if known.is_empty() { "none".to_owned() } else { known.join(", ") },
     }
+}
+
+fn unknown_scope(name: &str, mut names: Vec<&str>, naming: Naming) -> RequestError {
+    names.sort_by_key(|scope| naming.rank(scope));
+    unknown("scope", name, names.into_iter())
+}
+
+fn unknown_bound(name: &str, specs: &[BoundSpec], naming: Naming) -> RequestError {
+    let names = specs.iter().map(|spec| spec.name);
+    let aliases = names.clone().flat_map(|bound| naming.aliases(bound));
+    unknown("bound", name, names.clone()).suggesting(nearest(name, names.chain(aliases)))
 }
 
 /// A scope with the added bounds of its protocol.
@@ -155,15 +186,13 @@ pub(super) fn resolve<D: Describe>(
         }
     };
     let name = request.scope.as_deref().or(bug.map(|bug| bug.scope)).unwrap_or("default");
-    let scopes = scopes(protocol);
-    let mut scope = scopes
-        .iter()
-        .find(|scope| scope.name == name)
-        .cloned()
-        .ok_or_else(|| unknown("scope", name, scopes.iter().map(|scope| scope.name)))?;
+    let (scopes, naming) = (scopes(protocol), protocol.naming_for_users());
+    let mut scope = scopes.iter().find(|scope| scope.name == name).cloned().ok_or_else(|| {
+        unknown_scope(name, scopes.iter().map(|scope| scope.name).collect(), naming)
+    })?;
     let mut set = Vec::new();
     for (name, value) in &request.set {
-        let index = set_bound(&mut scope.bounds, name, value)?;
+        let index = set_bound(&mut scope.bounds, naming, name, value)?;
         if set.contains(&index) {
             return Err(RequestError::Twice(scope.bounds.specs()[index].name));
         }
@@ -177,14 +206,12 @@ pub(super) fn resolve<D: Describe>(
 
 fn set_bound<B: BoundSet>(
     bounds: &mut AllBounds<B>,
+    naming: Naming,
     name: &str,
     value: &str,
 ) -> Result<usize, RequestError> {
     let specs = bounds.specs();
-    let index = specs
-        .iter()
-        .position(|spec| spec.name == name)
-        .ok_or_else(|| unknown("bound", name, specs.iter().map(|spec| spec.name)))?;
+    let index = naming.bound(specs, name).ok_or_else(|| unknown_bound(name, specs, naming))?;
     let spec = &specs[index];
     let number = spec.value_of(value).ok_or_else(|| no_such_value(spec, value.to_owned()))?;
     bounds.set(index, number);

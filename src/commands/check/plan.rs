@@ -85,6 +85,11 @@ fn task<'a>(context: &Context, args: &'a CheckArgs, engine: Engine) -> Result<Ta
         Err(_) if name == ALL && args.liveness.network.is_some() => {
             return table(context.registry, args);
         }
+        Err(error) if name == ALL => {
+            let hint = "`check PROTOCOL --scope all` checks every scope, and `check all --network all` the liveness \
+                        of every protocol";
+            return Err(Failure::from(error).hint(hint));
+        }
         found => found?,
     };
     let refuse = |message, hint| Err(Failure::new(Kind::Usage, message).hint(hint));

@@ -139,7 +139,7 @@ fn named(plan: &Plan<'_>, name: &str) -> Result<&'static dyn Listed, Failure> {
     found.copied().ok_or_else(|| {
         let has_model = plan.context.registry.iter().any(|protocol| protocol.name() == name);
         let what = if has_model {
-            "logs cannot be held against the protocol"
+            "there is no trace validation for the protocol"
         } else {
             "there is no protocol"
         };
@@ -177,7 +177,10 @@ pub(super) fn advice(paths: &[PathBuf]) -> Option<String> {
         .map(|protocol| format!("--protocol {}", protocol.name()))
         .collect();
     (!options.is_empty()).then(|| {
-        format!("there are logs of servers, which {} holds against the model", options.join(" or "))
+        format!(
+            "there are logs of servers, which {} checks against the model",
+            options.join(" or ")
+        )
     })
 }
 

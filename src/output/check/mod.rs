@@ -290,8 +290,7 @@ fn cost(run: &CheckRun<'_>) -> String {
         match report.renamings {
             1 => String::new(),
             _ => format!(
-                "  {} of them were explored: every other state is one of these with renamed \
-                 actors\n",
+                "  {} of them were explored: symmetry reduction covers the others\n",
                 thousands(report.explored)
             ),
         },

@@ -84,7 +84,7 @@ pub(crate) fn summary(
     }
     let sentence = format!(
         "{} states were explored. Each listed value of a bound occurs in at least one scope, but \
-         not every combination of these values was explored. `{program} list {}` shows the scopes.",
+         not every combination of these values was explored. `{program} list {} --scopes` shows the scopes.",
         thousands(states),
         protocol.name()
     );

@@ -96,7 +96,7 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SimulationHints, SystemStateOf};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SimulationHints, SystemStateOf};
 use algorithm::{Agent, Role, Rules};
 use bugs::SeededBug;
 use ghost_history::History;
@@ -197,6 +197,16 @@ impl Describe for BasicPaxos {
 
     fn hints_for_simulation(&self) -> SimulationHints {
         SimulationHints::new(&[], &["agreement", "validity", "linearizability"])
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["synod", "single-decree"])
+            .bound_aliases(&[("nodes", "acceptors"), ("servers", "acceptors")])
+            .first_scopes(
+                "small default large crash losses three-numbers learner half-accepted \
+                 two-accepted five-seven-nine",
+            )
     }
 
     fn bugs(&self) -> &'static [Bug] {

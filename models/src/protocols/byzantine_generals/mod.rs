@@ -41,7 +41,7 @@ mod violation_explanations;
 
 use checker::system::{Course, Environment, Event, Pending, Property, Protocol, Together, Witness};
 
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use algorithm::{GeneralActor, general};
 use bugs::SeededBug;
 pub use scopes::{Bounds, Messages};
@@ -121,6 +121,12 @@ impl Describe for ByzantineGenerals {
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["bft"])
+            .bound_aliases(&[("nodes", "generals"), ("servers", "generals")])
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -133,7 +133,7 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf};
 use algorithm::Agent;
 use bugs::SeededBug;
 use ghost_history::History;
@@ -245,6 +245,10 @@ impl Describe for FastPaxos {
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default().bound_aliases(&[("nodes", "acceptors"), ("servers", "acceptors")])
     }
 
     fn bugs(&self) -> &'static [Bug] {

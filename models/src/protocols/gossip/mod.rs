@@ -71,7 +71,7 @@ use checker::system::{
 
 use crate::protocols::shared::{Name, Servers, check_restarts};
 use crate::registry::measure::Experiment;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use bugs::SeededBug;
 use config::Site;
 use ghost_history::History;
@@ -188,6 +188,12 @@ impl Describe for Gossip {
 
     fn part(&self, bounds: &Bounds) -> Option<&'static str> {
         bounds.has_rumours().then_some("rumours")
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["epidemic", "anti-entropy"])
+            .bound_aliases(&[("nodes", "sites"), ("servers", "sites")])
     }
 
     fn bugs(&self) -> &'static [Bug] {

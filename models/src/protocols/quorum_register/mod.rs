@@ -68,7 +68,7 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use algorithm::Node;
 use bugs::SeededBug;
 use ghost_history::History;
@@ -176,6 +176,16 @@ impl Describe for QuorumRegister {
             Bounds { losses: 1.., .. } | Bounds { hints: 1, .. } => Some("repairs"),
             _ => None,
         }
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["abd", "dynamo", "cassandra"])
+            .bound_aliases(&[("nodes", "replicas"), ("servers", "replicas")])
+            .first_scopes(
+                "small default large crash atomic regular stale read-repair hinted-handoff \
+                 consistent available sloppy-quorum",
+            )
     }
 
     fn bugs(&self) -> &'static [Bug] {

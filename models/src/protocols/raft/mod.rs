@@ -113,7 +113,7 @@ use self::scopes::network_scopes;
 use crate::protocols::shared::{Optional, check_restarts};
 use crate::registry::measure::Experiment;
 use crate::registry::{
-    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Variant,
+    Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
 };
 use algorithm::Server;
 use bugs::SeededBug;
@@ -351,6 +351,21 @@ impl Describe for Raft {
                 "what clients see is linearizable",
             ],
         )
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["etcd", "consul", "tikv"])
+            .bound_aliases(&[
+                ("check-quorum", "checks"),
+                ("pre-vote", "prevote"),
+                ("leader-stickiness", "loyalty"),
+                ("noop", "blank"),
+            ])
+            .first_scopes(
+                "small default large five-servers figure-8 split-brain read-index lease \
+                 snapshots membership joint-consensus pre-vote",
+            )
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -76,7 +76,7 @@ use checker::system::{
 };
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table, Variant};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table, Variant};
 use bugs::SeededBug;
 use config::{NodeActor, SharedConfig};
 use ghost_history::History;
@@ -191,6 +191,10 @@ impl Describe for RedisCluster {
 
     fn part(&self, bounds: &Bounds) -> Option<&'static str> {
         (bounds.recovery == 1).then_some("how runs end")
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default().related(&["valkey"])
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -70,7 +70,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table, Variant};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table, Variant};
 use bugs::SeededBug;
 use config::{NO_LAST_TOKEN, ProcessorActor};
 use ghost_history::History;
@@ -165,6 +165,12 @@ impl Describe for Totem {
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["corosync"])
+            .bound_aliases(&[("nodes", "processors"), ("servers", "processors")])
     }
 
     fn bugs(&self) -> &'static [Bug] {

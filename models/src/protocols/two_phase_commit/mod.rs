@@ -39,7 +39,7 @@
 //!
 //! # What is left out, and why that is sound
 //!
-//! - *Loss* and *repetition* of messages: see `docs/protocols/README.md`. A question without an answer stays
+//! - *Loss* and *repetition* of messages: see `docs/guarantees.md`. A question without an answer stays
 //!   in flight until a participant can answer it, which has the effect of asking again.
 //! - *The faster variant of Paxos Commit*, in which acceptors send the accepted votes to all participants: it saves a
 //!   message delay, and does not change which votes are chosen.
@@ -68,7 +68,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::{Optional, check_restarts};
-use crate::registry::{Bug, Describe, Picture, Scope, SystemStateOf, Table};
+use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use bugs::SeededBug;
 use config::{Agent, SharedConfig};
 use ghost_history::{ByHand, History};
@@ -178,6 +178,12 @@ impl Describe for TwoPhaseCommit {
             _ if bounds.heuristics > 0 => Some("with an operator: heuristic decisions"),
             _ => None,
         }
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default()
+            .related(&["2pc", "paxos-commit"])
+            .bound_aliases(&[("nodes", "participants"), ("servers", "participants")])
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -106,7 +106,7 @@ use checker::system::{
 
 use crate::protocols::shared::check_restarts;
 use crate::registry::{
-    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Variant,
+    Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
 };
 use bugs::SeededBug;
 use ghost_history::History;
@@ -236,6 +236,13 @@ impl Describe for Zab {
                 "total order",
                 "agreement",
             ],
+        )
+    }
+
+    fn naming_for_users(&self) -> Naming {
+        Naming::default().related(&["zookeeper", "zk"]).first_scopes(
+            "small default large lost-connection restart catching-up half-replicated \
+                 conflict lost-quorum election votes adopts",
         )
     }
 

@@ -97,7 +97,7 @@ bounds! {
         blank: 0..=1 = 0,
         /// number of snapshots that servers write, to remove applied entries from their logs
         snapshots: 0..=5 = 0,
-        /// 1: before a server stands for election, it asks the others whether its log is good enough (pre-vote)
+        /// 1: before a server stands for election, it asks the others whether its log is good enough
         prevote: 0..=1 = 0,
         /// 1: a server ignores candidates while it still receives messages from a leader
         loyalty: 0..=1 = 0,
