@@ -3,6 +3,46 @@
 //! [`Listed::find`] recognises logs, and [`Listed::judge`] returns a [`Report`]: whether steps of the model explain
 //! every line, and otherwise the first line that no step explains, with the seeded bugs that do explain it. A protocol
 //! takes part by implementing [`Protocol`]; [`PROTOCOLS`] lists those that come with Quorate.
+//!
+//! # The passes
+//!
+//! 1. **Reading.** A reader in `formats/` turns each line into the protocol's `Line`, in which any field may be
+//!    missing. `spool.rs` keeps the lines of each server in a temporary file, so memory hardly grows with the logs.
+//! 2. **The survey** finds out which kinds of events the logs show, where they begin, and who the first members are.
+//! 3. **Explaining.** `schedule.rs` needs no clock. A message that was said can arrive at any later time, so each
+//!    server goes on until it needs a message that nobody has said yet. A line is refused only when no server can go
+//!    on.
+//! 4. **Diagnosis.** After a refusal, `judge.rs` repeats the third pass from the first line with each seeded bug,
+//!    because a crash can hide a cause long before a line shows it.
+//!
+//! # The kernel and the search
+//!
+//! Only the **kernel** of a protocol, and the meaning of a line in `goal.rs`, can accept a step.
+//!
+//! - The kernel runs the handlers of the model, through `single_step.rs` of each model. Terms and indices are bytes
+//!   there. A handler only compares them, so `ranks.rs` replaces each by its rank among the few that occur in one step.
+//! - A message may be delivered if its sender has said it, or a stronger one: a longer log, a higher acknowledgement,
+//!   or a higher commit index.
+//! - A promise counts as said only when the disk backs it, and a restart may lose everything else.
+//! - All logs form one tree (`log_tree.rs`), so a state has a fixed size. The members are derived from the entries in
+//!   this tree, and `digests.rs` compares their payloads.
+//! - The kernel allows a few steps that the model lacks and real servers take, such as stepping down.
+//!
+//! The **search** (`search.rs`, and `proposals.rs` and `help.rs` of each protocol) proposes up to ten hidden steps
+//! between two lines. Depending on the protocol, it keeps 1 to 16 possible states of a server. A mistake in the
+//! search can refuse a good log, but cannot accept a bad one.
+//!
+//! # Tests
+//!
+//! **Invariant:** the kernel is safe. Each protocol's `tests.rs` explores it in small scopes, with every step and every
+//! weaker message. No property breaks there, and most seeded bugs break one.
+//!
+//! **Invariant:** each path of a correct model conforms, and a counterexample to a seeded bug that logs can show is
+//! refused. Tested by `conformance/tests/model_runs.rs`.
+//!
+//! **Invariant:** clusters on TiKV's crate conform, in any order of their logs, and an injected mistake is refused at
+//! the first line that shows it. Tested by `seeded_runs.rs`. `mutated_logs.rs` changes single fields, and compares the
+//! verdict with that of a simple monitor.
 
 mod census;
 mod digests;

@@ -12,6 +12,37 @@
 //! and the faults.
 //!
 //! To record a system of your own, implement [`System`] with [`record_with`], as `examples/own_system.rs` does.
+//!
+//! # Correctness of recordings
+//!
+//! **Few errors count as `fail`.** An error counts as `fail` only if the server guarantees that the request has no
+//! effect. For example, etcd can answer `database space exceeded` to a write that it has just applied, so the outcome
+//! of this write is unknown.
+//!
+//! **A session counts as open only after an answer.** When a server is killed, its socket accepts connections until the
+//! last thread of the process has ended. If a client sent a request to this socket, the outcome would unnecessarily be
+//! unknown. Therefore, a server of Redis or etcd has to answer once before the session counts as open. Clients of
+//! ZooKeeper send pings as often as the session time-out requires, so that the server does not close the session.
+//!
+//! **ZooKeeper compares versions, not values.** A failed compare-and-set therefore proves nothing about the value. If a
+//! write is refused because its key does not exist, the client sends a `create` for this key. The refused write has no
+//! effect, so at most one of the two requests takes effect.
+//!
+//! **The number of operations on a key is limited**, because recordings with many operations on one key are hard to
+//! judge. A register or a set gets about 200 operations. A queue gets about 50, because operations with unknown
+//! outcomes make queues especially hard to judge. `record --validate` stops judging after a minute.
+//!
+//! A request is sent a second time only after a refusal that proves that it had no effect: `MOVED` or `ASK` from Redis,
+//! or an expired token in etcd. Both attempts lie within the recorded time of the operation.
+//!
+//! # Own implementations of protocols
+//!
+//! The recorder implements the protocols of ZooKeeper and Redis itself, although there are crates for both:
+//!
+//! - If a server of ZooKeeper does not answer, a client library connects to another server, and repeats the request
+//!   there. The recorder has to know which server received a request, and must not send it twice.
+//! - A client library for Redis may also repeat a command on another connection. In addition, the recorder needs only a
+//!   few commands, while the crate depends on about forty others, only to parse addresses.
 
 mod access;
 mod credentials;

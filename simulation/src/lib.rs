@@ -3,6 +3,10 @@
 //! `bounds.rs` draws the bounds of a batch of runs, `runs/` chooses their events, `search.rs` spreads the batches over
 //! threads, and `shrinking/` makes a finding readable. These know a model only as a `Family`, which `protocol.rs` and
 //! `actor_model.rs` implement.
+//!
+//! Only counters and a bounded set of behaviours outlive a batch. The shrinker counts its effort in steps, so its
+//! result does not depend on the machine. In real code, a server's state is identified by the events that led to it, so
+//! a step costs one request to the adapter.
 
 mod actor_model;
 mod bounds;

@@ -1,5 +1,10 @@
 //! Connects clients to the nodes of etcd, ZooKeeper and Redis: by address or by name, with or without TLS. Logging in
 //! is left to each system, because their protocols differ.
+//!
+//! All three systems use one `Stream`, also etcd through ureq. Each error of TLS therefore has one sentence, and a
+//! failed handshake counts as `fail`, because no request was sent.
+//!
+//! An address that cannot be parsed is named by its position and never quoted, because its password cannot be found.
 
 mod address;
 mod stream;

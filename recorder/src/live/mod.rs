@@ -3,6 +3,9 @@
 //!
 //! A system implements the trait [`Server`], which returns the commands of the nodes, the current leader, and
 //! sessions for clients. Everything else is the same for all systems.
+//!
+//! The recorder chooses ports outside the range that the operating system uses for outgoing connections. If another
+//! program takes a port before the node does, the recorder starts the cluster again with other ports.
 
 mod clients;
 mod fault_injection;

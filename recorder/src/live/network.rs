@@ -2,6 +2,17 @@
 //! node connects to a proxy and not directly to another node. A proxy forwards bytes and knows no protocol.
 //! The proxy recognizes the node that has opened a connection by the address to which this node has
 //! connected, or by the first bytes that it has sent.
+//!
+//! Network namespaces could also block the messages between nodes, but only with root privileges. Proxies work without
+//! these privileges, also in containers and in CI, and can produce all faults that the recorder needs. The recorder
+//! does not support both mechanisms, because the same schedule of faults would then have different effects.
+//!
+//! - A proxy can block each direction of a connection separately. It keeps the blocked bytes, and sends them as soon as
+//!   the fault ends. In a real network, TCP would wait for its next retransmission, which takes a second or more.
+//! - If a node is down, its proxy tries to connect to it for a second, and then closes the connection of the other
+//!   node.
+//! - If one node closes a connection during a fault, the other node notices this only after the fault.
+//! - A proxy cannot produce faults in the network functions of the kernel, such as ARP, MTU and routes.
 
 use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};

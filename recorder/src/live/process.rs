@@ -1,6 +1,12 @@
 //! Runs a node as a process that never outlives this program. This program starts a shell, which starts the
 //! node, and which kills the node as soon as the input of the shell ends. The input ends when this program
 //! ends, even if it is killed.
+//!
+//! A node of a user's system gets a process group of its own from `setsid`, and signals go to this group. A command
+//! such as `cargo run` or a script would otherwise leave the real server untouched.
+//!
+//! While passwords are known, a process writes to a file without a name, whose lines are masked and copied to its log
+//! at the end.
 
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;

@@ -4,6 +4,9 @@
 //! orders of slow timeouts, without bounds (`graph.rs`). After each timeout, everything that is fast comes to rest
 //! (`rest.rs`). The cycles of this graph decide the verdict (`analysis.rs`), and a loop is reported only after it has
 //! been executed again without renumbering (`lasting_run.rs`).
+//!
+//! `checker/tests/liveness.rs` compares the verdicts with an oracle that enumerates paths, and
+//! `models/tests/liveness.rs` with a larger distance and with a simulation in time.
 
 mod analysis;
 pub(crate) mod eventually;

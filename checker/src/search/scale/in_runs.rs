@@ -6,6 +6,14 @@
 //!
 //! States never move to another process. Therefore all processes explore the first levels completely, until a level
 //! is large enough to be divided.
+//!
+//! Each run and each batch is read from its beginning to its end, side by side with the others. Nothing is looked up on
+//! disk, except for the few blocks that a path needs. A key is stored with the smallest key among its parents, as in
+//! memory, so a path is found backwards from run to run, and is then executed on the model.
+//!
+//! Such a search keeps its components in memory. To make them smaller, their largest lists reserve address space
+//! instead of doubling, and the memo tables of nodes forget their entries when they have taken a fifth of the limit on
+//! memory.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;

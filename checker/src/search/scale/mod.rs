@@ -5,6 +5,38 @@
 //!
 //! `levels` has the loop over the levels. `in_memory` and `in_runs` are the two ways to store states. This is the only
 //! module of the crate that reads and writes files.
+//!
+//! # Files
+//!
+//! - `quorate-journal-1`, `-2`: two copies of a list of records. The first record identifies the search. Each other one
+//!   has the counts of a level, the positions and checksums of its blocks, and the new recipes.
+//! - `level-N.rows`: the rows of the level, compressed (`row_blocks.rs`). Without `--disk`, each row also says how its
+//!   state was first reached.
+//! - `level-N.keys`: 64 bits of each key, sorted.
+//! - `level-N.parents`: the other bits of each key, and 32 bits of the parent's key.
+//! - `quorate-search-id`: a random number that ties a separate `--disk` to its checkpoint.
+//! - `quorate-candidates.keys`, `.rows`: the successors of the level that is being explored.
+//!
+//! Files are only appended to. A level becomes valid when its record is in the journal, which a second thread appends
+//! after it has synchronised the level's files. The rows of old levels are kept only so that a damaged level can be
+//! explored again from the one before. The format is released: later versions read it with `--trust-checkpoint`.
+//!
+//! # Processes
+//!
+//! Each process numbers its own components. At the end, the first one imports the recipes of all others, because the
+//! verification of obsolete messages needs every transition that any process has met.
+//!
+//! The search knows other processes only by the trait `Peers`. `exchange.rs` builds barriers on it, at which a process
+//! also tells the others why it has to stop. The program implements the trait in `src/commands/check/processes/`, on
+//! the communication layer of timely dataflow. timely's operators and its tracking of progress are not used: a level is
+//! a fixed sequence of exchanges, and each ends with one message from every process. A connection begins with a
+//! challenge and a response under HMAC-SHA-256 (`handshake.rs`), and its frames have at most 4 MiB.
+//!
+//! # Tests
+//!
+//! `models/tests/at_scale.rs` compares every way with the ordinary search, for all protocols and seeded bugs with up to
+//! 120,000 states. `checker/tests/random_systems.rs` compares with the oracle. `tests/large_searches.rs` kills
+//! processes, damages files and fills a disk.
 
 mod block_file;
 mod candidate_files;

@@ -1,4 +1,8 @@
 //! Strategies: the orders in which a search takes the states of a [`Space`].
+//!
+//! At a limit on depth, the search computes the successors of the last states, but does not store them. If none of them
+//! is new, the search was complete. A depth-first search remembers the successors that it has left out at the limit,
+//! and is complete only if it has reached all of them on other paths.
 
 pub(crate) mod breadth_first;
 pub(crate) mod depth_first;

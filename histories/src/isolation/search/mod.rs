@@ -7,6 +7,9 @@
 //!
 //! If every remedy closes a cycle, the latest choice on these cycles is taken back, and all others stay. This is
 //! Ginsberg's dynamic backtracking. If the cycles depend on no choice, no order exists, and their transactions prove it.
+//!
+//! A transaction of unknown outcome can have conditions, as a compare-and-set does. Its wrong read has one more remedy:
+//! the transaction moves behind all that have returned, where it has no effect and its conditions do not count.
 
 mod lanes;
 mod order;

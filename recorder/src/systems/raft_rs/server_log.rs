@@ -1,5 +1,5 @@
 //! Writes what the nodes do as Quorate's own event lines, so that `validate --protocol raft` can hold them against the
-//! model. `docs/server-logs.md` describes the lines.
+//! model. `docs/server-log-formats.md` describes the lines.
 
 use std::cell::RefCell;
 use std::fmt::Write as _;

@@ -11,6 +11,26 @@
 //! [`stateright_actor_system`] the one for stateright's. Only these two know the types of a system; all other
 //! modules are compiled once for all systems. This search must reach the same states as the `next_state` of
 //! the model itself, which differential tests verify.
+//!
+//! The messages in a node are sorted by the hash of their content. On an ordered network, they are sorted by sender,
+//! and by the order in which they were sent. A local state is stored together with the index of its actor, because two
+//! actors in equal states may behave differently.
+//!
+//! Obsolete messages are removed when a node is created. Whether a message is obsolete can also depend on the state of
+//! its sender. Therefore, nodes with such messages are checked again when the state of the sender changes.
+//!
+//! States are expanded in groups of 64, in three steps: find the possible events of all states, compute all successors,
+//! and find out which successors are new. Each step prefetches the memory that the next step reads.
+//!
+//! **In a scope with rounds**, a single event consists of a timeout, a random choice or a command, and all messages
+//! that follow from it. Every set of other actors can be unreachable during a round. When the first message to an actor
+//! is delivered, the search continues with two copies of the round: in one of them the actor is reachable, in the other
+//! it is not. An actor that receives no message causes no copy. Bounds on local states are checked at the end of a
+//! round.
+//!
+//! The fingerprint of a row is the sum, modulo 2¹²⁸, of the SipHash-1-3 hashes of its parts, with a fixed key. Each
+//! part is hashed together with its role, so that equal local states of two actors have different hashes. For
+//! collections, the length is hashed, too.
 
 mod export;
 mod history_lookahead;
