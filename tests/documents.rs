@@ -10,6 +10,8 @@ use regex::Regex;
 
 use crate::common::document_commands::{assert_prints_what_it_shows, commands, matches};
 
+const SUMMARY: &str = "docs/SUMMARY.md";
+
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
@@ -57,40 +59,33 @@ macro_rules! printed {
 printed! {
     readme_prints_what_it_shows: "README.md",
     #[ignore = "slow"]
-    check_your_implementation_prints_what_it_shows: "docs/check-your-implementation.md",
-    #[ignore = "slow"]
-    model_based_testing_prints_what_it_shows: "docs/model-based-testing.md",
-    check_your_system_prints_what_it_shows: "docs/check-your-system.md",
-    json_prints_what_it_shows: "docs/json.md",
-    large_searches_print_what_they_show: "docs/large-searches.md",
-    #[ignore = "slow"]
-    liveness_prints_what_it_shows: "docs/liveness.md",
-    #[ignore = "slow"]
-    partial_connectivity_prints_what_it_shows: "docs/partial-connectivity.md",
+    tour_prints_what_it_shows: "docs/tour.md",
+    invariants_prints_what_it_shows: "docs/invariants.md",
     #[ignore = "slow"]
     simulation_prints_what_it_shows: "docs/simulation.md",
-    server_logs_print_what_they_show: "docs/server-logs.md",
-    server_log_formats_print_what_they_show: "docs/server-log-formats.md",
     #[ignore = "slow"]
-    tour_prints_what_it_shows: "docs/tour.md",
-    transactions_print_what_they_show: "docs/transactions.md",
-    verdicts_print_what_they_show: "docs/verdicts.md",
+    liveness_prints_what_it_shows: "docs/liveness.md",
+    large_searches_prints_what_it_shows: "docs/large-searches.md",
     #[ignore = "slow"]
-    protocols_print_what_they_show: "docs/protocols/README.md",
+    your_code_prints_what_it_shows: "docs/your-code.md",
+    linearizability_prints_what_it_shows: "docs/linearizability.md",
+    isolation_prints_what_it_shows: "docs/isolation.md",
+    trace_validation_prints_what_it_shows: "docs/trace-validation.md",
+    #[ignore = "slow"]
+    model_based_testing_prints_what_it_shows: "docs/model-based-testing.md",
+    json_prints_what_it_shows: "docs/json.md",
+    #[ignore = "slow"]
+    raft_prints_what_it_shows: "docs/protocols/raft.md",
     basic_paxos_prints_what_it_shows: "docs/protocols/basic-paxos.md",
-    fast_paxos_prints_what_it_shows: "docs/protocols/fast-paxos.md",
     #[ignore = "slow"]
     multi_paxos_prints_what_it_shows: "docs/protocols/multi-paxos.md",
-    raft_prints_what_it_shows: "docs/protocols/raft.md",
-    #[ignore = "slow"]
-    raft_operation_prints_what_it_shows: "docs/protocols/raft-operation.md",
+    fast_paxos_prints_what_it_shows: "docs/protocols/fast-paxos.md",
     zab_prints_what_it_shows: "docs/protocols/zab.md",
-    elections_print_what_they_show: "docs/protocols/elections.md",
     #[ignore = "slow"]
     two_phase_commit_prints_what_it_shows: "docs/protocols/two-phase-commit.md",
     #[ignore = "slow"]
     quorum_register_prints_what_it_shows: "docs/protocols/quorum-register.md",
-    byzantine_generals_print_what_they_show: "docs/protocols/byzantine-generals.md",
+    byzantine_generals_prints_what_it_shows: "docs/protocols/byzantine-generals.md",
     gossip_prints_what_it_shows: "docs/protocols/gossip.md",
     redis_cluster_prints_what_it_shows: "docs/protocols/redis-cluster.md",
     totem_prints_what_it_shows: "docs/protocols/totem.md",
@@ -240,23 +235,35 @@ fn every_link_leads_to_an_existing_file_and_heading() {
     assert_none("a link leads to a file that exists, and to a heading in that file", &wrong);
 }
 
-/// Former places of pages. These files remain for links from elsewhere, and no page has to link to them.
-const FORMER: [&str; 1] = ["docs/protocols.md"];
+#[test]
+fn every_page_is_within_two_links_of_the_readme_and_the_book_is_closed() {
+    let pages = pages();
+    let targets = |page: &str| -> BTreeSet<String> {
+        links(page, &pages[page]).iter().map(|(path, _)| path.display().to_string()).collect()
+    };
+    let (chapters, from_readme) = (targets(SUMMARY), targets("README.md"));
+    let mut wrong = Vec::new();
+    for page in pages.keys().filter(|page| *page != "README.md") {
+        let is_chapter = page.starts_with("docs/") && page != SUMMARY;
+        if !(if is_chapter { &chapters } else { &from_readme }).contains(page) {
+            wrong.push(format!("{page} is not listed"));
+        }
+        let outside = targets(page).into_iter().filter(|to| is_chapter && !to.starts_with("docs/"));
+        wrong.extend(outside.map(|to| format!("{page} links to {to}, which mdBook lacks")));
+    }
+    assert_none("docs/SUMMARY.md lists the chapters, and the README all other pages", &wrong);
+}
 
 #[test]
-fn every_page_can_be_reached_from_the_readme() {
-    let pages = pages();
-    let (mut reached, mut open) = (BTreeSet::new(), vec!["README.md".to_owned()]);
-    while let Some(page) = open.pop() {
-        if let Some(text) = pages.get(&page).filter(|_| reached.insert(page.clone())) {
-            open.extend(links(&page, text).into_iter().map(|(path, _)| path.display().to_string()));
-        }
+fn every_source_that_the_book_names_exists() {
+    let pattern =
+        Regex::new(r"`((?:examples|\.ci|\w+/(?:src|tests|data))/[\w./-]*)`").expect("a pattern");
+    let mut wrong = Vec::new();
+    for (page, text) in pages() {
+        let missing = pattern.captures_iter(&text).filter(|path| !root().join(&path[1]).exists());
+        wrong.extend(missing.map(|path| format!("{page}: {}", &path[1])));
     }
-    let lost: Vec<_> = pages
-        .into_keys()
-        .filter(|page| !reached.contains(page) && !FORMER.contains(&&**page))
-        .collect();
-    assert_none("every page can be reached by links from README.md", &lost);
+    assert_none("a path in a document exists", &wrong);
 }
 
 // ---- Contents ----------------------------------------------------------------------------------
@@ -267,40 +274,44 @@ fn the_readme_is_short() {
 }
 
 #[test]
-fn pages_of_protocols_have_the_counts_of_the_golden_files() {
-    let mut wrong = Vec::new();
-    for entry in std::fs::read_dir(root().join("models/tests/golden")).expect("the golden files") {
-        let file = entry.expect("a golden file").path();
-        let protocol = file.file_stem().expect("a name").to_string_lossy().into_owned();
-        let page = |name: String| std::fs::read_to_string(root().join("docs/protocols").join(name));
-        // The tables of a protocol can be on pages of their own.
-        let tables = ["scopes", "bugs"]
-            .map(|tables| page(format!("{protocol}-{tables}.md")).unwrap_or_default());
-        let page =
-            page(format!("{protocol}.md")).expect("a page for each protocol") + &tables.concat();
-        for line in std::fs::read_to_string(&file).expect("a golden file").lines() {
-            let begin = match cells(line)[..] {
-                ["bug", name, distinct, steps, scope, violates] => {
-                    let first = violates.split(", ").next().unwrap_or_default();
-                    format!("| `{name}` | {first} | `{scope}` | {steps} | {distinct} | ")
-                }
-                ["scope", name, distinct, generated, depth, ..] => {
-                    format!("| `{name}` | {distinct} | {generated} | {depth} | ")
-                }
-                _ => continue,
-            };
-            if !page.lines().any(|row| row.starts_with(&begin)) {
-                wrong.push(format!("{protocol}: there is no row that begins with `{begin}`"));
-            }
-        }
-    }
-    assert_none("the tables in docs/protocols have the counts of models/tests/golden", &wrong);
+fn the_manual_is_short() {
+    let words: usize = pages().values().map(|text| text.split_whitespace().count()).sum();
+    assert!(words <= 50_000, "the manual has {words} words");
 }
 
-/// Returns the cells of a row in a golden file; none if the line is not a row of counts.
-fn cells(line: &str) -> Vec<&str> {
-    let is_row = line.starts_with("bug ") || line.starts_with("scope ");
-    line.split('|').map(str::trim).filter(|_| is_row).collect()
+#[test]
+fn the_terms_of_the_field_are_in_the_readme_the_glossary_and_the_help() {
+    let help = crate::common::run(&crate::common::quorate(), &["--help"], root()).stdout;
+    let pages = pages();
+    for text in [&pages["README.md"], &pages["docs/glossary.md"], &*String::from_utf8_lossy(&help)]
+    {
+        let terms = "invariant, trace validation, model-based testing, lasso, mutation testing, fault injection";
+        for term in terms.split(", ") {
+            assert!(text.to_lowercase().contains(term), "`{term}` is not in:\n{text}");
+        }
+    }
+}
+
+#[test]
+fn every_protocol_has_a_page() {
+    let pages = pages();
+    let wanted = models::PROTOCOLS.iter().map(|one| format!("docs/protocols/{}.md", one.name()));
+    let missing: Vec<_> = wanted.filter(|page| !pages.contains_key(page)).collect();
+    assert_none("a protocol has a page", &missing);
+}
+
+#[test]
+#[ignore = "slow"]
+fn each_misconception_has_a_command_that_shows_it() {
+    let page = &pages()["docs/protocols/README.md"];
+    let (_, table) = page.split_once("## Common misconceptions").expect("the heading");
+    let commands: Vec<_> = table.split('`').skip(3).step_by(2).collect();
+    assert!(commands.len() > 5, "{commands:?}");
+    for command in commands.iter().filter(|one| testing::slow_test_sample::selects(one, 2)) {
+        let printed = crate::common::shell::shell(&format!("quorate check {command}"), root());
+        let code = i32::from(command.contains("--bug"));
+        assert_eq!(printed.status.code(), Some(code), "{command}: {}", printed.stderr);
+    }
 }
 
 #[test]
@@ -316,16 +327,13 @@ fn every_option_is_in_the_reference_of_the_command_line() {
             }
         }
     }
-    assert_none("docs/cli.md must describe every option", &wrong);
+    assert_none("docs/cli.md must name every option", &wrong);
 }
 
 #[test]
 #[ignore = "slow"]
 fn every_json_field_is_in_the_reference() {
-    let read = |name| std::fs::read_to_string(root().join(name)).expect("the page");
-    let page = ["docs/json.md", "docs/json-of-recordings.md", "docs/server-log-formats.md"]
-        .map(read)
-        .concat();
+    let page = std::fs::read_to_string(root().join("docs/json.md")).expect("the page");
     let logs = |name| root().join("conformance/data").join(name).display().to_string();
     let known: BTreeSet<&str> = page.split('`').skip(1).step_by(2).collect();
     let recording = root().join("traces/data/stale-read.jsonl").display().to_string();

@@ -46,7 +46,7 @@ fn the_python_example_answers_all_questions_within_the_promised_paths_and_steps(
         (&paths.into(), &(lines - paths).into())
     );
 
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/adapter-format.md");
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/json.md");
     let page = std::fs::read_to_string(page).expect("the page");
     for field in report.as_object().expect("an object").keys() {
         assert!(page.contains(&format!("`{field}`")), "`{field}` is not documented");

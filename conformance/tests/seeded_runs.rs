@@ -43,7 +43,7 @@ const VIEWS: [(&str, View); 6] = [
 ];
 
 /// Good runs that are wrongly refused if only the disks are shown: the search does not find the hidden steps of a server
-/// that passes through a term, or leads, between two writes. `docs/server-log-formats.md` names this limit.
+/// that passes through a term, or leads, between two writes. `docs/trace-validation.md` names this limit.
 const BEYOND_THE_SEARCH: [u64; 5] = [215, 310, 547, 756, 940];
 
 fn text(lines: &[Line], view: View) -> String {

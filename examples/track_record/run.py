@@ -1,4 +1,4 @@
-"""Checks public libraries, unchanged and in pinned versions, and prints the tables of docs/track-record.md.
+"""Checks public libraries, unchanged and in pinned versions, and prints the results behind docs/track-record.md.
 
     python3 examples/track_record/run.py [--quick] [LIBRARY]
 

@@ -16,14 +16,7 @@ use regex::Regex;
 use super::shell::Printed;
 
 /// Commands that take more than five seconds each. `cargo test` runs a sample of them, about one in four.
-const SLOW: [&str; 6] = [
-    "bench --quick --only stateright-paxos",
-    "check raft --scope pre-vote",
-    "check two-phase-commit --scope paxos-commit",
-    "compare quorum-register consistent available",
-    "compare quorum-register read-repair hinted-handoff anti-entropy",
-    "measure gossip --published",
-];
+const SLOW: [&str; 1] = ["measure gossip --published"];
 
 /// Whether this run of the tests skips a command, because the command is slow and not in the sample.
 fn is_left_out(command: &str) -> bool {

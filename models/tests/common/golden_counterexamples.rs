@@ -1,9 +1,7 @@
 //! Golden files with a shortest counterexample for every seeded bug, event by event, in a form that people
 //! can read.
 //!
-//! `docs/protocols/` describes these counterexamples in words. If a counterexample changes, its description
-//! there may be wrong: read and correct it, and rewrite the golden file with `UPDATE=1`, as for the golden
-//! counts.
+//! `UPDATE=1` rewrites them, as it does the golden counts.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -38,8 +36,7 @@ fn name(heading: &str) -> String {
 fn write(protocol: Protocol, told: &Counterexamples) {
     let header = format!(
         "# A shortest counterexample for every seeded bug of `{}`. If a scope begins with a fixed script of steps,\n\
-         # these steps are left out.\n\
-         # docs/protocols/ describes these counterexamples. If one changes, correct its description there.\n",
+         # these steps are left out.\n",
         protocol.name()
     );
     let blocks = protocol.bugs().iter().filter_map(|bug| told.get(bug.name));

@@ -1,5 +1,5 @@
 //! Reads Quorate's own lines, which engineers write from their servers. Messages and variables have the names of the
-//! model; `docs/server-logs.md` describes them.
+//! model; `docs/server-log-formats.md` describes them.
 
 use std::collections::BTreeMap;
 
