@@ -99,10 +99,10 @@ fn unwritten_entries(state: &SystemState<Cluster>) -> Option<Name> {
             return None;
         };
         let from = Name::of(sent.from);
-        let lacks_them = |disk: &Persistent| {
-            disk.current_term <= term && disk.log.len() < usize::from(match_index)
-        };
-        disks(state).any(|(name, disk)| name == from && lacks_them(disk)).then_some(from)
+        let disk = disks(state).find(|(name, _)| *name == from);
+        let (written_term, length) =
+            disk.map_or((0, 0), |(_, disk)| (disk.current_term, disk.log.len()));
+        (written_term <= term && length < usize::from(match_index)).then_some(from)
     })
 }
 

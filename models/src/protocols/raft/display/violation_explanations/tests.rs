@@ -165,6 +165,11 @@ fn witness_names_broken_promises() {
         send(state, Message::AppendReply { term: 9, success: true, match_index: 9 });
     });
     assert_eq!(said, "2 (1) has acknowledged entries that are not on its disk");
+    let said = witness(&Raft, scope, property, |state| {
+        Arc::make_mut(&mut state.locals[2]).storage = None;
+        send(state, Message::AppendReply { term: 1, success: true, match_index: 1 });
+    });
+    assert_eq!(said, "2 (1) has acknowledged entries that are not on its disk");
     let property = "a lease is promised after the term is written";
     let said = witness(&Raft, "lease-on-disk", property, |state| {
         send(state, Message::ReadHeartbeatReply { term: 1, context: 1 });
