@@ -3,7 +3,7 @@
 
 use checker::system::Cue::{self, Client, Deliver, Timeout};
 
-use super::{Bounds, Effect, Reading, S1, S2, S3};
+use super::{Bounds, Effect, Reading, S1, S2, S3, S4, S5};
 use crate::registry::Scope;
 
 pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
@@ -71,6 +71,12 @@ fn logs(calm: &Bounds) -> Vec<Scope<Bounds>> {
             bounds: Bounds { terms: 3, blank: 1, ..calm.clone() },
             script: overwritten_on_disk(),
         },
+        Scope {
+            name: "cut-before-disk",
+            summary: "begins when two leaders have sent entries to S5: the later one can cut off what the slow disk lacks",
+            bounds: Bounds { servers: 5, commands: 1, blank: 1, ..calm.clone() },
+            script: two_leaders_of_five(),
+        },
     ]
 }
 
@@ -115,6 +121,27 @@ fn votes(calm: &Bounds) -> Vec<Scope<Bounds>> {
 /// Then S2 leads term 2 with the vote of S3.
 fn overwritten_on_disk() -> Vec<Cue> {
     [elected_on_disk(S1, S2), vec![Timeout(S1, "Disk")], elected_on_disk(S2, S3)].concat()
+}
+
+/// Returns the script in which S1 sends two entries in term 1, and S2 one in term 2, which it commits. It takes five
+/// servers to elect S2 without both S1 and the receiver of its entries.
+fn two_leaders_of_five() -> Vec<Cue> {
+    let write = |server| Timeout(server, "Disk");
+    let elected = |candidate| {
+        let ask = Deliver(candidate, S4, "RequestVote");
+        let vote = vec![ask, write(S4), write(S4), Deliver(S4, candidate, "VoteReply")];
+        [elected_on_disk(candidate, S3), vote].concat()
+    };
+    let store = |server| {
+        vec![
+            Deliver(S2, server, "AppendEntries"),
+            write(server),
+            Deliver(server, S2, "AppendReply"),
+        ]
+    };
+    let append = vec![Client(S1), write(S1), write(S1)];
+    let hear = vec![Deliver(S1, S2, "RequestVote"), Deliver(S1, S5, "RequestVote")];
+    [elected(S1), append, hear, elected(S2), vec![write(S2)], store(S3), store(S4)].concat()
 }
 
 /// Returns the script in which the leader S1 commits an entry with S2, and replaces it by a snapshot before S3 has

@@ -3,10 +3,8 @@
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose, Restart, Timeout};
 
-use super::{Bounds, Effect, Reading, S1, S2, S3, S4, election};
+use super::{Bounds, Effect, Reading, S1, S2, S3, S4, S5, election};
 use crate::registry::Scope;
-
-const S5: usize = 4;
 
 pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let calm = Bounds { crashes: 0, restarts: 0, ..Bounds::default() };

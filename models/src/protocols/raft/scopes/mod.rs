@@ -483,6 +483,7 @@ pub(super) const S1: usize = 0;
 pub(super) const S2: usize = 1;
 pub(super) const S3: usize = 2;
 pub(super) const S4: usize = 3;
+pub(super) const S5: usize = 4;
 
 /// Returns the step of a script in which `candidate` starts an election, and in which the messages that
 /// follow reach only the servers in `reached`.
