@@ -21,6 +21,12 @@ pub(crate) fn digest(payload: &[u8]) -> u32 {
 pub(crate) struct Digests(FxHashMap<(u64, u64), [u32; BUCKET as usize]>);
 
 impl Digests {
+    pub(crate) fn knows(&self, term: u64, index: u64) -> bool {
+        self.0
+            .get(&(term, index / BUCKET))
+            .is_some_and(|bucket| bucket[(index % BUCKET) as usize] != 0)
+    }
+
     /// Returns whether an entry has the same digest as in earlier lines, and remembers a new digest.
     pub(crate) fn agrees(&mut self, term: u64, index: u64, digest: u32) -> bool {
         let known =

@@ -2,12 +2,18 @@
 
 use std::io::{BufRead, BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use flate2::read::MultiGzDecoder;
 use tempfile::{NamedTempFile, TempPath};
+use traces::directory::Unpacked;
 use traces::{Source, TextLines};
 
 use crate::error::Error;
+use crate::rotation;
+
+/// Greatest number of bytes that are unpacked from archives, because a small archive can fill a disk.
+const MOST_UNPACKED: u64 = 8 << 30;
 
 /// A file that may contain a log.
 #[derive(Debug)]
@@ -20,6 +26,8 @@ pub struct File {
     pub is_named: bool,
     /// Copy of a stream, such as standard input, which can be read only once.
     _copy: Option<TempPath>,
+    /// The directory into which its archive was unpacked.
+    _archive: Option<Arc<Unpacked>>,
 }
 
 impl File {
@@ -44,12 +52,25 @@ impl File {
         })
     }
 
+    /// Returns whether the name is one that logs of text usually have.
+    pub fn is_named_like_a_log(&self) -> bool {
+        ["log", ".out", ".txt", "messages"]
+            .iter()
+            .any(|end| rotation::family(&self.name).ends_with(end))
+    }
+
     fn open(&self) -> Result<std::fs::File, Error> {
         std::fs::File::open(&self.path).map_err(|error| Error::unreadable(&self.name, &error))
     }
 
     fn at(path: &Path, is_named: bool) -> File {
-        File { name: path.display().to_string(), path: path.to_owned(), is_named, _copy: None }
+        File {
+            name: path.display().to_string(),
+            path: path.to_owned(),
+            is_named,
+            _copy: None,
+            _archive: None,
+        }
     }
 
     fn copied(name: String, mut stream: impl Read) -> Result<File, Error> {
@@ -61,7 +82,13 @@ impl File {
         unnamed.rewind()?;
         std::io::copy(&mut unnamed, &mut copy)?;
         let copy = copy.into_temp_path();
-        Ok(File { name, path: copy.to_path_buf(), is_named: true, _copy: Some(copy) })
+        Ok(File {
+            name,
+            path: copy.to_path_buf(),
+            is_named: true,
+            _copy: Some(copy),
+            _archive: None,
+        })
     }
 }
 
@@ -80,20 +107,51 @@ pub(crate) fn find(paths: &[PathBuf]) -> Result<Vec<File>, Error> {
         if kind.is_file() {
             files.push(file);
         } else if kind.is_dir() {
-            for entry in walkdir::WalkDir::new(path) {
-                let entry = entry.map_err(|error| Error::unreadable(&file.name, &error.into()))?;
-                // `._` begins the names of the files in which macOS keeps attributes.
-                let is_hidden = entry.file_name().to_string_lossy().starts_with("._");
-                if entry.path().is_file() && !is_hidden {
-                    files.push(File::at(entry.path(), false));
-                }
-            }
+            files.extend(inside(path)?);
         } else {
             files.push(File::copied(file.name.clone(), file.open()?)?);
         }
     }
-    files.sort_by(|one, other| (&one.name, other.is_named).cmp(&(&other.name, one.is_named)));
+    let mut files = with_archives_unpacked(files)?;
+    files.sort_by_cached_key(|file| (rotation::age(&file.name), file.name.clone(), !file.is_named));
     let mut known = std::collections::HashSet::new();
     files.retain(|file| known.insert(file.path.canonicalize().unwrap_or(file.path.clone())));
+    Ok(files)
+}
+
+fn inside(directory: &Path) -> Result<Vec<File>, Error> {
+    let mut files = Vec::new();
+    for entry in walkdir::WalkDir::new(directory) {
+        let entry = entry
+            .map_err(|error| Error::unreadable(&directory.display().to_string(), &error.into()))?;
+        // `._` begins the names of the files in which macOS keeps attributes.
+        let is_hidden = entry.file_name().to_string_lossy().starts_with("._");
+        if entry.path().is_file() && !is_hidden {
+            files.push(File::at(entry.path(), false));
+        }
+    }
+    Ok(files)
+}
+
+/// Replaces each tar archive by its files.
+fn with_archives_unpacked(given: Vec<File>) -> Result<Vec<File>, Error> {
+    let (mut files, mut room) = (Vec::new(), MOST_UNPACKED);
+    let mut go_on = |bytes| {
+        let problem = || std::io::Error::other("the archive has more than 8 GiB; unpack it first");
+        room = room.checked_sub(bytes).ok_or_else(problem)?;
+        Ok(())
+    };
+    for file in given {
+        let unpacked = Unpacked::of(&file.path, &mut go_on)
+            .map_err(|error| Error::unreadable(&file.name, &error))?;
+        let Some(archive) = unpacked.map(Arc::new) else {
+            files.push(file);
+            continue;
+        };
+        for inner in inside(archive.path())? {
+            let name = inner.name.replacen(&archive.path().display().to_string(), &file.name, 1);
+            files.push(File { name, _archive: Some(Arc::clone(&archive)), ..inner });
+        }
+    }
     Ok(files)
 }

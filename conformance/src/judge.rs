@@ -7,7 +7,9 @@ use base::sort::SharedSort;
 use rayon::prelude::*;
 
 use crate::error::Error;
+use crate::evidence::{Contradiction, Gaps};
 use crate::logs::{Format, LINES_BETWEEN_STOPS, Logs, Stop};
+use crate::observation::Cluster;
 use crate::protocol::{Protocol, Run, Setup, Usage};
 use crate::report::{Coverage, Exposed, Location, Refusal, Report, ServerReport, Suspect, Verdict};
 use crate::schedule::{Blocked, Observer, Order, Pass};
@@ -19,6 +21,8 @@ pub(crate) struct Case<'a, P: Protocol> {
     pub(crate) logs: &'a Logs<'a, P::Line>,
     pub(crate) stop: Stop<'a>,
     survey: P::Survey,
+    /// The roles and votes in the lines, if the reader has not observed them itself.
+    pub(crate) observed: Cluster,
     variants: usize,
 }
 
@@ -37,20 +41,23 @@ impl<'a, P: Protocol> Case<'a, P> {
         format: &str,
         stop: Stop<'a>,
     ) -> Result<Self, Error> {
-        let mut survey = P::Survey::default();
+        let (mut survey, mut observed) = (P::Survey::default(), Cluster::named(&logs.names));
         for server in logs.logged().iter() {
             let mut lines = logs.spool.cursor(server);
-            let mut count = 0_u64;
+            let (mut count, mut role) = (0_u64, None);
             while let Some((place, line)) = lines.next()? {
                 count += 1;
                 if count.is_multiple_of(LINES_BETWEEN_STOPS) && stop() {
                     return Err(Error::Stopped);
                 }
                 P::survey(&mut survey, server, place, &line);
+                if logs.gaps == Gaps::None {
+                    observed.add((server, place), P::observe(&line), &mut role);
+                }
             }
         }
         let variants = P::conclude(&mut survey, format, &logs.names).map_err(Error::Logs)?;
-        Ok(Case { logs, stop, survey, variants })
+        Ok(Case { logs, stop, survey, observed, variants })
     }
 
     pub(crate) fn begin(&self, setup: Setup) -> P::Run<'_> {
@@ -66,11 +73,11 @@ impl<'a, P: Protocol> Case<'a, P> {
     }
 
     pub(crate) fn location(&self, place: Place) -> Location {
-        Location { file: self.logs.files[place.file as usize].clone(), line: place.line }
+        self.logs.location(place)
     }
 
-    /// Returns the report, and the assumptions under which the model explains the logs without a seeded bug.
-    pub(crate) fn judge(&self, format: &Format<P::Line>) -> Result<(Report, Setup), Error> {
+    /// Returns the pass whose assumptions explain the most lines.
+    fn furthest(&self) -> Result<Ended, Error> {
         let first = Setup { measures_coverage: true, ..Setup::default() };
         let mut ended = self.ended(first)?;
         for variant in 1..self.variants {
@@ -89,32 +96,44 @@ impl<'a, P: Protocol> Case<'a, P> {
         {
             ended = self.ended(Setup { believed, ..ended.setup })?;
         }
+        Ok(ended)
+    }
+
+    /// Returns the report, and the assumptions under which the model explains the logs without a seeded bug.
+    pub(crate) fn judge(&self, format: &Format<P::Line>) -> Result<(Report, Setup), Error> {
+        let ended = self.furthest()?;
         let unknown = self.why_unknown(&ended, format.unit);
-        let refused = ended.blocked.as_ref().filter(|(blocked, _)| blocked.lacks.is_empty());
+        let refused = ended.blocked.as_ref().filter(|(blocked, _)| self.is_refused(blocked));
+        let refusal = match refused {
+            Some((blocked, label)) => Some(self.refusal(&ended, blocked, label)?),
+            None => self.contradiction().map(|found| self.contradicted(found)),
+        };
         let notes = [&self.logs.notes[..], &ended.usage.notes].concat();
         let suspects =
             refused.map_or(Ok(Some(Vec::new())), |(blocked, _)| self.diagnose(&ended, blocked))?;
-        let verdict = match (refused, &unknown) {
+        let verdict = match (&refusal, &unknown) {
             (Some(_), _) => Verdict::Refused,
             (None, Some(_)) => Verdict::Unknown,
             (None, None) => Verdict::Conforms,
         };
         let report = Report {
             format: format.name,
+            cluster: self.logs.label.clone().filter(|label| !label.is_empty()),
             unit: format.unit,
             verdict,
-            unknown: unknown.filter(|_| refused.is_none()),
+            unknown: unknown.filter(|_| refusal.is_none()),
             lines: self.logs.servers.iter().map(|log| log.lines).sum(),
             explained: total(&ended.explained),
             skipped: self.logs.skipped,
             servers: self.servers(&ended.explained),
-            refusal: refused.map(|(blocked, label)| self.refusal(blocked, label)),
+            refusal,
             diagnosis_stopped: suspects.is_none(),
             suspects: suspects.unwrap_or_default(),
             fields: self.logs.census.unchecked(),
             coverage: self.coverage(ended.usage),
             notes,
             commits: Vec::new(),
+            account: None,
             excerpt: None,
         };
         Ok((report, Setup { measures_coverage: false, ..ended.setup }))
@@ -134,9 +153,25 @@ impl<'a, P: Protocol> Case<'a, P> {
         let list = |servers: Servers| self.logs.names.list(servers);
         if ended.is_stopped {
             Some(format!("judging was stopped before the last {unit}"))
+        } else if self.logs.obstacle.is_some() {
+            self.logs.obstacle.clone()
+        } else if self.logs.gaps == Gaps::Origin
+            && (ended.blocked.is_some() || self.logs.contradiction.is_some())
+        {
+            Some(crate::copies::MIXED.to_owned())
         } else if let Some((blocked, label)) = &ended.blocked {
             let (at, server) =
                 (self.location(blocked.place), self.logs.names.subject(blocked.server));
+            if blocked.lacks.is_empty() {
+                let missing = match self.logs.gaps {
+                    Gaps::Voters => "the entries that name the voters are missing",
+                    _ if unit == "line" => "lines may be missing",
+                    _ => "files may be missing",
+                };
+                return Some(format!(
+                    "the model has no step for {at}, where {server} {label}; but {missing}, unless you give --complete"
+                ));
+            }
             let lack = match blocked.lacks.except(self.logs.logged()) {
                 Servers::NONE => format!("the log of {} ends too early", list(blocked.lacks)),
                 missing => format!("the log of {} is needed", list(missing)),
@@ -147,7 +182,7 @@ impl<'a, P: Protocol> Case<'a, P> {
                 "there is no log of {}, whose messages had to be believed",
                 list(ended.setup.believed)
             ))
-        } else if ended.usage.judged_steps == 0 {
+        } else if ended.usage.judged_steps == 0 && !self.logs.is_compared {
             Some(format!("no {unit} shows a step that the model can judge"))
         } else {
             ended.usage.doubt.clone().or_else(|| self.logs.doubt.clone())
@@ -198,16 +233,61 @@ impl<'a, P: Protocol> Case<'a, P> {
         Ok(Some(suspects))
     }
 
-    fn refusal(&self, blocked: &Blocked, label: &str) -> Refusal {
-        let mismatch = blocked.mismatch.clone();
+    fn contradiction(&self) -> Option<&Contradiction> {
+        self.logs.contradiction.as_ref().filter(|_| self.logs.gaps != Gaps::Origin)
+    }
+
+    /// Returns the contradiction of which a line is a part.
+    fn contradiction_at(&self, place: Place) -> Option<&Contradiction> {
+        self.contradiction().filter(|found| found.place == place || found.earlier == Some(place))
+    }
+
+    /// Returns whether nothing that the logs may lack could explain a line.
+    fn is_refused(&self, blocked: &Blocked) -> bool {
+        let is_certain = match self.logs.gaps {
+            Gaps::None => true,
+            Gaps::Voters => self.logs.is_complete || blocked.invariant.is_some(),
+            Gaps::Lines => self.logs.is_complete && self.logs.obstacle.is_none(),
+            Gaps::Origin => false,
+        };
+        is_certain && blocked.lacks.is_empty() || self.contradiction_at(blocked.place).is_some()
+    }
+
+    fn contradicted(&self, found: &Contradiction) -> Refusal {
         Refusal {
+            at: self.location(found.place),
+            server: found.server.clone(),
+            label: found.label.clone(),
+            invariant: Some(found.invariant),
+            earlier: found.earlier.map(|place| self.location(place)),
+            reason: found.reason.clone(),
+            fields: Vec::new(),
+            nearest: Vec::new(),
+        }
+    }
+
+    fn refusal(&self, ended: &Ended, blocked: &Blocked, label: &str) -> Result<Refusal, Error> {
+        let (mismatch, found) = (blocked.mismatch.clone(), self.contradiction_at(blocked.place));
+        let earlier = match found {
+            Some(found) if found.place == blocked.place => found.earlier,
+            Some(found) => Some(found.place),
+            None => crate::observers::origin(
+                self,
+                ended.setup,
+                blocked,
+                ended.explained[usize::from(blocked.server)],
+            )?,
+        };
+        Ok(Refusal {
             at: self.location(blocked.place),
             server: self.logs.names.of(blocked.server).to_owned(),
             label: label.to_owned(),
-            reason: mismatch.reason,
+            invariant: found.map(|found| found.invariant).or(blocked.invariant),
+            earlier: earlier.map(|place| self.location(place)),
+            reason: found.map_or(mismatch.reason, |found| found.reason.clone()),
             fields: mismatch.fields,
             nearest: mismatch.nearest,
-        }
+        })
     }
 
     fn servers(&self, explained: &[u64]) -> Vec<ServerReport> {

@@ -44,28 +44,39 @@
 //! the first line that shows it. Tested by `seeded_runs.rs`. `mutated_logs.rs` changes single fields, and compares the
 //! verdict with that of a simple monitor.
 
+mod account;
 mod census;
+mod copies;
 mod digests;
 mod error;
 mod event_lines;
+mod evidence;
 pub mod fields;
 mod files;
 mod judge;
 mod log_tree;
 mod logs;
+mod observation;
 mod observers;
 mod protocol;
 mod protocols;
 mod ranks;
+mod refused_state;
 mod registry;
 mod report;
+mod rotation;
 mod schedule;
 mod search;
 mod servers;
 #[cfg(test)]
 mod small_scopes;
 mod spool;
+mod text_logs;
+mod timestamps;
 
+pub use account::{
+    Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange,
+};
 pub use error::Error;
 pub use files::File;
 pub use logs::{Format, Logs, Mistake, Stop, Versions};

@@ -5,7 +5,10 @@ use serde::de::DeserializeOwned;
 
 use crate::census::Census;
 use crate::error::Error;
+use crate::evidence::{Contradiction, Gaps};
 use crate::files::File;
+use crate::observation::Cluster;
+use crate::report::Location;
 use crate::servers::{Names, Server, Servers};
 use crate::spool::{Place, Spool};
 
@@ -57,11 +60,26 @@ pub struct Logs<'a, L> {
     pub(crate) census: Census,
     /// The reason why the lines get no verdict even if the model explains them all.
     pub(crate) doubt: Option<String>,
+    /// Something that the model lacks, and that therefore also explains a line without a step.
+    pub(crate) obstacle: Option<String>,
+    pub(crate) gaps: Gaps,
+    /// Whether the user vouches that nothing is missing.
+    pub(crate) is_complete: bool,
+    pub(crate) contradiction: Option<Contradiction>,
+    /// Whether the reader has compared several servers, which suffices for a verdict on a quiet cluster.
+    pub(crate) is_compared: bool,
+    /// The sentences of text logs, and the number of those that have lines.
+    pub(crate) observed: Option<Cluster>,
+    pub(crate) places: u64,
+    /// Tells the cluster from the others in the same files.
+    pub(crate) label: Option<String>,
+    /// The clusters that were read before this one.
+    pub(crate) earlier: Vec<Logs<'a, L>>,
     /// Number of lines whose server is not that of the line before.
     switches: u64,
     latest: Option<Server>,
     calls: u64,
-    stop: Stop<'a>,
+    pub(crate) stop: Stop<'a>,
 }
 
 impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
@@ -75,6 +93,15 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             notes: Vec::new(),
             census: Census::default(),
             doubt: None,
+            obstacle: None,
+            gaps: Gaps::None,
+            is_complete: false,
+            contradiction: None,
+            is_compared: false,
+            observed: None,
+            places: 0,
+            label: None,
+            earlier: Vec::new(),
             switches: 0,
             latest: None,
             calls: 0,
@@ -84,7 +111,25 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
 
     /// Forgets all lines, for a second reading.
     pub(crate) fn clear(&mut self) {
-        *self = Logs::new(self.stop);
+        *self = self.fresh();
+    }
+
+    fn fresh(&self) -> Self {
+        Logs { is_complete: self.is_complete, ..Logs::new(self.stop) }
+    }
+
+    /// Begins the logs of a further cluster, which gets a report of its own.
+    pub(crate) fn begin_cluster(&mut self, label: String) {
+        if self.label.is_some() {
+            let mut done = std::mem::replace(self, self.fresh());
+            self.earlier = std::mem::take(&mut done.earlier);
+            self.earlier.push(done);
+        }
+        self.label = Some(label);
+    }
+
+    pub(crate) fn location(&self, place: Place) -> Location {
+        Location { file: self.files[place.file as usize].clone(), line: place.line }
     }
 
     /// Withholds the verdict, because a variable has vanished at this line of a log that writes no empty values.
@@ -111,7 +156,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         }
         let log = &mut self.servers[usize::from(server)];
         log.lines += 1;
-        if log.files.last() != Some(&place.file) {
+        if log.files.last() != Some(&place.file) && !log.files.contains(&place.file) {
             log.files.push(place.file);
         }
         self.switches += u64::from(self.latest.replace(server).is_some_and(|last| last != server));

@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 
 use crate::fields::Difference;
 use crate::logs::Format;
+use crate::observation::Observation;
 use crate::report::{Action, NearStep};
 use crate::search::Flaws;
 use crate::servers::{Names, Server, Servers};
@@ -24,6 +25,25 @@ pub trait Protocol: Sync + 'static {
     const NAME: &'static str;
     /// The formats of logs. A file has the first format that recognises it.
     const FORMATS: &'static [Format<Self::Line>];
+
+    /// The protocol's word for a term.
+    const TERM: &'static str = "term";
+
+    /// Returns words by which lines of the formats are found in a file whose beginning no format recognises.
+    fn marks() -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// Returns the options of `check` with which the model recovers in a partial network, and the same in words.
+    fn remedy(_network: &str) -> Option<(&'static str, &'static str)> {
+        None
+    }
+
+    /// Returns the role and the vote that a line shows, for the account.
+    #[doc(hidden)]
+    fn observe(_line: &Self::Line) -> [Option<Observation>; 2] {
+        [None; 2]
+    }
 
     /// Returns all seeded bugs of the model, each with whether a step of a [`Run`] can have it.
     fn bugs() -> Vec<(&'static Bug, bool)>;
@@ -81,6 +101,16 @@ pub trait Run<L> {
 
     /// Describes why no step explains a line.
     fn mismatch(&mut self, server: Server, place: Place, line: &L) -> Mismatch;
+
+    /// Returns the invariant that the line of the last [`Run::mismatch`] breaks.
+    fn broken_invariant(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns numbers that change whenever a field does in which the line `refused` differs from the model.
+    fn value(&self, _server: Server, _field: &str, _refused: &L) -> Option<(u64, u64)> {
+        None
+    }
 
     /// Returns the flawed steps that the lines so far have needed.
     fn flaws(&self) -> Flaws;

@@ -1,16 +1,21 @@
 //! Hides the types of a protocol from the rest of the program, and takes files through all steps to their reports.
 
 use std::io::Read;
-use std::path::PathBuf;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
 
 use crate::error::Error;
 use crate::files::{self, File};
 use crate::judge::Case;
 use crate::logs::{Format, Logs, Stop};
-use crate::observers;
 use crate::protocol::{Protocol, Setup};
 use crate::report::Report;
 use crate::spool::Place;
+use crate::text_logs::Marks;
+use crate::{account, observers, refused_state};
+
+/// Number of marked lines without a format after which a file counts as no log.
+const MOST_ATTEMPTS: u32 = 200_000;
 
 /// A protocol whose logs can be judged. Every type that implements [`Protocol`] also implements this trait.
 pub trait Listed: Sync {
@@ -38,12 +43,44 @@ pub trait Listed: Sync {
 pub struct Found {
     /// Each file with the number of its format, if it has one.
     files: Vec<(File, Option<usize>)>,
+    /// The reasons why other files in directories cannot be read.
+    unreadable: Vec<String>,
 }
 
 impl Found {
     /// Iterates over the files that are logs.
     pub fn logs(&self) -> impl Iterator<Item = &File> {
         self.files.iter().filter(|(_, format)| format.is_some()).map(|(file, _)| file)
+    }
+
+    /// Removes a directory from the beginning of the names in reports.
+    pub fn strip_prefix(&mut self, directory: &Path) {
+        for (file, _) in &mut self.files {
+            if let Ok(rest) = Path::new(&file.name).strip_prefix(directory) {
+                file.name = rest.display().to_string();
+            }
+        }
+    }
+
+    /// Returns notes on the files that look like logs, and were left out.
+    fn left_out(&self) -> Vec<String> {
+        let quiet = self
+            .files
+            .iter()
+            .filter(|(file, format)| format.is_none() && file.is_named_like_a_log());
+        let quiet = quiet.map(|(file, _)| format!("{} has no line of a known format", file.name));
+        let mut notes: Vec<_> = self
+            .unreadable
+            .iter()
+            .cloned()
+            .chain(quiet)
+            .map(|why| format!("left out: {why}"))
+            .collect();
+        if notes.len() > 4 {
+            let more = notes.split_off(3).len();
+            notes.push(format!("left out: {more} more files"));
+        }
+        notes
     }
 
     /// Iterates over the files that the user has named, each with whether it is a log.
@@ -65,11 +102,13 @@ pub struct Options<'a> {
     pub versions: Vec<u64>,
     /// Whether to fill [`Report::excerpt`].
     pub wants_excerpt: bool,
+    /// Whether the logs are known to lack nothing, so that a missing line counts as a step that did not happen.
+    pub is_complete: bool,
 }
 
 impl Default for Options<'_> {
     fn default() -> Self {
-        Options { stop: &|| false, versions: Vec::new(), wants_excerpt: false }
+        Options { stop: &|| false, versions: Vec::new(), wants_excerpt: false, is_complete: false }
     }
 }
 
@@ -83,16 +122,18 @@ impl<P: Protocol> Listed for P {
     }
 
     fn find(&self, paths: &[PathBuf]) -> Result<Found, Error> {
-        let mut files = Vec::new();
+        let (mut files, mut unreadable) = (Vec::new(), Vec::new());
         for file in files::find(paths)? {
-            match recognise(P::FORMATS, &file) {
+            match recognise::<P>(&file) {
                 Ok(format) => files.push((file, format)),
                 // A directory may contain files of any kind besides the logs, such as archives.
-                Err(_) if !file.is_named && file.bytes().is_ok() => {}
+                Err(error) if !file.is_named && file.bytes().is_ok() => {
+                    unreadable.push(error.to_string())
+                }
                 Err(error) => return Err(error),
             }
         }
-        Ok(Found { files })
+        Ok(Found { files, unreadable })
     }
 
     fn judge(&self, found: &Found, options: &Options<'_>) -> Result<Vec<Report>, Error> {
@@ -101,34 +142,54 @@ impl<P: Protocol> Listed for P {
             let files = found.files.iter().filter(|(_, known)| *known == Some(number));
             let files: Vec<_> = files.map(|(file, _)| file).collect();
             if !files.is_empty() {
-                reports.push(report::<P>(format, &files, options)?);
+                let mut logs = Logs::new(options.stop);
+                logs.is_complete = options.is_complete;
+                (format.read)(&files, &mut logs)?;
+                for logs in std::mem::take(&mut logs.earlier).into_iter().chain([logs]) {
+                    reports.push(report::<P>((format, &files), logs, options)?);
+                }
             }
         }
+        reports.last_mut().into_iter().for_each(|report| report.notes.extend(found.left_out()));
         Ok(reports)
     }
 }
 
-fn recognise<L>(formats: &[Format<L>], file: &File) -> Result<Option<usize>, Error> {
+fn recognise<P: Protocol>(file: &File) -> Result<Option<usize>, Error> {
     let mut bytes = Vec::new();
     file.bytes()?
         .take(64)
         .read_to_end(&mut bytes)
         .map_err(|error| Error::unreadable(&file.name, &error))?;
-    if let Some(binary) = formats.iter().position(|format| (format.recognises)(&bytes, "")) {
+    let format =
+        |text: &str| P::FORMATS.iter().position(|format| (format.recognises)(&bytes, text));
+    if let Some(binary) = format("") {
         return Ok(Some(binary));
     }
     let lines = file.text()?;
     let text = lines.beginning();
-    Ok(formats.iter().position(|format| (format.recognises)(&bytes, &text)))
+    // A log that was truncated while its server went on writing begins with zeros.
+    let is_binary = text.trim_start_matches('\0').bytes().take(1024).any(|byte| byte == 0);
+    let (mut found, mut attempts) = (format(&text), 0..MOST_ATTEMPTS);
+    if found.is_none() && !is_binary && text.len() >= 64 << 10 {
+        Marks::new(&P::marks()).scan(file, &|| false, &mut |_, line| {
+            found = format(line);
+            if found.is_none() && attempts.next().is_some() {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
+        })?;
+    }
+    Ok(found)
 }
 
 fn report<P: Protocol>(
-    format: &Format<P::Line>,
-    files: &[&File],
+    (format, files): (&Format<P::Line>, &[&File]),
+    mut logs: Logs<'_, P::Line>,
     options: &Options<'_>,
 ) -> Result<Report, Error> {
-    let mut logs = Logs::new(options.stop);
-    (format.read)(files, &mut logs)?;
+    let told = logs.observed.take().map(|cluster| account::tell::<P>(cluster, &logs.files));
     let case = Case::<P>::new(&logs, format.name, options.stop)?;
     let (mut report, setup) = case.judge(format)?;
     let mut focus = report.refusal.as_ref().and_then(|refusal| {
@@ -148,7 +209,9 @@ fn report<P: Protocol>(
         (report.commits, focus) = (commits, focus.or(latest));
     }
     if options.wants_excerpt {
-        report.excerpt = Some(observers::excerpt(&case, setup, focus)?);
+        let excerpt = report.excerpt.insert(observers::excerpt(&case, setup, focus)?);
+        report.refusal.iter().for_each(|refusal| refused_state::end_with(excerpt, refusal));
     }
+    report.account = told.unwrap_or_else(|| account::tell::<P>(case.observed, &logs.files));
     Ok(report)
 }

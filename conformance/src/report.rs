@@ -5,6 +5,7 @@ use std::fmt;
 use models::registry::Picture;
 use serde::Serialize;
 
+use crate::account::Account;
 use crate::fields::Difference;
 
 /// Whether servers did what the model allows.
@@ -26,6 +27,8 @@ pub enum Verdict {
 pub struct Report {
     /// Name of the format of the logs.
     pub format: &'static str,
+    /// Tells the cluster, group or run from the others, if the files have several.
+    pub cluster: Option<String>,
     /// Word for one part of a file: `line` or `record`.
     pub unit: &'static str,
     /// The verdict.
@@ -54,6 +57,8 @@ pub struct Report {
     pub notes: Vec<String>,
     /// For each version that the caller has asked for: how the servers committed it.
     pub commits: Vec<Commit>,
+    /// Who led when, and why; `None` if the logs show neither leaders nor elections.
+    pub account: Option<Account>,
     /// The last lines before the refusal, if the caller has asked for them.
     #[serde(skip)]
     pub excerpt: Option<Excerpt>,
@@ -112,6 +117,10 @@ pub struct Refusal {
     pub server: String,
     /// The line in a few words.
     pub label: String,
+    /// The invariant that the line breaks; `None` if the model only has no such step.
+    pub invariant: Option<&'static str>,
+    /// The line that this one contradicts, or that has set the first of `fields` in the model.
+    pub earlier: Option<Location>,
     /// The reason as a sentence.
     pub reason: String,
     /// Fields in which the line differs from the state of the model.

@@ -45,6 +45,7 @@ pub(crate) struct Blocked {
     pub(crate) server: Server,
     pub(crate) place: Place,
     pub(crate) mismatch: Mismatch,
+    pub(crate) invariant: Option<&'static str>,
     /// Servers whose logs are missing or have ended, and whose messages might explain the line.
     pub(crate) lacks: Servers,
 }
@@ -176,7 +177,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
         for (server, next) in (0..).zip(&self.next) {
             let Some((place, line)) = next else { continue };
             let mismatch = self.run.mismatch(server, *place, line);
-            let term = mismatch.term;
+            let (term, invariant) = (mismatch.term, self.run.broken_invariant());
             // A server whose log has ended in a later term cannot have sent a message of this term afterwards.
             let is_cut = |other: &Server| {
                 let has_ended = self.next[usize::from(*other)].is_none()
@@ -184,7 +185,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
                 has_ended && !(self.is_one_sequence && self.logged.contains(*other))
             };
             let lacks = mismatch.waits_for.iter().filter(is_cut).collect();
-            blocked.push((term, Blocked { server, place: *place, mismatch, lacks }));
+            blocked.push((term, Blocked { server, place: *place, mismatch, invariant, lacks }));
         }
         let direct: Vec<_> = blocked.iter().map(|(_, one)| one.lacks).collect();
         for _ in 0..blocked.len() {

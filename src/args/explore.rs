@@ -32,6 +32,9 @@ pub(crate) struct ExploreArgs {
     /// Read the file or directory as logs of servers, for trace validation with the model of this protocol
     #[arg(long, value_name = "PROTOCOL", requires = "what")]
     pub(crate) protocol: Option<String>,
+    /// The logs of stock servers lack no line or file, as for `validate`
+    #[arg(long, requires = "protocol")]
+    pub(crate) complete: bool,
     /// The object that the clients of a recording used [default: the object that the recording names, or else
     /// the first one in `list` that has all functions that the clients called]
     #[arg(long, value_name = "OBJECT")]
@@ -66,6 +69,7 @@ impl ExploreArgs {
     pub(crate) fn of_recording(&self, path: PathBuf) -> ValidateArgs {
         ValidateArgs {
             files: vec![path],
+            complete: self.complete,
             object: self.object.clone(),
             input_format: self.input_format.clone(),
             clock: self.clock,

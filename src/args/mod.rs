@@ -279,6 +279,9 @@ pub(crate) struct ValidateArgs {
     /// history of clients among them is checked as usual
     #[arg(long, value_name = "PROTOCOL")]
     pub(crate) protocol: Option<String>,
+    /// The logs of stock servers lack no line or file, so refuse every line that no step of the model explains
+    #[arg(long, requires = "protocol")]
+    pub(crate) complete: bool,
     /// The object that clients used, for example `register`; `list` shows all objects [default: the object
     /// that the recording names, or else the first one in `list` that has all functions that the clients
     /// called]

@@ -239,10 +239,17 @@ pub(crate) fn server_logs(logs: &ServerLogs<'_>, report: &conformance::Report) -
     let status = match report.verdict {
         conformance::Verdict::Conforms => TestCaseStatus::success(),
         conformance::Verdict::Refused => of(NonSuccessKind::Failure, "violated"),
-        _ if logs.reports.iter().any(|other| other.unknown.is_none()) => TestCaseStatus::skipped(),
+        _ if logs
+            .reports
+            .chunk_by(|one, next| one.format == next.format)
+            .any(|format| format.iter().all(|other| other.unknown.is_none())) =>
+        {
+            TestCaseStatus::skipped()
+        }
         _ => of(NonSuccessKind::Error, "unknown"),
     };
-    let mut case = TestCase::new(logs.name(), status);
+    let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
+    let mut case = TestCase::new(logs.name() + &cluster.unwrap_or_default(), status);
     case.set_classname(format!("{}.{}", logs.protocol, report.format)).set_time(logs.took);
     case
 }

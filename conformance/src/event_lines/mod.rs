@@ -11,3 +11,6 @@ pub(crate) use torn_lines::each_event;
 
 /// Name of the format in reports.
 pub(crate) const FORMAT: &str = "event-lines";
+
+/// A word by which event lines are found among other output.
+pub(crate) const MARK: &str = "\"event\"";

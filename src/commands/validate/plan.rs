@@ -45,6 +45,8 @@ pub(crate) struct Plan<'a> {
     pub(super) assumptions: Vec<Assumption>,
     /// Whether keys may have any initial value.
     pub(super) any_initial: bool,
+    /// Whether the logs of servers lack nothing.
+    pub(super) is_complete: bool,
     /// Maximum time for reading and judging each recording.
     pub(super) time_limit: Option<Duration>,
     /// Maximum memory of the process in bytes: the user's limit, or the default.
@@ -79,6 +81,7 @@ impl<'a> Plan<'a> {
             isolation: args.level.as_deref().and_then(isolation::Level::named),
             assumptions: Assumption::ALL.iter().copied().filter(is_named).collect(),
             any_initial: args.any_initial,
+            is_complete: args.complete,
             time_limit: args.time.limit,
             memory_limit: memory::limit(args.memory.limit),
             has_own_memory_limit: args.memory.limit.is_some(),

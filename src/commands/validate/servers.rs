@@ -39,7 +39,9 @@ pub(super) fn judge_all(plan: &Plan<'_>, protocol: &str) -> Result<Verdicts, Fai
             &explorer::report_on_trace(&output::validate::page(&logs)?)?,
         )?;
     }
-    let exits = logs.reports.iter().map(|report| match report.verdict {
+    let formats = logs.reports.chunk_by(|one, next| one.format == next.format);
+    let worst = formats.filter_map(|clusters| clusters.iter().map(|report| report.verdict).max());
+    let exits = worst.map(|verdict| match verdict {
         Verdict::Conforms => Exit::Holds,
         Verdict::Refused => Exit::Violated,
         _ => Exit::Inconclusive,
@@ -115,6 +117,7 @@ fn judge<'a>(
     let stop = || reason().inspect(|reason| _ = stopped.set(*reason)).is_some();
     let mut options = conformance::Options::default();
     options.versions = logs.joined.iter().flat_map(Joined::versions).collect();
+    options.is_complete = plan.is_complete;
     (options.stop, options.wants_excerpt) = (&stop, wants_excerpt);
     match progress::conforming(|| protocol.judge(&found, &options)) {
         Ok(reports) => logs.reports = reports,
@@ -198,8 +201,13 @@ fn clients(
     let has_operations = |file: &conformance::File| {
         file.text().is_ok_and(|text| text.beginning().contains("\"process\""))
     };
+    // A pattern such as `*.log*` also names rotated files in which nothing happens.
+    let is_quiet_log = |file: &conformance::File| {
+        file.is_named_like_a_log()
+            && file.text().is_ok_and(|text| !text.beginning().contains(":invoke"))
+    };
     let named = found.named().filter(|(file, is_log)| {
-        !is_log || has_operations(file) && plan.paths.contains(&file.path)
+        !is_log && !is_quiet_log(file) || has_operations(file) && plan.paths.contains(&file.path)
     });
     let named: Vec<_> = named.map(|(file, _)| file.path.clone()).collect();
     let paths: Vec<_> =

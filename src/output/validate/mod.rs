@@ -1,5 +1,6 @@
 //! The reports of `validate`, as text and as JSON.
 
+mod account;
 pub(crate) mod contradiction_explanation;
 mod joined;
 mod json;

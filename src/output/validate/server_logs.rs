@@ -20,6 +20,9 @@ use crate::runtime::memory;
 /// Greatest number of seeded bugs that the text names after the best ones.
 const MOST_OTHER_SUSPECTS: usize = 3;
 
+pub(super) const NO_INVARIANT: &str =
+    "This alone breaks no invariant: it may be a bug, or a safe design that the model lacks.";
+
 /// The verdicts on the logs of the servers of one run.
 pub(crate) struct ServerLogs<'a> {
     pub(crate) context: &'a Context,
@@ -113,8 +116,14 @@ impl ServerLogs<'_> {
 
     /// Returns the verdict on the logs in one format, as a line without colours.
     pub(crate) fn headline(&self, report: &Report) -> String {
+        let has_formats = self.reports.iter().any(|other| other.format != report.format);
+        let parts: Vec<_> = has_formats
+            .then_some(report.format)
+            .into_iter()
+            .chain(report.cluster.as_deref())
+            .collect();
         let format =
-            if self.reports.len() > 1 { format!(" ({})", report.format) } else { String::new() };
+            if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
         let verdict = match (report.verdict, &report.unknown) {
             (Verdict::Conforms, _) => format!("conforms to {}", self.protocol),
             (Verdict::Refused, _) => format!("does not conform to {}", self.protocol),
@@ -170,10 +179,9 @@ impl ServerLogs<'_> {
         );
         if let Some(refusal) = &report.refusal {
             text += &refused(refusal, report.unit);
-            text += "\n";
-            diagnosis(report)
-                .iter()
-                .for_each(|sentence| text += &paragraph("  ", sentence, width()));
+            let diagnosis = diagnosis(report);
+            text += if diagnosis.is_empty() { "" } else { "\n" };
+            diagnosis.iter().for_each(|sentence| text += &paragraph("  ", sentence, width()));
             if let Some(best) = report.suspects.first() {
                 let command = format!(
                     "{} check {} --bug {}",
@@ -186,6 +194,8 @@ impl ServerLogs<'_> {
                 );
             }
         }
+        let check = format!("{} check {}", self.context.program(), self.protocol);
+        text.extend(report.account.iter().map(|account| super::account::text(account, &check)));
         text
     }
 }
@@ -221,11 +231,16 @@ fn unchecked(fields: &UncheckedFields) -> [(&'static str, String); 3] {
     ]
 }
 
+/// Returns the kind of a refusal in words.
+pub(super) fn charge(refusal: &Refusal, unit: &str) -> String {
+    match refusal.invariant {
+        Some(invariant) => format!("This {unit} breaks the invariant `{invariant}`"),
+        None => format!("No step of the model explains this {unit}"),
+    }
+}
+
 fn refused(refusal: &Refusal, unit: &str) -> String {
-    let mut text = format!(
-        "\n  {BOLD}No step of the model explains this {unit}:{BOLD:#}\n    {}\n",
-        refusal.at
-    );
+    let mut text = format!("\n  {BOLD}{}:{BOLD:#}\n    {}\n", charge(refusal, unit), refusal.at);
     text += &paragraph(
         "    ",
         &format!("{} {}", conformance::subject(&refusal.server), refusal.label),
@@ -233,6 +248,10 @@ fn refused(refusal: &Refusal, unit: &str) -> String {
     );
     text += "\n";
     text += &paragraph("  ", &format!("Reason: {}.", refusal.reason), width());
+    text.extend(refusal.earlier.iter().map(|earlier| format!("  Compare {earlier}.\n")));
+    if refusal.invariant.is_none() {
+        text += &paragraph("  ", NO_INVARIANT, width());
+    }
     if !refusal.fields.is_empty() {
         let head = ["  field", "in the log", "in the model"].map(str::to_owned).to_vec();
         let rows = refusal
@@ -261,6 +280,9 @@ pub(super) fn diagnosis(report: &Report) -> Vec<String> {
     let (best, others) =
         report.suspects.split_at(report.suspects.partition_point(|suspect| suspect.rank == 1));
     let Some(first) = best.first() else {
+        if report.refusal.as_ref().is_some_and(|refusal| refusal.invariant.is_some()) {
+            return Vec::new();
+        }
         return vec![format!("No seeded bug of the model explains this {unit}.")];
     };
     let files: std::collections::BTreeSet<_> =

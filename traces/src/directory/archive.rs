@@ -7,7 +7,6 @@ use std::path::{Component, Path, PathBuf};
 use flate2::read::MultiGzDecoder;
 use tempfile::TempDir;
 
-use super::layouts::has_ending_of_recording;
 use crate::bytes::text_decoding::{TAR_HEADER, is_tar};
 
 /// Space in bytes that each file takes on a disk, in addition to its content.
@@ -35,12 +34,36 @@ pub(super) fn is_archive(path: &Path) -> bool {
         && is_tar(&header)
 }
 
-/// Unpacks an archive. Files that cannot be recordings become empty, because only their names matter. Symbolic
+/// All files of a tar archive, in a directory that lasts as long as this value.
+#[derive(Debug)]
+pub struct Unpacked(TempDir);
+
+impl Unpacked {
+    /// Returns `None` if the file is no archive. `go_on` receives the size of each file before it is unpacked.
+    ///
+    /// # Errors
+    /// The archive is damaged, or `go_on` has failed.
+    pub fn of(
+        path: &Path,
+        go_on: &mut dyn FnMut(u64) -> io::Result<()>,
+    ) -> io::Result<Option<Unpacked>> {
+        is_archive(path).then(|| unpack(path, |_| true, go_on).map(Unpacked)).transpose()
+    }
+
+    /// Returns the directory.
+    #[must_use]
+    pub fn path(&self) -> &Path {
+        self.0.path()
+    }
+}
+
+/// Unpacks an archive. Files that are not wanted become empty, because only their names matter. Symbolic
 /// links are left out, because everything in the archive is found without them.
 ///
 /// `go_on` receives the size of each file before it is unpacked, and ends the work by returning an error.
 pub(super) fn unpack(
     path: &Path,
+    is_wanted: fn(&Path) -> bool,
     go_on: &mut dyn FnMut(u64) -> io::Result<()>,
 ) -> io::Result<TempDir> {
     let folder = tempfile::tempdir()?;
@@ -52,7 +75,7 @@ pub(super) fn unpack(
             continue;
         }
         let target = inside(folder.path(), &entry.path()?);
-        let is_wanted = has_ending_of_recording(&target);
+        let is_wanted = is_wanted(&target);
         go_on(BLOCK.saturating_add(if is_wanted { entry.size() } else { 0 }))?;
         std::fs::create_dir_all(target.parent().unwrap_or(folder.path()))?;
         match entry.link_name()?.filter(|_| kind.is_hard_link()) {

@@ -25,6 +25,7 @@ use std::path::{Path, PathBuf};
 
 use crate::error::Problem;
 use crate::{Error, Source};
+pub use archive::Unpacked;
 pub use found::{Found, RecordingFiles, Skipped};
 
 /// Finds the recordings that some paths lead to: files, directories, tar archives, or `-` for the standard input.

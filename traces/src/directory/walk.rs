@@ -47,7 +47,10 @@ impl Walk {
             entries(path).map_err(unreadable)?;
             self.tree(path)?;
         } else if archive::is_archive(path) {
-            let folder = Arc::new(archive::unpack(path, go_on).map_err(unreadable)?);
+            let folder = Arc::new(
+                archive::unpack(path, layouts::has_ending_of_recording, go_on)
+                    .map_err(unreadable)?,
+            );
             self.archive = Some((path.to_owned(), Arc::clone(&folder)));
             self.tree(folder.path())?;
             self.archive = None;

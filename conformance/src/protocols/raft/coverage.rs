@@ -6,7 +6,7 @@ use models::registry::Describe;
 
 use super::kernel::{Belief, Disk, Kernel, State, Step, Surroundings, bugs_of};
 use super::line::{Kinds, Message};
-use super::survey::{Sight, Survey};
+use super::survey::{Shows, Sight, Survey};
 use crate::log_tree::Term;
 use crate::protocol::Usage;
 use crate::report::Action;
@@ -68,7 +68,11 @@ impl Tally {
             Step::Change(_) => (7, true),
             Step::Resign => (8, false),
             Step::Restart(..) => (9, false),
-            Step::Deliver(..) | Step::Apply | Step::Believe(..) => return,
+            Step::Deliver(..)
+            | Step::Apply
+            | Step::Believe(..)
+            | Step::NoteLeader(_)
+            | Step::Cut(..) => return,
         };
         self.steps[action] += 1;
         self.judged_steps += u64::from(is_judged && needs_others);
@@ -177,7 +181,7 @@ impl Tally {
         let notes = [
             (belief.term > 0 && !is_set_up).then(|| {
                 format!(
-                    "the logs begin in term {0}; votes and entries up to term {0} were believed",
+                    "the logs begin in term {0}; up to it, they were only compared",
                     belief.term
                 )
             }),
@@ -185,7 +189,8 @@ impl Tally {
                 "only terms, votes and elections were judged; entries and commits were believed"
                     .to_owned()
             }),
-            survey
+            (self.believes_voters && survey.shows == Shows::Votes).then(|| "the voters change, which was believed; only entries show that the old voters have agreed".to_owned()),
+survey
                 .has_prevotes
                 .then(|| "pre-votes change no variable, and were not judged".to_owned()),
         ];
@@ -200,8 +205,13 @@ impl Tally {
             judged_steps: self.judged_steps,
             occasions: self.suspect.map_or(0, |(_, occasions)| occasions),
             shown: names.filter_map(|name| Some((name, first(name)?.1))).collect(),
-            notes: notes.into_iter().flatten().collect(),
-            doubt: self.believes_voters.then(|| doubt.to_owned()),
+            notes: match survey.shows {
+                Shows::Leaders => {
+                    vec!["these logs show no votes, so only election safety was checked".to_owned()]
+                }
+                _ => notes.into_iter().flatten().collect(),
+            },
+            doubt: (self.believes_voters && survey.shows > Shows::Votes).then(|| doubt.to_owned()),
         }
     }
 }

@@ -4,6 +4,7 @@ use super::goal::has_entry;
 use super::kernel::State;
 use super::line::{Entry, Envelope, Event, Line, Message, Role};
 use super::run::{Path, Run, Stuck};
+use super::survey::Shows;
 use crate::log_tree::{Index, Log, Term};
 use crate::servers::{Server, Servers};
 
@@ -21,6 +22,8 @@ impl Run<'_> {
         if let Some(voters) = line
             .seen
             .voters
+            // The voters of a snapshot are those of an earlier entry.
+            .filter(|_| self.survey.shows != Shows::Disks)
             .filter(|voters| *voters != self.survey.voters || !self.survey.changes.is_empty())
         {
             found.retain(|path| self.has_voters(&path.state, voters, line.seen.commit));

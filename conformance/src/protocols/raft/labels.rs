@@ -125,6 +125,8 @@ pub(super) fn step(step: Step, names: &Names) -> String {
         Step::Learn(index) => format!("learn that entry {index} is committed"),
         Step::Apply => "apply the new configuration".to_owned(),
         Step::Resign => "step down".to_owned(),
+        Step::Cut(_, last) => format!("cut conflicting entries after entry {last}"),
+        Step::NoteLeader(leader) => format!("note the leader {} as its vote", names.of(leader)),
         Step::Restart(found, _) => format!("restart with its log up to entry {}", found.log.last),
         Step::Believe(last, term) => {
             format!("have had the entry {last}@{term} before the logs begin")

@@ -4,11 +4,12 @@ use base::sort::SharedSort;
 use models::registry::compact;
 
 use super::goal::Goal;
-use super::kernel::{State, Step};
+use super::kernel::{Disk, State, Step};
 use super::labels;
 use super::line::{Event, Kinds, Line, Message, Role};
 use super::proposals::{wanted_commit, wanted_entry};
 use super::run::{Path, Run, Stuck};
+use crate::evidence::{ENTRIES_ARE_KEPT, ONE_VOTE, TERM_NEVER_DECREASES};
 use crate::fields::{Difference, differences};
 use crate::protocol::Mismatch;
 use crate::report::NearStep;
@@ -24,6 +25,11 @@ pub(super) fn describe(run: &mut Run<'_>, me: Server, place: Place, line: &Line)
     let (names, mut state, goal) = (run.names, *run.state(me), run.goal(me, line));
     let (name, peer) = (names.subject(me), line.envelope().map_or(me, |envelope| envelope.peer));
     let owner = if matches!(line.event, Event::Receive(_)) { peer } else { me };
+    let broken = broken(run, me, line, &goal).filter(|_| stuck == Stuck::NoSteps);
+    run.broken = match stuck {
+        Stuck::OtherContent(_) => Some("log matching"),
+        _ => broken.as_ref().map(|(invariant, _)| *invariant),
+    };
     let reason = match stuck {
         Stuck::NotSaid => {
             format!("{} has not said this, nor anything stronger", names.subject(peer))
@@ -39,7 +45,9 @@ pub(super) fn describe(run: &mut Run<'_>, me: Server, place: Place, line: &Line)
             names.list(line.seen.voters.unwrap_or_default()),
             names.list(run.kernel.tree.branch(state.log).facts.members.voters)
         ),
-        Stuck::NoSteps => reason(run, me, line, &goal),
+        Stuck::NoSteps => {
+            broken.map_or_else(|| no_step(&name, &state, line, &goal), |(_, reason)| reason)
+        }
     };
     let own = goal.least_term.max(state.term);
     // A message without a term, such as a pre-vote, may come from any term.
@@ -93,76 +101,106 @@ fn differing(run: &Run<'_>, state: &State, goal: &Goal) -> Vec<Difference> {
     differences(&seen, &model)
 }
 
-fn reason(run: &Run<'_>, me: Server, line: &Line, goal: &Goal) -> String {
-    let (state, seen, name) = (run.state(me), &goal.seen, run.names.subject(me));
-    let (disk, is_start) = (state.disk, line.event == Event::Start);
-    let vote = match goal.says {
-        Some((to, Message::Vote { term })) if term == state.term => Some(Some(to)),
-        _ => seen.vote.filter(|_| seen.term == Some(state.term)),
-    };
-    match (is_start, disk.vote, state.vote) {
-        (true, ..) if seen.term.is_some_and(|term| term < disk.term) => {
+/// Returns the value of a variable that a refused line is compared with. For a start, this is the promised one.
+pub(super) fn value(run: &Run<'_>, me: Server, field: &str, refused: &Line) -> Option<(u64, u64)> {
+    let state @ &State { term, vote, log, .. } = run.state(me);
+    let Disk { term, vote, log } =
+        if refused.event == Event::Start { state.disk } else { Disk { term, vote, log } };
+    Some(match field {
+        "current_term" => (term, 0),
+        "voted_for" => (term, vote.map_or(u64::MAX, u64::from)),
+        "role" => (state.role as u64, 0),
+        "commit_index" => (state.commit, 0),
+        _ => (run.kernel.tree.branch(log).term, log.last),
+    })
+}
+
+fn no_step(name: &str, state: &State, line: &Line, goal: &Goal) -> String {
+    match goal.says {
+        _ if state.is_down && line.event != Event::Start => {
+            format!("{name} has crashed, and no line has started it again")
+        }
+        Some((_, message)) if message.kind() != Kinds::NONE => {
+            format!("no steps of the model let {name} send this message")
+        }
+        _ => format!("no steps of the model lead {name} from its previous line to this one"),
+    }
+}
+
+/// Returns the invariant that a line breaks, and the reason.
+fn broken(run: &Run<'_>, me: Server, line: &Line, goal: &Goal) -> Option<(&'static str, String)> {
+    let (state @ State { disk, .. }, seen, name) =
+        (run.state(me), &goal.seen, run.names.subject(me));
+    if line.event != Event::Start {
+        return broken_while_running(run, me, goal).filter(|_| !state.is_down);
+    }
+    let lost_vote = disk.vote.filter(|_| {
+        seen.term == Some(disk.term) && seen.vote.is_some_and(|vote| vote != disk.vote)
+    });
+    if seen.term.is_some_and(|term| term < disk.term) {
+        Some((
+            TERM_NEVER_DECREASES,
             format!(
                 "{name} has lost its term: its disk must have term {} or a later one",
                 disk.term
-            )
-        }
-        (true, Some(promised), _)
-            if seen.term == Some(disk.term) && seen.vote.is_some_and(|vote| vote != disk.vote) =>
-        {
+            ),
+        ))
+    } else if let Some(promised) = lost_vote {
+        Some((
+            "votes are kept",
             format!(
                 "{name} has lost its vote: it has voted for {} in term {}",
                 run.names.subject(promised),
                 disk.term
-            )
-        }
-        (true, ..) if seen.last.is_some_and(|last| last < disk.log.last) => {
-            format!(
-                "{name} has lost entries: its disk must have the log up to entry {}",
-                disk.log.last
-            )
-        }
-        (false, ..) if state.is_down => {
-            format!("{name} has crashed, and no line has started it again")
-        }
-        (false, ..) if seen.term.is_some_and(|term| term < state.term) => {
-            format!("the term of {name} goes back from {}", state.term)
-        }
-        (false, _, Some(earlier)) if vote.is_some_and(|vote| vote != state.vote) => {
+            ),
+        ))
+    } else {
+        let reason = format!(
+            "{name} has lost entries: its disk must have the log up to entry {}",
+            disk.log.last
+        );
+        seen.last.is_some_and(|last| last < disk.log.last).then_some((ENTRIES_ARE_KEPT, reason))
+    }
+}
+
+fn broken_while_running(run: &Run<'_>, me: Server, goal: &Goal) -> Option<(&'static str, String)> {
+    let (state, seen, name) = (run.state(me), &goal.seen, run.names.subject(me));
+    let vote = match goal.says {
+        Some((to, Message::Vote { term })) if term == state.term => Some(Some(to)),
+        _ => seen.vote.filter(|_| seen.term == Some(state.term)),
+    };
+    let term = goal.least_term.max(state.term);
+    let is_elected =
+        seen.role == Some(Role::Leader) && (state.role, state.term) != (Role::Leader, term);
+    let rival = run.network.leaders(term, term).find(|(_, leader, _)| is_elected && *leader != me);
+    if seen.term.is_some_and(|term| term < state.term) {
+        Some((TERM_NEVER_DECREASES, format!("the term of {name} goes back from {}", state.term)))
+    } else if let Some(earlier) = state.vote.filter(|_| vote.is_some_and(|vote| vote != state.vote))
+    {
+        Some((
+            ONE_VOTE,
             format!(
                 "{name} has already voted for {} in term {}",
                 run.names.subject(earlier),
                 state.term
+            ),
+        ))
+    } else if let Some((_, rival, _)) = rival {
+        Some((
+            "election safety",
+            format!("{} is the leader of term {term} already", run.names.subject(rival)),
+        ))
+    } else {
+        // A server whose starts are not logged may have restarted, and forgotten its commit index.
+        let goes_back = run.survey.servers[usize::from(me)].starts
+            && seen.commit.is_some_and(|commit| commit < state.commit);
+        goes_back.then(|| {
+            (
+                "commit index never decreases",
+                format!("the commit index of {name} goes back from {}", state.commit),
             )
-        }
-        _ => reason_in_steps(run, me, goal).filter(|_| !is_start).unwrap_or_else(|| {
-            match goal.says {
-                Some((_, message)) if message.kind() != Kinds::NONE => {
-                    format!("no steps of the model let {name} send this message")
-                }
-                _ => {
-                    format!("no steps of the model lead {name} from its previous line to this one")
-                }
-            }
-        }),
+        })
     }
-}
-
-/// Returns the reason why a running server cannot get the role or the commit index in a goal.
-fn reason_in_steps(run: &Run<'_>, me: Server, goal: &Goal) -> Option<String> {
-    let (state, seen, name) = (run.state(me), &goal.seen, run.names.subject(me));
-    let term = goal.least_term.max(state.term);
-    let is_elected =
-        seen.role == Some(Role::Leader) && (state.role, state.term) != (Role::Leader, term);
-    let rival = run.network.leaders(term, term).find(|(_, leader, _)| *leader != me);
-    if let Some((_, rival, _)) = rival.filter(|_| is_elected) {
-        return Some(format!("{} is the leader of term {term} already", run.names.subject(rival)));
-    }
-    // A server whose starts are not logged may have restarted, and forgotten its commit index.
-    let is_running = run.survey.servers[usize::from(me)].starts;
-    let goes_back = seen.commit.is_some_and(|commit| commit < state.commit);
-    (is_running && goes_back)
-        .then(|| format!("the commit index of {name} goes back from {}", state.commit))
 }
 
 /// Returns the steps that would bring a server nearest to a goal, each with the reason why it does not explain the

@@ -15,6 +15,7 @@ mod kernel;
 mod labels;
 mod line;
 mod mismatch;
+mod observations;
 mod proposals;
 mod run;
 mod survey;
@@ -25,6 +26,7 @@ use models::protocols::raft::single_step::bug_named;
 use models::registry::{Bug, Describe, Picture};
 
 use crate::logs::Format;
+use crate::observation::Observation;
 use crate::protocol::{self, Mismatch, Passage, Protocol, Setup, Stage, Usage};
 use crate::search::Flaws;
 use crate::servers::{Names, Server};
@@ -49,15 +51,31 @@ impl Protocol for Raft {
         models::protocols::raft::Raft.bugs().iter().map(|bug| (bug, is_in_steps(bug))).collect()
     }
 
+    fn marks() -> Vec<&'static str> {
+        formats::marks()
+    }
+
+    fn observe(line: &Line) -> [Option<Observation>; 2] {
+        observations::observe(line)
+    }
+
     fn survey(survey: &mut Survey, server: Server, _: Place, line: &Line) {
         survey.add(server, line);
     }
 
+    fn remedy(network: &str) -> Option<(&'static str, &'static str)> {
+        (network != "constrained-election").then_some((
+   "--set pre-vote=1 --set leader-stickiness=1 --set check-quorum=1",
+   "PreVote with CheckQuorum and leader stickiness (etcd: --pre-vote; hashicorp/raft: 1.7 or later)",
+ ))
+    }
+
     fn conclude(survey: &mut Survey, format: &str, names: &Names) -> Result<usize, String> {
-        survey.conclude(names, formats::shows_entries(format))?;
+        survey.conclude(names, formats::shows(format))?;
         // The libraries behind the other formats act by a configuration when they have applied it. For the user's own
         // lines, the second variant acts by a configuration as soon as it is in the log.
-        Ok(if format == crate::event_lines::FORMAT && !survey.changes.is_empty() { 2 } else { 1 })
+        let has_changes = format == crate::event_lines::FORMAT && !survey.changes.is_empty();
+        Ok(1 + usize::from(has_changes || survey.active_voters.is_some()))
     }
 
     fn begin<'a>(survey: &'a Survey, names: &'a Names, setup: Setup) -> Run<'a> {
@@ -80,6 +98,14 @@ impl protocol::Run<Line> for Run<'_> {
 
     fn mismatch(&mut self, server: Server, place: Place, line: &Line) -> Mismatch {
         mismatch::describe(self, server, place, line)
+    }
+
+    fn broken_invariant(&self) -> Option<&'static str> {
+        self.broken
+    }
+
+    fn value(&self, server: Server, field: &str, refused: &Line) -> Option<(u64, u64)> {
+        mismatch::value(self, server, field, refused)
     }
 
     fn flaws(&self) -> Flaws {

@@ -29,6 +29,8 @@ pub(super) struct Proposals<'a> {
     pub bug: Option<SeededBug>,
     /// Whether steps may be proposed for which the goal has no evidence.
     pub guesses: bool,
+    /// Whether the server may follow the safe conventions of other libraries.
+    pub has_conventions: bool,
     /// Whether the server may restart without a line that says so.
     pub restarts_unseen: bool,
     /// Index and term of the last entry that a later line shows.
@@ -65,6 +67,9 @@ impl Steps for Proposals<'_> {
         }
         self.following(state, goal, steps);
         self.elections(state, goal, steps);
+        if self.has_conventions {
+            self.conventions(state, goal, steps);
+        }
         self.knowledge(state, goal, steps);
         if self.guesses {
             self.mistakes(state, goal, steps);
@@ -349,6 +354,26 @@ impl Proposals<'_> {
         }
         if state.role != Role::Follower && goal.seen.role == Some(Role::Follower) {
             steps.push(Step::Resign);
+        }
+    }
+
+    fn conventions(&self, state: &State, goal: &Goal, steps: &mut Vec<Step>) {
+        let term = wanted_term(state, goal);
+        for (_, leader, led) in self.around.network.leaders(term, term) {
+            let notes = goal.seen.vote == Some(Some(leader))
+                && (state.term, state.vote) != (term, Some(leader));
+            let cut = goal.seen.last.filter(|last| {
+                *last < state.log.last && !self.kernel.tree.contains(led.log, state.log)
+            });
+            if leader == self.around.me || !notes && cut.is_none() {
+                continue;
+            }
+            if (state.role, state.term) == (Role::Follower, term) {
+                steps.extend(notes.then_some(Step::NoteLeader(leader)));
+                steps.extend(cut.map(|last| Step::Cut(leader, last)));
+            } else {
+                steps.push(Step::Deliver(leader, Message::heartbeat(term, 0)));
+            }
         }
     }
 

@@ -10,7 +10,7 @@ use super::kernel::{
 };
 use super::line::{Detail, Envelope, Event, Kinds, Line, Message, Role, Seen};
 use super::proposals::Proposals;
-use super::survey::{Survey, after};
+use super::survey::{Shows, Survey, after};
 use crate::digests::Digests;
 use crate::log_tree::{Index, Term};
 use crate::protocol::{Setup, Stage};
@@ -48,6 +48,8 @@ pub(crate) struct Run<'a> {
     pub(super) tally: Tally,
     pub(super) suspect: Option<SeededBug>,
     pub(super) digests: Digests,
+    /// The invariant that the line of the last mismatch breaks.
+    pub(super) broken: Option<&'static str>,
     /// Sent messages by sender, receiver and number, if some lines receive a message by its number alone.
     pub(super) numbered: FxHashMap<(Server, Server, u64), Envelope>,
     /// A list that is used again for each line.
@@ -88,7 +90,11 @@ impl<'a> Run<'a> {
         Run {
             survey,
             names,
-            kernel: Kernel::new(survey.voters, belief, setup.variant == 0),
+            kernel: match survey.active_voters.filter(|_| setup.variant == 1) {
+                Some(voters) => Kernel::new(voters, belief, true),
+                None => Kernel::new(survey.voters, belief, setup.variant == 0),
+            },
+            broken: None,
             network: Network::new(names.all().len()),
             servers: names.all().iter().map(followed).collect(),
             tally: Tally::new(setup.measures_coverage, setup.suspect.and_then(bug_named)),
@@ -145,6 +151,7 @@ impl<'a> Run<'a> {
             recent: &own.recent,
             bug: self.suspect.filter(|_| is_last_resort),
             guesses: is_last_resort,
+            has_conventions: self.survey.shows == Shows::OwnLines,
             restarts_unseen: !surveyed.starts,
             next_log: None,
             next_prev: None,

@@ -9,10 +9,29 @@ use crate::log_tree::{Index, Term};
 use crate::ranks::SERVERS_OF_A_STEP;
 use crate::servers::{Names, Server, Servers};
 
+/// What the logs of a format show.
+#[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
+pub(super) enum Shows {
+    Leaders,
+    Votes,
+    Disks,
+    #[default]
+    Traces,
+    /// Anything, by the conventions of an unknown library.
+    OwnLines,
+}
+
 /// Facts about the logs of a cluster.
 #[derive(Default)]
 pub(crate) struct Survey {
+    pub(super) shows: Shows,
     pub(super) servers: Vec<ServerSurvey>,
+    /// If the voters are only guessed: a second guess, without the servers that take part in no election.
+    pub(super) active_voters: Option<Servers>,
+    /// The voters that snapshots name, by the term and the index of their last entry.
+    snapshots: BTreeMap<(Term, Index), Servers>,
+    /// For each server, the last term in which it gives or gets a vote.
+    last_votes: BTreeMap<Server, Term>,
     /// The entries that change the members, by their terms and indices.
     pub(super) changes: BTreeMap<(Term, Index), Change>,
     /// All promises that some server has received.
@@ -69,6 +88,7 @@ pub(super) struct ServerSurvey {
     lines: u64,
     term: Term,
     awaits_log: bool,
+    opens_with_start: bool,
     /// Whether the first line that shows a term cannot be one of the first steps of a new server.
     begins_late: bool,
     /// Whether the first line that shows a term is a start, and that term.
@@ -129,6 +149,18 @@ impl Survey {
         {
             self.note_election(term);
         }
+        for active in line.seen.vote.flatten().into_iter().flat_map(|candidate| [server, candidate])
+        {
+            self.last_votes
+                .entry(active)
+                .and_modify(|last| *last = term.max(*last))
+                .or_insert(term);
+        }
+        if let (Event::Persist { .. }, Some(voters), Some(entry), None) =
+            (line.event, line.seen.voters, line.own_entry(), line.seen.term)
+        {
+            self.snapshots.insert((entry.term.unwrap_or(0), entry.index), voters);
+        }
         if let Some((last, last_term)) = line.shown_log() {
             self.note_index(last_term.unwrap_or(term), last);
         }
@@ -183,9 +215,9 @@ impl Survey {
         *highest = index.max(*highest);
     }
 
-    /// Works out where the logs begin, and with which voters. `shows_entries` is false for a format that shows no
-    /// replication.
-    pub(super) fn conclude(&mut self, names: &Names, shows_entries: bool) -> Result<(), String> {
+    /// Works out where the logs begin, and with which voters.
+    pub(super) fn conclude(&mut self, names: &Names, shows: Shows) -> Result<(), String> {
+        self.shows = shows;
         self.servers.resize(names.all().len(), ServerSurvey::default());
         self.received.0 |= if self.has_numbers { self.sent.0 } else { 0 };
         let term = self.term_before_logs();
@@ -196,7 +228,7 @@ impl Survey {
         let has_replication = self.sent.has(Kinds::APPEND)
             || self.received.has(Kinds::APPEND)
             || self.servers.iter().any(|server| server.shows_log);
-        self.belief = match shows_entries && has_replication {
+        self.belief = match shows > Shows::Votes && has_replication {
             true => {
                 let last = self.highest.range(..=term).map(|(_, index)| *index).max().unwrap_or(0);
                 Belief { term, entries_term: term, last, servers: Servers::NONE }
@@ -205,7 +237,25 @@ impl Survey {
                 Belief { term, entries_term: Term::MAX, last: Index::MAX, servers: Servers::NONE }
             }
         };
-        self.voters = self.reported_voters(term).unwrap_or_else(|| self.derived_voters(term));
+        let reported = if shows == Shows::Disks {
+            self.snapshot_voters(term)
+        } else {
+            self.reported_voters(term)
+        };
+        self.voters = reported.unwrap_or_else(|| self.derived_voters(term));
+        if shows <= Shows::Votes {
+            // Each candidate brings its own voters, and a long log may name many former ones.
+            self.voters = self.voters.iter().take(SERVERS_OF_A_STEP).collect();
+        } else if shows == Shows::Disks && reported.is_none() && !self.changes.contains_key(&(1, 1))
+        {
+            let active: Servers = self
+                .voters
+                .iter()
+                .filter(|voter| self.last_votes.get(voter) >= Some(&term))
+                .collect();
+            self.active_voters =
+                Some(active).filter(|active| *active != self.voters && active.len() > 1);
+        }
         match self.voters.len() {
             count if count > SERVERS_OF_A_STEP => Err(format!(
                 "the cluster has {count} voters, but the model has at most {SERVERS_OF_A_STEP}"
@@ -217,14 +267,20 @@ impl Survey {
     /// Returns the last term whose beginning the logs do not show: because they begin later, or because the cluster
     /// was set up with entries of a term that had no election.
     fn term_before_logs(&self) -> Term {
-        let firsts = || self.servers.iter().filter_map(|server| server.first);
-        let is_late =
+        let all_are_late =
             self.servers.iter().all(|server| server.first.is_none() || server.begins_late);
-        let begun =
-            firsts().filter(|(is_start, _)| *is_start || is_late).map(|(_, term)| term).max();
+        // Where servers log their starts, a log that begins without one has lost its beginning.
+        let shows_starts = self.servers.iter().any(|server| server.first == Some((true, 0)));
+        let begun = |server: &ServerSurvey| {
+            let (is_start, term) = server.first?;
+            let is_late =
+                server.begins_late && (all_are_late || shows_starts && !server.opens_with_start);
+            (is_start || is_late || self.shows == Shows::Votes).then_some(term)
+        };
+        let begun = self.servers.iter().filter_map(begun).max();
         let latest = self.servers.iter().map(|server| server.term).max().unwrap_or(0);
         let unelected = self.first_election.map_or(latest, |first| first.saturating_sub(1));
-        begun.unwrap_or(0).max(unelected)
+        if self.shows == Shows::Leaders { latest } else { begun.unwrap_or(0).max(unelected) }
     }
 
     /// Returns the voters that most servers report before the first term that is judged.
@@ -237,6 +293,28 @@ impl Survey {
             (reported.iter().filter(|other| *other == voters).count(), voters.len())
         };
         reported.iter().copied().max_by_key(support)
+    }
+
+    /// Returns the voters after the term `term`, from the nearest snapshot and the changes between the two.
+    fn snapshot_voters(&self, term: Term) -> Option<Servers> {
+        let border = (term + 1, 0);
+        if let Some((&(at, index), voters)) = self.snapshots.range(..border).next_back() {
+            let changes = self.changes.range((at, index + 1)..border);
+            return Some(
+                changes
+                    .fold(Members::of(*voters), |members, (_, change)| members.after(*change))
+                    .voters,
+            );
+        }
+        let (end, voters) =
+            self.snapshots.first_key_value().filter(|_| !self.changes.contains_key(&(1, 1)))?;
+        Some(self.changes.range(border..=*end).rfold(
+            *voters,
+            |voters, (_, change)| match *change {
+                Change::By { added, removed, .. } => voters.except(added).union(removed),
+                _ => voters,
+            },
+        ))
     }
 
     /// Returns all servers except those that join later, with the changes of the terms that are believed.
@@ -325,6 +403,7 @@ impl ServerSurvey {
         self.starts_with.extend(line.seen.last.filter(|_| is_start).map(|last| (self.lines, last)));
         self.starts_in.extend(line.seen.term.filter(|_| is_start).map(|term| (self.lines, term)));
         self.note_first_prev(line);
+        self.opens_with_start |= is_start && self.lines == 0;
         self.lines += 1;
         self.shows_last_term |= line.seen.last_term.is_some() || line.own_entry().is_some();
         if let Event::Send(Envelope { peer, message: Message::Vote { term }, .. }) = line.event

@@ -119,6 +119,8 @@ fn steps(tree: &Tree, cluster: &Cluster, me: Server, scope: &Scope) -> Vec<Step>
     );
     steps.extend((1..=state.log.last).flat_map(|index| [Step::Commit(index), Step::Learn(index)]));
     for from in (0..3).filter(|from| *from != me) {
+        steps.push(Step::NoteLeader(from));
+        steps.extend((0..state.log.last).map(|last| Step::Cut(from, last)));
         steps.extend(
             messages(&cluster.network, from, terms)
                 .into_iter()

@@ -96,6 +96,7 @@ pub(super) fn line(line: &Line, names: &Names) -> String {
         Event::Stored(_) if line.seen.role.is_some() => format!("reports: {shown}"),
         Event::Start => format!("starts: {shown}"),
         Event::Crash => "crashes".to_owned(),
+        Event::Reconfigured => "changes the voters".to_owned(),
         Event::Election => format!("begins an election: {shown}"),
         Event::Stored(Some(before)) => format!("stores {last} directly after {before}"),
         Event::Stored(None) => format!("stores {last}"),
@@ -200,6 +201,8 @@ pub(super) fn mismatch(run: &mut Run<'_>, me: Server, place: Place, line: &Line)
     let has_lost =
         goal.seen.last < model.last && goal.seen.last.is_some() && line.epoch() <= state.accepted;
     let goes_back = |seen: Option<u64>, own| seen.is_some_and(|seen| seen < own);
+    let has_fallen = goes_back(goal.seen.accepted, state.accepted)
+        || goes_back(goal.seen.current, state.current);
     let (reason, waits_for) = match (stuck, goal.after, offer) {
         (Stuck::NotSaid(from), ..) => {
             (format!("{} has not said this", run.names.subject(from)), Servers::only(from))
@@ -207,11 +210,7 @@ pub(super) fn mismatch(run: &mut Run<'_>, me: Server, place: Place, line: &Line)
         (Stuck::OtherContent(zxid), ..) => {
             (format!("an earlier line shows {zxid} with another content"), Servers::NONE)
         }
-        _ if goes_back(goal.seen.accepted, state.accepted)
-            || goes_back(goal.seen.current, state.current) =>
-        {
-            (format!("an epoch of {name} goes back"), Servers::NONE)
-        }
+        _ if has_fallen => (format!("an epoch of {name} goes back"), Servers::NONE),
         _ if has_lost => {
             (format!("{name} has lost transactions that were on its disk"), Servers::NONE)
         }
@@ -241,6 +240,12 @@ pub(super) fn mismatch(run: &mut Run<'_>, me: Server, place: Place, line: &Line)
             format!("no steps of the model lead {name} from its previous line to this one"),
             run.names.all().without(me),
         ),
+    };
+    run.broken = match stuck {
+        Stuck::OtherContent(_) => Some("zxid unique and increasing"),
+        Stuck::NoSteps if has_fallen => Some("no promise is broken"),
+        Stuck::NoSteps if has_lost => Some(crate::evidence::ENTRIES_ARE_KEPT),
+        _ => None,
     };
     let is_about_state = stuck == Stuck::NoSteps;
     Mismatch {

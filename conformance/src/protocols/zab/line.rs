@@ -51,6 +51,8 @@ pub(super) enum Event {
     /// The server has saved a snapshot that includes this transaction.
     Snapshot(Zxid),
     Proposed(Zxid),
+    /// The voters change, which the model cannot do.
+    Reconfigured,
     /// These servers have acknowledged the history of a new leader.
     Supported(Servers),
     Send(Server, Message),

@@ -11,6 +11,7 @@ mod help;
 mod kernel;
 mod labels;
 mod line;
+mod observations;
 mod proposals;
 mod run;
 mod state;
@@ -22,6 +23,7 @@ use models::protocols::zab::single_step::bug_named;
 use models::registry::{Bug, Describe, Picture};
 
 use crate::logs::Format;
+use crate::observation::Observation;
 use crate::protocol::{self, Mismatch, Passage, Protocol, Setup, Stage, Usage};
 use crate::search::Flaws;
 use crate::servers::{Names, Server};
@@ -39,11 +41,20 @@ impl Protocol for Zab {
     type Run<'a> = Run<'a>;
 
     const NAME: &'static str = models::protocols::zab::Zab::NAME;
+    const TERM: &'static str = "epoch";
     const FORMATS: &'static [Format<Line>] = formats::FORMATS;
 
     fn bugs() -> Vec<(&'static Bug, bool)> {
         let is_in_steps = |bug: &Bug| bug_named(bug.name).is_some_and(kernel::is_in_steps);
         models::protocols::zab::Zab.bugs().iter().map(|bug| (bug, is_in_steps(bug))).collect()
+    }
+
+    fn marks() -> Vec<&'static str> {
+        formats::marks()
+    }
+
+    fn observe(line: &Line) -> [Option<Observation>; 2] {
+        [observations::observe(line), None]
     }
 
     fn survey(survey: &mut Survey, server: Server, _: Place, line: &Line) {
@@ -75,6 +86,22 @@ impl protocol::Run<Line> for Run<'_> {
 
     fn mismatch(&mut self, server: Server, place: Place, line: &Line) -> Mismatch {
         labels::mismatch(self, server, place, line)
+    }
+
+    fn broken_invariant(&self) -> Option<&'static str> {
+        self.broken
+    }
+
+    fn value(&self, server: Server, field: &str, _: &Line) -> Option<(u64, u64)> {
+        let state = self.state(server);
+        let last = state::last_zxid(&self.kernel.tree, state.written);
+        match field {
+            "accepted_epoch" => Some((state.accepted, 0)),
+            "current_epoch" => Some((state.current, 0)),
+            "last_zxid" => Some((last.epoch, last.counter)),
+            "delivered_zxid" => Some((state.delivered, 0)),
+            _ => None,
+        }
     }
 
     fn flaws(&self) -> Flaws {

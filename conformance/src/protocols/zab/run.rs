@@ -53,6 +53,8 @@ pub(crate) struct Run<'a> {
     /// Number of explained lines of each server.
     pub(super) lines: Vec<u64>,
     pub(super) flaws: Flaws,
+    /// The invariant that the line of the last mismatch breaks.
+    pub(super) broken: Option<&'static str>,
     suspect: Option<SeededBug>,
     /// For each server whose last step was a synchronisation: its state if the step had the suspected bug, and the line
     /// of the step. Kept as long as no line tells the two states apart; an acknowledgement, for example, does not.
@@ -74,6 +76,7 @@ impl<'a> Run<'a> {
             states: vec![State::default(); servers],
             lines: vec![0; servers],
             flaws: Flaws::default(),
+            broken: None,
             suspect: setup.suspect.and_then(bug_named),
             flawed_states: vec![None; servers],
             digests: Digests::default(),
@@ -338,9 +341,10 @@ impl<'a> Run<'a> {
             .iter()
             .filter(|server| self.survey.servers[usize::from(*server)].lines == 0)
             .collect();
-        let believed = self.survey.believed.map(|epoch| {
-            format!("the logs begin in epoch {epoch}, up to which everything was believed")
-        });
+        let believed = self.survey.believed.map(|epoch| match self.survey.is_reconfigured {
+ true => "`reconfig` changes the voters, so quorums were believed, and the logs only compared".to_owned(),
+ false => format!("the logs begin in epoch {epoch}; up to it, they were only compared"),
+});
         Usage {
             actions: ACTIONS
                 .into_iter()

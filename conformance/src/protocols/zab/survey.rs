@@ -11,8 +11,11 @@ use crate::servers::{Names, Server};
 pub(crate) struct Survey {
     pub(super) servers: Vec<ServerSurvey>,
     pub(super) epochs: BTreeMap<Epoch, EpochSurvey>,
+    latest: Epoch,
     /// The last epoch whose beginning the logs do not show.
     pub(super) believed: Option<Epoch>,
+    /// Whether the voters change, so that all epochs are believed.
+    pub(super) is_reconfigured: bool,
 }
 
 /// Facts about one epoch.
@@ -63,8 +66,10 @@ impl Survey {
         let shown = line.seen.last.filter(|_| matches!(line.event, Event::Election | Event::Start));
         own.elections.extend(shown.map(|last| (own.lines, (last, line.seen.current))));
         own.lines += 1;
+        self.is_reconfigured |= line.event == Event::Reconfigured;
         own.shows_promises |= line.seen.accepted.is_some();
         own.shows_history |= line.seen.current.is_some() && line.seen.last.is_some();
+        self.latest = self.latest.max(line.epoch());
         own.shows_proposals |= line.in_memory().is_some();
         own.is_disk |= matches!(line.event, Event::Stored(_));
         let named = match line.event {
@@ -92,6 +97,9 @@ impl Survey {
     pub(super) fn conclude(&mut self, names: &Names) {
         self.servers.resize(names.all().len(), ServerSurvey::default());
         self.believed = self.servers.iter().filter_map(|server| server.first.flatten()).max();
+        if self.is_reconfigured {
+            self.believed = Some(self.latest);
+        }
     }
 
     pub(super) fn epoch(&self, epoch: Epoch) -> EpochSurvey {

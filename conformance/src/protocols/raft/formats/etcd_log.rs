@@ -1,178 +1,195 @@
-//! Reads the sentences about elections in the log file of a stock etcd, as text or as JSON. They show terms, votes and
-//! the ends of logs, but no entries.
+//! The sentences about elections in the log of a stock etcd, or of another program on etcd-io/raft, as text or JSON.
+//! They show terms, votes and the ends of logs, but no entries.
 
-use super::super::line::{Detail, Envelope, Event, Line, Message, Role, Seen};
-use super::etcd_wal::named;
-use crate::error::Error;
-use crate::files::File;
-use crate::logs::{GREATEST_NUMBER, Logs};
-use crate::servers::{Names, Server};
-use crate::spool::Place;
+use crate::observation::{Answer, End, Id, Kind, Observation, Warning};
+use crate::text_logs::{Dialect, Rule, Sentence};
 
-/// Words that only the sentences of the library contain.
-const MARKS: [&str; 8] = [
-    " became follower at term ",
-    " became candidate at term ",
-    " became leader at term ",
-    "newRaft ",
-    " MsgVote ",
-    " received MsgVoteResp from ",
-    " switched to configuration voters=(",
-    " elected leader ",
+pub(super) static DIALECT: Dialect = Dialect {
+    rules: RULES,
+    searcher: std::sync::OnceLock::new(),
+    author: |s| member(s, s.field("local-member-id")?, ""),
+    complete,
+    names_peers: true,
+    words: ("term", "election safety"),
+};
+
+const RULES: &[Rule] = &[
+    ("became ", role),
+    ("newRaft ", start),
+    ("switched to configuration voters=(", voters),
+    ("[logterm: ", request),
+    ("MsgVoteResp ", |s| response(s, false)),
+    ("MsgPreVoteResp ", |s| response(s, true)),
+    ("d vote ", |s| response(s, false)),
+    ("raft.node: ", leader),
+    ("higher term from ", |s| with_peer(s, Kind::Outdated, " [term")),
+    ("MsgTimeoutNow from ", |s| with_peer(s, Kind::TakesOver, " [term")),
+    ("] starts to transfer leadership to ", |s| with_peer(s, Kind::HandsOver, " [term")),
+    ("stepped down to follower since quorum", |s| signed(s, Kind::LosesQuorum, " ")),
+    ("tocommit(", |s| {
+        let last = Sentence::number(s.after, "out of range [lastIndex(")?;
+        Some(Kind::LacksEntries { wanted: Sentence::number(s.after, "")?, last }.seen())
+    }),
+    ("forcing restart ", |s| Some(Kind::Forced.seen().by(member(s, s.after, "of member ")))),
+    ("{Name:", |s| {
+        let name = s.after.split_once(" ClientURLs").filter(|_| s.before.contains("published "))?.0;
+        Some(Kind::Named(s.glossary.id(name)).seen())
+    }),
+    ("signal; shutting down", |_| Some(Kind::Stops.seen())),
+    ("signal, shutting down", |s| s.before.contains("osutil").then(|| Kind::Stops.seen())),
+    ("fdatasync", |s| s.before.ends_with("slow ").then(|| Kind::Warns(Warning::SlowDisk).seen())),
+    ("sync duration of ", |_| Some(Kind::Warns(Warning::SlowDisk).seen())),
+    ("heartbeat on time", |_| Some(Kind::Warns(Warning::LateHeartbeat).seen())),
+    ("A tick missed", |_| Some(Kind::Warns(Warning::Pause).seen())),
+    ("buffer is full", |s| warning(s, Warning::FullBuffer, s.before.contains("ternal "))),
+    ("TCP streaming connection with ", |s| {
+        warning(
+            s,
+            Warning::LostPeer,
+            s.before.ends_with("lost ") || s.before.ends_with("lost the "),
+        )
+    }),
+    ("unhealthy status", |s| warning(s, Warning::LostPeer, true)),
+    ("health check for peer ", |s| warning(s, Warning::LostPeer, true)),
 ];
 
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {
-    MARKS.iter().any(|mark| text.contains(mark))
-        || text.contains("\"caller\":\"etcdmain/")
-        || text.contains("| etcdmain: ")
+    let own =
+        ["\"caller\":\"etcdmain/", "\"caller\":\"etcdserver/", "| etcdmain: ", "| etcdserver: "];
+    own.iter().any(|mark| text.contains(mark)) || DIALECT.has_sentence(text)
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    // A member becomes a follower just before it says that it starts, so that line waits for the next one.
-    let mut followers: Vec<(Server, Place, Line)> = Vec::new();
-    for file in files {
-        logs.each_line(file, |logs, place, text| {
-            let Some((server, lines)) = parse(text, &mut logs.names)? else { return Ok(false) };
-            if let Some(position) = followers.iter().position(|(known, ..)| *known == server) {
-                let (_, place, follower) = followers.swap_remove(position);
-                if lines[0].event == Event::Start {
-                    logs.skip()
-                } else {
-                    logs.push(server, place, &follower)
-                }?;
-            }
-            for line in lines {
-                match line.seen.role == Some(Role::Follower) && line.event == Event::State {
-                    true => followers.push((server, place, line)),
-                    false => logs.push(server, place, &line)?,
-                }
-            }
-            Ok(true)
-        })?;
-    }
-    followers.iter().try_for_each(|(server, place, line)| logs.push(*server, *place, line))
+fn id(s: &mut Sentence<'_>, digits: &str) -> Option<Id> {
+    u64::from_str_radix(digits, 16).ok().filter(|id| *id != 0)?;
+    Some(s.glossary.id(digits))
 }
 
-/// A sentence of the library.
-struct Sentence<'a>(&'a str);
-
-impl Sentence<'_> {
-    /// Returns the digits after the first occurrence of some words.
-    fn digits_after(&self, words: &str, radix: u32) -> Option<u64> {
-        let rest = self.0.split_once(words)?.1;
-        u64::from_str_radix(
-            &rest[..rest.find(|c: char| !c.is_digit(radix)).unwrap_or(rest.len())],
-            radix,
-        )
-        .ok()
-    }
-
-    fn number(&self, words: &str) -> Option<u64> {
-        self.digits_after(words, 10).filter(|number| *number <= GREATEST_NUMBER)
-    }
-
-    fn id(&self, words: &str) -> Option<u64> {
-        self.digits_after(words, 16)
-    }
-
-    /// Returns the index and the term of the first last entry that the sentence names.
-    fn log(&self) -> Option<(u64, u64)> {
-        self.number(", index: ").zip(self.number("[logterm: "))
-    }
-
-    /// Returns the ID of the member that has written the sentence, which stands before `mark` and any brackets.
-    fn author(&self, mark: &str) -> Option<u64> {
-        let before = self.0.split_once(mark)?.0;
-        let before = before.rsplit_once(" [logterm: ").map_or(before, |(before, _)| before);
-        u64::from_str_radix(before.rsplit(|c: char| !c.is_ascii_hexdigit()).next()?, 16).ok()
-    }
+fn member(s: &mut Sentence<'_>, text: &str, words: &str) -> Option<Id> {
+    id(s, Sentence::word(text, words)?)
 }
 
-/// Returns the member that has written a sentence, and one or two lines for it.
-fn parse(text: &str, names: &mut Names) -> Result<Option<(Server, Vec<Line>)>, String> {
-    let mut failure = None;
-    let mut member = |id: u64| named(id, names).map_err(|problem| failure = Some(problem)).ok();
-    let parsed = state(&Sentence(text), &mut member).or_else(|| vote(&Sentence(text), &mut member));
-    failure.map_or(Ok(parsed), Err)
+/// Returns a line of the member whose ID stands before the last `words` that precede the mark.
+fn signed(s: &mut Sentence<'_>, kind: Kind, words: &str) -> Option<Observation> {
+    let before = s.before.strip_suffix(words).or_else(|| Some(s.before.rsplit_once(words)?.0))?;
+    let rest = before.trim_end_matches(|c: char| c.is_ascii_hexdigit());
+    // rsyslog and JSON write a tab with digits.
+    let tab = [("#", "011"), ("\\u", "0009")].into_iter().find(|(sign, _)| rest.ends_with(sign));
+    let digits = before[rest.len()..].strip_prefix(tab.map_or("", |(_, code)| code))?;
+    let is_in_word = rest.ends_with(|c: char| c.is_ascii_alphabetic())
+        && !rest[..rest.len() - 1].ends_with('\\');
+    Some(kind.seen().by(Some(id(s, digits).filter(|_| !is_in_word)?)))
 }
 
-fn state(
-    sentence: &Sentence<'_>,
-    member: &mut impl FnMut(u64) -> Option<Server>,
-) -> Option<(Server, Vec<Line>)> {
-    let roles = [Role::Follower, Role::Candidate, Role::Leader];
-    let (author, line) = if let Some(id) = sentence.id("newRaft ") {
-        let (term, last, last_term) = (
-            sentence.number(" term: "),
-            sentence.number("lastindex: "),
-            sentence.number("lastterm: "),
-        );
-        (
-            id,
-            Line::new(
-                Event::Start,
-                Seen { term, role: Some(Role::Follower), last, last_term, ..Seen::default() },
-            ),
-        )
-    } else if let Some((mark, role)) =
-        MARKS.into_iter().zip(roles).find(|(mark, _)| sentence.0.contains(mark))
-    {
-        let seen = Seen { term: Some(sentence.number(mark)?), role: Some(role), ..Seen::default() };
-        (sentence.author(mark)?, Line::new(Event::State, seen))
+fn with_peer(s: &mut Sentence<'_>, kind: Kind, words: &str) -> Option<Observation> {
+    Some(signed(s, kind, words)?.about(member(s, s.after, "")?))
+}
+
+fn term(s: &Sentence<'_>) -> Option<u64> {
+    Sentence::number(s.after, " at term ")
+}
+
+fn role(s: &mut Sentence<'_>) -> Option<Observation> {
+    let kind = match s.after.split([' ', '"']).next()? {
+        "follower" => Kind::Follower,
+        "pre-candidate" => Kind::PreCandidate,
+        "candidate" => Kind::Candidate,
+        "leader" => Kind::Leader { supporters: None },
+        other => return warning(s, Warning::LostPeer, other == "inactive"),
+    };
+    Some(signed(s, kind, " ")?.in_term(term(s)?))
+}
+
+fn start(s: &mut Sentence<'_>) -> Option<Observation> {
+    let [term, last, last_term] =
+        [" term: ", "lastindex: ", "lastterm: "].map(|key| Sentence::number(s.after, key));
+    let peers = Sentence::rest(s.after, "[peers: [")?.split_once(']')?.0;
+    let peers = peers.split(',').filter_map(|peer| id(s, peer)).collect();
+    let voters = s.glossary.set(peers);
+    let kind = Kind::Starts {
+        log: last_term.zip(last),
+        voters,
+        is_restored: term == Some(1) && voters.is_some(),
+    };
+    Some(kind.seen().by(Some(member(s, s.after, "")?)).in_term(term))
+}
+
+fn voters(s: &mut Sentence<'_>) -> Option<Observation> {
+    let ids = s.after.split_once(')')?.0.split_whitespace();
+    let ids =
+        ids.map(|one| id(s, &format!("{:x}", one.parse::<u64>().ok()?))).collect::<Option<_>>()?;
+    let voters = s.glossary.set(ids)?;
+    signed(s, Kind::Voters(voters), " ")
+}
+
+fn end(text: &str) -> Option<End> {
+    Sentence::number(text, "").zip(Sentence::number(text, ", index: "))
+}
+
+/// Reads a request for a vote, or its answer. etcd 3.0 and older say `vote` and `voted` instead of `MsgVote`.
+fn request(s: &mut Sentence<'_>) -> Option<Observation> {
+    let (own, rest) = s.after.split_once(']')?;
+    let mut words = rest.split(' ').skip(1);
+    let (verb, object) = (words.next()?, words.next()?);
+    if !matches!(object, "MsgVote" | "MsgPreVote" | "vote" | "for") {
+        return None;
+    }
+    let peer = id(s, words.find(|word| !matches!(*word, "request" | "to" | "for" | "from"))?)?;
+    let (is_pre, log) = (object == "MsgPreVote", end(own)?);
+    let kind = if verb == "sent" {
+        Kind::Asks { is_pre, log: Some(log) }
     } else {
-        let mark = " switched to configuration voters=(";
-        let ids = sentence.0.split_once(mark)?.1.split_once(')')?.0.split_whitespace();
-        let voters: crate::servers::Servers =
-            ids.map(|id| member(id.parse().ok()?)).collect::<Option<_>>()?;
-        let seen =
-            Seen { voters: Some(voters).filter(|voters| !voters.is_empty()), ..Seen::default() };
-        (
-            sentence.author(mark)?,
-            Line::new(Event::State, Seen { voters: Some(seen.voters?), ..seen }),
-        )
+        let (theirs, vote) =
+            (end(Sentence::rest(rest, "[logterm: ")?)?, member(s, own, ", vote: "));
+        let answer = match verb {
+            "cast" | "voted" => Answer::Granted,
+            "ignored" if rest.contains("lease") => Answer::HasLeader,
+            "rejected" if log > theirs => Answer::LogTooShort,
+            "rejected" if vote.is_some() && !is_pre => Answer::HasVoted,
+            "rejected" => Answer::Refused,
+            _ => return None,
+        };
+        Kind::Answers { is_pre, answer, logs: Some((log, theirs)), vote }
     };
-    Some((member(author)?, vec![line]))
+    Some(signed(s, kind, " ")?.about(peer).in_term(term(s)?))
 }
 
-fn vote(
-    sentence: &Sentence<'_>,
-    member: &mut impl FnMut(u64) -> Option<Server>,
-) -> Option<(Server, Vec<Line>)> {
-    let marks = [
-        " sent MsgVote request to ",
-        " cast MsgVote for ",
-        " rejected MsgVote from ",
-        " received MsgVoteResp from ",
-    ];
-    let kind = marks.iter().position(|mark| sentence.0.contains(mark))?;
-    let (me, peer) = (member(sentence.author(marks[kind])?)?, member(sentence.id(marks[kind])?)?);
-    let (term, own) = (sentence.number(" at term ")?, sentence.log());
-    let vote = match sentence.id(", vote: ") {
-        Some(0) => Some(None),
-        Some(id) => Some(Some(member(id)?)),
-        None => None,
+fn response(s: &mut Sentence<'_>, is_pre: bool) -> Option<Observation> {
+    let rest = s.after.trim_start_matches("rejection ");
+    let peer = member(s, rest.strip_prefix("from ")?, "")?;
+    let kind = Kind::Hears { is_pre, is_granted: rest == s.after };
+    Some(signed(s, kind, " receive")?.about(peer).in_term(term(s)?))
+}
+
+fn leader(s: &mut Sentence<'_>) -> Option<Observation> {
+    let leader = member(s, s.after, " elected leader ")
+        .or_else(|| member(s, Sentence::rest(s.after, " changed leader ")?, " to "));
+    let line = match leader {
+        Some(leader) => Kind::Follows.seen().about(leader),
+        None => Kind::LosesLeader.seen().about(member(s, s.after, " lost leader ")?),
     };
-    let seen = Seen {
-        term: Some(term),
-        last: own.map(|own| own.0),
-        last_term: own.map(|own| own.1),
-        ..Seen::default()
+    Some(line.by(Some(member(s, s.after, "")?)).in_term(term(s)?))
+}
+
+fn warning(s: &mut Sentence<'_>, warning: Warning, is_one: bool) -> Option<Observation> {
+    is_one.then_some(())?;
+    let peer = match s.field("remote-peer-id").or_else(|| s.field("peer-id")) {
+        Some(field) => member(s, field, ""),
+        None => ["peer ", "message to ", "connection with "]
+            .iter()
+            .find_map(|words| member(s, s.line, words)),
     };
-    let request = |(last, last_term)| {
-        Envelope::new(peer, Message::RequestVote { term, last_term, last }, Detail::Whole)
-    };
-    let granted = Envelope::new(peer, Message::Vote { term }, Detail::Whole);
-    let queued = |envelope| Line::new(Event::Send(Envelope { is_queued: true, ..envelope }), seen);
-    let received = || {
-        let theirs = Sentence(sentence.0.split_once(marks[kind])?.1).log()?;
-        Some(Line::new(Event::Receive(request(theirs)), Seen { vote, ..seen }))
-    };
-    let lines = match kind {
-        _ if peer == me => vec![Line::new(Event::State, seen)],
-        0 => vec![queued(request(own?))],
-        1 => vec![received()?, queued(granted)],
-        2 => vec![received()?],
-        _ => vec![Line::new(Event::Receive(granted), seen)],
-    };
-    Some((me, lines))
+    Some(Kind::Warns(warning).seen().about(peer?))
+}
+
+/// Removes the line by which a member becomes a follower, just before it says that it starts.
+fn complete(lines: &mut Vec<Observation>) {
+    lines.dedup_by(|next, line| {
+        let is_opening = line.kind == Kind::Follower
+            && next.is_start()
+            && next.term.is_none_or(|term| Some(term) <= line.term);
+        if is_opening {
+            *line = *next;
+        }
+        is_opening
+    });
 }

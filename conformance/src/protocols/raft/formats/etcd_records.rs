@@ -2,8 +2,6 @@
 
 use std::io::Read;
 
-use base::sort::SharedSort;
-
 use super::protobuf::Fields;
 use crate::error::Error;
 use crate::files::File;
@@ -18,7 +16,10 @@ const SECTOR: usize = 512;
 /// A record of a write-ahead log.
 pub(super) enum Record<'a> {
     /// The ID of the member that has written the file.
-    Member(u64),
+    Member {
+        id: u64,
+        cluster: u64,
+    },
     Entry {
         term: u64,
         index: u64,
@@ -33,6 +34,8 @@ pub(super) enum Record<'a> {
     Snapshot {
         index: u64,
         term: u64,
+        /// Empty before etcd 3.5.
+        voters: Vec<u64>,
     },
     Other,
 }
@@ -43,7 +46,9 @@ pub(super) struct Records<'a> {
     reader: Box<dyn Read>,
     frame: Vec<u8>,
     /// Checksum of all data so far.
-    checksum: u32,
+    pub checksum: u32,
+    /// Position of the next byte in the file.
+    offset: usize,
     /// Number of the record that was returned last, from 1.
     pub number: u32,
     /// Whether the file ends in the middle of a record, as after a crash.
@@ -63,6 +68,7 @@ impl<'a> Records<'a> {
             reader,
             frame: Vec::new(),
             checksum: 0,
+            offset: 0,
             number: 0,
             is_torn: false,
         })
@@ -72,7 +78,15 @@ impl<'a> Records<'a> {
     fn fill(&mut self, length: u64) -> Result<bool, Error> {
         self.frame.clear();
         let read = (&mut self.reader).take(length).read_to_end(&mut self.frame);
+        self.offset += self.frame.len();
         Ok(read.map_err(|error| Error::unreadable(self.name, &error))? as u64 == length)
+    }
+
+    /// Returns whether a power cut has kept a sector of the frame from the disk. etcd then cuts the log here.
+    fn has_empty_sector(&self) -> bool {
+        let first = SECTOR - (self.offset - self.frame.len()) % SECTOR;
+        let (head, rest) = self.frame.split_at(first.min(self.frame.len()));
+        [head].into_iter().chain(rest.chunks(SECTOR)).any(|part| part.iter().all(|byte| *byte == 0))
     }
 
     pub(super) fn next(&mut self) -> Result<Option<Record<'_>>, Error> {
@@ -111,11 +125,12 @@ impl<'a> Records<'a> {
                 .read_to_end(&mut rest)
                 .map_err(|error| Error::unreadable(name, &error))?;
             self.is_torn |= self.frame.last() == Some(&0) && rest.iter().all(|byte| *byte == 0);
+            self.is_torn |= self.has_empty_sector();
             return if self.is_torn { Ok(None) } else { Err(damaged("its checksum is wrong")) };
         }
         let [_, first, second, third, fourth] = Fields(data.bytes).by_tag();
         let (record, numbers) = match kind.number {
-            1 => (Record::Member(first.number), [0, 0]),
+            1 => (Record::Member { id: first.number, cluster: second.number }, [0, 0]),
             2 => {
                 let (term, index) = (second.number, third.number);
                 (
@@ -128,7 +143,11 @@ impl<'a> Records<'a> {
                 [first.number, third.number],
             ),
             5 => (
-                Record::Snapshot { index: first.number, term: second.number },
+                Record::Snapshot {
+                    index: first.number,
+                    term: second.number,
+                    voters: Fields(third.bytes).numbers(1),
+                },
                 [first.number, second.number],
             ),
             _ => (Record::Other, [0, 0]),
@@ -138,34 +157,4 @@ impl<'a> Records<'a> {
             false => Err(damaged("its term or index is impossible")),
         }
     }
-}
-
-/// Returns the files of each member, by its ID. The names of the files have their order.
-pub(super) fn by_member<'a>(files: &[&'a File]) -> Result<Vec<(u64, Vec<&'a File>)>, Error> {
-    let mut members: Vec<(u64, Vec<&File>)> = Vec::new();
-    // etcd keeps a copy of a file that it has repaired, and prepares the next file under a temporary name.
-    let is_used = |file: &&&File| {
-        file.is_named || !(file.name.ends_with(".broken") || file.name.ends_with(".tmp"))
-    };
-    for file in files.iter().filter(is_used) {
-        let mut records = Records::of(file)?;
-        records.next()?;
-        let Some(Record::Member(id)) = records.next()? else {
-            return Err(Error::at(
-                &file.name,
-                2,
-                "the record with the ID of the member is missing",
-            ));
-        };
-        let Some((_, known)) = members.iter_mut().find(|(known, _)| *known == id) else {
-            members.push((id, vec![file]));
-            continue;
-        };
-        // A recording with `--keep-data` has each file twice.
-        if known.iter().all(|other| other.path.file_name() != file.path.file_name()) {
-            known.push(file);
-        }
-    }
-    members.iter_mut().for_each(|(_, files)| files.sort_cold_by_key(|file| file.path.file_name()));
-    Ok(members)
 }

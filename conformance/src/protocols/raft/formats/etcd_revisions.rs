@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::etcd_records::{Record, Records, by_member};
+use super::etcd_folders::by_member;
+use super::etcd_records::{Record, Records};
 use super::protobuf::Fields;
 use crate::error::Error;
 use crate::files::File;
@@ -12,10 +13,10 @@ use crate::files::File;
 /// An empty store has the revision 1, which no entry made.
 pub(super) fn indices(files: &[&File]) -> Result<Vec<u64>, Error> {
     let mut longest = Vec::new();
-    for (_, files) in by_member(files)? {
+    for member in by_member(files)? {
         let mut store = Store { indices: vec![0, 0], ..Store::default() };
         let (mut uncommitted, mut applied) = (VecDeque::<(u64, Vec<u8>)>::new(), 0);
-        for file in files {
+        for file in member.files {
             let mut records = Records::of(file)?;
             while let Some(record) = records.next()? {
                 match record {

@@ -3,38 +3,108 @@
 use std::collections::BTreeMap;
 
 use super::super::line::{Change, Entry, Event, Line, Seen};
-use super::etcd_records::{Record, Records, by_member};
-use super::protobuf::Fields;
+use super::super::observations::forced;
+use super::etcd_folders::{Member, by_member};
+use super::etcd_members::named;
+use super::etcd_outline::{self, Outline};
+use super::etcd_records::{Record, Records};
+use crate::copies;
 use crate::digests::digest;
 use crate::error::Error;
+use crate::evidence::Gaps;
 use crate::files::File;
 use crate::log_tree::{Index, Term};
 use crate::logs::Logs;
-use crate::servers::{Names, Server, Servers};
+use crate::servers::{Names, Servers};
 use crate::spool::Place;
 
-/// Types of entries.
-const CONF_CHANGE: u64 = 1;
-const CONF_CHANGE_V2: u64 = 2;
-
-/// Types of a change of one member.
-const ADD: u64 = 0;
-const REMOVE: u64 = 1;
-const ADD_LEARNER: u64 = 3;
+type Changes = BTreeMap<(Term, Index), Change>;
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    for (id, files) in by_member(files)? {
-        let server = named(id, &mut logs.names).map_err(Error::Logs)?;
-        let (mut requests, mut has_begun, mut end) = (Requests::default(), false, None);
-        let mut batch = Batch::default();
-        for file in files {
-            let (mut records, start) = (Records::of(file)?, logs.begin(file));
-            while let Some(record) = records.next()? {
-                let line = follow(&mut end, &record)
-                    .and_then(|()| line(record, &mut requests, &mut logs.names));
-                let place = Place { line: records.number, ..start };
+    let mut clusters = BTreeMap::<_, Vec<_>>::new();
+    by_member(files)?
+        .into_iter()
+        .for_each(|member| clusters.entry(member.cluster).or_default().push(member));
+    let are_several = clusters.len() > 1;
+    for (id, members) in clusters {
+        for (run, is_certain, members) in
+            copies::separate(members, Member::path, |one, other| one.id == other.id)
+        {
+            logs.begin_cluster(if are_several && run.is_empty() {
+                format!("cluster {id:x}")
+            } else {
+                run
+            });
+            cluster(&members, logs)?;
+            logs.gaps = if is_certain { logs.gaps } else { Gaps::Origin };
+        }
+    }
+    Ok(())
+}
+
+fn cluster(members: &[Member<'_>], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    let (mut outlines, mut first_files) = (Vec::new(), Vec::new());
+    for member in members {
+        first_files.push(logs.files.len() as u32);
+        outlines.push(Outline::of(member, logs.files.len() as u32, logs.stop)?);
+        logs.files.extend(member.files.iter().map(|file| file.name.clone()));
+    }
+    let cuts: Vec<_> = outlines.iter().map(|outline| outline.forced(&outlines)).collect();
+    let survivor = (0..cuts.len()).filter_map(|at| Some((cuts[at]?, at))).min();
+    let last = survivor.map_or(Index::MAX, |((index, _), _)| index.saturating_sub(1));
+    let changes = etcd_outline::changes(&outlines, last, &mut logs.names).map_err(Error::Logs)?;
+    if survivor.is_some() || !etcd_outline::show_voters(&outlines) {
+        logs.gaps = Gaps::Voters;
+    }
+    match etcd_outline::compare(&outlines, last) {
+        Ok(is_compared) => logs.is_compared = is_compared,
+        Err(found) => logs.contradiction = Some(*found),
+    }
+    for (at, member) in members.iter().enumerate() {
+        if survivor.is_some_and(|(_, survivor)| outlines[survivor].adds_after(last, member.id)) {
+            continue;
+        }
+        let end = cuts[at].map(|(_, place)| place);
+        if let Some(place) = end {
+            logs.obstacle =
+                Some(forced(&format!("{:x}", member.id), &logs.location(place).to_string()));
+        }
+        Reader { outline: &outlines[at], changes: &changes, last: None }.read(
+            member,
+            (first_files[at], end),
+            logs,
+        )?;
+    }
+    Ok(())
+}
+
+/// Turns the records of one member into lines.
+struct Reader<'a> {
+    outline: &'a Outline,
+    changes: &'a Changes,
+    /// The last index that the records so far cover.
+    last: Option<Index>,
+}
+
+impl Reader<'_> {
+    /// Reads from the file with the number `first` on, and stops before the record at `end`.
+    fn read(
+        &mut self,
+        member: &Member<'_>,
+        (first, end): (u32, Option<Place>),
+        logs: &mut Logs<'_, Line>,
+    ) -> Result<(), Error> {
+        let server = named(member.id, &mut logs.names).map_err(Error::Logs)?;
+        let (mut batch, mut has_begun) = (Batch::default(), false);
+        for (number, file) in (first..).zip(&member.files) {
+            let mut records = Records::of(file)?;
+            let places = (1..).map(|line| Place { file: number, line });
+            for place in places.take_while(|place| end.is_none_or(|end| *place < end)) {
+                let Some(record) = records.next()? else { break };
+                let line = follow(&mut self.last, &record)
+                    .and_then(|()| self.line(record, &mut logs.names));
                 match line.map_err(|problem| Error::at(&file.name, place.line, problem))? {
-                    Some(line) if !has_begun => {
+                    Some(line) if !std::mem::replace(&mut has_begun, true) => {
                         // A log that etcd has shortened begins with the state of that moment.
                         let seen = Seen {
                             term: Some(line.least_term()),
@@ -42,13 +112,10 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
                             ..Seen::default()
                         };
                         logs.push(server, place, &Line::new(Event::Begin, seen))?;
-                        has_begun = true;
                     }
-                    Some(line) => {
-                        batch
-                            .add(place, line)
-                            .try_for_each(|(place, line)| logs.push(server, place, &line))?;
-                    }
+                    Some(line) => batch
+                        .add(place, line)
+                        .try_for_each(|(place, line)| logs.push(server, place, &line))?,
                     None => logs.skip()?,
                 }
             }
@@ -60,8 +127,45 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
                 ));
             }
         }
+        Ok(())
     }
-    Ok(())
+
+    fn line(&self, record: Record<'_>, names: &mut Names) -> Result<Option<Line>, String> {
+        let stored = |index| Event::Persist { vote: false, log: Some(index) };
+        Ok(match record {
+            Record::Entry { term, index, data, .. } => {
+                let change = self.changes.get(&(term, index)).copied();
+                let entry = Entry { index, term: Some(term), digest: Some(digest(data)), change };
+                let seen = Seen { last: Some(index), last_term: Some(term), ..Seen::default() };
+                Some(Line { event: stored(index), seen, entries: vec![entry] })
+            }
+            Record::HardState { term, vote, commit } => {
+                // `snapshot restore` writes a vote that nobody has asked for.
+                let has_voted = vote != 0 && !(term == 1 && self.outline.is_bootstrapped());
+                let vote = Some(has_voted.then(|| named(vote, names)).transpose()?);
+                // Old versions write the commit index before the entries or the snapshot that it covers.
+                let is_early = commit > self.last.unwrap_or(0) && commit <= self.outline.reach;
+                let seen = Seen {
+                    term: Some(term),
+                    vote,
+                    commit: (!is_early).then_some(commit),
+                    ..Seen::default()
+                };
+                Some(Line::new(Event::Persist { vote: true, log: None }, seen))
+            }
+            Record::Snapshot { index, term, voters } => {
+                let voters: Servers =
+                    voters.into_iter().map(|id| named(id, names)).collect::<Result<_, _>>()?;
+                let seen = Seen {
+                    voters: Some(voters).filter(|voters| !voters.is_empty()),
+                    ..Seen::default()
+                };
+                let entries = vec![Entry { index, term: Some(term), ..Entry::default() }];
+                Some(Line { event: stored(index), seen, entries })
+            }
+            Record::Member { .. } | Record::Other => None,
+        })
+    }
 }
 
 /// Greatest number of entries that wait for the hard state of their batch.
@@ -110,118 +214,4 @@ fn follow(end: &mut Option<Index>, record: &Record<'_>) -> Result<(), String> {
         (_, end) => end,
     };
     Ok(())
-}
-
-/// Returns a member by its ID, which etcd prints in hexadecimal digits.
-pub(super) fn named(id: u64, names: &mut Names) -> Result<Server, String> {
-    names.server(&format!("{id:x}"))
-}
-
-fn line(
-    record: Record<'_>,
-    requests: &mut Requests,
-    names: &mut Names,
-) -> Result<Option<Line>, String> {
-    let stored = |index| Event::Persist { vote: false, log: Some(index) };
-    Ok(match record {
-        Record::Entry { term, index, kind, data } => {
-            let entry = Entry {
-                index,
-                term: Some(term),
-                digest: Some(digest(data)),
-                change: requests.change(index, kind, data, names)?,
-            };
-            let seen = Seen { last: Some(index), last_term: Some(term), ..Seen::default() };
-            Some(Line { event: stored(index), seen, entries: vec![entry] })
-        }
-        Record::HardState { term, vote, commit } => {
-            let vote = Some((vote != 0).then(|| named(vote, names)).transpose()?);
-            let seen = Seen { term: Some(term), vote, commit: Some(commit), ..Seen::default() };
-            Some(Line::new(Event::Persist { vote: true, log: None }, seen))
-        }
-        Record::Snapshot { index, term } => {
-            let entries = vec![Entry { index, term: Some(term), ..Entry::default() }];
-            Some(Line { event: stored(index), seen: Seen::default(), entries })
-        }
-        Record::Member(_) | Record::Other => None,
-    })
-}
-
-/// The requests for changes in the log of one member that etcd carries out, by their indices. etcd refuses some
-/// requests only when it applies them, and these entries then change nothing.
-#[derive(Default)]
-struct Requests(BTreeMap<Index, Request>);
-
-struct Request {
-    kind: u64,
-    id: u64,
-    /// The addresses of a member that is added.
-    urls: Vec<serde_json::Value>,
-}
-
-impl Requests {
-    /// Returns the change that an entry makes. The entry replaces all entries from its index on.
-    fn change(
-        &mut self,
-        index: Index,
-        kind: u64,
-        data: &[u8],
-        names: &mut Names,
-    ) -> Result<Option<Change>, String> {
-        if self.0.last_key_value().is_some_and(|(last, _)| *last >= index) {
-            self.0.split_off(&index);
-        }
-        let (mut added, mut removed, mut is_joint) = (Servers::NONE, Servers::NONE, false);
-        let mut note = |kind: u64, id: u64| {
-            let server = Servers::only(named(id, names)?);
-            match kind {
-                ADD => added = added.union(server),
-                REMOVE | ADD_LEARNER => removed = removed.union(server),
-                _ => {}
-            }
-            Ok::<(), String>(())
-        };
-        match kind {
-            CONF_CHANGE => {
-                let [_, _, kind, id, context] = Fields(data).by_tag();
-                let context: serde_json::Value =
-                    serde_json::from_slice(context.bytes).unwrap_or_default();
-                let urls = context["peerURLs"].as_array().cloned().unwrap_or_default();
-                let request = Request { kind: kind.number, id: id.number, urls };
-                if !self.is_refused(&request, context["isPromote"] == true) {
-                    note(request.kind, request.id)?;
-                    self.0.insert(index, request);
-                }
-            }
-            CONF_CHANGE_V2 => {
-                let ([_, transition], count) =
-                    (Fields(data).by_tag(), Fields(data).repeated(2).count());
-                if count == 0 {
-                    return Ok(Some(Change::LeaveJoint));
-                }
-                for [_, kind, id] in Fields(data).repeated(2).map(Fields::by_tag) {
-                    note(kind.number, id.number)?;
-                }
-                is_joint = count > 1 || transition.number != 0;
-            }
-            _ => return Ok(None),
-        }
-        Ok(Some(Change::By { added, removed, is_joint }))
-    }
-
-    /// Returns whether etcd refuses to add a member, because it was removed before, or because its ID or one of its
-    /// addresses is in use.
-    fn is_refused(&self, new: &Request, is_promotion: bool) -> bool {
-        let is_removed =
-            |id: u64| self.0.values().any(|known| (known.kind, known.id) == (REMOVE, id));
-        let is_rival = |known: &Request| {
-            known.id == new.id || known.urls.iter().any(|url| new.urls.contains(url))
-        };
-        let mut members = self
-            .0
-            .values()
-            .filter(|known| matches!(known.kind, ADD | ADD_LEARNER) && !is_removed(known.id));
-        matches!(new.kind, ADD | ADD_LEARNER)
-            && (is_removed(new.id) || !is_promotion && members.any(is_rival))
-    }
 }

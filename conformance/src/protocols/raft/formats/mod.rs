@@ -1,11 +1,15 @@
 //! The formats of logs of Raft. Each reader turns its files into the lines of `line.rs`, and judges nothing.
 
 mod empty_values;
+mod etcd_folders;
 mod etcd_log;
+mod etcd_members;
+mod etcd_outline;
 mod etcd_records;
 mod etcd_revisions;
 mod etcd_trace;
 mod etcd_wal;
+mod hashicorp_log;
 mod library_messages;
 mod own_fields;
 mod own_lines;
@@ -13,12 +17,14 @@ mod protobuf;
 mod tikv_trace;
 
 use super::line::Line;
+use super::observations::{with_votes, without_votes};
+use super::survey::Shows;
 use crate::event_lines;
 use crate::logs::Format;
 
 pub(super) const FORMATS: &[Format<Line>] = &[
     Format {
-        name: "etcd-wal",
+        name: ETCD_WAL,
         unit: "record",
         recognises: etcd_records::recognises,
         read: etcd_wal::read,
@@ -49,14 +55,36 @@ pub(super) const FORMATS: &[Format<Line>] = &[
         name: ETCD_LOG,
         unit: "line",
         recognises: etcd_log::recognises,
-        read: etcd_log::read,
+        read: |files, logs| etcd_log::DIALECT.read(files, logs, with_votes),
+        versions: Some(|_| Ok(Vec::new())),
+    },
+    Format {
+        name: HASHICORP_LOG,
+        unit: "line",
+        recognises: hashicorp_log::recognises,
+        read: |files, logs| hashicorp_log::DIALECT.read(files, logs, without_votes),
         versions: Some(|_| Ok(Vec::new())),
     },
 ];
 
 const ETCD_LOG: &str = "etcd-log";
+const ETCD_WAL: &str = "etcd-wal";
+const HASHICORP_LOG: &str = "hashicorp-raft-log";
 
-/// Returns whether logs in a format can show how entries are replicated.
-pub(super) fn shows_entries(format: &str) -> bool {
-    format != ETCD_LOG
+pub(super) fn shows(format: &str) -> Shows {
+    match format {
+        HASHICORP_LOG => Shows::Leaders,
+        ETCD_LOG => Shows::Votes,
+        ETCD_WAL => Shows::Disks,
+        event_lines::FORMAT => Shows::OwnLines,
+        _ => Shows::Traces,
+    }
+}
+
+pub(super) fn marks() -> Vec<&'static str> {
+    etcd_log::DIALECT
+        .marks()
+        .chain(hashicorp_log::DIALECT.marks())
+        .chain([event_lines::MARK])
+        .collect()
 }

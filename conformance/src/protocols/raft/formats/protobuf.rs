@@ -28,6 +28,16 @@ impl<'a> Fields<'a> {
         self.filter(move |field| field.tag == tag).map(|field| Fields(field.bytes))
     }
 
+    /// Returns the numbers in a repeated field, packed or not.
+    pub(super) fn numbers(self, tag: u64) -> Vec<u64> {
+        let numbers = |field: Field<'a>| {
+            let mut packed = Fields(field.bytes);
+            std::iter::from_fn(move || packed.varint())
+                .chain(field.bytes.is_empty().then_some(field.number))
+        };
+        self.filter(|field| field.tag == tag).flat_map(numbers).collect()
+    }
+
     fn varint(&mut self) -> Option<u64> {
         let mut number = 0;
         for shift in (0..64).step_by(7) {

@@ -1,8 +1,9 @@
 //! The kernel: decides whether a step of a server is possible, and where it leads. The kernel knows no logs.
 //!
-//! Most steps run the handlers of the model. Three steps are not in the model, because real servers take them and
-//! they can do no harm: stepping down, learning that an entry is committed, and finding more on the disk than was
-//! promised. `../tests.rs` explores all steps together.
+//! Most steps run the handlers of the model. Five steps are not in the model, because real servers take them and
+//! they can do no harm: stepping down, learning that an entry is committed, finding more on the disk than was
+//! promised, cutting conflicting entries early, and noting the leader as the vote. `../tests.rs`
+//! explores all steps together.
 
 mod handlers;
 mod network;
@@ -43,6 +44,10 @@ pub(super) enum Step {
     Apply,
     /// A leader or a candidate steps down within its term.
     Resign,
+    /// A follower cuts its log after this index, where it conflicts with the log of this leader.
+    Cut(Server, Index),
+    /// A follower notes the leader of its term in place of its vote.
+    NoteLeader(Server),
     /// The server crashes, finds this on its disk, and remembers a commit index.
     Restart(Disk, Index),
     /// The log of the server is believed to end with an entry of this index and term.
@@ -196,6 +201,10 @@ impl Kernel {
             Step::Learn(index) => self.learn(around, state, index),
             Step::Apply => Ok(State { applied: state.commit, ..*state }),
             Step::Resign => Ok(State { role: Role::Follower, ..*state }),
+            Step::Cut(leader, last) => self.cut(around, state, (leader, last)),
+            Step::NoteLeader(leader) => {
+                self.followed(around, state, leader).map(|_| State { vote: Some(leader), ..*state })
+            }
             Step::Believe(last, term) => self.believe(state, last, term),
             _ => Err(Fault::WrongRole),
         }?;
@@ -222,11 +231,48 @@ impl Kernel {
         };
         let after =
             self.run(Call { inputs: &[Input::Message(from, message)], leader_log, ..call }, said)?;
-        let State { log, disk, replaced, .. } = *call.state;
+        Ok(self.keeping_replaced(call.state, after))
+    }
+
+    /// Returns the log of the leader from which a follower has heard in its term.
+    fn followed(
+        &self,
+        around: Surroundings<'_>,
+        state: &State,
+        leader: Server,
+    ) -> Result<Log, Fault> {
+        if state.role != Role::Follower || leader == around.me {
+            return Err(Fault::WrongRole);
+        }
+        self.may_deliver(around, leader, Message::heartbeat(state.term, 0))?;
+        Ok(around.network.leaders[&(state.term, leader)].log)
+    }
+
+    fn cut(
+        &self,
+        around: Surroundings<'_>,
+        state: &State,
+        (leader, last): (Server, Index),
+    ) -> Result<State, Fault> {
+        let theirs = self.followed(around, state, leader)?;
+        let conflicts = self.tree.common(state.log, theirs).last.max(state.commit)
+            ..state.log.last.min(theirs.last);
+        match conflicts.contains(&last) {
+            true => Ok(self.keeping_replaced(
+                state,
+                State { log: self.tree.prefix(state.log, last), ..*state },
+            )),
+            false => Err(Fault::Ignored),
+        }
+    }
+
+    /// Remembers the entries that a step has removed, and that the disk may still have.
+    fn keeping_replaced(&self, before: &State, after: State) -> State {
+        let State { log, disk, replaced, .. } = *before;
         let is_replaced = !self.tree.contains(after.log, log)
             && log != disk.log
             && self.tree.contains(log, disk.log);
-        Ok(State { replaced: if is_replaced { log } else { replaced }, ..after })
+        State { replaced: if is_replaced { log } else { replaced }, ..after }
     }
 
     fn time_out(&mut self, call: Call<'_>, term: Term, said: &mut Said) -> Result<State, Fault> {
@@ -451,7 +497,12 @@ pub(super) fn bugs_of(step: Step) -> &'static [SeededBug] {
             AcknowledgesBeforeSync,
             CountsItselfBeforeSync,
         ],
-        Step::Learn(_) | Step::Apply | Step::Resign | Step::Believe(..) => &[],
+        Step::Learn(_)
+        | Step::Apply
+        | Step::Resign
+        | Step::Believe(..)
+        | Step::Cut(..)
+        | Step::NoteLeader(_) => &[],
     }
 }
 

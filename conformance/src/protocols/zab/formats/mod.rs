@@ -1,6 +1,8 @@
 //! The formats of logs of ZAB. Each reader turns its files into the lines of `line.rs`, and judges nothing.
 
+mod data_folders;
 mod own_lines;
+mod transaction_checks;
 mod transaction_log;
 mod zookeeper_log;
 
@@ -30,7 +32,13 @@ pub(super) const FORMATS: &[Format<Line>] = &[
         name: "zookeeper-log",
         unit: "line",
         recognises: zookeeper_log::recognises,
-        read: zookeeper_log::read,
+        read: |files, logs| {
+            zookeeper_log::DIALECT.read(files, logs, super::observations::translate)
+        },
         versions: NO_VERSIONS,
     },
 ];
+
+pub(super) fn marks() -> Vec<&'static str> {
+    zookeeper_log::DIALECT.marks().chain([event_lines::MARK]).collect()
+}

@@ -2,15 +2,17 @@
 //! A server that gets a snapshot from its leader goes on in its log after a gap, so the names of the snapshots beside
 //! the log are needed, too.
 
-use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::Path;
 
-use base::sort::SharedSort;
-
 use super::super::line::{Event, Line, Seen, Zxid};
+use super::super::observations::STANDALONE;
+use super::data_folders::{self, Folder};
+use super::transaction_checks::{Checks, Link};
+use crate::copies;
 use crate::digests::digest;
 use crate::error::Error;
+use crate::evidence::Gaps;
 use crate::files::File;
 use crate::logs::Logs;
 use crate::servers::Server;
@@ -22,8 +24,11 @@ const FILE_HEADER: usize = 16;
 /// Greatest length of a transaction in bytes.
 const LONGEST: u32 = 256 << 20;
 
-/// Greatest ID up to which the IDs of an ensemble are taken to have no gaps.
-const USUAL_SERVERS: usize = 7;
+/// Length of the header of a transaction, which ends with its type.
+const HEADER: usize = 32;
+const MULTI: u32 = 14;
+const RECONFIG: u32 = 16;
+const ERROR: u32 = u32::MAX;
 
 /// The byte after each transaction.
 const END: u8 = b'B';
@@ -32,53 +37,72 @@ pub(super) fn recognises(bytes: &[u8], _: &str) -> bool {
     bytes.starts_with(b"ZKLG")
 }
 
-/// Returns the identifier in the name of a file such as `log.100000001`.
-fn zxid_in_name(path: &Path, kind: &str) -> Option<Zxid> {
-    let digits = path.file_name()?.to_str()?.strip_prefix(kind)?.split('.').next()?;
-    u64::from_str_radix(digits, 16).ok().map(Zxid::of)
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    let ensembles = copies::separate(
+        data_folders::find(files),
+        |folder| Path::new(&folder.files[0].name),
+        |one, other| one.id == other.id,
+    );
+    for (label, is_certain, folders) in ensembles {
+        logs.begin_cluster(label);
+        logs.gaps = if is_certain { Gaps::Lines } else { Gaps::Origin };
+        ensemble(&folders, logs)?;
+    }
+    Ok(())
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    let mut folders: BTreeMap<&Path, Vec<&File>> = BTreeMap::new();
-    files.iter().for_each(|file| {
-        folders.entry(file.path.parent().unwrap_or(Path::new(""))).or_default().push(file)
-    });
-    for (folder, mut files) in folders {
-        let id = std::fs::read_to_string(folder.join("../myid")).map(|id| id.trim().to_owned());
-        let server = logs
-            .names
-            .server(&id.unwrap_or_else(|_| folder.display().to_string()))
-            .map_err(Error::Logs)?;
-        let beside = std::fs::read_dir(folder.join(".")).into_iter().flatten().flatten();
-        let mut snapshots: Vec<_> =
-            beside.filter_map(|entry| zxid_in_name(&entry.path(), "snapshot.")).collect();
-        snapshots.sort_unstable();
-        files.sort_cold_by_key(|file| zxid_in_name(&file.path, "log."));
-        let mut history = History { server, snapshots, last: None };
-        files.into_iter().try_for_each(|file| history.read(file, logs))?;
+fn ensemble(folders: &[Folder<'_>], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    let (mut checks, mut epoch) = (Checks::default(), 0);
+    for folder in folders {
+        let server = logs.names.server(&folder.id).map_err(Error::Logs)?;
+        let (equal, differing) = (checks.equal, checks.differing);
+        let mut history = History { server, folder, checks: &mut checks, last: None };
+        folder.files.iter().try_for_each(|file| history.read(file, logs))?;
+        epoch = epoch.max(history.last.map_or(0, |last| last.epoch));
+        if checks.equal == equal && checks.differing > differing + 1 {
+            let problem = "shares zxids with other logs, but no transaction; give the logs of each ensemble separately";
+            return Err(Error::at(&folder.files[0].name, 0, problem));
+        }
     }
-    // The logs do not say how many servers there are. An ensemble has at least three, usually with the IDs from 1 on.
-    let ids =
-        logs.names.all().iter().map(|server| logs.names.of(server).parse().unwrap_or(usize::MAX));
-    let highest = ids.max().filter(|highest| *highest <= USUAL_SERVERS);
-    for id in 1..=highest.unwrap_or(0).max(3) {
-        if highest.is_some() || logs.names.all().len() < 3 {
+    if epoch == 0 && !logs.logged().is_empty() {
+        logs.obstacle = Some(STANDALONE.to_owned());
+    }
+    logs.is_compared = folders.len() > 1 && checks.equal > 0;
+    logs.contradiction = checks.finish();
+    // The logs do not say how many servers there are, but an ensemble has at least three.
+    for id in 1..=3 {
+        if logs.names.all().len() < 3 && epoch > 0 {
             logs.names.server(&id.to_string()).map_err(Error::Logs)?;
         }
     }
     Ok(())
 }
 
-/// The files of one server.
-struct History {
+fn word(bytes: &[u8], at: usize) -> Option<u32> {
+    Some(u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
+}
+
+/// Returns the part of a transaction that is equal on all servers. A leader that applies a failed `multi` rewrites its
+/// steps, and sends it in this form to observers and to servers that catch up.
+fn content(bytes: &[u8]) -> &[u8] {
+    let steps = std::iter::successors(Some(HEADER + 4), |at| {
+        Some(at + 8 + word(bytes, at + 4)?.min(LONGEST) as usize)
+    });
+    let count = word(bytes, HEADER).filter(|_| word(bytes, HEADER - 4) == Some(MULTI)).unwrap_or(0);
+    let has_failed = steps.take(count as usize).any(|at| word(bytes, at) == Some(ERROR));
+    if has_failed { &bytes[..HEADER + 4] } else { bytes }
+}
+
+/// The transactions of one server.
+struct History<'a, 'b> {
     server: Server,
-    /// The identifiers of its snapshots, in ascending order.
-    snapshots: Vec<Zxid>,
+    folder: &'a Folder<'a>,
+    checks: &'b mut Checks<'a>,
     /// The last transaction that was read.
     last: Option<Zxid>,
 }
 
-impl History {
+impl History<'_, '_> {
     fn read(&mut self, file: &File, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
         let (mut reader, mut place, mut bytes) = (file.bytes()?, logs.begin(file), Vec::new());
         let mut fill = |bytes: &mut Vec<u8>, length: usize| {
@@ -90,10 +114,7 @@ impl History {
         // Each record has a checksum and a length. ZooKeeper allocates each file in advance, so zeros follow the last one.
         while fill(&mut bytes, 12)? && bytes[8..] != [0; 4] {
             place.line += 1;
-            let word = |at: usize| {
-                u32::from_be_bytes([bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]])
-            };
-            let (checksum, length) = (word(4), word(8));
+            let [checksum, length] = [4, 8].map(|at| word(&bytes, at).unwrap_or(0));
             let damaged = |what: &str| {
                 Error::at(&file.name, place.line, format!("the record is damaged: {what}"))
             };
@@ -115,7 +136,10 @@ impl History {
                 .get(12..)
                 .and_then(|rest| rest.first_chunk())
                 .ok_or_else(|| damaged("it has no zxid"))?;
-            self.add(Zxid::of(u64::from_be_bytes(*zxid)), digest(&bytes), (logs, place))?;
+            self.add(Zxid::of(u64::from_be_bytes(*zxid)), digest(content(&bytes)), (logs, place))?;
+            if word(&bytes, HEADER - 4) == Some(RECONFIG) {
+                logs.push(self.server, place, &Line::new(Event::Reconfigured, Seen::default()))?;
+            }
         }
         Ok(())
     }
@@ -129,11 +153,16 @@ impl History {
         let mut before = self.last.replace(zxid);
         // ZooKeeper may log a transaction again that it gets again from a new leader.
         let is_repeated = before.is_some_and(|before| zxid <= before);
-        let snapshot = self
-            .snapshots
-            .iter()
-            .rfind(|snapshot| **snapshot < zxid && Some(**snapshot) > before)
-            .copied();
+        let Folder { id, snapshots, .. } = self.folder;
+        let earlier = &snapshots[..snapshots.partition_point(|snapshot| *snapshot < zxid)];
+        let snapshot = earlier.last().copied().filter(|snapshot| Some(*snapshot) > before);
+        self.checks.content(id, place, zxid, digest);
+        // Without an older snapshot, one that explains a gap may have been purged, or not have been given.
+        if let Some(before) =
+            before.filter(|_| !is_repeated && snapshot.is_none() && !earlier.is_empty())
+        {
+            self.checks.link(Link { server: id, place, zxid, before, is_adjacent: place.line > 1 });
+        }
         match (snapshot, before) {
             (Some(snapshot), None) if snapshot == Zxid::default() => before = Some(snapshot),
             (Some(snapshot), _) => {

@@ -1,139 +1,137 @@
-//! Reads the log file of a ZooKeeper server. At the level INFO, it shows the history at each election, and the epochs
-//! that the server has led. At the level DEBUG, it also shows the currentEpoch, and each proposal and commit.
+//! The sentences in the log of a ZooKeeper server. At the level INFO, they show the history at each election, and the
+//! epochs that the server has led. At the level DEBUG, they also show the currentEpoch, and each proposal and commit.
 
-use super::super::line::{Event, Line, Seen, Standing, Zxid};
-use crate::error::Error;
-use crate::files::File;
-use crate::logs::{Logs, Mistake};
-use crate::servers::{Names, Server, Servers};
-use crate::spool::Place;
+use super::super::line::Zxid;
+use crate::observation::{End, Id, Kind, Observation, Warning};
+use crate::text_logs::{Dialect, Rule, Sentence};
 
-const ELECTION: &str = "New election. My id = ";
+pub(super) static DIALECT: Dialect = Dialect {
+    rules: RULES,
+    searcher: std::sync::OnceLock::new(),
+    author: |s| {
+        ["myid=", "myid:"].iter().find_map(|words| server(s, Sentence::word(s.line, words)))
+    },
+    complete,
+    names_peers: false,
+    words: ("epoch", "one leader per epoch"),
+};
+
+const RULES: &[Rule] = &[
+    ("New election. My id =", |s| {
+        let last = zxid(Sentence::word(s.after, "proposed zxid=")?);
+        let line = Kind::Looking(last).seen().in_term(last.map(|(epoch, _)| epoch));
+        Some(line.by(server(s, Sentence::word(s.after, ""))))
+    }),
+    ("Have quorum of supporters", |s| {
+        let (ids, rest) = s.after.split_once(';')?;
+        let ids =
+            ids.split(|c: char| !c.is_ascii_digit()).filter_map(|id| server(s, Some(id))).collect();
+        let (epoch, _) =
+            zxid(Sentence::word(rest, "processed zxid:")?).filter(|(epoch, _)| *epoch > 0)?;
+        Some(Kind::Leader { supporters: s.glossary.set(ids) }.seen().in_term(epoch))
+    }),
+    ("Notification: ", notification),
+    ("Notification time out", |_| Some(Kind::TimesOut.seen())),
+    ("FOLLOWING - LEADER ELECTION TOOK", |_| Some(Kind::Follower.seen())),
+    ("FOLLOWING", |s| is_whole(s).then(|| Kind::Follower.seen())),
+    ("OBSERVING", |s| is_whole(s).then(|| Kind::Observer.seen())),
+    ("Committing request:: ", |s| {
+        Some(Kind::Commits(zxid(Sentence::word(s.after, " zxid:")?)?).seen())
+    }),
+    ("Proposing:: ", |s| Some(Kind::Proposes(zxid(Sentence::word(s.after, " zxid:")?)?).seen())),
+    ("Starting quorum peer", |_| Some(Kind::START.seen())),
+    ("standalone mode", |s| s.before.contains("no quorum").then(|| Kind::Standalone.seen())),
+    ("Restarting Leader Election", |_| Some(Kind::Reconfigures.seen())),
+    ("Suggested leader: ", |s| {
+        Some(Kind::HandsOver.seen().about(server(s, Sentence::word(s.after, ""))?))
+    }),
+    ("Not sufficient followers synced", |_| Some(Kind::LosesQuorum.seen())),
+    ("Leader! reason: Only ", |_| Some(Kind::LosesQuorum.seen())),
+    ("when following the leader", |_| Some(Kind::LosesLeader.seen())),
+    ("Cannot open channel to ", |s| {
+        Some(Kind::CannotAsk.seen().about(server(s, Sentence::word(s.after, ""))?))
+    }),
+    ("broken for id ", |s| {
+        // A health check that connects to the port for elections looks like a server with a huge ID.
+        let peer = server(s, Sentence::word(s.after, "").filter(|id| id.len() < 10))?;
+        Some(
+            Kind::Warns(Warning::LostPeer)
+                .seen()
+                .about(peer)
+                .by(server(s, Sentence::word(s.after, "my id ="))),
+        )
+    }),
+    ("fsync-ing the write ahead log", |_| Some(Kind::Warns(Warning::SlowDisk).seen())),
+    ("Detected pause in JVM", |_| Some(Kind::Warns(Warning::Pause).seen())),
+];
 
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {
-    [ELECTION, "QuorumPeerConfig", "Starting quorum peer", "Committing request:: "]
-        .iter()
-        .any(|mark| text.contains(mark))
+    ["QuorumPeerConfig", "[myid:"].iter().any(|mark| text.contains(mark))
+        || DIALECT.has_sentence(text)
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    for file in files {
-        let mut log = ServerLog::default();
-        logs.each_line(file, |logs, place, text| log.read(logs, place, text))?;
-        log.flush(logs)?;
-    }
-    Ok(())
+/// Returns whether the mark is the whole message.
+fn is_whole(s: &Sentence<'_>) -> bool {
+    s.line.contains("QuorumPeer")
+        && s.before.ends_with([' ', '"'])
+        && !s.before.ends_with("to ")
+        && (s.after.is_empty() || s.after.starts_with(['"', '\\']) || s.after.starts_with(" (org."))
 }
 
-/// The file of one server.
-#[derive(Default)]
-struct ServerLog {
-    /// The server, as soon as a line has named it.
-    server: Option<Server>,
-    /// An election, whose first vote will show the currentEpoch.
-    election: Option<(Place, Line)>,
-}
-
-/// Returns the letters and digits after some words.
-fn word_after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
-    let rest = text.split_once(words)?.1.trim_start();
-    Some(&rest[..rest.find(|c: char| !c.is_ascii_alphanumeric()).unwrap_or(rest.len())])
-        .filter(|word| !word.is_empty())
-}
-
-/// Returns the word before some words.
-fn word_before<'a>(text: &'a str, words: &str) -> Option<&'a str> {
-    text.split_once(words)?.0.rsplit(' ').next()
+fn server(s: &mut Sentence<'_>, id: Option<&str>) -> Option<Id> {
+    id.filter(|id| id.parse::<u64>().is_ok()).map(|id| s.glossary.id(id))
 }
 
 fn hexadecimal(word: &str) -> Option<u64> {
     u64::from_str_radix(word.strip_prefix("0x")?, 16).ok()
 }
 
-fn zxid_after(text: &str, words: &str) -> Option<Zxid> {
-    // Negative numbers stand for requests that have no zxid yet.
-    hexadecimal(word_after(text, words)?).filter(|number| *number >> 63 == 0).map(Zxid::of)
+/// Negative numbers stand for requests without a zxid, and for observers.
+fn zxid(word: &str) -> Option<End> {
+    let Zxid { epoch, counter } = Zxid::of(hexadecimal(word).filter(|number| *number >> 63 == 0)?);
+    Some((epoch, counter))
 }
 
-impl ServerLog {
-    fn read(
-        &mut self,
-        logs: &mut Logs<'_, Line>,
-        place: Place,
-        text: &str,
-    ) -> Result<bool, Mistake> {
-        if self.server.is_none() {
-            let id = word_after(text, "myid=")
-                .or_else(|| word_after(text, "myid:"))
-                .or_else(|| word_after(text, "My id ="));
-            self.server = id.map(|id| logs.names.server(id)).transpose()?;
+/// Reads a vote, whose fields are `name:value` or `value (name)`.
+fn notification(s: &mut Sentence<'_>) -> Option<Observation> {
+    let text = s.after;
+    let field = |name: &str| {
+        let rest = Sentence::rest(text, name)?;
+        match rest.strip_prefix(':') {
+            Some(value) => Sentence::word(value, ""),
+            None => text[..text.len() - rest.len()].rsplit(' ').nth(1),
         }
-        let Some(server) = self.server else { return Ok(false) };
-        if text.contains("Notification: ") {
-            self.vote(text, server, &mut logs.names)?;
-            return Ok(false);
-        }
-        let Some(line) = parse(text, &mut logs.names)? else { return Ok(false) };
-        self.flush(logs)?;
-        match line.event {
-            Event::Election => self.election = Some((place, line)),
-            _ => logs.push(server, place, &line)?,
-        }
-        Ok(true)
+    };
+    if s.before.ends_with("Sending ") {
+        let is_own = field("n.leader") == field("myid");
+        let epoch =
+            field("n.peerEpoch").and_then(hexadecimal).filter(|epoch| is_own && *epoch >> 32 == 0);
+        return Some(Kind::Notifies(epoch).seen().about(server(s, field("recipient"))?));
     }
-
-    /// Reads a vote, which names other servers. The first vote that a server sends in an election is for itself.
-    fn vote(&mut self, text: &str, server: Server, names: &mut Names) -> Result<(), String> {
-        if !text.contains("OBSERVING") {
-            let other = word_after(text, "n.sid:")
-                .or_else(|| word_before(text, " (recipient)"))
-                .or_else(|| word_before(text, " (n.sid)"));
-            other.map(|other| names.server(other)).transpose()?;
-        }
-        let is_own = text.contains("Sending Notification: ")
-            && word_before(text, " (n.leader)") == Some(names.of(server));
-        if let Some((_, election)) = self.election.as_mut().filter(|_| is_own) {
-            let epoch = word_before(text, " (n.peerEpoch)")
-                .and_then(hexadecimal)
-                .filter(|epoch| *epoch >> 32 == 0);
-            election.seen.current = election.seen.current.or(epoch);
-        }
-        Ok(())
-    }
-
-    fn flush(&mut self, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-        self.server
-            .zip(self.election.take())
-            .map_or(Ok(()), |(server, (place, line))| logs.push(server, place, &line))
-    }
+    let state = field("n.state").filter(|state| *state != "OBSERVING")?;
+    let kind =
+        Kind::Notified { choice: server(s, field("n.leader"))?, is_settled: state != "LOOKING" };
+    Some(kind.seen().about(server(s, field("n.sid"))?))
 }
 
-fn parse(text: &str, names: &mut Names) -> Result<Option<Line>, String> {
-    let nothing = Seen::default();
-    Ok(if text.contains("Committing request:: ") {
-        zxid_after(text, " zxid:")
-            .map(|zxid| Line::new(Event::State, Seen { delivered: Some(zxid), ..nothing }))
-    } else if text.contains("Proposing:: ") {
-        zxid_after(text, " zxid:").map(|zxid| Line::new(Event::Proposed(zxid), nothing))
-    } else if text.contains(ELECTION.trim_end()) {
-        let seen = |last| Seen { last: Some(last), role: Some(Standing::Looking), ..nothing };
-        zxid_after(text, "proposed zxid=").map(|last| Line::new(Event::Election, seen(last)))
-    } else if let Some((_, rest)) = text.split_once("Have quorum of supporters, sids: ") {
-        let ids = rest
-            .split(';')
-            .next()
-            .unwrap_or_default()
-            .split(|c: char| !c.is_ascii_digit())
-            .filter(|id| !id.is_empty());
-        let supporters: Servers = ids.map(|id| names.server(id)).collect::<Result<_, _>>()?;
-        let seen = |zxid: Zxid| Seen {
-            current: Some(zxid.epoch),
-            role: Some(Standing::Established),
-            ..nothing
-        };
-        zxid_after(rest, "processed zxid:")
-            .map(|zxid| Line::new(Event::Supported(supporters), seen(zxid)))
-    } else {
-        None
-    })
+/// Adds whom a server follows, which is its last choice in the election.
+fn complete(lines: &mut Vec<Observation>) {
+    let (mut leader, mut role) = (None, None);
+    for line in std::mem::take(lines) {
+        match line.kind {
+            Kind::Looking(_) => leader = None,
+            Kind::Notified { choice, is_settled }
+                if is_settled || line.peer == Some(line.author) && choice != line.author =>
+            {
+                leader = Some(choice);
+            }
+            Kind::Follower if role == Some(Kind::Follower) => continue,
+            _ => {}
+        }
+        lines.push(line);
+        role = line.kind.role().map_or(role, |_| Some(line.kind));
+        if line.kind == Kind::Follower && leader.is_some() {
+            lines.push(Observation { kind: Kind::Follows, peer: leader.take(), ..line });
+        }
+    }
 }

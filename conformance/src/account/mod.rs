@@ -1,0 +1,194 @@
+//! The account of a cluster: who led when, and why each election began and how it ended. It has no part in the
+//! verdict, and unlike the verdict it trusts the clocks of the servers.
+
+mod campaigns;
+mod networks;
+mod reigns;
+mod telling;
+mod words;
+
+use serde::Serialize;
+
+use crate::report::Location;
+pub(crate) use telling::tell;
+
+/// Leaders and elections, as the logs tell them.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Account {
+    /// The whole in a sentence or two.
+    pub summary: String,
+    /// `utc`, `as-written`, or `none` if the lines have no times.
+    pub clock: &'static str,
+    /// The last line about elections.
+    pub end: Moment,
+    /// The time during which nobody led.
+    pub leaderless_seconds: Option<f64>,
+    /// The periods with and without a leader.
+    pub leaders: Vec<Period>,
+    /// The elections, by their beginning.
+    pub elections: Vec<Election>,
+    /// Number of earlier periods and elections that were left out.
+    pub omitted: u64,
+    /// Networks that would explain repeated elections.
+    pub patterns: Vec<Pattern>,
+    /// The roles of each server, as it saw them itself.
+    pub lanes: Vec<Lane>,
+}
+
+/// A line with its time.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Moment {
+    /// The time, with as much of the date as the log has.
+    pub time: Option<String>,
+    /// Seconds since the first line. Without times, only an order.
+    pub offset: f64,
+    /// Place of the line.
+    #[serde(flatten)]
+    pub at: Location,
+}
+
+/// The time during which one server led, or nobody did.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Period {
+    /// The leader.
+    pub server: Option<String>,
+    /// Its term or epoch.
+    pub term: Option<u64>,
+    /// The beginning.
+    pub from: Moment,
+    /// The end; `None` if the logs end first.
+    pub until: Option<Moment>,
+    /// The length, if the period has ended.
+    pub seconds: Option<f64>,
+    /// How the leader lost its office.
+    pub ended: Option<Cause>,
+    /// All this in words.
+    pub sentence: String,
+}
+
+/// An election, or consecutive ones of a candidate that failed in the same way.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Election {
+    /// The server that began it.
+    pub candidate: String,
+    /// The term or epoch of the first one.
+    pub term: Option<u64>,
+    /// Number of elections.
+    pub count: u64,
+    /// The beginning.
+    pub from: Moment,
+    /// The end.
+    pub until: Moment,
+    /// Why it began.
+    pub cause: Cause,
+    /// How it ended.
+    pub outcome: Outcome,
+    /// The server that won it.
+    pub winner: Option<String>,
+    /// Servers from which no answer reached a candidate that failed.
+    pub silent: Vec<String>,
+    /// All this in words.
+    pub sentence: String,
+    /// The lines behind the sentence, and the warnings just before.
+    pub evidence: Vec<Clue>,
+}
+
+/// Why an election began, or a leader lost its office.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Cause {
+    /// The candidate had just started or restarted.
+    Start,
+    /// The leader handed its office over.
+    Transfer,
+    /// The leader no longer reached a majority.
+    LostQuorum,
+    /// The leader was shut down, or says nothing more before its next start.
+    LeaderDown,
+    /// The leader heard of a higher term.
+    Deposed,
+    /// The leader was not heard any more.
+    Timeout,
+    /// The candidate's last election had failed.
+    Retry,
+    /// The logs do not say.
+    Unknown,
+}
+
+/// How an election ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Outcome {
+    /// It made a leader.
+    Won,
+    /// Another candidate won the term.
+    Lost,
+    /// No answer reached the candidate.
+    NoAnswer,
+    /// Too few votes reached the candidate.
+    NoMajority,
+    /// A voter had a more up-to-date log.
+    LogTooShort,
+    /// Voters had voted for others, and nobody won.
+    SplitVote,
+    /// The others still had a leader.
+    HasLeader,
+    /// The logs do not say.
+    Unknown,
+}
+
+/// A line that bears on an election.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Clue {
+    /// The line.
+    #[serde(flatten)]
+    pub moment: Moment,
+    /// Whether it is a warning, which need not be the cause.
+    pub is_warning: bool,
+    /// The line in words.
+    pub sentence: String,
+}
+
+/// A partial network that fits repeated elections.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Pattern {
+    /// Its name for `check --network`.
+    pub network: &'static str,
+    /// The first of these elections.
+    pub from: Moment,
+    /// Who reached whom.
+    pub sentence: String,
+    /// The options of `check` with which the model recovers, and the same settings in words.
+    pub remedy: Option<(&'static str, &'static str)>,
+}
+
+/// The roles of one server.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Lane {
+    /// Name of the server in the logs.
+    pub server: String,
+    /// Its name in the sentences.
+    pub label: String,
+    /// Each role lasts until the next one.
+    pub roles: Vec<RoleChange>,
+}
+
+/// The beginning of a role.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct RoleChange {
+    /// `leader`, `candidate`, `follower`, `observer` or `down`.
+    pub role: &'static str,
+    /// The line that shows it.
+    #[serde(flatten)]
+    pub from: Moment,
+}

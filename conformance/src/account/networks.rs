@@ -1,0 +1,97 @@
+//! Recognises the partial networks of `check --network`. In each of them, servers reach only one hub.
+
+use super::Outcome;
+use super::campaigns::{Campaign, Peers};
+use super::reigns::Course;
+use crate::observation::{Id, Kind, Observation};
+use crate::timestamps::SECOND;
+
+/// Number of elections that make a pattern.
+const REPEATS: usize = 3;
+
+pub(super) struct Star<'a> {
+    pub network: &'static str,
+    pub hub: Id,
+    /// The candidates that reach only the hub.
+    pub spokes: Peers,
+    pub elections: usize,
+    pub begin: &'a Observation,
+}
+
+/// Returns the longest occurrence of each network.
+pub(super) fn find<'a>(course: &Course<'a>, campaigns: &[Campaign<'a>]) -> Vec<Star<'a>> {
+    let (mut stars, mut rest) = (Vec::<Star<'_>>::new(), campaigns);
+    while let [first, later @ ..] = rest {
+        let Some(hub) = only_contact(course, first) else {
+            rest = later;
+            continue;
+        };
+        let fits = |pair: &&[Campaign<'_>]| {
+            pair[1].begin.time - pair[0].end.time < 60 * SECOND
+                && (pair[1].candidate == hub || only_contact(course, &pair[1]) == Some(hub))
+        };
+        let run;
+        (run, rest) = rest.split_at(1 + rest.windows(2).take_while(fits).count());
+        if let Some(new) = star(course, hub, run)
+            && stars.iter().all(|old| old.network != new.network || old.elections < new.elections)
+        {
+            stars.retain(|old| old.network != new.network);
+            stars.push(new);
+        }
+    }
+    stars
+}
+
+/// Returns the one server that a candidate has exchanged messages with.
+fn only_contact(course: &Course<'_>, campaign: &Campaign<'_>) -> Option<Id> {
+    let mut contacts = campaign.reached();
+    // A winner does not log the votes that come after its majority.
+    let around = course
+        .between(campaign.begin.time - SECOND / 10, campaign.end.time + SECOND)
+        .iter()
+        .take(200);
+    let is_contact = |line: &&&Observation| {
+        line.peer == Some(campaign.candidate)
+            && line.term == campaign.term
+            && matches!(line.kind, Kind::Answers { .. } | Kind::Follows)
+    };
+    contacts.add(
+        around.filter(is_contact).map(|line| line.author).filter(|id| *id != campaign.candidate),
+    );
+    match contacts.0[..] {
+        [hub] if campaign.is_own() && campaign.asked.0.iter().any(|asked| *asked != hub) => {
+            Some(hub)
+        }
+        _ => None,
+    }
+}
+
+fn star<'a>(course: &Course<'a>, hub: Id, run: &[Campaign<'a>]) -> Option<Star<'a>> {
+    let outer: Vec<_> = run.iter().filter(|campaign| campaign.candidate != hub).collect();
+    let (first, last) = (outer.first()?, outer.get(REPEATS - 1..)?.last()?);
+    let (mut spokes, mut voters) = (Peers::default(), Peers::default());
+    spokes.add(outer.iter().map(|campaign| campaign.candidate));
+    voters.add(
+        outer
+            .iter()
+            .flat_map(|campaign| campaign.asked.0.iter().copied())
+            .chain([hub, first.candidate]),
+    );
+    // A server that is down answers nobody either, but then the hub does not go on following it.
+    let follows_third =
+        outer.iter().filter(|campaign| campaign.outcome == Outcome::HasLeader).count() >= REPEATS
+            && course.between(0, last.begin.time).iter().rev().find_map(|line| line.leader())
+                != Some(hub);
+    let take_turns =
+        outer.windows(2).filter(|pair| pair[0].candidate != pair[1].candidate).count() >= 2;
+    let is_behind = run
+        .iter()
+        .any(|campaign| campaign.candidate == hub && campaign.outcome == Outcome::LogTooShort);
+    let network = match voters.0.len() {
+        3 if follows_third || take_turns => "chained",
+        5 if take_turns && is_behind => "constrained-election",
+        5 if take_turns => "quorum-loss",
+        _ => return None,
+    };
+    Some(Star { network, hub, spokes, elections: outer.len(), begin: first.begin })
+}

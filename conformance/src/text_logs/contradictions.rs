@@ -1,0 +1,278 @@
+//! Finds lines that break an invariant, whatever lines are missing around them.
+//!
+//! A server logs a term or a vote before its disk has it, so a crash may undo the line. A vote counts only when its
+//! candidate has received it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::eras::{self, Fall};
+use crate::error::Error;
+use crate::evidence::{Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, TERM_NEVER_DECREASES};
+use crate::log_tree::Term;
+use crate::observation::{Answer, Cluster, Id, Kind, Observation};
+use crate::timestamps::{SECOND, Time};
+
+/// No cluster is set up anew, and reaches the same term again, within this time.
+const MOMENT: Time = 10 * SECOND;
+
+struct Inquiry<'a> {
+    cluster: &'a Cluster,
+    falls: Vec<Fall>,
+    /// The votes that have arrived, as voter, term and candidate.
+    received: FxHashSet<(Id, Term, Id)>,
+    /// For each term, the first time at which a line has it.
+    reached: BTreeMap<Term, Time>,
+    /// Lines after which terms may be used again.
+    resets: Vec<&'a Observation>,
+}
+
+type Found = Option<(Time, Contradiction)>;
+
+/// Returns the earliest contradiction. Fails if the lines are evidently of several clusters with the same names.
+pub(super) fn first(
+    cluster: &Cluster,
+    words: (&str, &'static str),
+    files: &[String],
+) -> Result<Option<Contradiction>, Error> {
+    let mut reached = BTreeMap::<_, Time>::new();
+    for (term, time) in cluster.lines().filter_map(|line| Some((line.term?, line.time))) {
+        reached.entry(term).and_modify(|first| *first = time.min(*first)).or_insert(time);
+    }
+    let inquiry = Inquiry {
+        cluster,
+        falls: cluster.logs.values().flat_map(|lines| eras::falls(lines)).collect(),
+        received: cluster.lines().filter_map(received_vote).collect(),
+        reached,
+        resets: cluster.merged(|line| {
+            line.kind == Kind::Forced || line.is_fresh() || line.is_start() && line.term.is_none()
+        }),
+    };
+    if let Some(lines) = inquiry.mixed() {
+        let [one, other] =
+            lines.map(|line| format!("{}:{}", files[line.place.file as usize], line.place.line));
+        return Err(Error::Logs(format!(
+            "{one} and {other} seem to be of different clusters, groups or runs whose servers have the same \
+             names; give the lines of each separately"
+        )));
+    }
+    let in_one_line =
+        cluster.logs.values().map(|lines| lines.iter().find_map(|line| inquiry.in_one_line(line)));
+    let lost = inquiry.falls.iter().take(1000).map(|fall| inquiry.lost_term(fall));
+    let all = [inquiry.two_leaders(words), inquiry.two_votes()]
+        .into_iter()
+        .chain(in_one_line)
+        .chain(lost);
+    Ok(all.flatten().min_by_key(|(time, _)| *time).map(|(_, found)| found))
+}
+
+fn received_vote(line: &Observation) -> Option<(Id, Term, Id)> {
+    let is_vote = line.kind == Kind::Hears { is_pre: false, is_granted: true };
+    Some((line.peer.filter(|peer| is_vote && *peer != line.author)?, line.term?, line.author))
+}
+
+impl Inquiry<'_> {
+    fn found(
+        &self,
+        (earlier, line): (Option<&Observation>, &Observation),
+        invariant: &'static str,
+        label: String,
+        reason: String,
+    ) -> Found {
+        let (server, earlier) =
+            (self.cluster.glossary.name(line.author).to_owned(), earlier.map(|line| line.place));
+        Some((
+            line.time,
+            Contradiction { place: line.place, earlier, server, invariant, label, reason },
+        ))
+    }
+
+    /// Returns whether two lines mean the same term by its number: no restore can lie between them.
+    fn are_of_one_era(&self, one: &Observation, later: &Observation) -> bool {
+        let is_soon = later.time - one.time <= MOMENT;
+        let has_reset =
+            self.resets.iter().take_while(|reset| reset.time <= later.time).any(|reset| {
+                reset.kind == Kind::Forced
+                    || reset.time > one.time && (reset.is_fresh() || reset.author == one.author)
+            });
+        let has_fall =
+            self.falls.iter().any(|fall| fall.since <= later.time && fall.line.time >= one.time);
+        if one.is_guessed || later.is_guessed || has_fall || has_reset {
+            return false;
+        }
+        let term = one.term.unwrap_or(0);
+        let is_over =
+            self.reached.range(term + 1..).take(100).any(|(_, time)| *time < later.time - MOMENT);
+        let [first, second] = [one, later].map(|line| &self.cluster.logs[&line.author]);
+        let spans = [first[first.len() - 1].time >= later.time, second[0].time <= one.time];
+        // Every run has the first terms.
+        is_soon || !is_over && if term > 2 { spans != [false; 2] } else { spans == [true; 2] }
+    }
+
+    /// Returns two lines in which a server names different leaders of a term, if its peers do so, too.
+    fn mixed(&self) -> Option<[&Observation; 2]> {
+        let torn = self.cluster.logs.values().filter_map(|lines| {
+            let mut claims = FxHashMap::default();
+            lines.iter().filter(|line| line.leader().is_some() && !line.is_guessed).find_map(
+                |line| {
+                    let first: &Observation = claims.entry(line.term?).or_insert(line);
+                    (first.leader() != line.leader() && self.are_of_one_era(first, line))
+                        .then_some([first, line])
+                },
+            )
+        });
+        torn.into_iter().nth(usize::from(self.cluster.logs.len() > 1))
+    }
+
+    fn two_leaders(&self, (unit, invariant): (&str, &'static str)) -> Found {
+        let (mut claims, mut known) =
+            (FxHashMap::<_, Vec<&Observation>>::default(), BTreeSet::new());
+        for line in self.cluster.merged(|line| line.leader().is_some() && line.term.is_some()) {
+            let (term, leader) = (line.term?, line.leader()?);
+            let claims = claims.entry(term).or_default();
+            // Two copies of a line that names no author may be ascribed to different servers.
+            let is_copy = |one: &Observation| {
+                (one.time, one.kind, one.peer) == (line.time, line.kind, line.peer)
+                    && !(one.is_signed && line.is_signed)
+            };
+            let is_rival = |one: &&&Observation| {
+                one.leader() != Some(leader) && !is_copy(one) && self.are_of_one_era(one, line)
+            };
+            if let Some(rival) = claims.iter().find(is_rival) {
+                let [first, second] =
+                    [rival.leader()?, leader].map(|leader| self.cluster.subject(leader));
+                let label = match leader == line.author {
+                    true => format!("leads {unit} {term}"),
+                    false => format!("follows {second} in {unit} {term}"),
+                };
+                let reason = format!("{unit} {term} has two leaders, {first} and {second}");
+                return self.found((Some(rival), line), invariant, label, reason);
+            }
+            claims.extend(known.insert((term, line.author, leader)).then_some(line));
+        }
+        None
+    }
+
+    fn two_votes(&self) -> Found {
+        let given = |line: &Observation| match line.kind {
+            Kind::Answers { is_pre: false, answer: Answer::Granted, .. } => {
+                Some((line.author, line.term?, line.peer?))
+            }
+            _ => None,
+        };
+        let vote = |line: &Observation| given(line).or_else(|| received_vote(line));
+        let mut kept = FxHashMap::<_, (Id, &Observation)>::default();
+        for line in self.cluster.merged(|line| line.is_signed && vote(line).is_some()) {
+            let (voter, term, candidate) = vote(line)?;
+            let has_arrived = self.received.contains(&(voter, term, candidate));
+            let Some(&(first, earlier)) = kept.get(&(voter, term)) else {
+                kept.extend(has_arrived.then_some(((voter, term), (candidate, line))));
+                continue;
+            };
+            let is_certain = has_arrived || earlier.author == line.author;
+            if first != candidate && is_certain && self.are_of_one_era(earlier, line) {
+                let [name, first, second] =
+                    [voter, first, candidate].map(|server| self.cluster.subject(server));
+                let label = match line.author == voter {
+                    true => format!("votes for {second} in term {term}"),
+                    false => format!("receives the vote of {name} in term {term}"),
+                };
+                let reason = format!("{name} has already voted for {first} in term {term}");
+                return self.found((Some(earlier), line), ONE_VOTE, label, reason);
+            }
+        }
+        None
+    }
+
+    fn in_one_line(&self, line: &Observation) -> Found {
+        let name = |server| self.cluster.subject(server);
+        let (invariant, reason) = match line.kind {
+            Kind::LacksEntries { wanted, last } => {
+                let label =
+                    format!("is told to commit entry {wanted}, but its log ends at entry {last}");
+                let reason = format!(
+                    "{} has lost entries that it had acknowledged to the leader",
+                    name(line.author)
+                );
+                return self.found((None, line), ENTRIES_ARE_KEPT, label, reason);
+            }
+            Kind::Answers {
+                is_pre: false,
+                answer: Answer::Granted,
+                logs: Some((own, theirs)),
+                vote,
+            } => match vote {
+                Some(first) if vote != line.peer => (
+                    ONE_VOTE,
+                    format!(
+                        "{} has already voted for {} in this term",
+                        name(line.author),
+                        name(first)
+                    ),
+                ),
+                _ if own > theirs => (
+                    "votes go to up-to-date logs",
+                    format!(
+                        "the candidate's log ends at {}@{}, and the voter's at {}@{}",
+                        theirs.1, theirs.0, own.1, own.0
+                    ),
+                ),
+                _ => return None,
+            },
+            _ => return None,
+        };
+        self.found(
+            (None, line),
+            invariant,
+            format!("votes for {} in term {}", name(line.peer?), line.term?),
+            reason,
+        )
+    }
+
+    /// Finds a server that starts without a term that was on its disk, while its cluster goes on.
+    fn lost_term(&self, fall: &Fall) -> Found {
+        let Kind::Starts { log: Some(_), is_restored: false, .. } = fall.line.kind else {
+            return None;
+        };
+        let (me, found) = (fall.line.author, fall.line.term?);
+        let (before, after) = self.cluster.logs[&me].split_at(fall.index);
+        let is_written = |line: &&Observation| match line.kind {
+            Kind::Starts { .. } | Kind::Leader { .. } => true,
+            Kind::Follows => found == 0 && fall.line.time - line.time > SECOND,
+            Kind::Answers { .. } => line
+                .term
+                .zip(line.peer)
+                .is_some_and(|(term, to)| self.received.contains(&(me, term, to))),
+            _ => false,
+        };
+        let higher = before.iter().rev().filter(|line| line.term.is_some());
+        let promise = higher.take_while(|line| line.term > Some(found.max(1))).find(is_written)?;
+        let term = promise.term?;
+        let rejoins =
+            after.iter().find(|line| line.term > Some(found.max(1))).is_some_and(|next| {
+                next.term >= Some(term.max(found + 2).max(3))
+                    && next.time - fall.line.time <= MOMENT
+            });
+        let is_only = self.falls.iter().all(|other| other.line.author == me)
+            && !self
+                .resets
+                .iter()
+                .any(|line| line.is_fresh() && line.author != me && line.time > promise.time);
+        if fall.line.time == 0
+            || !(is_only && (rejoins || eras::is_alone(self.cluster, fall, fall.from)))
+        {
+            return None;
+        }
+        let reason = format!(
+            "{} has lost its term: its disk must have term {term} or a later one",
+            self.cluster.subject(me)
+        );
+        self.found(
+            (Some(promise), &fall.line),
+            TERM_NEVER_DECREASES,
+            format!("starts in term {found}"),
+            reason,
+        )
+    }
+}

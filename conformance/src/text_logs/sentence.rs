@@ -1,0 +1,49 @@
+//! Takes words and numbers out of a line.
+
+use crate::logs::GREATEST_NUMBER;
+use crate::observation::Glossary;
+
+/// A line, and its parts around the words by which it was found.
+pub(crate) struct Sentence<'a> {
+    pub line: &'a str,
+    pub before: &'a str,
+    pub after: &'a str,
+    pub glossary: &'a mut Glossary,
+}
+
+impl<'a> Sentence<'a> {
+    /// Returns the rest of `text` after the first occurrence of some words.
+    pub(crate) fn rest(text: &'a str, words: &str) -> Option<&'a str> {
+        // `str::find` takes longer to prepare its search than this takes for a short text.
+        let Some(&last) = words.trim_end().as_bytes().last() else { return Some(text) };
+        let distance = words.trim_end().len() - 1;
+        memchr::memchr_iter(last, text.as_bytes())
+            .find_map(|at| text.get(at.checked_sub(distance)?..)?.strip_prefix(words))
+    }
+
+    /// Returns the letters and digits after some words, unless a torn line is glued to them.
+    pub(crate) fn word(text: &'a str, words: &str) -> Option<&'a str> {
+        let rest = Self::rest(text, words)?.trim_ascii_start();
+        let (word, rest) =
+            rest.split_at(rest.bytes().take_while(u8::is_ascii_alphanumeric).count());
+        (!word.is_empty() && !rest.starts_with(['{', '-', '/'])).then_some(word)
+    }
+
+    pub(crate) fn number(text: &'a str, words: &str) -> Option<u64> {
+        Self::word(text, words)?.parse().ok().filter(|number| *number <= GREATEST_NUMBER)
+    }
+
+    /// Returns the text from the value of a field on, for `key=value` as for JSON.
+    pub(crate) fn field(&self, key: &str) -> Option<&'a str> {
+        self.line.match_indices(key).find_map(|(at, _)| {
+            self.line[..at].ends_with([' ', '"']).then(|| value(&self.line[at + key.len()..]))?
+        })
+    }
+}
+
+/// Skips what stands between a key and its value.
+pub(super) fn value(text: &str) -> Option<&str> {
+    let of_json = || Some(text.trim_start_matches('\\').strip_prefix("\":")?.trim_ascii_start());
+    let value = text.strip_prefix('=').or_else(of_json)?.trim_start_matches('\\');
+    Some(value.strip_prefix('"').unwrap_or(value))
+}

@@ -1,0 +1,245 @@
+//! Reads the sentences in files, and finds out which server wrote each of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use super::sentence::value;
+use super::{Dialect, Marks, Sentence};
+use crate::error::Error;
+use crate::files::File;
+use crate::logs::Stop;
+use crate::observation::{Glossary, Id, Kind, NOBODY, Observation};
+use crate::rotation;
+use crate::spool::Place;
+use crate::timestamps::{self, SECOND};
+
+/// Of consecutive warnings, only this many are kept at each end, so that a flood needs no memory.
+const WARNINGS: usize = 64;
+
+/// Fields by which a process tells its consensus groups apart, with or without `id` at their end.
+const GROUPS: [&str; 6] = ["channel", "group", "shard", "partition", "region_id", "range_id"];
+
+/// The lines of one server in one file, oldest first.
+pub(super) struct Stream {
+    pub group: Option<Id>,
+    pub lines: Vec<Observation>,
+}
+
+#[derive(Default)]
+pub(super) struct Read {
+    pub streams: Vec<Stream>,
+    pub glossary: Glossary,
+    pub lines: u64,
+    pub notes: Vec<String>,
+}
+
+/// The lines of one file that have the same prefix and group.
+#[derive(Default)]
+struct Source {
+    lines: Vec<Observation>,
+    /// Number of warnings at the end of `lines`.
+    warnings: usize,
+}
+
+pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result<Read, Error> {
+    let (marks, groups) = (dialect.searcher(), Marks::new(&GROUPS));
+    let (mut read, mut sources) = (Read::default(), BTreeMap::<_, Source>::new());
+    for (number, file) in (0..).zip(files) {
+        let mut gap = None;
+        let lines = marks.scan(file, stop, &mut |line, text| {
+            let (text, glossary) = (whole_words(text), &mut read.glossary);
+            if let Some((seen, position)) = parse(dialect, marks, text, glossary) {
+                let stamp = timestamps::of_line(text, position);
+                glossary.has_zones |= stamp.is_some_and(|stamp| stamp.has_zone);
+                let prefix = prefix(&text[..position]).map(|prefix| glossary.id(prefix));
+                let group = group(&groups, text).map(|group| glossary.id(&group));
+                let (place, time) =
+                    (Place { file: number, line }, stamp.map_or(0, |stamp| stamp.time));
+                sources.entry((number, prefix, group)).or_default().add(Observation {
+                    place,
+                    time,
+                    ..seen
+                });
+            } else if text.contains(" messages from ") {
+                gap.get_or_insert(line);
+            }
+            ControlFlow::Continue(())
+        })?;
+        read.lines += u64::from(lines);
+        read.notes
+            .extend(gap.map(|line| format!("{}:{line}: journald has dropped lines", file.name)));
+    }
+    let times = || sources.values().map(|source| source.lines[0].time);
+    let dated = times().find(|time| timestamps::has_year(*time));
+    // Rotated files of one log have one author, whom some of them may not name.
+    let mut families = BTreeMap::<_, Vec<_>>::new();
+    for ((file, prefix, group), mut source) in sources {
+        source.settle(dated, &read.glossary);
+        let family = rotation::family(&files[file as usize].name);
+        families.entry((family, prefix, group)).or_default().push(source.lines);
+    }
+    for ((family, prefix, group), sources) in families {
+        let name = prefix.unwrap_or_else(|| read.glossary.id(family));
+        let author = usual_author(&sources, &read.glossary).unwrap_or(name);
+        let streams = sources.into_iter().flat_map(|lines| by_author(lines, author));
+        read.streams.extend(streams.map(|lines| Stream { group, lines }));
+    }
+    Ok(read)
+}
+
+/// Removes the last word of a line that a pager has cut.
+fn whole_words(text: &str) -> &str {
+    let cut = text.strip_suffix(['>', '…', '$']).or_else(|| text.strip_suffix("..."));
+    cut.map_or(text, |cut| cut.trim_end_matches(|c: char| c.is_ascii_alphanumeric()))
+}
+
+/// Returns the first sentence of a line, with its position.
+pub(super) fn parse(
+    dialect: &Dialect,
+    marks: &Marks,
+    line: &str,
+    glossary: &mut Glossary,
+) -> Option<(Observation, usize)> {
+    let mut start = 0;
+    loop {
+        let (rule, at) = marks.find(line.as_bytes(), start)?;
+        let sentence =
+            &mut Sentence { line, before: &line[..at.start], after: &line[at.end..], glossary };
+        match dialect.rules.get(rule)?.1(sentence) {
+            Some(seen) if seen.author == NOBODY => {
+                return Some((seen.by((dialect.author)(sentence)), at.start));
+            }
+            Some(seen) => return Some((seen, at.start)),
+            None => start = at.start + 1,
+        }
+    }
+}
+
+/// Returns the container or host that Compose, `kubectl --prefix`, `grep` or syslog has put before a line.
+fn prefix(text: &str) -> Option<&str> {
+    if text.starts_with('{') {
+        return None;
+    }
+    let (first, rest) = text.split_once(' ')?;
+    if first.starts_with("[pod/")
+        || rest.trim_ascii_start().starts_with("| ") && !first.contains(':')
+    {
+        return Some(first.trim_matches(['[', ']']));
+    }
+    if let Some((file, _)) = first.split_once(':').filter(|(file, _)| file.contains(".log")) {
+        return Some(rotation::family(file));
+    }
+    let mut words = text[timestamps::stamps(text).next()?.end..].split(' ').skip(1);
+    let (host, program) = (words.next()?, words.next()?);
+    (program.ends_with("]:") && !program.starts_with('[')).then_some(host)
+}
+
+fn group(keys: &Marks, text: &str) -> Option<String> {
+    let mut start = 0;
+    while let Some((key, at)) = keys.find(text.as_bytes(), start) {
+        let rest = &text[at.end..];
+        let rest = ["_id", "-id", "ID", "Id"]
+            .iter()
+            .find_map(|end| rest.strip_prefix(end))
+            .unwrap_or(rest);
+        if let Some(value) =
+            value(rest).filter(|_| text[..at.start].ends_with([' ', '"', '[', ',']))
+        {
+            let name = value.split([' ', '"', '\\', ',', ']', '}']).next()?;
+            return Some(format!("{} {name}", GROUPS[key]));
+        }
+        start = at.end;
+    }
+    None
+}
+
+impl Source {
+    fn add(&mut self, mut line: Observation) {
+        line.time = timestamps::near(line.time, self.lines.last().map_or(0, |last| last.time));
+        let first = self.lines.len() - self.warnings;
+        let is_same = |other: &Observation| {
+            (other.kind, other.author, other.peer) == (line.kind, line.author, line.peer)
+                && (other.time - line.time).abs() < SECOND / 2
+        };
+        if !matches!(line.kind, Kind::Warns(_)) {
+            self.warnings = 0;
+        } else if self.lines[first..].iter().rev().take(8).any(is_same) {
+            return;
+        } else if self.warnings == 3 * WARNINGS {
+            self.lines.drain(first + WARNINGS..first + 2 * WARNINGS);
+            self.warnings = 2 * WARNINGS + 1;
+        } else {
+            self.warnings += 1;
+        }
+        self.lines.push(line);
+    }
+
+    /// Puts the oldest line first, and completes times and names. `dated` is a time with a year from any log.
+    fn settle(&mut self, dated: Option<i64>, glossary: &Glossary) {
+        let trend = |key: fn(&Observation) -> Option<i64>| -> i64 {
+            let keys = || self.lines.iter().filter_map(key);
+            keys().zip(keys().skip(1)).map(|(one, next)| (next - one).signum()).sum()
+        };
+        let trends = [
+            trend(|line| (line.time != 0).then_some(line.time / SECOND)),
+            trend(|line| line.term.map(|term| term as i64)),
+            trend(|line| Some(line.time).filter(|time| time % SECOND != 0)),
+        ];
+        if trends < [0; 3] {
+            self.lines.reverse();
+        }
+        let first = self.lines.iter().map(|line| line.time).find(|time| *time != 0).unwrap_or(0);
+        let mut latest = timestamps::near(first, dated.unwrap_or(0));
+        for line in &mut self.lines {
+            // Some servers write whole seconds in some lines, and fractions in others.
+            let time = timestamps::near(line.time, latest);
+            if time != 0 && time != latest - latest % SECOND {
+                latest = time;
+            }
+            line.time = latest;
+            line.peer = line.peer.map(|peer| *glossary.aliases.get(&peer).unwrap_or(&peer));
+        }
+    }
+}
+
+/// Returns the only author that some files name, or else the only voter that they never speak of.
+fn usual_author(sources: &[Vec<Observation>], glossary: &Glossary) -> Option<Id> {
+    let lines = || sources.iter().flatten();
+    let mut authors = BTreeSet::new();
+    authors.extend(lines().map(|line| line.author).filter(|author| *author != NOBODY));
+    if authors.is_empty() {
+        authors.extend(lines().flat_map(|line| glossary.members(line.voters())));
+        let peers = lines().filter(|line| !matches!(line.kind, Kind::Hears { .. } | Kind::Follows));
+        peers.filter_map(|line| line.peer).for_each(|peer| _ = authors.remove(&peer));
+    }
+    authors.first().copied().filter(|_| authors.len() == 1)
+}
+
+/// Splits the lines of a source. A line without an author belongs to that of the lines around it, or to `usual`.
+fn by_author(mut lines: Vec<Observation>, usual: Id) -> Vec<Vec<Observation>> {
+    let mut turns: Vec<_> =
+        lines.iter().map(|line| line.author).filter(|author| *author != NOBODY).collect();
+    turns.dedup();
+    if turns.len() <= 1 {
+        lines.iter_mut().for_each(|line| line.author = *turns.first().unwrap_or(&usual));
+        return vec![lines];
+    }
+    let is_interleaved = turns.len() > BTreeSet::from_iter(&turns).len();
+    let mut next = turns[turns.len() - 1];
+    let following = lines.iter().rev().map(|line| {
+        next = if line.author == NOBODY { next } else { line.author };
+        next
+    });
+    let (following, mut streams) = (Vec::from_iter(following), BTreeMap::<_, Vec<_>>::new());
+    let mut latest = (turns[0], 0);
+    for (mut line, next) in lines.into_iter().zip(following.into_iter().rev()) {
+        if line.author == NOBODY {
+            let is_next = line.is_start() || !is_interleaved && line.time < latest.1 - SECOND;
+            line.is_guessed |= is_interleaved || next != latest.0;
+            line.author = if is_next { next } else { latest.0 };
+        }
+        latest = (line.author, line.time);
+        streams.entry(line.author).or_default().push(line);
+    }
+    streams.into_values().collect()
+}
