@@ -22,8 +22,8 @@ pub(crate) struct Contradiction {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Gaps {
     None,
-    /// The entries that say who votes.
-    Voters,
+    /// What the text says, without which no quorum can be counted. A broken invariant still counts.
+    Quorums(&'static str),
     /// Any lines or files.
     Lines,
     /// The files may be of different runs, so that not even a contradiction counts.

@@ -155,3 +155,28 @@ fn with_archives_unpacked(given: Vec<File>) -> Result<Vec<File>, Error> {
     }
     Ok(files)
 }
+
+/// Removes the files that have the same bytes as an earlier one.
+pub(crate) fn remove_copies(files: &mut Vec<&File>) {
+    let mut by_size = std::collections::HashMap::<_, Vec<&File>>::new();
+    files.retain(|file| {
+        let known = by_size.entry(file.path.metadata().map_or(0, |kind| kind.len())).or_default();
+        let is_new = !known.iter().any(|other| are_equal(file, other).unwrap_or(false));
+        known.extend(is_new.then_some(file));
+        is_new
+    });
+}
+
+fn are_equal(one: &File, other: &File) -> Option<bool> {
+    let (mut one, mut other) =
+        (BufReader::new(one.open().ok()?), BufReader::new(other.open().ok()?));
+    loop {
+        let (first, second) = (one.fill_buf().ok()?, other.fill_buf().ok()?);
+        let length = first.len().min(second.len());
+        if length == 0 || first[..length] != second[..length] {
+            return Some(first.is_empty() && second.is_empty());
+        }
+        one.consume(length);
+        other.consume(length);
+    }
+}

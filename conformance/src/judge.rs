@@ -51,7 +51,7 @@ impl<'a, P: Protocol> Case<'a, P> {
                     return Err(Error::Stopped);
                 }
                 P::survey(&mut survey, server, place, &line);
-                if logs.gaps == Gaps::None {
+                if matches!(logs.gaps, Gaps::None | Gaps::Quorums(_)) {
                     observed.add((server, place), P::observe(&line), &mut role);
                 }
             }
@@ -164,12 +164,12 @@ impl<'a, P: Protocol> Case<'a, P> {
                 (self.location(blocked.place), self.logs.names.subject(blocked.server));
             if blocked.lacks.is_empty() {
                 let missing = match self.logs.gaps {
-                    Gaps::Voters => "the entries that name the voters are missing",
-                    _ if unit == "line" => "lines may be missing",
-                    _ => "files may be missing",
+                    Gaps::Quorums(missing) => missing,
+                    Gaps::Lines if unit == "line" => "lines may be missing",
+                    _ => "files may be missing or out of order",
                 };
                 return Some(format!(
-                    "the model has no step for {at}, where {server} {label}; but {missing}, unless you give --complete"
+                    "the model has no step for {at}, where {server} {label}, but {missing} (if not, give --complete)"
                 ));
             }
             let lack = match blocked.lacks.except(self.logs.logged()) {
@@ -245,8 +245,8 @@ impl<'a, P: Protocol> Case<'a, P> {
     /// Returns whether nothing that the logs may lack could explain a line.
     fn is_refused(&self, blocked: &Blocked) -> bool {
         let is_certain = match self.logs.gaps {
-            Gaps::None => true,
-            Gaps::Voters => self.logs.is_complete || blocked.invariant.is_some(),
+            Gaps::None => self.logs.is_complete || self.logs.has_all_files(),
+            Gaps::Quorums(_) => self.logs.is_complete || blocked.invariant.is_some(),
             Gaps::Lines => self.logs.is_complete && self.logs.obstacle.is_none(),
             Gaps::Origin => false,
         };

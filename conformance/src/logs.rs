@@ -9,6 +9,7 @@ use crate::evidence::{Contradiction, Gaps};
 use crate::files::File;
 use crate::observation::Cluster;
 use crate::report::Location;
+use crate::rotation;
 use crate::servers::{Names, Server, Servers};
 use crate::spool::{Place, Spool};
 
@@ -217,6 +218,18 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         self.calls += 1;
         let stops = self.calls.is_multiple_of(LINES_BETWEEN_STOPS) && (self.stop)();
         if stops { Err(Error::Stopped) } else { Ok(()) }
+    }
+
+    /// Returns whether the names of each server's files show their order, and that none is missing between them.
+    pub(crate) fn has_all_files(&self) -> bool {
+        let name = |file: u32| &*self.files[file as usize];
+        // Readers that separate clusters also check the order themselves.
+        self.label.is_some()
+            || self
+                .servers
+                .iter()
+                .flat_map(|log| log.files.windows(2))
+                .all(|pair| rotation::is_next(name(pair[0]), name(pair[1])))
     }
 
     /// Returns the servers that have at least one line.

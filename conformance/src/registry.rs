@@ -140,7 +140,11 @@ impl<P: Protocol> Listed for P {
         let mut reports = Vec::new();
         for (number, format) in P::FORMATS.iter().enumerate() {
             let files = found.files.iter().filter(|(_, known)| *known == Some(number));
-            let files: Vec<_> = files.map(|(file, _)| file).collect();
+            let mut files: Vec<_> = files.map(|(file, _)| file).collect();
+            // The disks of different servers may be equal.
+            if format.unit == "line" {
+                files::remove_copies(&mut files);
+            }
             if !files.is_empty() {
                 let mut logs = Logs::new(options.stop);
                 logs.is_complete = options.is_complete;

@@ -23,6 +23,22 @@ pub(crate) fn age(name: &str) -> impl Ord + use<> {
     (natural, suffix.is_empty(), Reverse(number), suffix.to_owned())
 }
 
+/// Returns whether two names differ only in a number, by 1, or as `previous` and `current` do.
+pub(crate) fn is_next(older: &str, newer: &str) -> bool {
+    let [older, newer] = [older, newer].map(|name| name.trim_end_matches(".gz"));
+    let numbers = |name: &str| {
+        Vec::<u64>::from_iter(name.split(|c: char| !c.is_ascii_digit()).flat_map(str::parse))
+    };
+    let distance = numbers(older)
+        .into_iter()
+        .zip(numbers(newer))
+        .fold(0_u64, |sum, (one, other)| sum.saturating_add(one.abs_diff(other)));
+    let letters = |name: &str| name.replace(|c: char| c.is_ascii_digit(), "");
+    matches!(older.strip_prefix(newer), Some(".0" | ".1" | ".old"))
+        || older.replace("previous", "current") == newer
+        || letters(older) == letters(newer) && distance == 1
+}
+
 #[cfg(test)]
 mod tests {
     #[test]

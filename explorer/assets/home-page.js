@@ -36,9 +36,9 @@ export function HomePage({ wanted, openTrace, openHistory }) {
   });
   const start = (request) => { setNotice(null); return runs.start(request).then((run) => setNewest(run.id), say); };
   const stop = (id) => runs.stop(id).catch(say);
-  const open = async (file) => {
-    setNotice({ kind: 'busy', text: `Reading and judging ${shorten(file.name, 80)}…` });
-    await openFile(file, openTrace, openHistory).catch(say);
+  const open = async (files) => {
+    setNotice({ kind: 'busy', text: `Reading and judging ${shorten(files.map((file) => file.name).join(', '), 80)}…` });
+    await openFiles(files, openTrace, openHistory).catch(say);
   };
   return html`
     <${TopBar} place="checks of protocols, and their results" hasServer=${true} help=${() => setDialog('help')} />
@@ -56,6 +56,20 @@ export function HomePage({ wanted, openTrace, openHistory }) {
       </section>
     </main>
     ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}`;
+}
+
+// Opens a single file as a counterexample or a history if it is one, and everything else as logs of servers.
+async function openFiles(files, openTrace, openHistory) {
+  let failure = new ApiError(0, { kind: 'malformed', message: 'none of these files is a log of a server', hint: 'Choose a history or a counterexample alone.' });
+  try {
+    if (files.length === 1) return await openFile(files[0], openTrace, openHistory);
+  } catch (error) {
+    if (error.status === 0) throw error;
+    failure = error;
+  }
+  const trace = await post('/logs', new Blob([JSON.stringify(files.map(({ name, size }) => [name, size])), '\n', ...files]));
+  if (!trace) throw failure;
+  return openTrace(trace);
 }
 
 async function openFile(file, openTrace, openHistory) {
@@ -95,12 +109,12 @@ function OpenFile({ open, first }) {
   const input = useRef(null);
   const onDrop = (event) => {
     event.preventDefault();
-    if (event.dataTransfer.files[0]) open(event.dataTransfer.files[0]);
+    if (event.dataTransfer.files[0]) open([...event.dataTransfer.files]);
   };
   return html`<div class="way open-file" onDragOver=${(event) => event.preventDefault()} onDrop=${onDrop}>
-    <input ref=${input} type="file" class="sr" id="file" tabindex="-1" aria-label="A saved counterexample or a recorded history" onChange=${(event) => event.target.files[0] && open(event.target.files[0])} />
+    <input ref=${input} type="file" multiple class="sr" id="file" tabindex="-1" aria-label="A saved counterexample, a recorded history, or logs of servers" onChange=${(event) => event.target.files[0] && open([...event.target.files])} />
     <button type="button" class="text-button" onClick=${() => input.current.click()}>${icon('file')} Choose a file</button>
-    <span class="quiet">or drop it here: a counterexample, or a recorded history</span>
+    <span class="quiet">or drop it here: a counterexample, a recorded history, or logs of servers</span>
     ${first && ['trace', 'history'].includes(first.kind) && html`<p class="opened"><a class="link-button" href=${`#/${first.kind}`}>${icon('file')} ${first.kind === 'trace' ? `A trace of ${first.name}` : label(fileNames(first.name), 80)}</a> <span class="quiet">which quorate explore was started with</span></p>`}
   </div>`;
 }

@@ -91,7 +91,7 @@ async function loadPage(route) {
 async function openTrace(trace) {
   opened = { trace };
   const whole = new Trace(trace);
-  location.hash = fitsLink(whole) ? await linkOf(whole, whole.violation ?? 0) : '#/trace/file';
+  location.hash = fitsLink(whole) && !whole.observed ? await linkOf(whole, whole.violation ?? 0) : '#/trace/file';
 }
 
 function openHistory(data) {

@@ -7,6 +7,7 @@ import { FilterPanel, NOTHING_HIDDEN, hiddenIn, nextSeen } from './diagram-filte
 import { Diagram, usePlaying } from './diagram.js';
 import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, placeOf, toggleTheme } from './dialogs.js';
 import { icon } from './icons.js';
+import { LeadersAccount } from './leaders-timeline.js';
 import { MOST_STEPS, fitsLink, linkOf, readRoute, setQuery } from './links.js';
 import { ProtocolTable } from './protocol-table.js';
 import { ProtocolView } from './protocol-views.js';
@@ -29,6 +30,7 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
   const [dialog, setDialog] = useState(null);
   const [notice, setNotice] = useState(first.notice ?? null);
   const [other, setOther] = useState(first.other ?? null);
+  const [showsAccount, showAccount] = useState(trace.violation === null && trace.observed?.accounts?.length > 0);
   const search = useRef(null);
   const setLook = (to) => {
     setLookOnly(to);
@@ -42,9 +44,9 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
   const past = useMemo(() => (look.isPast && at > 0 ? trace.past(at) : null), [trace, at, look.isPast]);
   const found = useMemo(() => trace.search(look.query), [trace, look.query]);
   const hidden = useMemo(() => hiddenIn(trace, look.hidden, at), [trace, look.hidden, hiddenIn(trace, look.hidden, null)?.has(at) ? at : null]);
-  const view = { at, pin: look.pin, past, hidden, found: useMemo(() => new Set(found), [found]), forks: tabs.forks(here) };
+  const view = { at, pin: look.pin, past, hidden, found: useMemo(() => new Set(look.query ? found : [trace.observed?.refusal?.row].filter(Boolean)), [found]), forks: tabs.forks(here) };
   const next = useNext(trace, at, hasServer);
-  const page = { tabs, here, hidden, setHere, trace, at, setAt, go, look, setLook, found, next, hasServer, setNotice, setDialog, search, playing, setPlaying };
+  const page = { tabs, here, hidden, setHere, trace, at, setAt, go, look, setLook, found, next, hasServer, setNotice, setDialog, search, playing, setPlaying, showsAccount, showAccount };
   page.show = (to, row = null) => show(page, to, row);
   page.close = (id) => close(page, id);
   page.other = other;
@@ -69,6 +71,7 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
     <main class=${classes('trace-page', trace.isExample && 'example')}>
       <${Verdict} trace=${trace} page=${page} />
+      ${showsAccount ? html`<div class="accounts">${trace.observed.accounts.map((account) => html`<${LeadersAccount} account=${account} />`)}</div>` : html`
       <${TraceSlider} trace=${trace} view=${view} playing=${playing} go=${go} play=${() => play(page)} />
       <div class="split">
         <section class="diagram-side" aria-label="Events">
@@ -83,7 +86,7 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
           <${FlightPanel} trace=${trace} view=${view} />
           ${!trace.observed && html`<${PropertiesPanel} trace=${trace} view=${view} />`}
         </div>
-      </div>
+      </div>`}
     </main>
     <p class="sr" role="status">${at === 0 ? 'at the beginning' : `step ${trace.number(at)}: ${trace.label(at).slice(0, 200)}`}</p>
     ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}

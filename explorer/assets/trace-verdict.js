@@ -16,11 +16,27 @@ export function Verdict({ trace, page }) {
     ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
     ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
     ${effect && html`<p class="statement bug-effect">The bug shows in <button type="button" class="place-button" onClick=${() => page.go(effect.step)}>step ${trace.number(effect.step)}</button>: ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
+    ${trace.observed?.refusal && html`<${RefusedValues} refusal=${trace.observed.refusal} page=${page} />`}
     ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
     ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
     ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
-    <div class="forms"><${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
+    <div class="forms"><${AccountSwitch} page=${page} /><${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
   </section>`;
+}
+
+// Shows the values in which a refused line differs from the model, and the line that it contradicts.
+function RefusedValues({ refusal: { fields, earlier, row }, page }) {
+  const show = () => { page.showAccount(false); page.go(row); };
+  const place = row === null ? label(earlier ?? '', 300) : html`<button type="button" class="place-button" onClick=${show}>${label(earlier, 300)}</button>`;
+  return html`<p class="statement refused-values">
+    ${fields.map(([field, seen, model]) => html`<code>${field}</code> is <mark>${seen === '-' ? 'empty' : label(seen, 80)}</mark> in the log, and <b>${label(model, 80)}</b> in the model. `)}
+    ${earlier && html`Compare ${place}${row !== null && ', which is marked in the steps'}.`}</p>`;
+}
+
+function AccountSwitch({ page: { trace, showsAccount, showAccount } }) {
+  if (!trace.observed?.accounts?.length) return null;
+  return html`<div class="tabs" role="group" aria-label="View of the logs">${[['Leaders', true], ['Steps', false]].map(([name, value]) => html`<span class=${classes('tab', value === showsAccount && 'on')} key=${name}>
+    <button type="button" aria-pressed=${String(value === showsAccount)} onClick=${() => showAccount(value)}>${name}</button></span>`)}</div>`;
 }
 
 // Explains the seeded bug, and shows the lines of the algorithm that it changes.

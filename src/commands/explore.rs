@@ -81,8 +81,11 @@ fn serve(
         memory: memory::limit(args.memory.limit),
     };
     let internal = |error| Failure::new(Kind::Internal, format!("the server failed: {error}"));
-    let mut server =
-        Server::new(listener, config).map_err(internal)?.in_network(args.network.clone());
+    let (program, memory) = (context.program().to_string(), config.memory);
+    let mut server = Server::new(listener, config)
+        .map_err(internal)?
+        .in_network(args.network.clone())
+        .judging_logs(move |files| validate::uploads::judge(&program, files, memory));
     if let Some(recording) = recording {
         server = server.holding(recording);
     }

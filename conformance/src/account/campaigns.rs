@@ -33,7 +33,7 @@ pub(super) struct Campaign<'a> {
     /// The first line, which is that of a voter if the candidate's log is missing.
     pub begin: &'a Observation,
     pub end: &'a Observation,
-    /// The candidate's line that has led to it: a start, an order to take over, or its last campaign.
+    /// The candidate's line that has led to it: a start, an order to take over, a lost quorum, or its last campaign.
     pub prelude: Option<&'a Observation>,
     pub is_pre: bool,
     /// Number of other voters, if the log names them and not each request.
@@ -82,7 +82,9 @@ impl<'a> Campaign<'a> {
     }
 
     pub(super) fn is_retry(&self) -> bool {
-        self.prelude.is_some_and(|line| !line.is_start() && line.kind != Kind::TakesOver)
+        self.prelude.is_some_and(|line| {
+            !line.is_start() && !matches!(line.kind, Kind::TakesOver | Kind::LosesQuorum)
+        })
     }
 
     /// Returns the servers that have answered, or have logged why they refuse.
@@ -211,7 +213,7 @@ fn own<'a>(lines: &'a [Observation], cluster: &Cluster) -> Vec<Campaign<'a>> {
                     0,
                 );
             }
-            Kind::Starts { .. } | Kind::TakesOver => prelude = Some(line),
+            Kind::Starts { .. } | Kind::TakesOver | Kind::LosesQuorum => prelude = Some(line),
             Kind::Follows | Kind::TimesOut if line.peer.is_some() => prelude = None,
             Kind::Answers { answer: Answer::Granted, is_pre: false, .. } => prelude = None,
             _ => {}

@@ -249,7 +249,8 @@ impl<'a> Teller<'a> {
         let (cause, clue) = match (prelude, former.filter(has_ended)) {
             (Some(line), _) if line.kind == Kind::TakesOver => (Cause::Transfer, prelude),
             _ if campaign.is_retry() => (Cause::Retry, None),
-            (Some(_), _) => (Cause::Start, prelude),
+            (Some(line), _) if line.is_start() => (Cause::Start, None),
+            (Some(_), _) => return (Cause::LostQuorum, prelude, Some(campaign.candidate)),
             (_, Some(reign)) => (reign.cause, reign.clue),
             _ if campaign.is_own()
                 && former.is_none_or(|reign| reign.leader != campaign.candidate) =>
@@ -269,8 +270,11 @@ impl<'a> Teller<'a> {
         let from = (time - JUST_BEFORE).max(since.map_or(0, |reign| reign.begin.time));
         let (lost, mut found) = (Kind::Warns(Warning::LostPeer), Vec::<&Observation>::new());
         for line in self.course.between(from, latest(time)).iter().rev().take(1000) {
-            let matters =
-                line.kind != lost || line.author == campaign.candidate || line.peer == former;
+            let matters = line.kind != lost
+                || Some(line.author) == former && line.time > time - JUST_BEFORE / 3
+                || line.author == campaign.candidate
+                    && line.peer.is_some_and(|peer| campaign.silent().0.contains(&peer))
+                || line.peer == former;
             let is_new = found.iter().all(|known| {
                 (known.kind, known.peer.or(Some(known.author)))
                     != (line.kind, line.peer.or(Some(line.author)))

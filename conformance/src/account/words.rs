@@ -122,7 +122,7 @@ impl<'a> Words<'a> {
             Cause::LostQuorum => format!(" after {former} lost its quorum"),
             Cause::LeaderDown => format!(" after {former} went down"),
             Cause::Deposed => format!(" after {former} was deposed"),
-            Cause::Timeout => format!(" after it heard nothing from {former}"),
+            Cause::Timeout => format!(" after it lost touch with {former}"),
             Cause::Retry | Cause::Unknown => String::new(),
         };
         let kind = if campaign.is_pre { "pre-vote" } else { "election" };
@@ -200,11 +200,11 @@ impl<'a> Words<'a> {
     pub(super) fn clue(&self, line: &Observation) -> String {
         let peer = line.peer.map_or("a peer".to_owned(), |peer| self.name(peer));
         let what = match line.kind {
-            Kind::Starts { .. } => "starts".to_owned(),
+            Kind::Starts { .. } => "starts again".to_owned(),
             Kind::Stops => "stops".to_owned(),
             Kind::LacksEntries { .. } => "panics".to_owned(),
             Kind::LosesQuorum => "steps down for lack of a quorum".to_owned(),
-            Kind::TakesOver => "takes over".to_owned(),
+            Kind::TakesOver => "is told to take over".to_owned(),
             Kind::HandsOver => format!("names {peer} as the next leader"),
             Kind::Outdated => format!("hears of a higher {} from {peer}", self.unit),
             Kind::Answers { answer: Answer::LogTooShort, logs: Some((own, theirs)), .. } => {

@@ -61,6 +61,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/graph", post(state_graph))
         .route("/export/{form}", post(exported))
         .route("/report", post(report))
+        .route("/logs", post(super::logs_api::upload))
         .merge(super::measuring_api::router())
         .merge(super::simulation_api::router())
         .merge(super::recording_api::router());

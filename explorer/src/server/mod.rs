@@ -9,6 +9,7 @@ mod api;
 mod catalogue;
 mod guard;
 mod liveness;
+mod logs_api;
 mod measuring_api;
 mod recording_api;
 mod runs;
@@ -23,6 +24,7 @@ use std::sync::Arc;
 use histories::judge::Judge;
 use tokio::sync::Notify;
 
+use self::logs_api::LogJudge;
 use self::stored_recordings::StoredRecordings;
 use self::stored_traces::StoredTraces;
 use crate::{HistoryView, Recording, Registry, Subject, Trace, Words};
@@ -60,6 +62,7 @@ struct Shared {
     /// The network for the check of [`Opened::Protocol`].
     network: Option<String>,
     runs: Runs,
+    logs: Option<Box<LogJudge>>,
     simulation: simulation_api::Latest,
     traces: StoredTraces,
     recordings: StoredRecordings,
@@ -75,6 +78,7 @@ pub struct Server {
     recordings: StoredRecordings,
     stop: Stop,
     network: Option<String>,
+    logs: Option<Box<LogJudge>>,
 }
 
 /// Stops a server from another thread.
@@ -110,7 +114,7 @@ impl Server {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         let (recordings, stop) = (StoredRecordings::default(), Stop::default());
-        Ok(Server { listener, address, config, recordings, stop, network: None })
+        Ok(Server { listener, address, config, recordings, stop, network: None, logs: None })
     }
 
     /// Stores the whole recording that [`Opened::History`] shows, so that the page can request any part of it.
@@ -130,6 +134,16 @@ impl Server {
         Server { network, ..self }
     }
 
+    /// Lets the page open logs of servers. `judge` gets the name and the content of each chosen file, and returns
+    /// `None` if none of them is such a log.
+    #[must_use]
+    pub fn judging_logs(
+        self,
+        judge: impl Fn(&[(String, &[u8])]) -> Result<Option<Trace>, String> + Send + Sync + 'static,
+    ) -> Server {
+        Server { logs: Some(Box::new(judge)), ..self }
+    }
+
     /// Returns the address on which the server listens.
     pub fn address(&self) -> SocketAddr {
         self.address
@@ -145,7 +159,7 @@ impl Server {
     /// # Errors
     /// The operating system refuses the connections or the threads that the server needs.
     pub fn serve(self) -> io::Result<()> {
-        let Server { listener, address, mut config, recordings, stop, network } = self;
+        let Server { listener, address, mut config, recordings, stop, network, logs } = self;
         let port = address.port();
         let hosts = ["127.0.0.1", "localhost"].map(|name| format!("{name}:{port}"));
         let runs = Runs::new(config.registry, config.memory);
@@ -160,6 +174,7 @@ impl Server {
             config,
             network,
             runs,
+            logs,
             simulation: Default::default(),
             traces,
             recordings,

@@ -16,6 +16,8 @@ mod reasoning;
 pub(crate) mod servers;
 mod telling;
 mod transactions;
+#[cfg(feature = "explore")]
+pub(crate) mod uploads;
 mod verdict;
 
 use std::sync::atomic::Ordering;

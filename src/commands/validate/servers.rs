@@ -80,7 +80,7 @@ fn judge<'a>(
     let protocol = named(plan, protocol)?;
     let (began, paths) = (Instant::now(), plan.paths.clone());
     let mut logs = ServerLogs {
-        context: plan.context,
+        program: plan.context.program().to_string(),
         protocol: protocol.name(),
         paths: &plan.paths,
         reports: Vec::new(),

@@ -6,7 +6,7 @@ use crate::output::formatting::{BOLD, paragraph, width};
 
 /// Numbers of the latest periods and elections that the terminal shows.
 const PERIODS: usize = 24;
-const ELECTIONS: usize = 12;
+const ELECTIONS: usize = 20;
 
 /// `check` is the command that checks the protocol's model.
 pub(super) fn text(account: &Account, check: &str) -> String {
@@ -19,11 +19,10 @@ pub(super) fn text(account: &Account, check: &str) -> String {
         format!(" Files are in {}", rows.folder)
     };
     rows.text += &paragraph("    ", &format!("{}.{zone}{files}", account.summary), width());
-    // Without times, a period without a leader says nothing.
-    let periods = account
-        .leaders
-        .iter()
-        .filter(|period| period.server.is_some() || period.from.time.is_some());
+    // Even a transfer leaves a moment without a leader.
+    let periods = account.leaders.iter().filter(|period| {
+        period.server.is_some() || period.until.is_none() || period.seconds >= Some(0.05)
+    });
     for period in rows.latest(&Vec::from_iter(periods), PERIODS) {
         rows.add(&period.from, &period.sentence);
     }

@@ -13,7 +13,7 @@ use crate::args::Format;
 use crate::output::formatting::{
     BAD, BOLD, GOOD, OPEN, and, bytes, counted, listed, paragraph, seconds, table, thousands, width,
 };
-use crate::runtime::command_context::Context;
+
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::memory;
 
@@ -25,7 +25,8 @@ pub(super) const NO_INVARIANT: &str =
 
 /// The verdicts on the logs of the servers of one run.
 pub(crate) struct ServerLogs<'a> {
-    pub(crate) context: &'a Context,
+    /// The command that starts this program.
+    pub(crate) program: String,
     pub(crate) protocol: &'static str,
     /// The files and directories that the user named.
     pub(crate) paths: &'a [PathBuf],
@@ -183,18 +184,14 @@ impl ServerLogs<'_> {
             text += if diagnosis.is_empty() { "" } else { "\n" };
             diagnosis.iter().for_each(|sentence| text += &paragraph("  ", sentence, width()));
             if let Some(best) = report.suspects.first() {
-                let command = format!(
-                    "{} check {} --bug {}",
-                    self.context.program(),
-                    self.protocol,
-                    best.bug
-                );
+                let command =
+                    format!("{} check {} --bug {}", self.program, self.protocol, best.bug);
                 text += &format!(
                     "\n  {BOLD}To see what this mistake can lead to:{BOLD:#}\n    {command}\n"
                 );
             }
         }
-        let check = format!("{} check {}", self.context.program(), self.protocol);
+        let check = format!("{} check {}", self.program, self.protocol);
         text.extend(report.account.iter().map(|account| super::account::text(account, &check)));
         text
     }

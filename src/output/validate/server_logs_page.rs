@@ -1,17 +1,17 @@
 //! Turns the lines around a verdict on the logs of servers into a trace for the explorer.
 
-use conformance::{ShownLine, Snapshot, Verdict};
+use conformance::{Refusal, Report, ShownLine, Snapshot, Verdict};
 use explorer::trace::{ObservedLine, ObservedRun};
 use models::registry::{ActorView, EventView, MessageView, StateView, compact};
 use serde_json::{Value, json};
 
-use super::server_logs::{ServerLogs, diagnosis};
+use super::server_logs::{NO_INVARIANT, ServerLogs, charge, diagnosis};
 use crate::output::formatting::{counted, thousands};
 use crate::runtime::error::{Failure, Kind};
 
 /// Returns the trace for the logs that say most about a violation.
 pub(crate) fn page(logs: &ServerLogs<'_>) -> Result<explorer::Trace, Failure> {
-    let merit = |report: &&conformance::Report| {
+    let merit = |report: &&Report| {
         (report.verdict == Verdict::Refused, report.commits.len(), report.explained)
     };
     let report = logs.reports.iter().max_by_key(merit);
@@ -23,22 +23,13 @@ pub(crate) fn page(logs: &ServerLogs<'_>) -> Result<explorer::Trace, Failure> {
             format!("no page can be made: {}", logs.stopped.unwrap_or_default()),
         ));
     };
-    let (mut details, explanations) = (Vec::new(), logs.explanations());
-    if let Some(refusal) = &report.refusal {
-        details.push(format!("No step of the model explains {}: {}.", refusal.at, refusal.reason));
-        let fields =
-            refusal.fields.iter().map(|one| (&one.field, compact(&one.seen), compact(&one.model)));
-        details.extend(fields.map(|(field, seen, model)| {
-            format!("`{field}` is {seen} in the log, and {model} in the model.")
-        }));
-        details.extend(diagnosis(report).into_iter().take(1));
-    }
+    let (mut details, explanations) = (verdict(logs, report), logs.explanations());
     if !explanations.is_empty() {
         details.push("The history of the clients is not linearizable.".to_owned());
         details.extend(explanations.iter().map(|sentence| format!("{sentence}.")));
     }
     details.push(format!(
-        "The page shows {} of {}, with the states of the model{}.",
+        "The steps show {} of {}, with the states of the model{}.",
         thousands(excerpt.lines.len() as u64),
         counted(report.lines, report.unit),
         if excerpt.before > 0 {
@@ -59,14 +50,71 @@ pub(crate) fn page(logs: &ServerLogs<'_>) -> Result<explorer::Trace, Failure> {
         let downs = (is_down(before, &line.server), is_down(&line.after, &line.server));
         observed_line(line, (report.unit, downs), state(&excerpt.servers, &line.after))
     });
-    Ok(explorer::trace::observed(ObservedRun {
+    let mut trace = explorer::trace::observed(ObservedRun {
         protocol: logs.protocol.to_owned(),
-        headline: logs.headline(report),
+        headline: report
+            .refusal
+            .as_ref()
+            .map_or_else(|| logs.headline(report), |refusal| format!("{}.", refusal.reason)),
         details,
         initial: state(&excerpt.servers, &excerpt.initial),
         lines: lines.collect(),
         is_violation: report.refusal.is_some() || !explanations.is_empty(),
-    }))
+    });
+    trace.initial["observed"]["accounts"] =
+        logs.reports.iter().filter_map(|report| account(logs, report)).collect();
+    trace.initial["observed"]["refusal"] =
+        report.refusal.as_ref().map(|refusal| marks(refusal, &excerpt.lines)).into();
+    Ok(trace)
+}
+
+/// Returns the sentences on a refusal, and the verdicts on the other logs.
+fn verdict(logs: &ServerLogs<'_>, report: &Report) -> Vec<String> {
+    let mut details = Vec::new();
+    if let Some(refusal) = &report.refusal {
+        details.push(format!(
+            "{}. {}: {}.",
+            logs.headline(report),
+            charge(refusal, report.unit),
+            refusal.at
+        ));
+        details.extend(refusal.invariant.is_none().then(|| NO_INVARIANT.to_owned()));
+        details.extend(diagnosis(report).into_iter().take(1));
+    }
+    let mut others: Vec<_> =
+        logs.reports.iter().filter(|other| !std::ptr::eq(*other, report)).collect();
+    others.sort_by_key(|other| std::cmp::Reverse(other.verdict));
+    details.extend(others.iter().take(3).map(|other| format!("{}.", logs.headline(other))));
+    details
+}
+
+/// Returns the values that differ, and the line that has set them, with its row if the page has it.
+fn marks(refusal: &Refusal, lines: &[ShownLine]) -> Value {
+    let fields = refusal
+        .fields
+        .iter()
+        .map(|one| json!([one.field, compact(&one.seen), compact(&one.model)]));
+    let row = lines.iter().rposition(|line| Some(&line.at) == refusal.earlier.as_ref());
+    json!({
+        "fields": Value::from_iter(fields),
+        "earlier": refusal.earlier.as_ref().map(ToString::to_string),
+        "row": row.map(|row| row + 1),
+    })
+}
+
+fn account(logs: &ServerLogs<'_>, report: &Report) -> Option<Value> {
+    let (account, check) =
+        (report.account.as_ref()?, format!("{} check {}", logs.program, logs.protocol));
+    let advice: Vec<_> = account
+        .patterns
+        .iter()
+        .flat_map(|pattern| super::account::advice(pattern, &check))
+        .collect();
+    let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
+    let mut shown = json!(account);
+    shown["title"] = format!("Who led when{}", cluster.unwrap_or_default()).into();
+    shown["advice"] = json!(advice);
+    Some(shown)
 }
 
 /// `downs` says whether the server is down before and after the line.

@@ -66,7 +66,7 @@ impl Protocol for Raft {
     fn remedy(network: &str) -> Option<(&'static str, &'static str)> {
         (network != "constrained-election").then_some((
    "--set pre-vote=1 --set leader-stickiness=1 --set check-quorum=1",
-   "PreVote with CheckQuorum and leader stickiness (etcd: --pre-vote; hashicorp/raft: 1.7 or later)",
+   "PreVote, CheckQuorum and leader stickiness (etcd: --pre-vote; hashicorp/raft: 1.7 or later)",
  ))
     }
 

@@ -300,7 +300,7 @@ impl<'a> Run<'a> {
     }
 
     fn receive(&mut self, me: Server, envelope: Envelope) -> Result<(), Stuck> {
-        let Envelope { peer: from, message, commit, .. } =
+        let Envelope { peer: from, message, commit, detail, .. } =
             self.resolved(me, envelope).ok_or(Stuck::NotSaid)?;
         let goal = Goal {
             says: Some((me, message)),
@@ -319,6 +319,13 @@ impl<'a> Run<'a> {
         }
         let own = &mut self.servers[usize::from(me)];
         own.inbox.add(from, me, message);
+        if detail == Detail::EntriesRefused
+            && self.survey.shows == Shows::OwnLines
+            && let Some(index) = self.survey.positions.get(from, message.term()).stored
+        {
+            // Some libraries refuse with their last position, which repeats an earlier acknowledgement.
+            own.inbox.add(from, me, Message::Ack { term: message.term(), index });
+        }
         own.inbox.commit = own.inbox.commit.max(commit);
         if own.recent.last() != Some(&(from, said)) {
             own.recent.drain(..own.recent.len().saturating_sub(RECENT - 1));

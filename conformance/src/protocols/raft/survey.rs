@@ -36,6 +36,9 @@ pub(crate) struct Survey {
     pub(super) changes: BTreeMap<(Term, Index), Change>,
     /// All promises that some server has received.
     pub(super) arrived: Promises,
+    /// What each server had acknowledged before its last refusal of entries in each term.
+    pub(super) positions: Promises,
+    acknowledged: Promises,
     pub(super) belief: Belief,
     /// The voters with which the cluster begins.
     pub(super) voters: Servers,
@@ -174,6 +177,7 @@ impl Survey {
             Event::Send(envelope) => {
                 self.involved = self.involved.with(envelope.peer);
                 self.sent.0 |= envelope.kind().0;
+                self.note_position(server, &envelope);
                 self.vague.0 |= if envelope.detail == Detail::Unknown { Kinds::ALL.0 } else { 0 };
                 self.note_message(&envelope);
             }
@@ -187,6 +191,21 @@ impl Survey {
                 self.note_message(&envelope);
             }
             _ => {}
+        }
+    }
+
+    fn note_position(
+        &mut self,
+        server: Server,
+        &Envelope { peer, message, detail, .. }: &Envelope,
+    ) {
+        let term = message.term();
+        if let Message::Ack { .. } = message {
+            self.acknowledged.add(server, peer, message);
+        } else if detail == Detail::EntriesRefused
+            && let Some(index) = self.acknowledged.get(server, term).stored
+        {
+            self.positions.add(server, peer, Message::Ack { term, index });
         }
     }
 

@@ -27,8 +27,11 @@ pub(super) fn named(id: u64, names: &mut Names) -> Result<Server, String> {
 
 /// Returns whether an entry removes a member, although no client has asked for it.
 pub(super) fn is_unasked_removal(kind: u64, data: &[u8]) -> bool {
-    let [_, request, change] = Fields(data).by_tag();
-    (kind, request.number, change.number) == (CONF_CHANGE, 0, REMOVE)
+    is_removal(kind, data) && Fields(data).by_tag::<2>()[1].number == 0
+}
+
+pub(super) fn is_removal(kind: u64, data: &[u8]) -> bool {
+    (kind, Fields(data).by_tag::<3>()[2].number) == (CONF_CHANGE, REMOVE)
 }
 
 /// Returns the member that an entry is about.

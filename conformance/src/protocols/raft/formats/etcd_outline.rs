@@ -70,7 +70,8 @@ impl Outline {
         match *record {
             Record::Entry { term, index, kind, data } => {
                 if matches!(kind, CONF_CHANGE | CONF_CHANGE_V2) {
-                    let overwrites = self.run_at(index).is_some_and(|run| run.term == term);
+                    let overwrites = self.run_at(index).is_some_and(|run| run.term == term)
+                        && self.requests.get(&(term, index)).is_none_or(|known| known.data != data);
                     self.requests.insert(
                         (term, index),
                         Request { kind, data: data.to_vec(), place, overwrites },
@@ -135,10 +136,10 @@ impl Outline {
             let is_shared = all
                 .iter()
                 .any(|other| other.id != self.id && other.requests.contains_key(&(term, index)));
-            let is_odd = request.overwrites
-                || !is_shared
-                || self.requests.get(&(term, index + 1)).is_some_and(is_unasked);
-            (is_unasked(request) && is_odd).then_some((index, request.place))
+            let is_odd =
+                !is_shared || self.requests.get(&(term, index + 1)).is_some_and(is_unasked);
+            let replaces = request.overwrites && members::is_removal(request.kind, &request.data);
+            (replaces || is_unasked(request) && is_odd).then_some((index, request.place))
         })
     }
 
@@ -147,7 +148,7 @@ impl Outline {
         self.requests.iter().any(|((_, at), request)| {
             *at > index
                 && members::subject(&request.data) == member
-                && !members::is_unasked_removal(request.kind, &request.data)
+                && !members::is_removal(request.kind, &request.data)
         })
     }
 }

@@ -54,7 +54,7 @@ fn cluster(members: &[Member<'_>], logs: &mut Logs<'_, Line>) -> Result<(), Erro
     let last = survivor.map_or(Index::MAX, |((index, _), _)| index.saturating_sub(1));
     let changes = etcd_outline::changes(&outlines, last, &mut logs.names).map_err(Error::Logs)?;
     if survivor.is_some() || !etcd_outline::show_voters(&outlines) {
-        logs.gaps = Gaps::Voters;
+        logs.gaps = Gaps::Quorums("the entries that name the voters are missing");
     }
     match etcd_outline::compare(&outlines, last) {
         Ok(is_compared) => logs.is_compared = is_compared,

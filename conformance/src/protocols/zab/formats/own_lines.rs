@@ -13,6 +13,7 @@ use crate::census::{Census, STATE};
 use crate::digests::digest;
 use crate::error::Error;
 use crate::event_lines::{self, EventLine, Name, Whole, required, servers, variant};
+use crate::evidence::Gaps;
 use crate::files::File;
 use crate::logs::{Logs, Mistake};
 use crate::servers::{Names, Server};
@@ -109,7 +110,7 @@ pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    let mut omissions = Omissions::default();
+    let (mut omissions, mut sends, mut acknowledges) = (Omissions::default(), false, false);
     files.iter().try_for_each(|file| {
         event_lines::each_event(file, logs, |logs, place, text| {
             let Some(raw) = EventLine::parse(text)? else { return Ok(false) };
@@ -122,10 +123,15 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             if raw.state.is_some() {
                 omissions.add(server, is_start.then_some(place), &line.seen);
             }
+            sends |= matches!(line.event, Event::Send(..));
+            acknowledges |= matches!(line.event, Event::Send(_, Message::Ack(_)));
             logs.push(server, place, &line)?;
             Ok(true)
         })
     })?;
+    if sends && !acknowledges {
+        logs.gaps = Gaps::Quorums("the acknowledgements are not logged");
+    }
     if let Some(((_, variable), place)) =
         omissions.gaps.pop_first().filter(|_| !omissions.shows_zero)
     {
