@@ -36,6 +36,7 @@ mod recordings_of_other_tools;
 mod released;
 mod released_paths;
 mod server_logs;
+mod server_procedures;
 mod simulate;
 mod transactions;
 mod transcripts;

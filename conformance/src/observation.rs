@@ -32,7 +32,7 @@ pub struct Observation {
     pub(crate) time: Time,
     /// Whether the line itself names its author.
     pub(crate) is_signed: bool,
-    /// Whether the author or the term comes from other lines, so that a gap could falsify it.
+    /// Whether its meaning depends on other lines, so that a gap could falsify it.
     pub(crate) is_guessed: bool,
 }
 
@@ -71,8 +71,10 @@ pub(crate) enum Kind {
     TakesOver,
     /// Tells the peer to take over.
     HandsOver,
-    /// Hears of a higher term from the peer.
-    Outdated,
+    /// Hears of a higher term from the peer, in a message that only a leader sends or in another one.
+    Outdated {
+        by_leader: bool,
+    },
     Asks {
         is_pre: bool,
         log: Option<End>,

@@ -1,19 +1,55 @@
 //! Judges logs that a test has made.
 
+use std::path::{Path, PathBuf};
+
 use conformance::{Error, Options, PROTOCOLS, Report};
 
-/// Judges files with these contents, and returns the report on each format.
-pub fn try_judge(protocol: &str, files: &[impl AsRef<[u8]>]) -> Result<Vec<Report>, Error> {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = |number: usize| folder.path().join(format!("log{number}"));
-    for (number, content) in files.iter().enumerate() {
-        std::fs::write(path(number), content).expect("a file");
-    }
+/// Returns the path of a sample.
+pub fn data(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("data").join(name)
+}
+
+/// Returns the content of a file, which may be compressed.
+pub fn unpacked(path: &Path) -> Vec<u8> {
+    let (stored, mut bytes) = (std::fs::read(path).expect("a sample"), Vec::new());
+    let read = std::io::copy(&mut flate2::read::GzDecoder::new(&stored[..]), &mut bytes);
+    if read.is_ok() { bytes } else { stored }
+}
+
+/// Returns the files at or below a path, by their names.
+pub fn files(path: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    let entries = walkdir::WalkDir::new(path).sort_by_file_name().into_iter().flatten();
+    entries.map(walkdir::DirEntry::into_path).filter(|path| path.is_file())
+}
+
+pub fn texts(path: &Path) -> Vec<String> {
+    files(path).map(|file| String::from_utf8(unpacked(&file)).expect("text")).collect()
+}
+
+pub fn judge_path(protocol: &str, path: &Path, is_complete: bool) -> Result<Vec<Report>, Error> {
     let protocol = PROTOCOLS.iter().find(|known| known.name() == protocol).expect("a protocol");
-    protocol.judge(
-        &protocol.find(&(0..files.len()).map(path).collect::<Vec<_>>())?,
-        &Options::default(),
-    )
+    let mut options = Options::default();
+    options.is_complete = is_complete;
+    protocol.judge(&protocol.find(&[path.to_owned()])?, &options)
+}
+
+/// Judges files with these names and contents, and returns the report on each format and cluster.
+pub fn judge_named(
+    protocol: &str,
+    files: &[(impl AsRef<Path>, impl AsRef<[u8]>)],
+) -> Result<Vec<Report>, Error> {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (name, content) in files {
+        let path = folder.path().join(name);
+        std::fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
+        std::fs::write(path, content).expect("a file");
+    }
+    judge_path(protocol, folder.path(), false)
+}
+
+/// Judges files with these contents.
+pub fn try_judge(protocol: &str, files: &[impl AsRef<[u8]>]) -> Result<Vec<Report>, Error> {
+    judge_named(protocol, &Vec::from_iter((0..).map(|number| format!("log{number}")).zip(files)))
 }
 
 /// Judges files of one format.

@@ -1,27 +1,14 @@
 //! Logs that real servers wrote, in `conformance/data`: their verdicts, and their fate when they are damaged.
 
-use std::io::Read;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use conformance::{Options, PROTOCOLS, Report, Verdict};
+use conformance::{PROTOCOLS, Report, Verdict};
 use testing::slow_test_sample::seeds;
 
-use crate::judging::{best_suspects, judge, refused_line, try_judge};
-
-fn data(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("data").join(name)
-}
-
-fn unpacked(path: &Path) -> Vec<u8> {
-    let (file, mut bytes) = (std::fs::File::open(path).expect("a sample"), Vec::new());
-    flate2::read::GzDecoder::new(file).read_to_end(&mut bytes).expect("gzip");
-    bytes
-}
+use crate::judging::{best_suspects, data, judge, judge_path, refused_line, try_judge, unpacked};
 
 fn reports(protocol: &str, path: PathBuf) -> Vec<Report> {
-    let protocol = PROTOCOLS.iter().find(|known| known.name() == protocol).expect("a protocol");
-    let found = protocol.find(&[path]).expect("files");
-    protocol.judge(&found, &Options::default()).expect("logs")
+    judge_path(protocol, &path, false).expect("logs")
 }
 
 fn write_ahead_logs() -> [Vec<u8>; 3] {
@@ -38,6 +25,8 @@ fn every_sample_has_its_verdict_and_every_format_has_a_sample() {
         ("raft", "etcd-cut-off-member", &[("etcd-wal", Conforms, 427), ("etcd-log", Conforms, 63)]),
         ("raft", "etcd-replaced-members", &[("etcd-wal", Conforms, 1026)]),
         ("raft", "etcd-member.log.gz", &[("etcd-log", Unknown, 55)]),
+        ("raft", "operations/hashicorp-text", &[("hashicorp-raft-log", Conforms, 18)]),
+        ("raft", "etcd-rolled-back.log.gz", &[("etcd-log", Refused, 1)]),
         ("zab", "zookeeper-gap", &[("zookeeper-transactions", Refused, 3538)]),
         ("zab", "zookeeper-debug.log.gz", &[("zookeeper-log", Unknown, 34)]),
     ] {
@@ -109,6 +98,10 @@ fn damaged_logs_end_with_a_verdict_or_an_error() {
         ("raft", write_ahead_logs().to_vec()),
         ("raft", text("raft-rs-vote-not-persisted.ndjson.gz")),
         ("raft", text("etcd-member.log.gz")),
+        ("raft", text("operations/etcd-text/n1.log.gz")),
+        ("raft", text("operations/hashicorp-text/n3.log.gz")),
+        ("raft", text("operations/hashicorp-json/n3.log.gz")),
+        ("zab", text("operations/zookeeper/n2.log.gz")),
         ("raft", vec![crate::own_lines::RUN.as_bytes().to_vec()]),
         ("raft", vec![crate::own_lines::etcd_trace(1).into_bytes()]),
         ("zab", vec![crate::own_lines::ZAB_RUN.as_bytes().to_vec()]),

@@ -29,7 +29,9 @@ class Etcd(Cluster):
     def ask(self, node, *words, given=None):
         command = ["etcdctl", f"--endpoints={HOST}:{2300 + node}", *map(str, words)]
         done = subprocess.run(command, input=given, capture_output=True, env={**os.environ, "ETCDCTL_API": "3"})
-        return done.returncode == 0 and (done.stdout or b"{}")
+        # An attempt that timed out may have had its effect.
+        was_done = any(words in done.stderr for words in (b"already exist", b"can only promote a learner member\n"))
+        return (done.returncode == 0 or was_done) and (done.stdout or b"{}")
 
     def status(self, node):
         return json.loads(until(lambda: self.ask(node, "endpoint", "status", "-w=json")))[0]["Status"]
@@ -43,8 +45,8 @@ class Etcd(Cluster):
     def followers(self):
         return sorted(set(self.running) - {self.leader()})
 
-    def command(self, *words, given=None):
-        until(lambda: self.ask(self.leader(), *words, given=given))
+    def command(self, *words):
+        until(lambda: self.ask(self.leader(), *words))
 
     def done(self, name, **facts):
         for node in self.running:
@@ -54,27 +56,36 @@ class Etcd(Cluster):
 
 
 def elections(etcd):
+    former = etcd.id(etcd.leader())
     etcd.command("move-leader", etcd.id(etcd.followers()[0]))
-    etcd.done("move-leader", cause="transfer")
+    etcd.done("move-leader", ended="transfer", former=former)
     leader = etcd.leader()
+    former = etcd.id(leader)
     etcd.kill(leader)
     etcd.leader()
     etcd.start(leader)
-    etcd.done("kill-leader", cause="leader-down")
+    etcd.done("kill-leader", ended="leader-down", former=former)
     followers, leader = etcd.followers(), etcd.leader()
     etcd.kill(*followers)
-    term = etcd.status(leader)["raftTerm"]
     log = etcd.home(leader) / "server.log"
     begun = log.read_text().count("is starting a new election")
     until(lambda: log.read_text().count("is starting a new election") >= begun + 3)
     for node in followers:
         etcd.start(node)
-    etcd.done("lose-quorum", cause="lost-quorum", unanswered=etcd.id(leader), after=term)
+    etcd.done("lose-quorum", ended="lost-quorum", former=etcd.id(leader))
     for node in list(etcd.running):
         etcd.kill(node, how=signal.SIGTERM)
         etcd.start(node)
         etcd.status(node)
     etcd.done("rolling-restart")
+
+
+def remove_leader(etcd):
+    leader, other = etcd.leader(), etcd.followers()[0]
+    removed = etcd.id(leader)
+    until(lambda: etcd.ask(other, "member", "remove", removed) or etcd.running[leader].poll() is not None)
+    etcd.kill(leader)
+    del etcd.peers[leader]
 
 
 def members(etcd):
@@ -94,12 +105,8 @@ def members(etcd):
     etcd.command("member", "add", "n5", f"--peer-urls={old}")
     etcd.start(5, "--initial-cluster-state=existing")
     etcd.done("update-and-add")
-    for _ in range(2):
-        leader, other = etcd.leader(), etcd.followers()[0]
-        removed = etcd.id(leader)
-        until(lambda: etcd.ask(other, "member", "remove", removed) or etcd.running[leader].poll() is not None)  # noqa: B023
-        etcd.kill(leader)
-        del etcd.peers[leader]
+    remove_leader(etcd)
+    remove_leader(etcd)
     etcd.done("remove")
 
 
@@ -130,7 +137,7 @@ def recovery(etcd):
 with Etcd(sys.argv[1], sys.argv[2:]) as cluster:
     for first in cluster.peers:
         cluster.start(first)
-    cluster.done("start", cause="start")
+    cluster.done("start")
     elections(cluster)
     members(cluster)
     recovery(cluster)

@@ -103,15 +103,15 @@ def elections(zk):
     zk.kill(leader)
     zk.write()
     zk.start(leader)
-    zk.done("kill-leader", cause="leader-down")
-    followers, (leader, epoch) = zk.followers(), zk.leader_and_epoch()
+    zk.done("kill-leader", ended="leader-down", former=str(leader))
+    followers, leader = zk.followers(), zk.leader()
     log = zk.home(leader) / "server.log"
     begun = log.read_text().count("Notification time out")
     zk.kill(*followers)
     until(lambda: log.read_text().count("Notification time out") >= begun + 3)
     for node in followers:
         zk.start(node)
-    zk.done("lose-quorum", cause="lost-quorum", unanswered=str(leader), after=epoch)
+    zk.done("lose-quorum", ended="lost-quorum", former=str(leader))
 
 
 def disks(zk):
@@ -145,7 +145,7 @@ def members(zk):
 with ZooKeeper(*sys.argv[1:]) as cluster:
     for first in cluster.servers:
         cluster.start(first)
-    cluster.done("start", cause="start")
+    cluster.done("start")
     elections(cluster)
     disks(cluster)
     members(cluster)

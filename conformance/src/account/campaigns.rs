@@ -95,7 +95,7 @@ impl<'a> Campaign<'a> {
     }
 
     pub(super) fn silent(&self) -> Peers {
-        if self.outcome == Outcome::Won {
+        if matches!(self.outcome, Outcome::Won | Outcome::Outdated) {
             Peers::default()
         } else {
             self.asked.except(&self.reached())
@@ -207,7 +207,12 @@ fn own<'a>(lines: &'a [Observation], cluster: &Cluster) -> Vec<Campaign<'a>> {
             kind if kind.role() == Some("candidate") => {
                 (open, timeouts) = (
                     Some(Campaign {
-                        others: cluster.glossary.members(voters).len().saturating_sub(1),
+                        others: cluster
+                            .glossary
+                            .members(voters)
+                            .len()
+                            .max(cluster.logs.len())
+                            .saturating_sub(1),
                         ..Campaign::new(line.author, line, prelude.take())
                     }),
                     0,
@@ -245,10 +250,9 @@ fn add_answer<'a>(
             && !is_next
             && (new.term.is_none() || last.is_pre && !last.is_own())
     });
-    let is_logged = cluster
-        .logs
-        .get(&candidate)
-        .is_some_and(|lines| (lines[0].time..=lines[lines.len() - 1].time).contains(&line.time));
+    let is_logged = cluster.logs.get(&candidate).is_some_and(|lines| {
+        (lines[0].time..=lines[lines.len() - 1].time + 60 * SECOND).contains(&line.time)
+    });
     let campaign = match new.term.and_then(|_| by_term()).or(by_time) {
         Some(at) => &mut campaigns[at],
         // A voter that was paused answers old requests.
@@ -301,6 +305,12 @@ fn outcome(campaign: &Campaign<'_>, winner: Option<Id>, is_contested: bool) -> O
         }
         Some(winner) if winner != campaign.candidate => Outcome::Lost,
         _ if has(Answer::HasVoted) || is_contested => Outcome::SplitVote,
+        _ if !has_waited
+            && campaign.end.kind == Kind::Follower
+            && campaign.end.term > campaign.begin.term =>
+        {
+            Outcome::Outdated
+        }
         _ if campaign.is_own() && (has_ended || has_waited) => Outcome::NoMajority,
         _ => Outcome::Unknown,
     }

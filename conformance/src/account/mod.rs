@@ -137,6 +137,8 @@ pub enum Outcome {
     LogTooShort,
     /// Voters had voted for others, and nobody won.
     SplitVote,
+    /// The candidate heard of a higher term.
+    Outdated,
     /// The others still had a leader.
     HasLeader,
     /// The logs do not say.

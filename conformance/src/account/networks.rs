@@ -28,7 +28,9 @@ pub(super) fn find<'a>(course: &Course<'a>, campaigns: &[Campaign<'a>]) -> Vec<S
         };
         let fits = |pair: &&[Campaign<'_>]| {
             pair[1].begin.time - pair[0].end.time < 60 * SECOND
-                && (pair[1].candidate == hub || only_contact(course, &pair[1]) == Some(hub))
+                && (pair[1].candidate == hub
+                    || pair[1].outcome == Outcome::NoAnswer
+                    || only_contact(course, &pair[1]) == Some(hub))
         };
         let run;
         (run, rest) = rest.split_at(1 + rest.windows(2).take_while(fits).count());
@@ -67,7 +69,10 @@ fn only_contact(course: &Course<'_>, campaign: &Campaign<'_>) -> Option<Id> {
 }
 
 fn star<'a>(course: &Course<'a>, hub: Id, run: &[Campaign<'a>]) -> Option<Star<'a>> {
-    let outer: Vec<_> = run.iter().filter(|campaign| campaign.candidate != hub).collect();
+    let outer: Vec<_> = run
+        .iter()
+        .filter(|campaign| campaign.candidate != hub && campaign.outcome != Outcome::NoAnswer)
+        .collect();
     let (first, last) = (outer.first()?, outer.get(REPEATS - 1..)?.last()?);
     let (mut spokes, mut voters) = (Peers::default(), Peers::default());
     spokes.add(outer.iter().map(|campaign| campaign.candidate));

@@ -96,7 +96,7 @@ impl<'a> Course<'a> {
     fn end(&self, reign: &mut Reign<'a>, next: Option<&'a Observation>) {
         let (own, after) = self.in_office(reign);
         let until = next.map_or(Time::MAX, |next| latest(next.time));
-        let said = |kind| own.iter().rfind(|line| line.kind == kind);
+        let lost_quorum = own.iter().rfind(|line| line.kind == Kind::LosesQuorum);
         let transfer = next.and_then(|next| {
             let lines = self
                 .between(
@@ -120,7 +120,7 @@ impl<'a> Course<'a> {
             own.last().filter(|_| after.is_none_or(Observation::is_start)).unwrap_or(reign.begin);
         let missed = self.missed(reign, last_word.time.min(until), next);
         reign.end = resigns.or(missed).or(after.filter(|line| line.time <= until)).or(next);
-        (reign.cause, reign.clue) = match (transfer, said(Kind::LosesQuorum), after) {
+        (reign.cause, reign.clue) = match (transfer, lost_quorum, after) {
             (Some(line), ..) => (Cause::Transfer, Some(line)),
             (_, Some(line), _) if line.time <= until.saturating_add(SECOND) => {
                 (Cause::LostQuorum, Some(line))
@@ -131,7 +131,9 @@ impl<'a> Course<'a> {
             {
                 (Cause::LeaderDown, Some(line))
             }
-            _ if resigns.is_some() => said(Kind::Outdated)
+            _ if resigns.is_some() => own
+                .iter()
+                .rfind(|line| matches!(line.kind, Kind::Outdated { .. }))
                 .map_or((Cause::Unknown, None), |line| (Cause::Deposed, Some(line))),
             _ if self.cluster.logs.contains_key(&reign.leader) => (Cause::Timeout, None),
             _ => (Cause::Unknown, None),

@@ -185,6 +185,7 @@ impl<'a> Words<'a> {
             Outcome::LogTooShort => {
                 clause(", but its log was too short for", &refusers(Answer::LogTooShort))
             }
+            Outcome::Outdated => format!(", and gave up when it heard of a higher {}", self.unit),
             Outcome::SplitVote => ", and the vote was split".to_owned(),
             Outcome::HasLeader if campaign.is_joint() => {
                 return ", and followed the leader that the others named".to_owned();
@@ -206,7 +207,7 @@ impl<'a> Words<'a> {
             Kind::LosesQuorum => "steps down for lack of a quorum".to_owned(),
             Kind::TakesOver => "is told to take over".to_owned(),
             Kind::HandsOver => format!("names {peer} as the next leader"),
-            Kind::Outdated => format!("hears of a higher {} from {peer}", self.unit),
+            Kind::Outdated { .. } => format!("hears of a higher {} from {peer}", self.unit),
             Kind::Answers { answer: Answer::LogTooShort, logs: Some((own, theirs)), .. } => {
                 format!(
                     "refuses: its log ends at {}@{}, and the candidate's at {}@{}",

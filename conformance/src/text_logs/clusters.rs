@@ -92,7 +92,7 @@ fn by_acquaintance(whole: Cluster) -> Vec<Cluster> {
     let mut circles: Vec<(BTreeSet<Id>, BTreeMap<Id, Lines>)> = Vec::new();
     for (server, lines) in logs {
         let mut known = BTreeSet::from([server]);
-        for line in lines.iter().filter(|line| !line.is_guessed) {
+        for line in lines.iter().filter(|line| line.is_signed || !line.is_guessed) {
             known.extend(glossary.members(line.voters()).iter().chain(&line.peer));
         }
         let (joined, mut logs) = (known.clone(), BTreeMap::from([(server, lines)]));

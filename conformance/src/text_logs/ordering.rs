@@ -53,7 +53,16 @@ pub(super) fn merge(streams: Vec<Vec<Observation>>) -> Vec<Observation> {
 
 /// Splits lines where their time goes back, or their term within one tick of the clock.
 fn stretches(mut lines: Vec<Observation>) -> Vec<Vec<Observation>> {
-    lines.dedup_by_key(|line| (line.time, line.kind, line.term, line.peer));
+    // Two appenders write each line twice. Only the voters are said twice by the server itself.
+    lines.dedup_by_key(|line| {
+        (
+            line.time,
+            line.kind,
+            line.term,
+            line.peer,
+            matches!(line.kind, Kind::Voters(_)).then_some(line.place),
+        )
+    });
     let (mut starts, mut time, mut termed) = (Vec::new(), 0, (None, 0));
     for (index, line) in lines.iter_mut().enumerate() {
         // Threads of one server take the time a moment before they write.

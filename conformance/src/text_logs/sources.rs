@@ -197,7 +197,8 @@ impl Source {
                 latest = time;
             }
             line.time = latest;
-            line.peer = line.peer.map(|peer| *glossary.aliases.get(&peer).unwrap_or(&peer));
+            let usual = |name| *glossary.aliases.get(&name).unwrap_or(&name);
+            (line.author, line.peer) = (usual(line.author), line.peer.map(usual));
         }
     }
 }

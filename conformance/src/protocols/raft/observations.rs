@@ -105,10 +105,13 @@ fn lines_of(line: &Observation, numbers: &mut Numbers<'_>) -> Result<Vec<Line>, 
             vec![Line::new(Event::Send(envelope(request(log), true)?), with(Some(log)))]
         }
         Kind::Hears { is_pre: false, is_granted: true } if line.peer == Some(line.author) => {
-            vec![Line::new(Event::State, plain)]
+            state(Role::Candidate)
         }
         Kind::Hears { is_pre: false, is_granted: true } => {
-            vec![Line::new(Event::Receive(envelope(Message::Vote { term }, false)?), plain)]
+            vec![Line::new(
+                Event::Receive(envelope(Message::Vote { term }, false)?),
+                Seen { role: Some(Role::Candidate), ..plain },
+            )]
         }
         Kind::Answers { is_pre: false, answer, logs: Some((own, theirs)), vote }
             if answer != Answer::HasLeader =>

@@ -3,6 +3,7 @@
 
 use crate::observation::{Answer, End, Id, Kind, Observation, Warning};
 use crate::text_logs::{Dialect, Rule, Sentence};
+use crate::timestamps::SECOND;
 
 pub(super) static DIALECT: Dialect = Dialect {
     rules: RULES,
@@ -22,7 +23,11 @@ const RULES: &[Rule] = &[
     ("MsgPreVoteResp ", |s| response(s, true)),
     ("d vote ", |s| response(s, false)),
     ("raft.node: ", leader),
-    ("higher term from ", |s| with_peer(s, Kind::Outdated, " [term")),
+    ("higher term from ", |s| {
+        let by_leader =
+            matches!(Sentence::word(s.before, " a Msg"), Some("App" | "Heartbeat" | "Snap"));
+        with_peer(s, Kind::Outdated { by_leader }, " [term")
+    }),
     ("MsgTimeoutNow from ", |s| with_peer(s, Kind::TakesOver, " [term")),
     ("] starts to transfer leadership to ", |s| with_peer(s, Kind::HandsOver, " [term")),
     ("stepped down to follower since quorum", |s| signed(s, Kind::LosesQuorum, " ")),
@@ -164,7 +169,11 @@ fn leader(s: &mut Sentence<'_>) -> Option<Observation> {
     let leader = member(s, s.after, " elected leader ")
         .or_else(|| member(s, Sentence::rest(s.after, " changed leader ")?, " to "));
     let line = match leader {
-        Some(leader) => Kind::Follows.seen().about(leader),
+        // Versions whose lines do not spell out their level may be old enough for `remove_false_leaders`.
+        Some(leader) => Observation {
+            is_guessed: !s.line.contains("info") && !s.line.contains("INFO"),
+            ..Kind::Follows.seen().about(leader)
+        },
         None => Kind::LosesLeader.seen().about(member(s, s.after, " lost leader ")?),
     };
     Some(line.by(Some(member(s, s.after, "")?)).in_term(term(s)?))
@@ -181,8 +190,34 @@ fn warning(s: &mut Sentence<'_>, warning: Warning, is_one: bool) -> Option<Obser
     Some(Kind::Warns(warning).seen().about(peer?))
 }
 
-/// Removes the line by which a member becomes a follower, just before it says that it starts.
+/// etcd 3.1 calls any sender of a higher term its leader, even a candidate that only refuses a heartbeat.
+fn remove_false_leaders(lines: &mut Vec<Observation>) {
+    let (mut settled, mut news) = (None, None);
+    lines.retain_mut(|line| {
+        match line.kind {
+            Kind::Outdated { by_leader } => news = Some((line.peer, line.time, by_leader)),
+            Kind::Follows if line.is_guessed => {
+                let news = news
+                    .take()
+                    .filter(|(peer, time, _)| *peer == line.peer && line.time - time < SECOND / 10);
+                let by_leader = if settled == line.term {
+                    Some(true)
+                } else {
+                    news.map(|(.., by_leader)| by_leader)
+                };
+                line.is_guessed = by_leader.is_none() && line.peer != Some(line.author);
+                return by_leader != Some(false);
+            }
+            Kind::Follower => {}
+            _ => settled = line.term.or(settled),
+        }
+        true
+    });
+}
+
 fn complete(lines: &mut Vec<Observation>) {
+    remove_false_leaders(lines);
+    // A member becomes a follower just before it says that it starts.
     lines.dedup_by(|next, line| {
         let is_opening = line.kind == Kind::Follower
             && next.is_start()

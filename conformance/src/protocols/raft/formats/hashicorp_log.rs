@@ -55,7 +55,7 @@ const RULES: &[Rule] = &[
     ("Vote RPC", |s| Some(Kind::CannotAsk.seen().about(peer(s, &["target"], "RPC to ")?))),
     ("quorum of nodes, stepping down", |_| Some(Kind::LosesQuorum.seen())),
     ("has newer term, stopping", |s| {
-        Some(Kind::Outdated.seen().about(peer(s, &["peer"], "peer ")))
+        Some(Kind::Outdated { by_leader: false }.seen().about(peer(s, &["peer"], "peer ")))
     }),
     ("to contact", |s| {
         let is_about_peer = s.field("server-id").is_some()
@@ -96,7 +96,8 @@ fn server(s: &mut Sentence<'_>, text: &str) -> Option<Id> {
     let words = words.map(|word| word.trim_start_matches("Address:").trim_start_matches("ID:"));
     let mut words = words.filter(|word| !matches!(*word, "" | ":" | "Address"));
     let (address, id) = (s.glossary.id(words.next()?), s.glossary.id(words.next()?));
-    s.glossary.aliases.insert(id, address);
+    // Vault sets a cluster up with the ID as the address.
+    s.glossary.aliases.extend((id != address).then_some((id, address)));
     Some(address)
 }
 

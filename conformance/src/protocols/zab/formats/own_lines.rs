@@ -110,7 +110,7 @@ pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    let (mut omissions, mut sends, mut acknowledges) = (Omissions::default(), false, false);
+    let (mut omissions, mut follows, mut acknowledges) = (Omissions::default(), false, false);
     files.iter().try_for_each(|file| {
         event_lines::each_event(file, logs, |logs, place, text| {
             let Some(raw) = EventLine::parse(text)? else { return Ok(false) };
@@ -123,13 +123,14 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             if raw.state.is_some() {
                 omissions.add(server, is_start.then_some(place), &line.seen);
             }
-            sends |= matches!(line.event, Event::Send(..));
+            follows |=
+                matches!(line.event, Event::Receive(_, Message::Propose(_) | Message::Commit(_)));
             acknowledges |= matches!(line.event, Event::Send(_, Message::Ack(_)));
             logs.push(server, place, &line)?;
             Ok(true)
         })
     })?;
-    if sends && !acknowledges {
+    if follows && !acknowledges {
         logs.gaps = Gaps::Quorums("the acknowledgements are not logged");
     }
     if let Some(((_, variable), place)) =

@@ -93,6 +93,13 @@ fn content(bytes: &[u8]) -> &[u8] {
     if has_failed { &bytes[..HEADER + 4] } else { bytes }
 }
 
+/// Returns whether a server that has `before` would have got everything up to `zxid` as transactions, and logged them.
+/// A leader keeps at least its last 500. Only versions that end a transaction with a digest are known to log them.
+fn needs_no_snapshot(before: Zxid, zxid: Zxid, bytes: &[u8]) -> bool {
+    let has_digest = word(bytes, bytes.len().saturating_sub(12)) == Some(2);
+    has_digest && before.epoch == zxid.epoch && zxid.counter - before.counter < 500
+}
+
 /// The transactions of one server.
 struct History<'a, 'b> {
     server: Server,
@@ -136,7 +143,7 @@ impl History<'_, '_> {
                 .get(12..)
                 .and_then(|rest| rest.first_chunk())
                 .ok_or_else(|| damaged("it has no zxid"))?;
-            self.add(Zxid::of(u64::from_be_bytes(*zxid)), digest(content(&bytes)), (logs, place))?;
+            self.add(Zxid::of(u64::from_be_bytes(*zxid)), &bytes, (logs, place))?;
             if word(&bytes, HEADER - 4) == Some(RECONFIG) {
                 logs.push(self.server, place, &Line::new(Event::Reconfigured, Seen::default()))?;
             }
@@ -147,10 +154,10 @@ impl History<'_, '_> {
     fn add(
         &mut self,
         zxid: Zxid,
-        digest: u32,
+        bytes: &[u8],
         (logs, place): (&mut Logs<'_, Line>, Place),
     ) -> Result<(), Error> {
-        let mut before = self.last.replace(zxid);
+        let (mut before, digest) = (self.last.replace(zxid), digest(content(bytes)));
         // ZooKeeper may log a transaction again that it gets again from a new leader.
         let is_repeated = before.is_some_and(|before| zxid <= before);
         let Folder { id, snapshots, .. } = self.folder;
@@ -158,9 +165,11 @@ impl History<'_, '_> {
         let snapshot = earlier.last().copied().filter(|snapshot| Some(*snapshot) > before);
         self.checks.content(id, place, zxid, digest);
         // Without an older snapshot, one that explains a gap may have been purged, or not have been given.
-        if let Some(before) =
-            before.filter(|_| !is_repeated && snapshot.is_none() && !earlier.is_empty())
-        {
+        if let Some(before) = before.filter(|before| {
+            !is_repeated
+                && snapshot.is_none()
+                && (!earlier.is_empty() || needs_no_snapshot(*before, zxid, bytes))
+        }) {
             self.checks.link(Link { server: id, place, zxid, before, is_adjacent: place.line > 1 });
         }
         match (snapshot, before) {
