@@ -160,6 +160,10 @@ def commands(runner: Runner) -> str:
     return table("command | verdict | time | memory", rows)
 
 
+def text_logs(runner: Runner) -> str:
+    return f"{runner.text('python3 .ci/log_speed.py')}\nMeasured by `.ci/log_speed.py` at commit {runner.commit}."
+
+
 def real_code(runner: Runner) -> str:
     bounds = "--set commands=2 --set heartbeats=1 --set elections=2"
     report = runner.report(f"bench --protocol raft --scope large --threads 2 {bounds} {ADAPTER}")
@@ -202,4 +206,17 @@ def mutants(runner: Runner) -> str:
     return table("protocol | killed | hang | survive | equivalent | uncovered", [*rows, total])
 
 
-SECTIONS = [machine, commands, histories, real_code, scale, headline, raft, models, simulation, recording, mutants]
+SECTIONS = [
+    machine,
+    commands,
+    text_logs,
+    histories,
+    real_code,
+    scale,
+    headline,
+    raft,
+    models,
+    simulation,
+    recording,
+    mutants,
+]

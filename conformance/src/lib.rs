@@ -8,12 +8,16 @@
 //!
 //! 1. **Reading.** A reader in `formats/` turns each line into the protocol's `Line`, in which any field may be
 //!    missing. `spool.rs` keeps the lines of each server in a temporary file, so memory hardly grows with the logs.
+//!    Only the sentences of stock servers are sorted in memory, by `text_logs/`.
 //! 2. **The survey** finds out which kinds of events the logs show, where they begin, and who the first members are.
 //! 3. **Explaining.** `schedule.rs` needs no clock. A message that was said can arrive at any later time, so each
 //!    server goes on until it needs a message that nobody has said yet. A line is refused only when no server can go
 //!    on.
 //! 4. **Diagnosis.** After a refusal, `judge.rs` repeats the third pass from the first line with each seeded bug,
 //!    because a crash can hide a cause long before a line shows it.
+//!
+//! A reader also says what its logs may lack, and may find a contradiction that no gap explains (`evidence.rs`). A line
+//! without a step is refused only if no gap is possible. `account/` tells of leaders and elections, whatever the verdict.
 //!
 //! # The kernel and the search
 //!
@@ -43,6 +47,9 @@
 //! **Invariant:** clusters on TiKV's crate conform, in any order of their logs, and an injected mistake is refused at
 //! the first line that shows it. Tested by `seeded_runs.rs`. `mutated_logs.rs` changes single fields, and compares the
 //! verdict with that of a simple monitor.
+//!
+//! **Invariant:** no missing, repeated or rearranged lines or files get healthy stock servers refused. Tested by
+//! `incomplete_logs.rs` and `incomplete_disks.rs`.
 
 mod account;
 mod census;

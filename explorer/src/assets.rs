@@ -58,6 +58,7 @@ pub(crate) static ASSETS: &[Asset] = assets! {
     "icons.js",
     "index.html",
     "json-patch.js",
+    "leaders-timeline.js",
     "links.js",
     "main.js",
     "measure-page.js",

@@ -262,7 +262,7 @@ fn uploads_omit_states_of_large_counterexamples_and_refuse_large_recordings() {
     });
 }
 
-async fn choose_file(browser: &Browser, explorer: &Explorer, path: &str) {
+pub(crate) async fn choose_file(browser: &Browser, explorer: &Explorer, path: &str) {
     browser.goto(&explorer.page("#/home")).await;
     browser.until("document.querySelector('input[type=file]') !== null").await;
     let input = browser.client().find(fantoccini::Locator::Css("input[type=file]")).await;

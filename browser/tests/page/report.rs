@@ -137,6 +137,11 @@ fn a_report_on_logs_of_servers_opens_at_the_refused_line() {
             .until("document.querySelector('.verdict').textContent.includes('first at line 211')")
             .await;
         assert_eq!(count(browser, ".next").await, 0, "a real run has no other steps");
+        assert!(browser.text("h1").await.contains("has lost its vote"));
+        assert_eq!(browser.text(".refused-values mark").await, "empty");
+        assert!(browser.text(".card.active").await.contains("vote\n-"), "the card shows the loss");
+        browser.click(".refused-values button").await;
+        browser.until("document.querySelector('.row.now.found:not(.violation)')").await;
         browser.key(fantoccini::key::Key::Home).await;
         assert_no_errors(browser, "file:", None).await;
     });
@@ -155,6 +160,26 @@ fn the_explorer_ties_a_stale_read_to_the_logs_of_servers() {
             .await;
         browser.keys("k").await;
         assert_eq!(step(browser).await, "199");
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
+
+#[test]
+fn chosen_logs_of_servers_open_with_a_lane_for_each() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[]);
+        let folder =
+            concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/data/operations/etcd-3.1");
+        let folder = std::fs::canonicalize(folder).expect("the sample");
+        let files = [1, 2, 3].map(|node| format!("{}/n{node}.log.gz", folder.display()));
+        crate::home_page_to_branch::choose_file(browser, &explorer, &files.join("\n")).await;
+        browser.until("document.querySelectorAll('.role-lane.of-server').length === 3").await;
+        assert_eq!(count(browser, ".of-server .as-leader").await, 5);
+        assert!(browser.text(".account-advice").await.contains("--network chained"));
+        browser.click(".account-lists button").await;
+        browser.until("document.querySelectorAll('.of-server .as-leader').length === 1").await;
+        browser.click(".verdict .tab:not(.on) button").await;
+        browser.until("document.querySelector('.diagram')").await;
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }
