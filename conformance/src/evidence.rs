@@ -18,6 +18,13 @@ pub(crate) struct Contradiction {
     pub reason: String,
 }
 
+/// Lines that break an invariant unless they are of different runs, or were ascribed to the wrong server.
+pub(crate) struct Suspicion {
+    pub found: Contradiction,
+    /// Whether only missing lines could explain them.
+    pub needs_gap: bool,
+}
+
 /// What logs may lack, so that the model finds no step although the servers are correct.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Gaps {

@@ -167,7 +167,7 @@ pub(crate) fn remove_copies(files: &mut Vec<&File>) {
     });
 }
 
-fn are_equal(one: &File, other: &File) -> Option<bool> {
+pub(crate) fn are_equal(one: &File, other: &File) -> Option<bool> {
     let (mut one, mut other) =
         (BufReader::new(one.open().ok()?), BufReader::new(other.open().ok()?));
     loop {

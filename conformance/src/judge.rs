@@ -163,13 +163,17 @@ impl<'a, P: Protocol> Case<'a, P> {
             let (at, server) =
                 (self.location(blocked.place), self.logs.names.subject(blocked.server));
             if blocked.lacks.is_empty() {
+                let why = blocked
+                    .invariant
+                    .map(|_| format!(" ({})", blocked.mismatch.reason))
+                    .unwrap_or_default();
                 let missing = match self.logs.gaps {
                     Gaps::Quorums(missing) => missing,
                     Gaps::Lines if unit == "line" => "lines may be missing",
                     _ => "files may be missing or out of order",
                 };
                 return Some(format!(
-                    "the model has no step for {at}, where {server} {label}, but {missing} (if not, give --complete)"
+                    "the model has no step for {at}, where {server} {label}{why}, but {missing} (if not, give --complete)"
                 ));
             }
             let lack = match blocked.lacks.except(self.logs.logged()) {

@@ -44,6 +44,7 @@ pub(crate) enum Kind {
         is_restored: bool,
     },
     Stops,
+    Removed,
     /// The name that operators have given to the server.
     Named(Id),
     Voters(Id),
@@ -99,15 +100,17 @@ pub(crate) enum Kind {
     Notifies(Option<Term>),
     /// Cannot send its request for a vote to the peer.
     CannotAsk,
-    /// Replicates to the peer.
-    Reaches,
+    /// Only shows who the author is, or who it is not.
+    Runs,
     Proposes(End),
     Commits(End),
-    /// Is told to commit an entry that it has acknowledged, and does not have.
+    /// Has to commit an entry that it once had, and has no longer.
     LacksEntries {
         wanted: Index,
         last: Index,
     },
+    /// Is told to replace the committed entry at this index.
+    Conflicts(Index),
     Warns(Warning),
 }
 
@@ -151,7 +154,7 @@ impl Kind {
     pub(crate) fn role(self) -> Option<&'static str> {
         Some(match self {
             Kind::Starts { .. } | Kind::Follower => "follower",
-            Kind::Stops | Kind::LacksEntries { .. } => "down",
+            Kind::Stops | Kind::Removed | Kind::LacksEntries { .. } | Kind::Conflicts(_) => "down",
             Kind::Observer => "observer",
             Kind::PreCandidate | Kind::Candidate | Kind::Looking(Some(_)) => "candidate",
             Kind::Leader { .. } => "leader",
@@ -175,6 +178,11 @@ impl Observation {
 
     pub(crate) fn is_start(&self) -> bool {
         matches!(self.kind, Kind::Starts { .. })
+    }
+
+    /// Returns whether a server that is starting may write this before it says so.
+    pub(crate) fn is_preamble(&self) -> bool {
+        matches!(self.kind, Kind::Voters(_) | Kind::Forced | Kind::Runs)
     }
 
     /// Returns whether the server is new, or restored from a backup.
@@ -252,6 +260,8 @@ pub(crate) struct Cluster {
     /// The lines of each server, in the order in which it wrote them. No list is empty.
     pub(crate) logs: BTreeMap<Id, Vec<Observation>>,
     pub(crate) glossary: Arc<Glossary>,
+    /// Whether nothing shows that the servers belong together, or some files seem to be of another cluster.
+    pub(crate) is_doubtful: bool,
 }
 
 impl Cluster {

@@ -193,9 +193,13 @@ fn report<P: Protocol>(
     mut logs: Logs<'_, P::Line>,
     options: &Options<'_>,
 ) -> Result<Report, Error> {
-    let told = logs.observed.take().map(|cluster| account::tell::<P>(cluster, &logs.files));
-    let case = Case::<P>::new(&logs, format.name, options.stop)?;
-    let (mut report, setup) = case.judge(format)?;
+    let observed = logs.observed.take();
+    let mut case = Case::<P>::new(&logs, format.name, options.stop)?;
+    let observed = observed.unwrap_or_else(|| std::mem::take(&mut case.observed));
+    let (judged, account) =
+        rayon::join(|| case.judge(format), || account::tell::<P>(observed, &logs.files));
+    let (mut report, setup) = judged?;
+    report.account = account;
     let mut focus = report.refusal.as_ref().and_then(|refusal| {
         let file = logs.files.iter().position(|file| *file == refusal.at.file)?;
         Some(Place { file: file as u32, line: refusal.at.line })
@@ -216,6 +220,6 @@ fn report<P: Protocol>(
         let excerpt = report.excerpt.insert(observers::excerpt(&case, setup, focus)?);
         report.refusal.iter().for_each(|refusal| refused_state::end_with(excerpt, refusal));
     }
-    report.account = told.unwrap_or_else(|| account::tell::<P>(case.observed, &logs.files));
+
     Ok(report)
 }

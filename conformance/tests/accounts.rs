@@ -1,6 +1,6 @@
 //! The account of leaders and elections, against what was done to the clusters in `conformance/data/README.md`.
 
-use conformance::Cause::{Deposed, LeaderDown, LostQuorum, Transfer};
+use conformance::Cause::{Deposed, LeaderDown, LostQuorum, Removed, Transfer};
 use conformance::{Account, Outcome};
 
 use crate::judging::{data, judge, judge_path, texts};
@@ -24,6 +24,7 @@ fn each_leader_ends_by_the_fault_that_hit_it() {
     for (name, causes) in [
         ("hashicorp-text", &[Transfer, LostQuorum, Deposed, LeaderDown, Deposed][..]),
         ("etcd-3.1", &[LeaderDown, LostQuorum, Deposed, Deposed]),
+        ("etcd-json", &[Transfer, LeaderDown, LostQuorum, Transfer, Removed, Removed]),
         // Vault restarts its library when it is unsealed.
         ("vault", &[LeaderDown, LeaderDown, LostQuorum]),
     ] {

@@ -272,3 +272,60 @@ fn safe_conventions_conform_and_their_unsafe_neighbours_do_not() {
         assert_eq!(refused_line(&report), Some(number as u32), "{field}");
     }
 }
+
+#[test]
+fn two_leaders_that_may_be_of_two_clusters_are_named_but_not_refused() {
+    let report = judge("raft", &["a1 became leader at term 3\nb2 became leader at term 3\n"]);
+    assert!(report.unknown.is_some_and(|reason| reason.starts_with("term 3 has two leaders")));
+    let ranges = "[n1,r1/1:a] 1 received MsgVoteResp from 3 at term 6\n[n2,r2/2:b] 2 received MsgVoteResp from 3 at term 6";
+    assert_eq!(worst(&try_judge("raft", &[ranges]).unwrap()), Some(Verdict::Unknown));
+    // These clusters ran at the same time, with the same IDs.
+    let logs = ["etcd-3.1", "etcd-3.3"].map(|name| texts(&data("operations").join(name))).concat();
+    assert!(
+        !try_judge("raft", &logs).is_ok_and(|reports| worst(&reports) != Some(Verdict::Unknown))
+    );
+}
+
+#[test]
+fn panics_about_lost_entries_are_refused() {
+    for panic in [
+        "a1 state.commit 207 is out of range [1, 45]",
+        "entry 40 conflict with committed entry [committed(45)]",
+    ] {
+        assert_eq!(refused_line(&judge("raft", &[format!("panic: {panic}")])), Some(1));
+    }
+}
+
+#[test]
+fn the_wrapper_of_a_line_names_its_server() {
+    let logs = texts(&data("operations/hashicorp-text"));
+    let mut lines: Vec<_> =
+        (1..).zip(&logs).flat_map(|(n, log)| log.lines().map(move |line| (line, n))).collect();
+    lines.sort_by_key(|(line, _)| &line[..24]);
+    let told = |logs: &[String]| {
+        Vec::from_iter(
+            judge("raft", logs)
+                .account
+                .unwrap()
+                .elections
+                .into_iter()
+                .map(|election| election.sentence),
+        )
+    };
+    let wrappers: [fn(&str, u8) -> String; 5] = [
+        |line, n| format!("n-{n}  | {line}"),
+        |line, n| format!("[pod/n-{n}/main] {line}"),
+        |line, n| format!("n-{n} main {line}"),
+        |line, n| format!("Mar  4 09:00:00 n{n} server[7]: {line}"),
+        |line, n| {
+            serde_json::json!({"MESSAGE": format!("{line}\n"), "_HOSTNAME": format!("n{n}")})
+                .to_string()
+        },
+    ];
+    for wrap in wrappers {
+        assert_eq!(
+            told(&[lines.iter().map(|(line, n)| wrap(line, *n) + "\n").collect()]),
+            told(&logs)
+        );
+    }
+}

@@ -110,6 +110,8 @@ pub enum Cause {
     LostQuorum,
     /// The leader was shut down, or says nothing more before its next start.
     LeaderDown,
+    /// The leader was removed from the cluster.
+    Removed,
     /// The leader heard of a higher term.
     Deposed,
     /// The leader was not heard any more.

@@ -77,7 +77,35 @@ impl<'a> Course<'a> {
             let next = reigns.get(index + 1).map(|next| next.begin);
             self.end(&mut reigns[index], next);
         }
+        reigns.splice(..0, self.first_reign());
         reigns
+    }
+
+    /// Returns the reign of a leader that the lines name only when it is lost.
+    fn first_reign(&self) -> Option<Reign<'a>> {
+        let mut early = self
+            .lines
+            .iter()
+            .copied()
+            .take_while(|line| line.leader().is_none() && !line.is_start());
+        let (leader, end) = early.find_map(|line| match line.kind {
+            Kind::LosesQuorum => Some((line.author, line)),
+            // A follower that loses a leader whose log goes on may only be cut off.
+            Kind::LosesLeader | Kind::TimesOut => line
+                .peer
+                .filter(|peer| *peer == line.author || !self.cluster.logs.contains_key(peer))
+                .zip(Some(line)),
+            _ => None,
+        })?;
+        let is_news = |line: &&Observation| {
+            line.author == leader && matches!(line.kind, Kind::Outdated { .. })
+        };
+        let (cause, clue) = match self.between(0, end.time).iter().copied().find(is_news) {
+            _ if end.kind == Kind::LosesQuorum => (Cause::LostQuorum, Some(end)),
+            Some(line) => (Cause::Deposed, Some(line)),
+            None => (Cause::Unknown, None),
+        };
+        Some(Reign { leader, term: None, begin: self.lines[0], end: Some(end), cause, clue })
     }
 
     /// Returns the leader's own lines in office, and the line after them.
@@ -116,12 +144,18 @@ impl<'a> Course<'a> {
             })
         });
         let resigns = after.filter(|line| !line.is_start() && line.time <= until);
-        let last_word =
-            own.last().filter(|_| after.is_none_or(Observation::is_start)).unwrap_or(reign.begin);
+        let last_word = own
+            .iter()
+            .rfind(|line| !line.is_preamble())
+            .filter(|_| after.is_none_or(Observation::is_start))
+            .unwrap_or(reign.begin);
         let missed = self.missed(reign, last_word.time.min(until), next);
         reign.end = resigns.or(missed).or(after.filter(|line| line.time <= until)).or(next);
         (reign.cause, reign.clue) = match (transfer, lost_quorum, after) {
             (Some(line), ..) => (Cause::Transfer, Some(line)),
+            (.., Some(line)) if line.kind == Kind::Removed && resigns.is_some() => {
+                (Cause::Removed, Some(line))
+            }
             (_, Some(line), _) if line.time <= until.saturating_add(SECOND) => {
                 (Cause::LostQuorum, Some(line))
             }
@@ -138,7 +172,8 @@ impl<'a> Course<'a> {
             _ if self.cluster.logs.contains_key(&reign.leader) => (Cause::Timeout, None),
             _ => (Cause::Unknown, None),
         };
-        if reign.cause == Cause::LeaderDown && resigns.is_none() {
+        let has_vanished = reign.cause == Cause::Timeout && after.is_none() && reign.end.is_some();
+        if reign.cause == Cause::LeaderDown && resigns.is_none() || has_vanished {
             let until = reign.end.map_or(until, |end| end.time);
             reign.end = self.loss_of(reign.leader, last_word.time, until).or(reign.end);
         }

@@ -236,13 +236,13 @@ impl<'a> Teller<'a> {
         let earlier = &self.reigns[..self.reigns.partition_point(|reign| reign.begin.time <= time)];
         let is_former = |reign: &&Reign<'_>| match (reign.term, campaign.term) {
             (Some(old), Some(new)) => old < new,
-            _ => reign.begin.time < campaign.begin.time,
+            _ => reign.begin.time < campaign.begin.time || reign.begin.leader().is_none(),
         };
         let former = earlier.iter().rfind(is_former);
         let has_ended = |reign: &&Reign<'_>| match (reign.cause, reign.end) {
             (Cause::Transfer, _) => campaign.outcome == Outcome::Won,
             (Cause::LeaderDown, Some(end)) => end.time <= time + SECOND,
-            (Cause::LostQuorum, Some(end)) => end.time <= time,
+            (Cause::LostQuorum | Cause::Removed, Some(end)) => end.time <= time,
             (Cause::Deposed, Some(end)) => end.time + SECOND / 10 < campaign.begin.time,
             _ => false,
         };
@@ -252,6 +252,7 @@ impl<'a> Teller<'a> {
             (Some(line), _) if line.is_start() => (Cause::Start, None),
             (Some(_), _) => return (Cause::LostQuorum, prelude, Some(campaign.candidate)),
             (_, Some(reign)) => (reign.cause, reign.clue),
+            _ if former.is_none() && campaign.begin.is_fresh() => (Cause::Start, None),
             _ if campaign.is_own()
                 && former.is_none_or(|reign| reign.leader != campaign.candidate) =>
             {
@@ -336,11 +337,7 @@ impl<'a> Teller<'a> {
                     .filter(|_| line.is_start() || !is_stopping)
                     .map(|role| (role, line)),
             );
-            before = if matches!(line.kind, Kind::Voters(_) | Kind::Forced) {
-                before
-            } else {
-                Some(line)
-            };
+            before = if line.is_preamble() { before } else { Some(line) };
         }
         roles.dedup_by_key(|(role, _)| *role);
         let change = |(role, line): &(&'static str, &Observation)| RoleChange {

@@ -91,6 +91,7 @@ impl<'a> Words<'a> {
             (Cause::LeaderDown, Some(line)) if line.kind == Kind::Stops => {
                 ", and was stopped".to_owned()
             }
+            (Cause::Removed, _) => ", and was removed".to_owned(),
             (Cause::LeaderDown, _) => ", and went down".to_owned(),
             (Cause::Deposed, Some(line)) => {
                 let whose = line.peer.map_or("a peer".to_owned(), |peer| self.name(peer));
@@ -100,7 +101,12 @@ impl<'a> Words<'a> {
             _ => String::new(),
         };
         let (name, term) = (self.name(reign.leader), self.term(reign.term));
-        format!("{name} led{term}{}{end}", self.lasting("for", reign.begin, reign.end))
+        let length = match reign.end {
+            _ if reign.begin.leader().is_none() => " when the logs begin".to_owned(),
+            Some(end) if end.is_start() => self.lasting("for at most", reign.begin, reign.end),
+            _ => self.lasting("for", reign.begin, reign.end),
+        };
+        format!("{name} led{term}{length}{end}")
     }
 
     /// Tells of one campaign, or of `count` that failed in the same way.
@@ -121,6 +127,7 @@ impl<'a> Words<'a> {
             Cause::Transfer => format!(" because {former} handed over"),
             Cause::LostQuorum => format!(" after {former} lost its quorum"),
             Cause::LeaderDown => format!(" after {former} went down"),
+            Cause::Removed => format!(" after {former} was removed"),
             Cause::Deposed => format!(" after {former} was deposed"),
             Cause::Timeout => format!(" after it lost touch with {former}"),
             Cause::Retry | Cause::Unknown => String::new(),
@@ -201,9 +208,10 @@ impl<'a> Words<'a> {
     pub(super) fn clue(&self, line: &Observation) -> String {
         let peer = line.peer.map_or("a peer".to_owned(), |peer| self.name(peer));
         let what = match line.kind {
-            Kind::Starts { .. } => "starts again".to_owned(),
+            Kind::Starts { .. } => "is silent until its next start".to_owned(),
             Kind::Stops => "stops".to_owned(),
-            Kind::LacksEntries { .. } => "panics".to_owned(),
+            Kind::Removed => "learns that it is removed".to_owned(),
+            Kind::LacksEntries { .. } | Kind::Conflicts(_) => "panics".to_owned(),
             Kind::LosesQuorum => "steps down for lack of a quorum".to_owned(),
             Kind::TakesOver => "is told to take over".to_owned(),
             Kind::HandsOver => format!("names {peer} as the next leader"),

@@ -5,8 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::sources::Stream;
-use super::{Dialect, eras, ordering};
+use super::{Dialect, contradictions, eras, ordering};
 use crate::copies;
+use crate::error::Error;
 use crate::observation::{Cluster, Glossary, Id, Kind, Observation};
 use crate::timestamps::SECOND;
 
@@ -17,7 +18,7 @@ pub(super) fn separate(
     streams: Vec<Stream>,
     glossary: Glossary,
     files: &[String],
-) -> Vec<Cluster> {
+) -> Result<Vec<Cluster>, Error> {
     let (glossary, mut groups) = (Arc::new(glossary), BTreeMap::<_, Vec<_>>::new());
     streams
         .into_iter()
@@ -29,6 +30,7 @@ pub(super) fn separate(
             streams
                 .into_iter()
                 .for_each(|lines| servers.entry(lines[0].author).or_default().push(lines));
+            let is_doubtful = has_rivals(&servers, files)?;
             let mut logs: BTreeMap<_, _> = servers
                 .into_iter()
                 .map(|(server, streams)| (server, ordering::merge(streams)))
@@ -40,45 +42,71 @@ pub(super) fn separate(
                 .into_iter()
                 .chain(folder)
                 .collect();
-            let whole = Cluster { label, logs, glossary: Arc::clone(&glossary) };
+            let whole = Cluster { label, logs, is_doubtful, glossary: Arc::clone(&glossary) };
             let parts = if dialect.names_peers { by_acquaintance(whole) } else { vec![whole] };
             clusters.extend(parts.into_iter().flat_map(eras::split));
         }
     }
     let has_substance = |cluster: &Cluster| {
-        cluster
-            .lines()
-            .any(|line| line.term.is_some() || matches!(line.kind, Kind::LacksEntries { .. }))
+        cluster.lines().any(|line| {
+            line.term.is_some()
+                || matches!(line.kind, Kind::LacksEntries { .. } | Kind::Conflicts(_))
+        })
     };
     if clusters.iter().any(has_substance) {
         clusters.retain(has_substance);
     }
     clusters.retain(|cluster| !cluster.logs.is_empty());
-    clusters
+    Ok(clusters)
+}
+
+/// If one server has different roles at the same time in two files, returns whether they agree in none of several.
+fn rivalry(one: &Lines, other: &Lines) -> Option<bool> {
+    let precedes = |one: &Lines, other: &Lines| one[one.len() - 1].time < other[0].time;
+    if one[0].author != other[0].author || precedes(one, other) || precedes(other, one) {
+        return None;
+    }
+    let [one, other] = [one, other].map(|lines| -> BTreeSet<_> {
+        lines
+            .iter()
+            .filter_map(|line| Some((line.time / SECOND, line.kind.role()?, line.term?)))
+            .collect()
+    });
+    let intrusions = [(&one, &other), (&other, &one)].map(|(own, theirs)| {
+        let span = theirs.first().zip(theirs.last());
+        span.map_or(0, |(first, last)| {
+            own.range(first..=last).filter(|role| !theirs.contains(role)).count()
+        })
+    });
+    (!intrusions.contains(&0))
+        .then(|| one.is_disjoint(&other) && intrusions.iter().all(|count| *count > 2))
+}
+
+/// Returns whether files of one server differ about the same time. Fails if gaps in copies cannot be the reason.
+fn has_rivals(servers: &BTreeMap<Id, Vec<Lines>>, files: &[String]) -> Result<bool, Error> {
+    let (mut has_rivals, mut strangers) = (false, Vec::new());
+    for streams in servers.values() {
+        let mut pairs = streams
+            .iter()
+            .enumerate()
+            .flat_map(|(at, one)| streams[..at].iter().map(move |other| (other, one)));
+        strangers.extend(
+            pairs.find(|(one, other)| {
+                rivalry(one, other).inspect(|_| has_rivals = true) == Some(true)
+            }),
+        );
+    }
+    match strangers[..] {
+        [(one, other), _, ..] => Err(contradictions::mixture([&one[0], &other[0]], files)),
+        _ => Ok(has_rivals),
+    }
 }
 
 /// Separates directories in which servers of the same names do different things at the same time.
 fn by_folder(streams: Vec<Lines>, files: &[String]) -> BTreeMap<Option<String>, Vec<Lines>> {
     let paths: Vec<_> =
         streams.iter().map(|lines| Path::new(&files[lines[0].place.file as usize])).collect();
-    let roles = |lines: &Lines| -> BTreeSet<_> {
-        lines
-            .iter()
-            .filter_map(|line| Some((line.time / SECOND, line.kind.role()?, line.term?)))
-            .collect()
-    };
-    let roles: Vec<_> = streams.iter().map(roles).collect();
-    let intrudes = |one: usize, other: usize| {
-        let span = roles[other].first().zip(roles[other].last());
-        span.is_some_and(|(first, last)| {
-            roles[one].range(first..=last).any(|role| !roles[other].contains(role))
-        })
-    };
-    let are_rivals = |one: usize, other: usize| {
-        streams[one][0].author == streams[other][0].author
-            && intrudes(one, other)
-            && intrudes(other, one)
-    };
+    let are_rivals = |one: usize, other: usize| rivalry(&streams[one], &streams[other]).is_some();
     let mut folders = BTreeMap::<_, Vec<_>>::new();
     for (folder, lines) in copies::runs(&paths, &are_rivals).into_iter().zip(streams) {
         folders.entry(folder).or_default().push(lines);
@@ -88,11 +116,15 @@ fn by_folder(streams: Vec<Lines>, files: &[String]) -> BTreeMap<Option<String>, 
 
 /// Separates servers that neither speak of each other, nor of a common peer.
 fn by_acquaintance(whole: Cluster) -> Vec<Cluster> {
-    let Cluster { label, logs, glossary } = whole;
+    let Cluster { label, logs, glossary, is_doubtful } = whole;
+    let is_doubtful = is_doubtful
+        || logs.values().flatten().any(|line| line.is_guessed && line.voters().is_some());
     let mut circles: Vec<(BTreeSet<Id>, BTreeMap<Id, Lines>)> = Vec::new();
     for (server, lines) in logs {
         let mut known = BTreeSet::from([server]);
-        for line in lines.iter().filter(|line| line.is_signed || !line.is_guessed) {
+        for line in
+            lines.iter().filter(|line| !(line.is_guessed && matches!(line.kind, Kind::Warns(_))))
+        {
             known.extend(glossary.members(line.voters()).iter().chain(&line.peer));
         }
         let (joined, mut logs) = (known.clone(), BTreeMap::from([(server, lines)]));
@@ -104,12 +136,25 @@ fn by_acquaintance(whole: Cluster) -> Vec<Cluster> {
         }
         circles.push((known, logs));
     }
+    // Servers that name nobody, as after `grep`, may or may not belong together.
+    let loners: BTreeMap<_, _> = circles
+        .extract_if(.., |(names, logs)| {
+            names.len() == 1 && logs.values().flatten().all(|line| line.peer.is_none())
+        })
+        .flat_map(|(_, logs)| logs)
+        .collect();
+    circles.extend((!loners.is_empty()).then_some((BTreeSet::new(), loners)));
     let are_several = circles.len() > 1;
-    let cluster = |(_, logs): (_, BTreeMap<Id, Lines>)| {
+    let cluster = |(names, logs): (BTreeSet<Id>, BTreeMap<Id, Lines>)| {
         let first = logs.keys().map(|server| glossary.name(*server)).min().filter(|_| are_several);
         let label =
             label.iter().cloned().chain(first.map(|name| format!("cluster of {name}"))).collect();
-        Cluster { label, logs, glossary: Arc::clone(&glossary) }
+        Cluster {
+            label,
+            logs,
+            glossary: Arc::clone(&glossary),
+            is_doubtful: is_doubtful || names.is_empty(),
+        }
     };
     circles.into_iter().map(cluster).collect()
 }

@@ -9,7 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::eras::{self, Fall};
 use crate::error::Error;
-use crate::evidence::{Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, TERM_NEVER_DECREASES};
+use crate::evidence::{Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, Suspicion, TERM_NEVER_DECREASES};
 use crate::log_tree::Term;
 use crate::observation::{Answer, Cluster, Id, Kind, Observation};
 use crate::timestamps::{SECOND, Time};
@@ -30,12 +30,12 @@ struct Inquiry<'a> {
 
 type Found = Option<(Time, Contradiction)>;
 
-/// Returns the earliest contradiction. Fails if the lines are evidently of several clusters with the same names.
+/// Returns the earliest contradiction and suspicion. Fails if the lines are evidently of several clusters.
 pub(super) fn first(
     cluster: &Cluster,
     words: (&str, &'static str),
     files: &[String],
-) -> Result<Option<Contradiction>, Error> {
+) -> Result<(Option<Contradiction>, Option<Suspicion>), Error> {
     let mut reached = BTreeMap::<_, Time>::new();
     for (term, time) in cluster.lines().filter_map(|line| Some((line.term?, line.time))) {
         reached.entry(term).and_modify(|first| *first = time.min(*first)).or_insert(time);
@@ -50,21 +50,30 @@ pub(super) fn first(
         }),
     };
     if let Some(lines) = inquiry.mixed() {
-        let [one, other] =
-            lines.map(|line| format!("{}:{}", files[line.place.file as usize], line.place.line));
-        return Err(Error::Logs(format!(
-            "{one} and {other} seem to be of different clusters, groups or runs whose servers have the same \
-             names; give the lines of each separately"
-        )));
+        return Err(mixture(lines, files));
     }
+    let doubtful = inquiry.two_leaders(words, &|_, _| true);
+    let is_plain = |one: &Observation, later: &Observation| !one.is_guessed && !later.is_guessed;
+    let plain = doubtful.as_ref().and_then(|_| inquiry.two_leaders(words, &is_plain));
+    let leaders = plain
+        .as_ref()
+        .and_then(|_| inquiry.two_leaders(words, &|one, later| inquiry.are_of_one_era(one, later)));
+    let needs_gap = plain.is_some() && inquiry.falls.is_empty();
+    let suspicion = plain.or(doubtful).map(|(_, found)| Suspicion { found, needs_gap });
     let in_one_line =
         cluster.logs.values().map(|lines| lines.iter().find_map(|line| inquiry.in_one_line(line)));
     let lost = inquiry.falls.iter().take(1000).map(|fall| inquiry.lost_term(fall));
-    let all = [inquiry.two_leaders(words), inquiry.two_votes()]
-        .into_iter()
-        .chain(in_one_line)
-        .chain(lost);
-    Ok(all.flatten().min_by_key(|(time, _)| *time).map(|(_, found)| found))
+    let all = [leaders, inquiry.two_votes()].into_iter().chain(in_one_line).chain(lost);
+    Ok((all.flatten().min_by_key(|(time, _)| *time).map(|(_, found)| found), suspicion))
+}
+
+pub(super) fn mixture(lines: [&Observation; 2], files: &[String]) -> Error {
+    let [one, other] =
+        lines.map(|line| format!("{}:{}", files[line.place.file as usize], line.place.line));
+    Error::Logs(format!(
+        "{one} and {other} seem to be of different clusters, groups or runs whose servers have the same \
+         names; give the lines of each separately"
+    ))
 }
 
 fn received_vote(line: &Observation) -> Option<(Id, Term, Id)> {
@@ -96,9 +105,20 @@ impl Inquiry<'_> {
                 reset.kind == Kind::Forced
                     || reset.time > one.time && (reset.is_fresh() || reset.author == one.author)
             });
+        let is_unordered = one.time == 0
+            && self
+                .resets
+                .iter()
+                .any(|line| matches!(line.kind, Kind::Starts { is_restored: true, .. }));
         let has_fall =
             self.falls.iter().any(|fall| fall.since <= later.time && fall.line.time >= one.time);
-        if one.is_guessed || later.is_guessed || has_fall || has_reset {
+        if one.is_guessed
+            || later.is_guessed
+            || has_fall
+            || has_reset
+            || is_unordered
+            || self.cluster.is_doubtful
+        {
             return false;
         }
         let term = one.term.unwrap_or(0);
@@ -125,7 +145,11 @@ impl Inquiry<'_> {
         torn.into_iter().nth(usize::from(self.cluster.logs.len() > 1))
     }
 
-    fn two_leaders(&self, (unit, invariant): (&str, &'static str)) -> Found {
+    fn two_leaders(
+        &self,
+        (unit, invariant): (&str, &'static str),
+        counts: &dyn Fn(&Observation, &Observation) -> bool,
+    ) -> Found {
         let (mut claims, mut known) =
             (FxHashMap::<_, Vec<&Observation>>::default(), BTreeSet::new());
         for line in self.cluster.merged(|line| line.leader().is_some() && line.term.is_some()) {
@@ -137,7 +161,7 @@ impl Inquiry<'_> {
                     && !(one.is_signed && line.is_signed)
             };
             let is_rival = |one: &&&Observation| {
-                one.leader() != Some(leader) && !is_copy(one) && self.are_of_one_era(one, line)
+                one.leader() != Some(leader) && !is_copy(one) && counts(one, line)
             };
             if let Some(rival) = claims.iter().find(is_rival) {
                 let [first, second] =
@@ -188,13 +212,20 @@ impl Inquiry<'_> {
     fn in_one_line(&self, line: &Observation) -> Found {
         let name = |server| self.cluster.subject(server);
         let (invariant, reason) = match line.kind {
+            Kind::Conflicts(index) => {
+                let reason =
+                    format!("the leader lacks an entry that {} has committed", name(line.author));
+                return self.found(
+                    (None, line),
+                    "leader completeness",
+                    format!("is told to replace entry {index}"),
+                    reason,
+                );
+            }
             Kind::LacksEntries { wanted, last } => {
                 let label =
-                    format!("is told to commit entry {wanted}, but its log ends at entry {last}");
-                let reason = format!(
-                    "{} has lost entries that it had acknowledged to the leader",
-                    name(line.author)
-                );
+                    format!("has to commit entry {wanted}, but its log ends at entry {last}");
+                let reason = format!("{} has lost entries that it had stored", name(line.author));
                 return self.found((None, line), ENTRIES_ARE_KEPT, label, reason);
             }
             Kind::Answers {
@@ -260,6 +291,7 @@ impl Inquiry<'_> {
                 .iter()
                 .any(|line| line.is_fresh() && line.author != me && line.time > promise.time);
         if fall.line.time == 0
+            || self.cluster.is_doubtful && self.cluster.logs.len() > 1
             || !(is_only && (rejoins || eras::is_alone(self.cluster, fall, fall.from)))
         {
             return None;

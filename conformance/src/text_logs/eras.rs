@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::log_tree::Term;
 use crate::observation::{Cluster, Id, Kind, Observation};
-use crate::timestamps::{self, Time};
+use crate::timestamps::{self, SECOND, Time};
 
 /// A line with a lower term than its server had before.
 #[derive(Clone, Copy)]
@@ -50,17 +50,22 @@ pub(super) fn split(mut rest: Cluster) -> Vec<Cluster> {
         for (server, lines) in &mut rest.logs {
             let cut =
                 if *server == fall.line.author { fall.index } else { cut(lines, &fall, until) };
-            // A server names its voters just before it says that it starts.
-            let opening = lines[..cut].last().is_some_and(|line| {
-                cut < lines.len()
+            let is_opening = |line: &&Observation| {
+                lines.get(cut).is_some_and(|next| next.time - line.time < 10 * SECOND)
                     && line.term.is_none()
-                    && (line.is_start() || line.voters().is_some())
-            });
-            logs.insert(*server, lines.drain(..cut - usize::from(opening)).collect());
+                    && (line.is_start() || line.is_preamble())
+            };
+            let opening = lines[..cut].iter().rev().take(2).take_while(is_opening).count();
+            logs.insert(*server, lines.drain(..cut - opening).collect());
         }
         logs.retain(|_, lines| !lines.is_empty());
         rest.logs.retain(|_, lines| !lines.is_empty());
-        eras.push(Cluster { label: rest.label.clone(), logs, glossary: rest.glossary.clone() });
+        eras.push(Cluster {
+            label: rest.label.clone(),
+            logs,
+            glossary: rest.glossary.clone(),
+            ..rest
+        });
     }
     eras.push(rest);
     let are_several = eras.len() > 1;

@@ -11,6 +11,7 @@ mod ordering;
 mod scanning;
 mod sentence;
 mod sources;
+mod wrappers;
 
 use std::sync::OnceLock;
 
@@ -18,7 +19,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::error::Error;
-use crate::evidence::Gaps;
+use crate::evidence::{Gaps, Suspicion};
 use crate::files::File;
 use crate::logs::Logs;
 use crate::observation::{Cluster, Glossary, Id, Observation};
@@ -60,7 +61,7 @@ impl Dialect {
     }
 
     /// Reads files, and calls `translate` to make the lines of the protocol for each cluster in them.
-    pub(crate) fn read<L: Serialize + DeserializeOwned>(
+    pub(crate) fn read<L: Serialize + DeserializeOwned + Default>(
         &self,
         files: &[&File],
         logs: &mut Logs<'_, L>,
@@ -70,16 +71,18 @@ impl Dialect {
         let names: Vec<_> = files.iter().map(|file| file.name.clone()).collect();
         let (mut skipped, mut notes) = (read.lines, read.notes);
         logs.files.clone_from(&names);
-        for mut cluster in clusters::separate(self, read.streams, read.glossary, &names) {
+        for mut cluster in clusters::separate(self, read.streams, read.glossary, &names)? {
             logs.begin_cluster(cluster.label.join(", "));
             logs.files.clone_from(&names);
             logs.notes.append(&mut notes);
-            logs.notes.extend(ordering::align_zones(&mut cluster));
+            logs.notes.extend(ordering::align_clocks(&mut cluster));
             logs.gaps = Gaps::Lines;
-            logs.contradiction = contradictions::first(&cluster, self.words, &names)?;
+            let suspicion;
+            (logs.contradiction, suspicion) = contradictions::first(&cluster, self.words, &names)?;
             logs.is_compared =
                 cluster.logs.len() > 1 && cluster.lines().any(|line| line.leader().is_some());
             translate(&cluster, logs)?;
+            suspicion.into_iter().for_each(|suspicion| logs.suspect(suspicion));
             skipped = skipped.saturating_sub(logs.places);
             logs.observed = Some(cluster);
         }
@@ -89,6 +92,26 @@ impl Dialect {
 }
 
 impl<L: Serialize + DeserializeOwned + Default> Logs<'_, L> {
+    fn suspect(&mut self, Suspicion { found, needs_gap }: Suspicion) {
+        if self.obstacle.is_some() || self.contradiction.is_some() {
+            return;
+        }
+        let [first, second] =
+            [found.earlier.unwrap_or(found.place), found.place].map(|place| self.location(place));
+        let way_out = if needs_gap {
+            "different clusters or runs (if not, give --complete)"
+        } else {
+            "different runs, or misread for lack of the lines around them"
+        };
+        match needs_gap && self.is_complete {
+            true => self.contradiction = Some(found),
+            false => {
+                self.obstacle =
+                    Some(format!("{}, unless {first} and {second} are of {way_out}", found.reason))
+            }
+        }
+    }
+
     /// Adds the lines that stand for an observation. A contradiction gets at least one, at which the page can end.
     pub(crate) fn push_observed(
         &mut self,

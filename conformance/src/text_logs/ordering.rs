@@ -1,11 +1,12 @@
 //! Puts the lines of a server in the order in which it wrote them, each of them once.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use crate::observation::{Cluster, Kind, Observation};
+use crate::observation::{Answer, Cluster, Kind, Observation};
 use crate::timestamps::{SECOND, Time};
 
 /// Merges the lines that one server has in several files.
@@ -15,7 +16,7 @@ pub(super) fn merge(streams: Vec<Vec<Observation>>) -> Vec<Observation> {
         return stretches.remove(0);
     }
     // Of two copies, the longer one stays, which has more of its lines in their true order.
-    stretches.sort_cold_by_key(|lines| std::cmp::Reverse(lines.len()));
+    stretches.sort_cold_by_key(|lines| Reverse(lines.len()));
     remove_copies(&mut stretches);
     let terms = |lines: &[Observation]| {
         (lines.iter().find_map(|line| line.term), lines.iter().rev().find_map(|line| line.term))
@@ -106,36 +107,56 @@ fn remove_copies(stretches: &mut Vec<Vec<Observation>>) {
     stretches.retain(|lines| !lines.is_empty());
 }
 
-/// Moves the times of servers that see the same elections hours apart. Returns a note for each of them.
-pub(super) fn align_zones(cluster: &mut Cluster) -> Vec<String> {
-    const STEP: Time = 30 * 60 * SECOND;
-    let votes = |lines: &[Observation]| -> BTreeMap<_, _> {
-        let vote = |line: &Observation| match line.kind {
-            Kind::Candidate => Some(((line.term?, line.author.into()), line.time)),
-            Kind::Answers { is_pre: false, .. } => {
-                Some(((line.term?, line.peer?.into()), line.time))
-            }
-            Kind::Looking(last) => Some((last?, line.time)),
-            _ => None,
-        };
-        lines.iter().filter(|line| line.time != 0).filter_map(vote).take(1000).collect()
-    };
-    let (mut known, mut notes) = (BTreeMap::new(), Vec::new());
-    for (server, lines) in &mut cluster.logs {
-        let mut offsets: Vec<Time> =
-            votes(lines).iter().filter_map(|(vote, time)| Some(known.get(vote)? - time)).collect();
+/// Moves the times of servers that see the same elections hours apart, or that vote before they are asked. Returns a
+/// note for each of them.
+pub(super) fn align_clocks(cluster: &mut Cluster) -> Vec<String> {
+    const ZONE: Time = 30 * 60 * SECOND;
+    let (mut known, mut notes) = (BTreeMap::<_, (Time, bool)>::new(), Vec::new());
+    let mut logs = Vec::from_iter(&mut cluster.logs);
+    logs.sort_by_cached_key(|(_, lines)| {
+        Reverse(elections(lines).values().filter(|(_, asks)| *asks).count())
+    });
+    for (server, lines) in logs {
+        let (mut offsets, mut is_impossible) = (Vec::new(), false);
+        for (election, (time, asks)) in elections(lines) {
+            let Some(&(theirs, is_asked)) = known.get(&election) else { continue };
+            offsets.push(theirs - time);
+            is_impossible |= asks && time - theirs > SECOND || is_asked && theirs - time > SECOND;
+        }
         offsets.sort_unstable();
         let median = offsets.get(offsets.len() / 2).copied().unwrap_or(0);
-        let steps = (median + STEP / 2).div_euclid(STEP);
-        if (1..=52).contains(&steps.abs()) && (median - steps * STEP).abs() < 15 * SECOND {
-            lines.iter_mut().for_each(|line| line.time += steps * STEP);
-            let (name, hours) =
-                (crate::subject(cluster.glossary.name(*server)), steps as f64 / 2.0);
-            notes.push(format!(
-                "{name} seems to be in another time zone; its times were moved by {hours:+} h"
-            ));
+        let zones = (median + ZONE / 2).div_euclid(ZONE) * ZONE;
+        let is_zone =
+            (ZONE..=52 * ZONE).contains(&zones.abs()) && (median - zones).abs() < 15 * SECOND;
+        let is_steady =
+            offsets.iter().filter(|offset| (*offset - median).abs() <= SECOND).count() > 1;
+        if is_zone || is_impossible && is_steady && median.abs() > SECOND {
+            let shift = if is_zone { zones } else { median };
+            lines.iter_mut().for_each(|line| line.time += shift);
+            let (name, seconds) =
+                (crate::subject(cluster.glossary.name(*server)), shift as f64 / SECOND as f64);
+            notes.push(format!("the clock of {name} differs from the others; its times were moved by {seconds:+.0} s"));
         }
-        known.extend(votes(lines));
+        for (election, own) in elections(lines) {
+            known
+                .entry(election)
+                .and_modify(|first| *first = if own.1 { own } else { *first })
+                .or_insert(own);
+        }
     }
     notes
+}
+
+/// Returns the first elections that a server takes part in, each with the time and whether the server asks for votes.
+fn elections(lines: &[Observation]) -> BTreeMap<(u64, u64), (Time, bool)> {
+    let election = |line: &Observation| match line.kind {
+        Kind::Candidate => Some(((line.term?, line.author.into()), (line.time, true))),
+        Kind::Answers { answer: Answer::HasLeader, .. } => None,
+        Kind::Answers { is_pre: false, .. } => {
+            Some(((line.term?, line.peer?.into()), (line.time, false)))
+        }
+        Kind::Looking(last) => Some((last?, (line.time, false))),
+        _ => None,
+    };
+    lines.iter().filter(|line| line.time != 0).filter_map(election).take(1000).collect()
 }

@@ -44,6 +44,6 @@ impl<'a> Sentence<'a> {
 /// Skips what stands between a key and its value.
 pub(super) fn value(text: &str) -> Option<&str> {
     let of_json = || Some(text.trim_start_matches('\\').strip_prefix("\":")?.trim_ascii_start());
-    let value = text.strip_prefix('=').or_else(of_json)?.trim_start_matches('\\');
-    Some(value.strip_prefix('"').unwrap_or(value))
+    let value = text.strip_prefix('=').or_else(of_json)?;
+    Some(value.trim_start_matches('\\').strip_prefix('"').unwrap_or(value))
 }

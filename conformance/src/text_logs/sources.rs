@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use super::sentence::value;
-use super::{Dialect, Marks, Sentence};
+use super::{Dialect, Marks, Sentence, wrappers};
 use crate::error::Error;
 use crate::files::File;
 use crate::logs::Stop;
@@ -15,9 +14,6 @@ use crate::timestamps::{self, SECOND};
 
 /// Of consecutive warnings, only this many are kept at each end, so that a flood needs no memory.
 const WARNINGS: usize = 64;
-
-/// Fields by which a process tells its consensus groups apart, with or without `id` at their end.
-const GROUPS: [&str; 6] = ["channel", "group", "shard", "partition", "region_id", "range_id"];
 
 /// The lines of one server in one file, oldest first.
 pub(super) struct Stream {
@@ -42,7 +38,7 @@ struct Source {
 }
 
 pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result<Read, Error> {
-    let (marks, groups) = (dialect.searcher(), Marks::new(&GROUPS));
+    let marks = dialect.searcher();
     let (mut read, mut sources) = (Read::default(), BTreeMap::<_, Source>::new());
     for (number, file) in (0..).zip(files) {
         let mut gap = None;
@@ -51,8 +47,9 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
             if let Some((seen, position)) = parse(dialect, marks, text, glossary) {
                 let stamp = timestamps::of_line(text, position);
                 glossary.has_zones |= stamp.is_some_and(|stamp| stamp.has_zone);
-                let prefix = prefix(&text[..position]).map(|prefix| glossary.id(prefix));
-                let group = group(&groups, text).map(|group| glossary.id(&group));
+                let (prefix, group) = wrappers::origin(text, position);
+                let [prefix, group] =
+                    [prefix, group.as_deref()].map(|name| Some(glossary.id(name?)));
                 let (place, time) =
                     (Place { file: number, line }, stamp.map_or(0, |stamp| stamp.time));
                 sources.entry((number, prefix, group)).or_default().add(Observation {
@@ -81,6 +78,12 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
     for ((family, prefix, group), sources) in families {
         let name = prefix.unwrap_or_else(|| read.glossary.id(family));
         let author = usual_author(&sources, &read.glossary).unwrap_or(name);
+        if sources.iter().any(|lines| {
+            is_interleaved(&turns(lines))
+                && lines.iter().any(|line| !line.is_signed && line.kind.role().is_some())
+        }) {
+            read.notes.push(format!("{family} mixes servers, and some lines do not name theirs, so the account may err; give a file for each"));
+        }
         let streams = sources.into_iter().flat_map(|lines| by_author(lines, author));
         read.streams.extend(streams.map(|lines| Stream { group, lines }));
     }
@@ -113,44 +116,6 @@ pub(super) fn parse(
             None => start = at.start + 1,
         }
     }
-}
-
-/// Returns the container or host that Compose, `kubectl --prefix`, `grep` or syslog has put before a line.
-fn prefix(text: &str) -> Option<&str> {
-    if text.starts_with('{') {
-        return None;
-    }
-    let (first, rest) = text.split_once(' ')?;
-    if first.starts_with("[pod/")
-        || rest.trim_ascii_start().starts_with("| ") && !first.contains(':')
-    {
-        return Some(first.trim_matches(['[', ']']));
-    }
-    if let Some((file, _)) = first.split_once(':').filter(|(file, _)| file.contains(".log")) {
-        return Some(rotation::family(file));
-    }
-    let mut words = text[timestamps::stamps(text).next()?.end..].split(' ').skip(1);
-    let (host, program) = (words.next()?, words.next()?);
-    (program.ends_with("]:") && !program.starts_with('[')).then_some(host)
-}
-
-fn group(keys: &Marks, text: &str) -> Option<String> {
-    let mut start = 0;
-    while let Some((key, at)) = keys.find(text.as_bytes(), start) {
-        let rest = &text[at.end..];
-        let rest = ["_id", "-id", "ID", "Id"]
-            .iter()
-            .find_map(|end| rest.strip_prefix(end))
-            .unwrap_or(rest);
-        if let Some(value) =
-            value(rest).filter(|_| text[..at.start].ends_with([' ', '"', '[', ',']))
-        {
-            let name = value.split([' ', '"', '\\', ',', ']', '}']).next()?;
-            return Some(format!("{} {name}", GROUPS[key]));
-        }
-        start = at.end;
-    }
-    None
 }
 
 impl Source {
@@ -216,16 +181,25 @@ fn usual_author(sources: &[Vec<Observation>], glossary: &Glossary) -> Option<Id>
     authors.first().copied().filter(|_| authors.len() == 1)
 }
 
+fn turns(lines: &[Observation]) -> Vec<Id> {
+    let mut turns: Vec<_> =
+        lines.iter().filter(|line| line.is_signed).map(|line| line.author).collect();
+    turns.dedup();
+    turns
+}
+
+fn is_interleaved(turns: &[Id]) -> bool {
+    turns.len() > BTreeSet::from_iter(turns).len()
+}
+
 /// Splits the lines of a source. A line without an author belongs to that of the lines around it, or to `usual`.
 fn by_author(mut lines: Vec<Observation>, usual: Id) -> Vec<Vec<Observation>> {
-    let mut turns: Vec<_> =
-        lines.iter().map(|line| line.author).filter(|author| *author != NOBODY).collect();
-    turns.dedup();
+    let turns = turns(&lines);
     if turns.len() <= 1 {
         lines.iter_mut().for_each(|line| line.author = *turns.first().unwrap_or(&usual));
         return vec![lines];
     }
-    let is_interleaved = turns.len() > BTreeSet::from_iter(&turns).len();
+    let is_interleaved = is_interleaved(&turns);
     let mut next = turns[turns.len() - 1];
     let following = lines.iter().rev().map(|line| {
         next = if line.author == NOBODY { next } else { line.author };
@@ -235,7 +209,14 @@ fn by_author(mut lines: Vec<Observation>, usual: Id) -> Vec<Vec<Observation>> {
     let mut latest = (turns[0], 0);
     for (mut line, next) in lines.into_iter().zip(following.into_iter().rev()) {
         if line.author == NOBODY {
-            let is_next = line.is_start() || !is_interleaved && line.time < latest.1 - SECOND;
+            // These lines come just before the one in which their server takes its new role.
+            let announces = matches!(
+                line.kind,
+                Kind::TimesOut | Kind::LosesQuorum | Kind::Leader { supporters: None }
+            );
+            let is_next = line.is_start()
+                || is_interleaved && announces
+                || !is_interleaved && line.time < latest.1 - SECOND;
             line.is_guessed |= is_interleaved || next != latest.0;
             line.author = if is_next { next } else { latest.0 };
         }

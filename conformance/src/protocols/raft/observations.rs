@@ -35,8 +35,7 @@ pub(super) fn with_votes(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result
                     .filter_map(|line| line.peer);
                 let voters: Servers =
                     asked.chain([*author]).map(|id| numbers.of(id)).collect::<Result<_, _>>()?;
-                let has_won =
-                    lines[index + 1..].iter().take(2).any(|line| line.leader() == Some(*author));
+                let has_won = matches!(&lines[index + 1..], [vote, win, ..] if vote.peer == Some(*author) && win.leader() == vote.peer);
                 if voters.len() > 1
                     || has_won
                         && cluster.lines().all(|line| line.peer.unwrap_or(line.author) == *author)

@@ -152,7 +152,7 @@ impl<'a> Run<'a> {
             bug: self.suspect.filter(|_| is_last_resort),
             guesses: is_last_resort,
             has_conventions: self.survey.shows == Shows::OwnLines,
-            restarts_unseen: !surveyed.starts,
+            restarts_unseen: !surveyed.starts && self.survey.shows > Shows::Votes,
             next_log: None,
             next_prev: None,
             next_start: after(&surveyed.starts_with, own.lines + 1),
@@ -351,6 +351,10 @@ impl<'a> Run<'a> {
         is_last_resort: bool,
     ) -> Vec<Path> {
         let is_restart = line.event == Event::Start && self.servers[usize::from(me)].lines > 0;
+        if self.survey.shows <= Shows::Votes && !is_restart {
+            // Entries are believed at any time, so none has to come in this term.
+            return self.servers[usize::from(me)].paths.clone();
+        }
         let shown = line.shown_log();
         let mut goals: Vec<_> =
             if shown.is_none() { self.next_log(me) } else { shown.filter(|_| is_restart) }

@@ -233,7 +233,7 @@ fn explored(scope: &Scope, bug: Option<SeededBug>) -> Result<usize, &'static str
 #[ignore = "slow"]
 fn no_property_breaks_in_small_scopes() {
     let states: Vec<_> = SCOPES.par_iter().map(|scope| explored(scope, None)).collect();
-    assert_eq!(states, [4009, 589, 4967, 12140, 4389, 17996].map(Ok));
+    assert_eq!(states, [5753, 1147, 8801, 18967, 6062, 22492].map(Ok));
 }
 
 #[test]

@@ -35,6 +35,20 @@ const RULES: &[Rule] = &[
         let last = Sentence::number(s.after, "out of range [lastIndex(")?;
         Some(Kind::LacksEntries { wanted: Sentence::number(s.after, "")?, last }.seen())
     }),
+    ("state.commit ", |s| {
+        let last = Sentence::number(Sentence::rest(s.after, "is out of range [")?, ", ")?;
+        let wanted = Sentence::number(s.after, "").filter(|wanted| *wanted > last)?;
+        signed(s, Kind::LacksEntries { wanted, last }, " ")
+    }),
+    ("with committed entry [", |s| {
+        Some(Kind::Conflicts(Sentence::number(s.before.rsplit_once("entry ")?.1, "")?).seen())
+    }),
+    ("permanently removed from the cluster", |s| {
+        (s.before.contains("server error")
+            || s.before.ends_with("etcdserver: the member has been "))
+        .then(|| Kind::Removed.seen())
+    }),
+    ("g local member", |s| s.field("local-member-id").map(|_| Kind::Runs.seen())),
     ("forcing restart ", |s| Some(Kind::Forced.seen().by(member(s, s.after, "of member ")))),
     ("{Name:", |s| {
         let name = s.after.split_once(" ClientURLs").filter(|_| s.before.contains("published "))?.0;

@@ -53,6 +53,8 @@ const RULES: &[Rule] = &[
         Some(kind.seen().about(peer(s, &["from"], "granted from ")?))
     }),
     ("Vote RPC", |s| Some(Kind::CannotAsk.seen().about(peer(s, &["target"], "RPC to ")?))),
+    ("emoved ourself, shutting", |_| Some(Kind::Removed.seen())),
+    ("emoved ourself, transitioning", |_| Some(Kind::Removed.seen())),
     ("quorum of nodes, stepping down", |_| Some(Kind::LosesQuorum.seen())),
     ("has newer term, stopping", |s| {
         Some(Kind::Outdated { by_leader: false }.seen().about(peer(s, &["peer"], "peer ")))
@@ -69,9 +71,7 @@ const RULES: &[Rule] = &[
             peer(s, &["peer"], "heartbeat to ").filter(|_| s.before.ends_with("ailed to "))?;
         Some(Kind::Warns(Warning::LostPeer).seen().about(lost))
     }),
-    ("pipelining replication", |s| {
-        Some(Kind::Reaches.seen().about(peer(s, &["peer"], "to peer ")?))
-    }),
+    ("pipelining replication", |s| Some(Kind::Runs.seen().about(peer(s, &["peer"], "to peer ")?))),
 ];
 
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {

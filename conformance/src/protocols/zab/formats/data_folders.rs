@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use base::sort::SharedSort;
 
 use super::super::line::Zxid;
-use crate::files::File;
+use crate::files::{File, are_equal};
 
 /// The files of one server.
 pub(super) struct Folder<'a> {
@@ -54,7 +54,38 @@ pub(super) fn find<'a>(files: &[&'a File]) -> Vec<Folder<'a>> {
             id.map_or_else(|| name.unwrap_or(&data).display().to_string(), |id| id.to_string());
         Folder { id, files, snapshots }
     };
-    folders.into_iter().map(folder).collect()
+    let mut folders: Vec<_> = folders.into_iter().map(folder).collect();
+    // Of a directory and its backup, the one with the later files stays.
+    let mut at = 0;
+    while at < folders.len() {
+        let Some(first) = folders[..at].iter().position(|known| is_copy(known, &folders[at]))
+        else {
+            at += 1;
+            continue;
+        };
+        let copy = folders.remove(at);
+        let reach = |folder: &Folder<'_>| {
+            (
+                folder.files.last().map(|file| zxid_in_name(&file.path, "log.")),
+                folder.snapshots.len(),
+            )
+        };
+        if reach(&copy) > reach(&folders[first]) {
+            folders[first] = copy;
+        }
+    }
+    folders
+}
+
+/// Returns whether two directories of one ID have an equal file. The time in each transaction rules out chance.
+fn is_copy(one: &Folder<'_>, other: &Folder<'_>) -> bool {
+    one.id == other.id
+        && one.files.iter().any(|own| {
+            other.files.iter().any(|theirs| {
+                own.path.file_name() == theirs.path.file_name()
+                    && are_equal(own, theirs) == Some(true)
+            })
+        })
 }
 
 /// Returns the only `version-2` without logs whose path differs from that of `logs` in one name, but in no digit.

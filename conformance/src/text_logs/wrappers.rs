@@ -1,0 +1,70 @@
+//! What collectors of logs and processes with many consensus groups put around a sentence.
+
+use std::sync::LazyLock;
+
+use super::Marks;
+use super::sentence::value;
+use crate::{rotation, timestamps};
+
+/// Fields that name a consensus group, with or without `id` at their end.
+const GROUPS: [&str; 6] = ["channel", "group", "shard", "partition", "region_id", "range_id"];
+
+/// Fields that name a host or a pod.
+const HOSTS: [&str; 5] = ["_HOSTNAME", "pod_name", "pod", "hostname", "host"];
+
+static KEYS: LazyLock<Marks> = LazyLock::new(|| Marks::new(&[&GROUPS[..], &HOSTS].concat()));
+
+/// Returns the host and the group of a line whose sentence begins at `position`.
+pub(super) fn origin(text: &str, position: usize) -> (Option<&str>, Option<String>) {
+    let (mut host, mut group, mut start) = (prefix(&text[..position]), range(&text[..position]), 0);
+    while let Some((key, at)) = KEYS.find(text.as_bytes(), start) {
+        let rest = &text[at.end..];
+        let rest = ["_id", "-id", "ID", "Id"]
+            .iter()
+            .find_map(|end| rest.strip_prefix(end))
+            .unwrap_or(rest);
+        let value = value(rest).filter(|_| text[..at.start].ends_with([' ', '"', '[', ',']));
+        let name = value.and_then(|value| value.split([' ', '"', '\\', ',', ']', '}']).next());
+        match GROUPS.get(key) {
+            Some(key) => group = group.or(name.map(|name| format!("{key} {name}"))),
+            None => host = host.or(name),
+        }
+        start = at.end;
+    }
+    (host, group)
+}
+
+/// Returns the range in a tag of CockroachDB, such as `[n1,s1,r17/1:…]`.
+fn range(text: &str) -> Option<String> {
+    let number = super::Sentence::rest(text.split_once('[')?.1, ",r")?.split_once('/')?.0;
+    number.parse::<u64>().ok().map(|number| format!("range {number}"))
+}
+
+/// Returns the container or host that Compose, `kubectl --prefix`, stern, `grep`, CSV or syslog has put before a line.
+fn prefix(text: &str) -> Option<&str> {
+    if text.starts_with('{') {
+        return None;
+    }
+    let (first, rest) = text.split_once(' ')?;
+    let rest = rest.trim_ascii_start();
+    if first.starts_with("[pod/") || rest.starts_with("| ") && !first.contains(':') {
+        return Some(first.trim_matches(['[', ']']));
+    }
+    if let Some((file, _)) = first.split_once(':').filter(|(file, _)| file.contains(".log")) {
+        return Some(rotation::family(file));
+    }
+    let stamp = timestamps::stamps(text).next()?;
+    let columns = text.split(',').take(3).map(|column| column.trim_matches('"'));
+    let mut words = text[stamp.end..].split(' ').skip(1);
+    let of_syslog = words.next().filter(|_| {
+        words.next().is_some_and(|program| program.ends_with("]:") && !program.starts_with('['))
+    });
+    of_syslog.or_else(|| [first].into_iter().chain(columns).find(|word| is_host(word)))
+}
+
+/// The digit or hyphen tells a host from a level, or from the name of a logger.
+fn is_host(word: &str) -> bool {
+    word.starts_with(|c: char| c.is_ascii_lowercase())
+        && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.'))
+        && word.bytes().any(|byte| matches!(byte, b'0'..=b'9' | b'-'))
+}
