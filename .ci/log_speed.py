@@ -56,7 +56,7 @@ def row(elections: int, others: int) -> str:
     report = json.loads(pairs[0][0][1])
     seconds = statistics.median(own for (own, _), _ in pairs)
     ratio = statistics.median(own / grep for (own, _), grep in pairs)
-    lines, memory = report["logs"][0]["lines"], report["peak_memory_bytes"] >> 20
+    lines, memory = elections * sum(len(list(election(me, 2))) for me in MEMBERS), report["peak_memory_bytes"] >> 20
     return f"| {size / 1e6:,.0f} MB | {lines:,} | {seconds:.1f} s | {ratio:.1f}× | {memory} MiB |"
 
 

@@ -71,6 +71,7 @@ printed! {
     linearizability_prints_what_it_shows: "docs/linearizability.md",
     isolation_prints_what_it_shows: "docs/isolation.md",
     trace_validation_prints_what_it_shows: "docs/trace-validation.md",
+    leader_changes_prints_what_it_shows: "docs/leader-changes.md",
     #[ignore = "slow"]
     model_based_testing_prints_what_it_shows: "docs/model-based-testing.md",
     json_prints_what_it_shows: "docs/json.md",

@@ -8,10 +8,11 @@ use rayon::prelude::*;
 
 use crate::error::Error;
 use crate::evidence::{Contradiction, Gaps};
+use crate::location::Location;
 use crate::logs::{Format, LINES_BETWEEN_STOPS, Logs, Stop};
 use crate::observation::Cluster;
 use crate::protocol::{Protocol, Run, Setup, Usage};
-use crate::report::{Coverage, Exposed, Location, Refusal, Report, ServerReport, Suspect, Verdict};
+use crate::report::{Coverage, Exposed, Refusal, Report, ServerReport, Suspect, Verdict};
 use crate::schedule::{Blocked, Observer, Order, Pass};
 use crate::servers::Servers;
 use crate::spool::Place;
@@ -275,12 +276,9 @@ impl<'a, P: Protocol> Case<'a, P> {
         let earlier = match found {
             Some(found) if found.place == blocked.place => found.earlier,
             Some(found) => Some(found.place),
-            None => crate::observers::origin(
-                self,
-                ended.setup,
-                blocked,
-                ended.explained[usize::from(blocked.server)],
-            )?,
+            None => {
+                self.origin(ended.setup, blocked, ended.explained[usize::from(blocked.server)])?
+            }
         };
         Ok(Refusal {
             at: self.location(blocked.place),
@@ -292,6 +290,33 @@ impl<'a, P: Protocol> Case<'a, P> {
             fields: mismatch.fields,
             nearest: mismatch.nearest,
         })
+    }
+
+    /// Returns the line that has set the first field in which a refused line differs from the model. `explained` is the
+    /// number of lines of its server before it.
+    fn origin(
+        &self,
+        setup: Setup,
+        blocked: &Blocked,
+        explained: u64,
+    ) -> Result<Option<Place>, Error> {
+        let mut lines = self.logs.spool.cursor(blocked.server);
+        (0..explained).try_for_each(|_| lines.next().map(drop))?;
+        let Some((_, refused)) = lines.next()? else { return Ok(None) };
+        let (run, mut origin) = (self.begin(setup), None);
+        let mut fields = blocked.mismatch.fields.iter().map(|one| &*one.field);
+        let Some(field) = fields.find(|field| run.value(blocked.server, field, &refused).is_some())
+        else {
+            return Ok(None);
+        };
+        let mut latest = run.value(blocked.server, field, &refused);
+        let pass = self.pass((setup, Order::Greedy), &mut |run, _, place, _| {
+            let value = run.value(blocked.server, field, &refused);
+            if std::mem::replace(&mut latest, value) != value {
+                origin = Some(place);
+            }
+        })?;
+        Ok(origin.filter(|_| !pass.is_stopped))
     }
 
     fn servers(&self, explained: &[u64]) -> Vec<ServerReport> {

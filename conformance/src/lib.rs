@@ -61,6 +61,7 @@ mod evidence;
 pub mod fields;
 mod files;
 mod judge;
+mod location;
 mod log_tree;
 mod logs;
 mod observation;
@@ -86,13 +87,14 @@ pub use account::{
 };
 pub use error::Error;
 pub use files::File;
+pub use location::Location;
 pub use logs::{Format, Logs, Mistake, Stop, Versions};
 pub use protocol::{Mismatch, Passage, Protocol, Run, Setup, Stage, Usage};
 pub use protocols::PROTOCOLS;
 pub use registry::{Found, Listed, Options};
 pub use report::{
-    Action, Commit, Coverage, Excerpt, Exposed, Knowledge, Location, NearStep, Refusal, Report,
-    ServerReport, ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
+    Action, Commit, Coverage, Excerpt, Exposed, Knowledge, NearStep, Refusal, Report, ServerReport,
+    ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
 };
 pub use search::Flaws;
 pub use servers::{Names, Server, Servers, subject};

@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::judge::Case;
 use crate::protocol::{Protocol, Run, Setup};
 use crate::report::{Commit, Excerpt, Knowledge, ShownLine, ShownMessage, Snapshot};
-use crate::schedule::{Blocked, Order};
+use crate::schedule::Order;
 use crate::servers::{Server, Servers};
 use crate::spool::Place;
 
@@ -38,33 +38,6 @@ pub(crate) fn commits<P: Protocol>(
         }
     })?;
     Ok((commits.into_iter().map(|(commit, _)| commit).collect(), latest))
-}
-
-/// Returns the line that has set the first field in which a refused line differs from the model. `explained` is the
-/// number of lines of its server before it.
-pub(crate) fn origin<P: Protocol>(
-    case: &Case<'_, P>,
-    setup: Setup,
-    blocked: &Blocked,
-    explained: u64,
-) -> Result<Option<Place>, Error> {
-    let mut lines = case.logs.spool.cursor(blocked.server);
-    (0..explained).try_for_each(|_| lines.next().map(drop))?;
-    let Some((_, refused)) = lines.next()? else { return Ok(None) };
-    let (run, mut origin) = (case.begin(setup), None);
-    let mut fields = blocked.mismatch.fields.iter().map(|one| &*one.field);
-    let Some(field) = fields.find(|field| run.value(blocked.server, field, &refused).is_some())
-    else {
-        return Ok(None);
-    };
-    let mut latest = run.value(blocked.server, field, &refused);
-    let pass = case.pass((setup, Order::Greedy), &mut |run, _, place, _| {
-        let value = run.value(blocked.server, field, &refused);
-        if std::mem::replace(&mut latest, value) != value {
-            origin = Some(place);
-        }
-    })?;
-    Ok(origin.filter(|_| !pass.is_stopped))
 }
 
 /// Returns the lines up to the line `focus`, with the states after them. Without a focus, returns the first lines.

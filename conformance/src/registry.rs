@@ -196,8 +196,10 @@ fn report<P: Protocol>(
     let observed = logs.observed.take();
     let mut case = Case::<P>::new(&logs, format.name, options.stop)?;
     let observed = observed.unwrap_or_else(|| std::mem::take(&mut case.observed));
-    let (judged, account) =
-        rayon::join(|| case.judge(format), || account::tell::<P>(observed, &logs.files));
+    let (judged, account) = rayon::join(
+        || case.judge(format),
+        || account::tell(observed, &logs.files, P::TERM, P::remedy),
+    );
     let (mut report, setup) = judged?;
     report.account = account;
     let mut focus = report.refusal.as_ref().and_then(|refusal| {

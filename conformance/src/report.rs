@@ -1,12 +1,11 @@
 //! The result of holding logs against a model. The JSON of these types is that of `validate --protocol`.
 
-use std::fmt;
-
 use models::registry::Picture;
 use serde::Serialize;
 
 use crate::account::Account;
 use crate::fields::Difference;
+use crate::location::Location;
 
 /// Whether servers did what the model allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -88,22 +87,6 @@ pub struct ServerReport {
     pub lines: u64,
     /// Number of these lines that are explained.
     pub explained: u64,
-}
-
-/// A line or record of a file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct Location {
-    /// Name of the file.
-    pub file: String,
-    /// Number of the line or record, from 1.
-    pub line: u32,
-}
-
-impl fmt::Display for Location {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}", self.file, self.line)
-    }
 }
 
 /// A line that no step of the model explains.

@@ -194,3 +194,19 @@ fn a_vote_that_is_written_after_the_entries_of_its_batch_conforms() {
         Verdict::Conforms
     );
 }
+
+#[test]
+fn purged_logs_that_have_committed_different_entries_are_refused() {
+    let log = |id, term, commit| {
+        write_ahead_log(
+            id,
+            &[hard_state(5, 1, 20), entry(21, 3), entry(22, term), hard_state(5, 1, commit)],
+        )
+    };
+    let invariant = |commit| {
+        judge("raft", &[log(1, 5, 22), log(2, 5, 22), log(3, 4, commit)])
+            .refusal
+            .map(|refusal| refusal.invariant)
+    };
+    assert_eq!([21, 22].map(invariant), [None, Some(Some("state machine safety"))]);
+}

@@ -9,7 +9,7 @@ mod words;
 
 use serde::Serialize;
 
-use crate::report::Location;
+use crate::location::Location;
 pub(crate) use telling::tell;
 
 /// Leaders and elections, as the logs tell them.

@@ -9,8 +9,8 @@ use super::{
     Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange, networks,
 };
 use crate::observation::{Cluster, Id, Kind, Observation, Warning};
-use crate::protocol::Protocol;
-use crate::report::Location;
+
+use crate::location::Location;
 use crate::timestamps::{self, SECOND, Time, latest};
 
 /// Greatest number of reigns, and of elections, in an account. The latest ones stay.
@@ -27,8 +27,13 @@ struct Teller<'a> {
     files: &'a [String],
 }
 
-/// Returns `None` if the lines show neither a leader nor an election.
-pub(crate) fn tell<P: Protocol>(mut cluster: Cluster, files: &[String]) -> Option<Account> {
+/// Returns `None` if the lines show neither a leader nor an election. `term` is the protocol's word for a term.
+pub(crate) fn tell(
+    mut cluster: Cluster,
+    files: &[String],
+    term: &'static str,
+    remedy: fn(&str) -> Option<(&'static str, &'static str)>,
+) -> Option<Account> {
     let has_times = cluster.has_times();
     set_times(&mut cluster, has_times);
     let course = Course { cluster: &cluster, lines: cluster.merged(|_| true) };
@@ -36,12 +41,12 @@ pub(crate) fn tell<P: Protocol>(mut cluster: Cluster, files: &[String]) -> Optio
     if reigns.is_empty() && campaigns.is_empty() {
         return None;
     }
-    let teller = Teller { course, reigns, words: Words::new(&cluster, P::TERM, has_times), files };
+    let teller = Teller { course, reigns, words: Words::new(&cluster, term, has_times), files };
     let pattern = |star: networks::Star<'_>| Pattern {
         network: star.network,
         from: teller.moment(star.begin),
         sentence: teller.words.star(&star),
-        remedy: P::remedy(star.network),
+        remedy: remedy(star.network),
     };
     let patterns = networks::find(&teller.course, &campaigns).into_iter().map(pattern).collect();
     let (spans, end) = (teller.spans(&campaigns), *teller.course.lines.last()?);

@@ -52,7 +52,10 @@ pub(super) fn first(
     if let Some(lines) = inquiry.mixed() {
         return Err(mixture(lines, files));
     }
-    let doubtful = inquiry.two_leaders(words, &|_, _| true);
+    let mut named = FxHashMap::default();
+    let mut claims = cluster.lines().filter_map(|line| line.term.zip(line.leader()));
+    let is_disputed = claims.any(|(term, leader)| *named.entry(term).or_insert(leader) != leader);
+    let doubtful = is_disputed.then(|| inquiry.two_leaders(words, &|_, _| true)).flatten();
     let is_plain = |one: &Observation, later: &Observation| !one.is_guessed && !later.is_guessed;
     let plain = doubtful.as_ref().and_then(|_| inquiry.two_leaders(words, &is_plain));
     let leaders = plain

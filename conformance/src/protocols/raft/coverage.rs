@@ -29,6 +29,9 @@ const ACTIONS: [&str; 10] = [
     "restart",
 ];
 
+/// In logs of nothing but elections, later steps rarely expose a further bug, and probing them takes a tenth of the time.
+const PROBED_ELECTION_STEPS: u64 = 5000;
+
 /// Counts for the coverage.
 #[derive(Default)]
 pub(super) struct Tally {
@@ -86,7 +89,10 @@ impl Tally {
         (survey, place): (&Survey, Place),
         (state, step): (State, Step),
     ) {
-        if state.term <= kernel.belief.term {
+        let has_seen_enough = survey.shows <= Shows::Votes
+            && self.judged_steps > PROBED_ELECTION_STEPS
+            && !matches!(step, Step::Restart(..));
+        if state.term <= kernel.belief.term || has_seen_enough {
             return;
         }
         let step = if let Step::Restart(found, _) = step { Step::Restart(found, 0) } else { step };

@@ -17,7 +17,7 @@ pub(super) fn forced(member: &str, place: &str) -> String {
 /// Makes the lines of a text log that shows terms and votes.
 pub(super) fn with_votes(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
     for (author, lines) in &cluster.logs {
-        let mut names_voters = false;
+        let (mut names_voters, mut voters) = (false, None);
         for (index, seen) in lines.iter().enumerate() {
             if seen.kind == Kind::Forced {
                 logs.obstacle =
@@ -27,24 +27,15 @@ pub(super) fn with_votes(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result
             let mut made = lines_of(seen, numbers)?;
             names_voters |= matches!(seen.kind, Kind::Voters(_));
             if seen.kind == Kind::Candidate && !names_voters {
-                // A candidate asks all voters.
-                let campaign =
-                    lines[index + 1..].iter().take_while(|line| line.kind.role().is_none());
-                let asked = campaign
-                    .filter(|line| matches!(line.kind, Kind::Asks { .. }))
-                    .filter_map(|line| line.peer);
-                let voters: Servers =
-                    asked.chain([*author]).map(|id| numbers.of(id)).collect::<Result<_, _>>()?;
-                let has_won = matches!(&lines[index + 1..], [vote, win, ..] if vote.peer == Some(*author) && win.leader() == vote.peer);
-                if voters.len() > 1
-                    || has_won
-                        && cluster.lines().all(|line| line.peer.unwrap_or(line.author) == *author)
-                {
-                    made.insert(
-                        0,
-                        Line::new(Event::State, Seen { voters: Some(voters), ..Seen::default() }),
-                    );
-                }
+                let asked = voters_of(&lines[index..], cluster, numbers)?
+                    .filter(|asked| Some(*asked) != voters);
+                made.splice(
+                    ..0,
+                    asked.map(|_| {
+                        Line::new(Event::State, Seen { voters: asked, ..Seen::default() })
+                    }),
+                );
+                voters = asked.or(voters);
             }
             // The first line with a term says where the log begins.
             if made.is_empty()
@@ -57,6 +48,22 @@ pub(super) fn with_votes(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result
         }
     }
     Ok(())
+}
+
+/// Returns the voters of the candidate of the first line, who asks all of them.
+fn voters_of(
+    lines: &[Observation],
+    cluster: &Cluster,
+    numbers: &mut Numbers<'_>,
+) -> Result<Option<Servers>, Error> {
+    let (me, campaign) =
+        (lines[0].author, lines[1..].iter().take_while(|line| line.kind.role().is_none()));
+    let asked =
+        campaign.filter(|line| matches!(line.kind, Kind::Asks { .. })).filter_map(|line| line.peer);
+    let voters: Servers = asked.chain([me]).map(|id| numbers.of(id)).collect::<Result<_, _>>()?;
+    let is_alone = matches!(lines, [_, vote, win, ..] if vote.peer == Some(me) && win.leader() == Some(me))
+        && cluster.lines().all(|line| line.peer.unwrap_or(line.author) == me);
+    Ok((voters.len() > 1 || is_alone).then_some(voters))
 }
 
 /// Makes the lines of a text log that shows no votes, and in which a candidate may only be asking for pre-votes.

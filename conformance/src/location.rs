@@ -1,0 +1,21 @@
+//! The place of a line, as reports name it.
+
+use std::fmt;
+
+use serde::Serialize;
+
+/// A line or record of a file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Location {
+    /// Name of the file.
+    pub file: String,
+    /// Number of the line or record, from 1.
+    pub line: u32,
+}
+
+impl fmt::Display for Location {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.file, self.line)
+    }
+}
