@@ -161,7 +161,7 @@ def commands(runner: Runner) -> str:
 
 
 def text_logs(runner: Runner) -> str:
-    return f"{runner.text('python3 .ci/log_speed.py')}\nMeasured by `.ci/log_speed.py` at commit {runner.commit}."
+    return runner.text("python3 .ci/log_speed.py").strip()
 
 
 def real_code(runner: Runner) -> str:

@@ -24,6 +24,8 @@ pub struct File {
     pub path: PathBuf,
     /// Whether the user named this file, and not only its directory.
     pub is_named: bool,
+    /// No earlier line is known to any format, so readers need not search them again.
+    pub(crate) first_known: u32,
     /// Copy of a stream, such as standard input, which can be read only once.
     _copy: Option<TempPath>,
     /// The directory into which its archive was unpacked.
@@ -68,6 +70,7 @@ impl File {
             name: path.display().to_string(),
             path: path.to_owned(),
             is_named,
+            first_known: 0,
             _copy: None,
             _archive: None,
         }
@@ -86,6 +89,7 @@ impl File {
             name,
             path: copy.to_path_buf(),
             is_named: true,
+            first_known: 0,
             _copy: Some(copy),
             _archive: None,
         })

@@ -123,8 +123,8 @@ impl<P: Protocol> Listed for P {
 
     fn find(&self, paths: &[PathBuf]) -> Result<Found, Error> {
         let (mut files, mut unreadable) = (Vec::new(), Vec::new());
-        for file in files::find(paths)? {
-            match recognise::<P>(&file) {
+        for mut file in files::find(paths)? {
+            match recognise::<P>(&mut file) {
                 Ok(format) => files.push((file, format)),
                 // A directory may contain files of any kind besides the logs, such as archives.
                 Err(error) if !file.is_named && file.bytes().is_ok() => {
@@ -159,7 +159,7 @@ impl<P: Protocol> Listed for P {
     }
 }
 
-fn recognise<P: Protocol>(file: &File) -> Result<Option<usize>, Error> {
+fn recognise<P: Protocol>(file: &mut File) -> Result<Option<usize>, Error> {
     let mut bytes = Vec::new();
     file.bytes()?
         .take(64)
@@ -176,7 +176,7 @@ fn recognise<P: Protocol>(file: &File) -> Result<Option<usize>, Error> {
     let is_binary = text.trim_start_matches('\0').bytes().take(1024).any(|byte| byte == 0);
     let (mut found, mut attempts) = (format(&text), 0..MOST_ATTEMPTS);
     if found.is_none() && !is_binary && text.len() >= 64 << 10 {
-        Marks::new(&P::marks()).scan(file, &|| false, &mut |_, line| {
+        file.first_known = Marks::new(&P::marks()).scan(file, &|| false, &mut |_, line| {
             found = format(line);
             if found.is_none() && attempts.next().is_some() {
                 ControlFlow::Continue(())

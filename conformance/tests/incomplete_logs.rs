@@ -297,6 +297,18 @@ fn panics_about_lost_entries_are_refused() {
 }
 
 #[test]
+fn a_new_member_that_gets_a_heartbeat_for_its_predecessor_has_lost_nothing() {
+    let report = judge("raft", &texts(&data("operations/etcd-replaced")));
+    assert!(
+        report.verdict == Verdict::Conforms && report.notes[0].contains("the new member"),
+        "{report:?}"
+    );
+    let mut logs = texts(&data("made-up/09-tocommit-panic"));
+    logs[1] = logs[1].replace("lastIndex(45)", "lastIndex(0)");
+    assert_eq!(judge("raft", &logs).verdict, Verdict::Refused);
+}
+
+#[test]
 fn the_wrapper_of_a_line_names_its_server() {
     let logs = texts(&data("operations/hashicorp-text"));
     let mut lines: Vec<_> =

@@ -165,6 +165,13 @@ impl<'a> Course<'a> {
             {
                 (Cause::LeaderDown, Some(line))
             }
+            // A leader that was paused hears of the term only when its successor has it.
+            _ if resigns.zip(next).is_some_and(|(own, next)| {
+                own.kind == Kind::Follower && own.term.is_some() && own.term == next.term
+            }) =>
+            {
+                (Cause::Timeout, None)
+            }
             _ if resigns.is_some() => own
                 .iter()
                 .rfind(|line| matches!(line.kind, Kind::Outdated { .. }))

@@ -79,6 +79,30 @@ pub(super) fn mixture(lines: [&Observation; 2], files: &[String]) -> Error {
     ))
 }
 
+/// Returns whether the server that lacks entries in this line has only just been added, and so has lost nothing.
+pub(super) fn is_newcomer(cluster: &Cluster, panic: &Observation) -> bool {
+    let Kind::LacksEntries { last: 0, .. } = panic.kind else { return false };
+    let names_it =
+        |line: &&Observation| cluster.glossary.members(line.voters()).contains(&panic.author);
+    let Some(added) = cluster.lines().filter(names_it).min_by_key(|line| line.time) else {
+        return false;
+    };
+    let until = |end: &Observation| {
+        let place = end.place;
+        cluster.logs[&end.author].iter().take_while(move |line| line.place != place)
+    };
+    // A server that starts repeats old changes before it knows a leader.
+    let latest = until(added).filter(|line| line.is_start() || line.leader().is_some()).last();
+    let has_lived = until(panic).skip_while(|line| line.term <= Some(1)).any(Observation::is_start);
+    let is_starting = cluster.logs[&added.author]
+        .get(until(added).count() + 1)
+        .is_some_and(Observation::is_start);
+    !is_starting
+        && latest.is_none_or(|line| !line.is_start())
+        && !has_lived
+        && (panic.time - added.time).abs() <= 6 * MOMENT
+}
+
 fn received_vote(line: &Observation) -> Option<(Id, Term, Id)> {
     let is_vote = line.kind == Kind::Hears { is_pre: false, is_granted: true };
     Some((line.peer.filter(|peer| is_vote && *peer != line.author)?, line.term?, line.author))
@@ -225,10 +249,17 @@ impl Inquiry<'_> {
                     reason,
                 );
             }
+            _ if is_newcomer(self.cluster, line) => return None,
             Kind::LacksEntries { wanted, last } => {
+                let or = if last == 0 {
+                    ", or answers at the address of a member that had them"
+                } else {
+                    ""
+                };
                 let label =
                     format!("has to commit entry {wanted}, but its log ends at entry {last}");
-                let reason = format!("{} has lost entries that it had stored", name(line.author));
+                let reason =
+                    format!("{} has lost entries that it had stored{or}", name(line.author));
                 return self.found((None, line), ENTRIES_ARE_KEPT, label, reason);
             }
             Kind::Answers {

@@ -77,6 +77,12 @@ impl Dialect {
             logs.notes.append(&mut notes);
             logs.notes.extend(ordering::align_clocks(&mut cluster));
             logs.gaps = Gaps::Lines;
+            if let Some(panic) =
+                cluster.lines().find(|line| contradictions::is_newcomer(&cluster, line))
+            {
+                let (at, name) = (logs.location(panic.place), cluster.subject(panic.author));
+                logs.note(format!("{at}: the new member {name} panics, probably at a late message for the former member at its address"));
+            }
             let suspicion;
             (logs.contradiction, suspicion) = contradictions::first(&cluster, self.words, &names)?;
             logs.is_compared =

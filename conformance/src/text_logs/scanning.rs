@@ -45,7 +45,9 @@ impl Marks {
         let (mut text, mut total, mut blocks) = (file.text()?, 0, 0_u32);
         while let Some((numbers, block)) = text.next_lines()? {
             let (mut number, mut end) = (numbers.start, 0);
-            while let Some((_, found)) = self.find(block, end) {
+            while numbers.end > file.first_known
+                && let Some((_, found)) = self.find(block, end)
+            {
                 let start = memrchr(b'\n', &block[..found.start]).map_or(0, |at| at + 1);
                 number =
                     number.saturating_add(memchr_iter(b'\n', &block[end..start]).count() as u32);

@@ -35,8 +35,11 @@ impl<'a> Sentence<'a> {
 
     /// Returns the text from the value of a field on, for `key=value` as for JSON.
     pub(crate) fn field(&self, key: &str) -> Option<&'a str> {
-        self.line.match_indices(key).find_map(|(at, _)| {
-            self.line[..at].ends_with([' ', '"']).then(|| value(&self.line[at + key.len()..]))?
+        let first = Self::rest(self.line, key);
+        std::iter::successors(first, |rest| Self::rest(rest, key)).find_map(|rest| {
+            self.line[..self.line.len() - rest.len() - key.len()]
+                .ends_with([' ', '"'])
+                .then(|| value(rest))?
         })
     }
 }
