@@ -13,8 +13,9 @@ use crate::schedule::Order;
 use crate::servers::{Server, Servers};
 use crate::spool::Place;
 
-/// Greatest number of lines of an excerpt.
+/// Number of lines of an excerpt, and the greatest one if it reaches back to an earlier line.
 const EXCERPT: usize = 200;
+const LONGEST: usize = 1000;
 
 /// Finds the lines at which the servers commit some entries, which are given as pairs of version and index. Returns
 /// them, and the line at which the latest of these entries is committed.
@@ -45,13 +46,14 @@ pub(crate) fn excerpt<P: Protocol>(
     case: &Case<'_, P>,
     setup: Setup,
     focus: Option<Place>,
+    earlier: Option<Place>,
 ) -> Result<Excerpt, Error> {
-    let in_turns = excerpt_in(case, (setup, Order::Turns(focus)), focus)?;
+    let in_turns = excerpt_in(case, (setup, Order::Turns(focus)), focus, earlier)?;
     let end = in_turns.lines.last().map(|line| line.at.clone());
     // The search for hidden steps depends on the order, and has reached the focus only in the greedy one for sure.
     match focus.is_none_or(|focus| end == Some(case.location(focus))) {
         true => Ok(in_turns),
-        false => excerpt_in(case, (setup, Order::Greedy), focus),
+        false => excerpt_in(case, (setup, Order::Greedy), focus, earlier),
     }
 }
 
@@ -76,6 +78,7 @@ fn excerpt_in<P: Protocol>(
     case: &Case<'_, P>,
     (setup, order): (Setup, Order),
     focus: Option<Place>,
+    earlier: Option<Place>,
 ) -> Result<Excerpt, Error> {
     // Finds the lines in a pass of their own, because pictures of the states after all lines would take too long.
     let (mut window, mut before, mut is_complete) = (VecDeque::new(), 0, false);
@@ -86,7 +89,7 @@ fn excerpt_in<P: Protocol>(
             return;
         }
         window.push_back(place);
-        if window.len() > EXCERPT {
+        while window.len() > if window.front() == earlier.as_ref() { LONGEST } else { EXCERPT } {
             window.pop_front();
             before += 1;
         }

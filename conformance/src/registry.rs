@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::error::Error;
 use crate::files::{self, File};
 use crate::judge::Case;
+use crate::location::Location;
 use crate::logs::{Format, Logs, Stop};
 use crate::protocol::{Protocol, Setup};
 use crate::report::Report;
@@ -202,10 +203,12 @@ fn report<P: Protocol>(
     );
     let (mut report, setup) = judged?;
     report.account = account;
-    let mut focus = report.refusal.as_ref().and_then(|refusal| {
-        let file = logs.files.iter().position(|file| *file == refusal.at.file)?;
-        Some(Place { file: file as u32, line: refusal.at.line })
-    });
+    let place = |at: &Location| {
+        let file = logs.files.iter().position(|file| *file == at.file)?;
+        Some(Place { file: file as u32, line: at.line })
+    };
+    let mut focus = report.refusal.as_ref().and_then(|refusal| place(&refusal.at));
+    let earlier = report.refusal.as_ref().and_then(|refusal| place(refusal.earlier.as_ref()?));
     if !options.versions.is_empty() {
         let indices = format.versions.map(|versions| versions(files)).transpose()?;
         let index = |version: &u64| match &indices {
@@ -219,7 +222,7 @@ fn report<P: Protocol>(
         (report.commits, focus) = (commits, focus.or(latest));
     }
     if options.wants_excerpt {
-        let excerpt = report.excerpt.insert(observers::excerpt(&case, setup, focus)?);
+        let excerpt = report.excerpt.insert(observers::excerpt(&case, setup, focus, earlier)?);
         report.refusal.iter().for_each(|refusal| refused_state::end_with(excerpt, refusal));
     }
 

@@ -141,7 +141,7 @@ fn a_report_on_logs_of_servers_opens_at_the_refused_line() {
         assert_eq!(browser.text(".refused-values mark").await, "empty");
         assert!(browser.text(".card.active").await.contains("vote\n-"), "the card shows the loss");
         browser.click(".refused-values button").await;
-        browser.until("document.querySelector('.row.now.found:not(.violation)')").await;
+        browser.until("document.querySelector('.row.now.found:not(.violation)') !== null").await;
         browser.key(fantoccini::key::Key::Home).await;
         assert_no_errors(browser, "file:", None).await;
     });
@@ -179,7 +179,7 @@ fn chosen_logs_of_servers_open_with_a_lane_for_each() {
         browser.click(".account-lists button").await;
         browser.until("document.querySelectorAll('.of-server .as-leader').length === 1").await;
         browser.click(".verdict .tab:not(.on) button").await;
-        browser.until("document.querySelector('.diagram')").await;
+        browser.until("document.querySelector('.diagram') !== null").await;
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }
