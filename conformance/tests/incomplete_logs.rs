@@ -341,3 +341,17 @@ fn the_wrapper_of_a_line_names_its_server() {
         );
     }
 }
+
+#[test]
+fn a_copy_that_begins_or_ends_at_any_byte_accuses_nobody() {
+    let logs = texts(&data("made-up/00-control-etcd-log"));
+    let refused = (0..logs[0].len()).into_par_iter().step_by(5).filter(|cut| {
+        let (head, tail) = logs[0].split_at(*cut);
+        let reports = try_judge(
+            "raft",
+            &[head, tail, &format!("{head}{}", logs[1]), &logs[0], &logs[1], &logs[2]],
+        );
+        worst(&reports.unwrap()) == Some(Verdict::Refused)
+    });
+    assert_eq!(refused.collect::<Vec<_>>(), [0; 0]);
+}

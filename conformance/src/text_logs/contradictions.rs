@@ -16,6 +16,10 @@ use crate::timestamps::{SECOND, Time};
 
 /// No cluster is set up anew, and reaches the same term again, within this time.
 const MOMENT: Time = 10 * SECOND;
+const MINUTE: Time = 60 * SECOND;
+
+/// Every short run has these terms, so lines about them need more to show that they are of one run.
+const FIRST_TERMS: Term = 5;
 
 struct Inquiry<'a> {
     cluster: &'a Cluster,
@@ -100,7 +104,7 @@ pub(super) fn is_newcomer(cluster: &Cluster, panic: &Observation) -> bool {
     !is_starting
         && latest.is_none_or(|line| !line.is_start())
         && !has_lived
-        && (panic.time - added.time).abs() <= 6 * MOMENT
+        && (panic.time - added.time).abs() <= MINUTE
 }
 
 fn received_vote(line: &Observation) -> Option<(Id, Term, Id)> {
@@ -124,6 +128,16 @@ impl Inquiry<'_> {
         ))
     }
 
+    /// Returns whether two names are of different servers. A file that is cut within a line leaves part of a long ID.
+    fn differ(&self, one: Id, other: Id) -> bool {
+        let mut names = [one, other].map(|id| self.cluster.glossary.name(id));
+        names.sort_by_key(|name| name.len());
+        let [short, long] = names;
+        let is_id = long.len() >= 14 && long.bytes().all(|byte| byte.is_ascii_hexdigit());
+        one != other
+            && !(is_id && (long.starts_with(short) || long.ends_with(short) || short.len() < 10))
+    }
+
     /// Returns whether two lines mean the same term by its number: no restore can lie between them.
     fn are_of_one_era(&self, one: &Observation, later: &Observation) -> bool {
         let is_soon = later.time - one.time <= MOMENT;
@@ -132,11 +146,12 @@ impl Inquiry<'_> {
                 reset.kind == Kind::Forced
                     || reset.time > one.time && (reset.is_fresh() || reset.author == one.author)
             });
-        let is_unordered = one.time == 0
-            && self
-                .resets
-                .iter()
-                .any(|line| matches!(line.kind, Kind::Starts { is_restored: true, .. }));
+        let is_unordered = one.time == 0 && later.time != 0
+            || one.time == 0
+                && self
+                    .resets
+                    .iter()
+                    .any(|line| matches!(line.kind, Kind::Starts { is_restored: true, .. }));
         let has_fall =
             self.falls.iter().any(|fall| fall.since <= later.time && fall.line.time >= one.time);
         if one.is_guessed
@@ -153,8 +168,17 @@ impl Inquiry<'_> {
             self.reached.range(term + 1..).take(100).any(|(_, time)| *time < later.time - MOMENT);
         let [first, second] = [one, later].map(|line| &self.cluster.logs[&line.author]);
         let spans = [first[first.len() - 1].time >= later.time, second[0].time <= one.time];
-        // Every run has the first terms.
-        is_soon || !is_over && if term > 2 { spans != [false; 2] } else { spans == [true; 2] }
+        let resumes = |line: &Observation| {
+            line.is_start() && line.term == one.term && (one.time..=later.time).contains(&line.time)
+        };
+        let is_linked = || later.time - one.time <= MINUTE || second.iter().any(resumes);
+        is_soon
+            || !is_over
+                && if term > FIRST_TERMS {
+                    spans != [false; 2]
+                } else {
+                    spans == [true; 2] && is_linked()
+                }
     }
 
     /// Returns two lines in which a server names different leaders of a term, if its peers do so, too.
@@ -184,11 +208,14 @@ impl Inquiry<'_> {
             let claims = claims.entry(term).or_default();
             // Two copies of a line that names no author may be ascribed to different servers.
             let is_copy = |one: &Observation| {
-                (one.time, one.kind, one.peer) == (line.time, line.kind, line.peer)
+                (one.kind, one.peer) == (line.kind, line.peer)
+                    && line.time - one.time < SECOND / 100
                     && !(one.is_signed && line.is_signed)
             };
             let is_rival = |one: &&&Observation| {
-                one.leader() != Some(leader) && !is_copy(one) && counts(one, line)
+                one.leader().is_some_and(|rival| self.differ(rival, leader))
+                    && !is_copy(one)
+                    && counts(one, line)
             };
             if let Some(rival) = claims.iter().find(is_rival) {
                 let [first, second] =
@@ -222,7 +249,7 @@ impl Inquiry<'_> {
                 continue;
             };
             let is_certain = has_arrived || earlier.author == line.author;
-            if first != candidate && is_certain && self.are_of_one_era(earlier, line) {
+            if self.differ(first, candidate) && is_certain && self.are_of_one_era(earlier, line) {
                 let [name, first, second] =
                     [voter, first, candidate].map(|server| self.cluster.subject(server));
                 let label = match line.author == voter {
@@ -319,14 +346,21 @@ impl Inquiry<'_> {
                 next.term >= Some(term.max(found + 2).max(3))
                     && next.time - fall.line.time <= MOMENT
             });
+        let may_be_new_run =
+            found == 0 && term <= FIRST_TERMS && fall.line.time - fall.since > MINUTE;
         let is_only = self.falls.iter().all(|other| other.line.author == me)
             && !self
                 .resets
                 .iter()
                 .any(|line| line.is_fresh() && line.author != me && line.time > promise.time);
         if fall.line.time == 0
+            || fall.line.is_guessed
+            || promise.is_guessed
+            || promise.time == 0
+            || promise.time / SECOND == fall.line.time / SECOND
             || self.cluster.is_doubtful && self.cluster.logs.len() > 1
-            || !(is_only && (rejoins || eras::is_alone(self.cluster, fall, fall.from)))
+            || !(is_only
+                && (rejoins || !may_be_new_run && eras::is_alone(self.cluster, fall, fall.from)))
         {
             return None;
         }

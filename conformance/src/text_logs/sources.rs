@@ -75,7 +75,7 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
         let family = rotation::family(&files[file as usize].name);
         families.entry((family, prefix, group)).or_default().push(source.lines);
     }
-    for ((family, prefix, group), sources) in families {
+    for ((family, prefix, group), mut sources) in families {
         let name = prefix.unwrap_or_else(|| read.glossary.id(family));
         let author = usual_author(&sources, &read.glossary).unwrap_or(name);
         if sources.iter().any(|lines| {
@@ -83,6 +83,13 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
                 && lines.iter().any(|line| !line.is_signed && line.kind.role().is_some())
         }) {
             read.notes.push(format!("{family} mixes servers, and some lines do not name theirs, so the account may err; give a file for each"));
+        }
+        if !sources.iter().flatten().any(|line| line.is_signed) {
+            // Another file may have the same server under another name.
+            sources
+                .iter_mut()
+                .flatten()
+                .for_each(|line| line.is_guessed |= line.leader().is_some());
         }
         let streams = sources.into_iter().flat_map(|lines| by_author(lines, author));
         read.streams.extend(streams.map(|lines| Stream { group, lines }));
@@ -155,6 +162,8 @@ impl Source {
         }
         let first = self.lines.iter().map(|line| line.time).find(|time| *time != 0).unwrap_or(0);
         let mut latest = timestamps::near(first, dated.unwrap_or(0));
+        // The leader in a line that has lost its time could be of any run.
+        self.lines.retain(|line| first == 0 || line.time != 0 || line.kind != Kind::Follows);
         for line in &mut self.lines {
             // Some servers write whole seconds in some lines, and fractions in others.
             let time = timestamps::near(line.time, latest);
@@ -162,6 +171,7 @@ impl Source {
                 latest = time;
             }
             line.time = latest;
+            line.is_guessed |= time == 0 && latest != 0;
             let usual = |name| *glossary.aliases.get(&name).unwrap_or(&name);
             (line.author, line.peer) = (usual(line.author), line.peer.map(usual));
         }

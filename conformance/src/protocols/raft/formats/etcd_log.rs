@@ -3,7 +3,7 @@
 
 use crate::observation::{Answer, End, Id, Kind, Observation, Warning};
 use crate::text_logs::{Dialect, Rule, Sentence};
-use crate::timestamps::SECOND;
+use crate::timestamps::{SECOND, stamps};
 
 pub(super) static DIALECT: Dialect = Dialect {
     rules: RULES,
@@ -104,7 +104,11 @@ fn with_peer(s: &mut Sentence<'_>, kind: Kind, words: &str) -> Option<Observatio
 }
 
 fn term(s: &Sentence<'_>) -> Option<u64> {
-    Sentence::number(s.after, " at term ")
+    let rest = Sentence::rest(s.after, " at term ")?;
+    // After a crash, the next line may be glued to half of this one.
+    let between = &s.after[..s.after.len() - rest.len()];
+    Sentence::number(rest, "")
+        .filter(|_| !between.contains('"') && stamps(between).next().is_none())
 }
 
 fn role(s: &mut Sentence<'_>) -> Option<Observation> {
@@ -119,6 +123,7 @@ fn role(s: &mut Sentence<'_>) -> Option<Observation> {
 }
 
 fn start(s: &mut Sentence<'_>) -> Option<Observation> {
+    stamps(s.after.split("lastterm").next()?).next().is_none().then_some(())?;
     let [term, last, last_term] =
         [" term: ", "lastindex: ", "lastterm: "].map(|key| Sentence::number(s.after, key));
     let peers = Sentence::rest(s.after, "[peers: [")?.split_once(']')?.0;

@@ -8,9 +8,7 @@ use crate::text_logs::{Dialect, Rule, Sentence};
 pub(super) static DIALECT: Dialect = Dialect {
     rules: RULES,
     searcher: std::sync::OnceLock::new(),
-    author: |s| {
-        ["myid=", "myid:"].iter().find_map(|words| server(s, Sentence::word(s.line, words)))
-    },
+    author,
     complete,
     names_peers: false,
     words: ("epoch", "one leader per epoch"),
@@ -68,6 +66,17 @@ const RULES: &[Rule] = &[
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {
     ["QuorumPeerConfig", "[myid:"].iter().any(|mark| text.contains(mark))
         || DIALECT.has_sentence(text)
+}
+
+/// Takes the ID nearest to the message, because half a line of another server may stand before it.
+fn author(s: &mut Sentence<'_>) -> Option<Id> {
+    let ids = s
+        .before
+        .rmatch_indices("myid")
+        .map(|(at, _)| &s.line[at + 4..])
+        .chain(Sentence::rest(s.after, "myid"));
+    ids.filter_map(|rest| rest.strip_prefix(['=', ':']))
+        .find_map(|rest| server(s, Sentence::word(rest, "")))
 }
 
 /// Returns whether the mark is the whole message.
