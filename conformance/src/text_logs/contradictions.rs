@@ -146,12 +146,9 @@ impl Inquiry<'_> {
                 reset.kind == Kind::Forced
                     || reset.time > one.time && (reset.is_fresh() || reset.author == one.author)
             });
-        let is_unordered = one.time == 0 && later.time != 0
-            || one.time == 0
-                && self
-                    .resets
-                    .iter()
-                    .any(|line| matches!(line.kind, Kind::Starts { is_restored: true, .. }));
+        let is_restore =
+            |line: &&Observation| matches!(line.kind, Kind::Starts { is_restored: true, .. });
+        let is_unordered = one.time == 0 && (later.time != 0 || self.resets.iter().any(is_restore));
         let has_fall =
             self.falls.iter().any(|fall| fall.since <= later.time && fall.line.time >= one.time);
         if one.is_guessed
