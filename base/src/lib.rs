@@ -6,6 +6,7 @@ pub mod limits;
 #[cfg(feature = "process")]
 pub mod line_process;
 pub mod nearest_name;
+pub mod networks;
 pub mod sort;
 pub mod spelling;
 pub mod strong_components;

@@ -8,61 +8,10 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::Error;
+use crate::{Error, Fault, Kind};
 
 /// Version of the file format of schedules.
 const SCHEMA: u32 = 1;
-
-/// Kind of a fault.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Kind {
-    /// Kills the process of a node. When the fault ends, the process starts again with its data.
-    Kill,
-    /// Kills the process of a node and deletes its data. When the fault ends, the node returns without data.
-    Wipe,
-    /// Suspends the process of a node, and resumes it when the fault ends.
-    Pause,
-    /// Blocks all messages between the target nodes and the other nodes.
-    Partition,
-    /// Blocks all messages from the target nodes to the other nodes.
-    Mute,
-    /// Blocks all messages from the other nodes to the target nodes.
-    Deaf,
-    /// Delays all messages from and to the target nodes.
-    Delay,
-    /// Runs a shell command of the user when the fault begins, and another one when it ends.
-    Command,
-}
-
-impl Kind {
-    /// All kinds of faults.
-    pub const ALL: [Kind; 8] = [
-        Kind::Kill,
-        Kind::Wipe,
-        Kind::Pause,
-        Kind::Partition,
-        Kind::Mute,
-        Kind::Deaf,
-        Kind::Delay,
-        Kind::Command,
-    ];
-
-    /// Returns the name of this kind in files and on the command line.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Kind::Kill => "kill",
-            Kind::Wipe => "wipe",
-            Kind::Pause => "pause",
-            Kind::Partition => "partition",
-            Kind::Mute => "mute",
-            Kind::Deaf => "deaf",
-            Kind::Delay => "delay",
-            Kind::Command => "command",
-        }
-    }
-}
 
 /// The nodes that a fault hits. If a role is given, such as the leader, the nodes are chosen when the fault
 /// begins.
@@ -151,7 +100,35 @@ pub struct Step {
     pub by_ms: Option<u64>,
 }
 
+/// Like a [`Step`], for any kind of fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct PlannedFault {
+    pub(crate) at_ms: u64,
+    pub(crate) for_ms: u64,
+    /// Kind of the fault.
+    pub fault: Fault,
+    /// Nodes that the fault hits.
+    pub target: Target,
+    /// Delay of each message, or of each write to a slow disk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) by_ms: Option<u64>,
+}
+
+impl From<&Step> for PlannedFault {
+    fn from(&Step { at_ms, for_ms, fault, target, by_ms }: &Step) -> PlannedFault {
+        PlannedFault { at_ms, for_ms, fault: Fault::Basic(fault), target, by_ms }
+    }
+}
+
 impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        PlannedFault::from(self).fmt(f)
+    }
+}
+
+impl fmt::Display for PlannedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = |ms: u64| ms as f64 / 1000.0;
         write!(
@@ -168,7 +145,7 @@ impl fmt::Display for Step {
     }
 }
 
-impl Step {
+impl PlannedFault {
     /// Returns a line for the terminal about the beginning of this fault at the time `at`, with the `nodes`
     /// that it hits. Says so if they are random only because the `leader` is not known.
     pub(crate) fn begun(&self, at: u64, nodes: &[usize], leader: Option<usize>) -> String {
@@ -182,6 +159,7 @@ impl Step {
     /// Whether the nodes that this fault hits depend on which node is the leader.
     pub(crate) fn needs_leader(&self) -> bool {
         matches!(self.target, Target::Leader | Target::Follower)
+            || matches!(self.fault, Fault::Network(links) if links.loses_leader())
     }
 }
 
@@ -235,11 +213,34 @@ impl RepeatedFault {
 
 /// The faults of a recording.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "Saved", into = "Saved")]
 pub struct Schedule {
     schema: u32,
-    /// The faults, in any order. Each one has its own time.
+    /// The faults that have a [`Kind`], in any order. [`Schedule::faults`] also has the others.
     pub steps: Vec<Step>,
+    further: Vec<PlannedFault>,
+}
+
+/// The file of a schedule, which has all faults in one list.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Saved {
+    schema: u32,
+    steps: Vec<PlannedFault>,
+}
+
+impl From<Saved> for Schedule {
+    fn from(Saved { schema, steps }: Saved) -> Schedule {
+        let mut schedule = Schedule { schema, ..Schedule::default() };
+        steps.into_iter().for_each(|fault| schedule.add(fault));
+        schedule
+    }
+}
+
+impl From<Schedule> for Saved {
+    fn from(schedule: Schedule) -> Saved {
+        Saved { schema: schedule.schema, steps: schedule.faults() }
+    }
 }
 
 /// Maximum of the time, the duration and the delay of a fault: a year. No recording takes longer, and the
@@ -248,7 +249,34 @@ const LATEST_MS: u64 = 366 * 24 * 3600 * 1000;
 
 impl Schedule {
     pub(crate) fn of(steps: Vec<Step>) -> Schedule {
-        Schedule { schema: SCHEMA, steps }
+        Schedule { schema: SCHEMA, steps, further: Vec::new() }
+    }
+
+    pub(crate) fn add(&mut self, planned: PlannedFault) {
+        match planned {
+            PlannedFault { at_ms, for_ms, fault: Fault::Basic(fault), target, by_ms } => {
+                self.steps.push(Step { at_ms, for_ms, fault, target, by_ms });
+            }
+            _ => self.further.push(planned),
+        }
+    }
+
+    /// Returns the faults of all kinds.
+    #[must_use]
+    pub fn faults(&self) -> Vec<PlannedFault> {
+        let mut faults: Vec<_> =
+            self.steps.iter().map(PlannedFault::from).chain(self.further.clone()).collect();
+        if !self.further.is_empty() {
+            faults.sort_by_key(|fault| fault.at_ms);
+        }
+        faults
+    }
+
+    /// Whether a fault of this kind is planned.
+    #[must_use]
+    pub fn has(&self, fault: Fault) -> bool {
+        self.steps.iter().any(|step| fault == step.fault)
+            || self.further.iter().any(|step| step.fault == fault)
     }
 
     /// Returns a schedule that repeats the faults `cues` one after the other, until the next fault would end
@@ -298,7 +326,7 @@ impl Schedule {
     }
 
     pub(crate) fn check(&self, nodes: usize) -> Result<(), Error> {
-        for step in &self.steps {
+        for step in self.faults() {
             if step.at_ms.max(step.for_ms).max(step.by_ms.unwrap_or(0)) > LATEST_MS {
                 let what =
                     format!("the time, duration or delay of a fault is more than a year: {step}");
@@ -311,10 +339,20 @@ impl Schedule {
                     format!("a fault hits the node n{}, but the last node is n{nodes}", node + 1);
                 return Err(Error::Plan(what));
             }
-            if step.fault == Kind::Delay && step.by_ms.is_none() {
-                return Err(Error::Plan(
-                    "a fault of the kind `delay` needs the field `by_ms`".to_owned(),
-                ));
+            if (step.fault == Kind::Delay || step.fault == Fault::SlowDisk) && step.by_ms.is_none()
+            {
+                return Err(Error::Plan(format!(
+                    "a fault of the kind `{}` needs the field `by_ms`",
+                    step.fault
+                )));
+            }
+            if let Fault::Network(links) = step.fault
+                && !links.fits(nodes)
+            {
+                let needed = links.servers();
+                return Err(Error::Plan(format!(
+                    "the network `{links}` needs {needed} nodes, but there are {nodes}"
+                )));
             }
         }
         Ok(())
@@ -323,13 +361,13 @@ impl Schedule {
     /// Returns the beginnings and ends of all faults, sorted by time. If a fault begins at the time at which
     /// another one ends, the end comes first. A fault that lasts 0 ms ends after its own beginning.
     pub(crate) fn moments(&self) -> Vec<Moment> {
-        let mut moments: Vec<Moment> = Vec::new();
-        for (step, fault) in self.steps.iter().enumerate() {
+        let (mut moments, steps) = (Vec::new(), self.faults());
+        for (step, fault) in steps.iter().enumerate() {
             moments.push(Moment { at_ms: fault.at_ms, is_begin: true, step });
             moments.push(Moment { at_ms: fault.at_ms + fault.for_ms, is_begin: false, step });
         }
         moments.sort_by_key(|moment| {
-            let ends_earlier_fault = !moment.is_begin && self.steps[moment.step].for_ms > 0;
+            let ends_earlier_fault = !moment.is_begin && steps[moment.step].for_ms > 0;
             (moment.at_ms, !ends_earlier_fault, moment.step, !moment.is_begin)
         });
         moments

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::workload::stream;
-use crate::{Kind, Schedule, Step, Target};
+use crate::{Fault, Kind, PlannedFault, Schedule, Target};
 
 /// Times between generated faults, and their durations, in milliseconds.
 #[derive(Debug, Clone, Copy)]
@@ -78,8 +78,23 @@ impl Schedule {
         duration: Duration,
         seed: u64,
     ) -> Schedule {
+        let kinds: Vec<_> = kinds.iter().copied().map(Fault::Basic).collect();
+        Schedule::random(&kinds, target, pace, duration, seed)
+    }
+
+    /// Like [`Schedule::generate`], for any kinds. If a kill is among them, it also ends two of three faults of a disk,
+    /// because a crash in the middle of such work is what loses data.
+    #[must_use]
+    pub fn random(
+        kinds: &[Fault],
+        target: Option<Target>,
+        pace: Pace,
+        duration: Duration,
+        seed: u64,
+    ) -> Schedule {
         let mut random = stream(seed, 1);
-        let mut steps = Vec::new();
+        let mut schedule = Schedule::of(Vec::new());
+        let kills: Vec<_> = kinds.iter().copied().filter(|kind| kind.is_kill()).collect();
         let end = duration.as_millis() as u64 * 9 / 10;
         let pace = pace.with_room_for(kinds.len() as u64, end);
         let (mut kinds, mut roles) = (Deck::new(kinds), Deck::new(&GENERATED));
@@ -91,20 +106,49 @@ impl Schedule {
                 break;
             }
             let Some(fault) = kinds.deal(&mut random) else { break };
+            let is_interrupted = fault.is_of_disk() && random.u8(..3) > 0;
+            let kill = is_interrupted.then(|| random.choice(&kills)).flatten();
             let chosen = match fault {
-                Kind::Command => Target::All,
+                Fault::Basic(Kind::Command) => Target::All,
+                Fault::Network(_) => usual_target(fault),
+                // Unlike other roles, this one means the same node for both faults.
+                _ if kill.is_some() => Target::Leader,
                 _ => roles.deal(&mut random).unwrap_or(Target::Random),
             };
             // A partition cuts off a random minority instead of a single random node. In a cluster of five or
             // more nodes, the minority has several nodes.
             let is_minority = fault == Kind::Partition && chosen == Target::Random;
             let chosen = if is_minority { Target::Minority } else { chosen };
-            let by_ms = (fault == Kind::Delay).then(|| random.u64(5..=100));
+            let by_ms = match fault {
+                Fault::Basic(Kind::Delay) => Some(random.u64(5..=100)),
+                Fault::SlowDisk => Some(random.u64(20..=300)),
+                _ => None,
+            };
             let target = target.unwrap_or(chosen);
-            steps.push(Step { at_ms, for_ms, fault, target, by_ms });
+            schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms });
+            if let Some(&fault) = kill {
+                let (at_ms, for_ms) = (at_ms + for_ms / 2, for_ms - for_ms / 2);
+                schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms: None });
+            }
             at_ms += for_ms + random.u64(pace.gap.0..=pace.gap.1);
         }
-        Schedule::of(steps)
+        schedule
+    }
+
+    /// Adds a fault that lasts for all but the first and the last tenth of a recording.
+    pub fn add_lasting(&mut self, fault: Fault, target: Option<Target>, duration: Duration) {
+        let (tenth, target) =
+            (duration.as_millis() as u64 / 10, target.unwrap_or(usual_target(fault)));
+        self.add(PlannedFault { at_ms: tenth, for_ms: 8 * tenth, fault, target, by_ms: None });
+    }
+}
+
+/// Returns the target with which a named network does most harm. Pairs keep their numbers.
+fn usual_target(fault: Fault) -> Target {
+    match fault {
+        Fault::Network(links) if links.name().is_some() => Target::Follower,
+        Fault::Network(_) => Target::Node(0),
+        _ => Target::Leader,
     }
 }
 

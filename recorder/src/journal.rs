@@ -1,17 +1,18 @@
 //! Writes the files of a recording line by line: each operation when it returns, and each fault when it ends.
 //! Therefore the history can be checked for linearizability even if this program is killed.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::Path;
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU32, Ordering};
 
 use crate::fault_schedule::moment;
 use crate::transaction::{Reply, Task};
-use crate::{Call, Error, Outcome, Plan, Returned};
+use crate::watchers::Notification;
+use crate::{Call, Error, FinalReads, Outcome, Plan, Returned, Watch};
 
 /// Name of the file with the operations.
 pub const HISTORY: &str = "history.jsonl";
@@ -19,148 +20,12 @@ pub const HISTORY: &str = "history.jsonl";
 /// Name of the file with the faults.
 pub const FAULTS: &str = "faults.jsonl";
 
+/// Name of the file with the responses of watches.
+pub(crate) const WATCHES: &str = "watches.jsonl";
+
 /// Name of the file with the calls of all operations except reads. If this program is killed, the file still
 /// has the calls that had not returned. The file is deleted when the recording is complete.
 pub const CALLS: &str = "calls.jsonl";
-
-/// Progress of a recording, for a caller who shows it and may stop the recording.
-#[derive(Debug, Default)]
-pub struct Watch {
-    /// Set this to stop the recording. Everything that was recorded until then is kept.
-    pub stop: AtomicBool,
-    ok: AtomicU64,
-    failed: AtomicU64,
-    pending: AtomicU64,
-    faults: AtomicU64,
-    /// Time since the clients began to call, in nanoseconds.
-    elapsed: AtomicU64,
-    now: Mutex<String>,
-    /// Number of operations that were never executed, because the cluster refused them or did not answer when
-    /// a client connected. They are part of `failed`, like compare-and-sets that found another value.
-    refused: AtomicU64,
-    /// Errors that clients received instead of an answer, each with the number of times that it occurred.
-    complaints: Mutex<BTreeMap<String, u64>>,
-    /// Lines for the user about faults and other events, which the caller has not fetched yet.
-    news: Mutex<VecDeque<String>>,
-}
-
-/// Maximum number of lines in `news`. Without this limit, the memory would grow if the caller never fetched
-/// the lines.
-const MOST_NEWS: usize = 1000;
-
-/// Maximum number of different errors in `complaints`. Without this limit, the memory could grow forever,
-/// because the errors of some systems contain a changing number.
-const MOST_COMPLAINTS: usize = 100;
-
-/// Numbers of operations and faults in a recording.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
-pub struct Counts {
-    /// Number of all operations.
-    pub operations: u64,
-    /// Number of operations that succeeded.
-    pub ok: u64,
-    /// Number of operations that were refused, and of compare-and-sets that found another value.
-    pub failed: u64,
-    /// Number of operations whose outcome is unknown.
-    pub pending: u64,
-    /// Number of faults that have ended.
-    pub faults: u64,
-}
-
-impl Watch {
-    /// Returns the numbers of operations and faults that were recorded so far.
-    #[must_use]
-    pub fn counts(&self) -> Counts {
-        let load = |count: &AtomicU64| count.load(Ordering::Relaxed);
-        let (ok, failed, pending) = (load(&self.ok), load(&self.failed), load(&self.pending));
-        let operations = ok + failed + pending;
-        Counts { operations, ok, failed, pending, faults: load(&self.faults) }
-    }
-
-    /// Returns the time since the clients began to call, in nanoseconds.
-    #[must_use]
-    pub fn elapsed(&self) -> u64 {
-        self.elapsed.load(Ordering::Relaxed)
-    }
-
-    /// Returns a short text for the user about the current event of the recording, for example `pause n1` or
-    /// `starting the cluster`. The text is empty if nothing special happens.
-    #[must_use]
-    pub fn now(&self) -> String {
-        self.now.lock().map(|now| now.clone()).unwrap_or_default()
-    }
-
-    /// Returns a line for the user about each event since the last call of this method, such as the beginning
-    /// of a fault or the end of a session. If there were more than `MOST_NEWS` events, the oldest ones are
-    /// missing.
-    #[must_use]
-    pub fn news(&self) -> Vec<String> {
-        self.news.lock().map(|mut news| news.drain(..).collect()).unwrap_or_default()
-    }
-
-    pub(crate) fn report(&self, what: String) {
-        let Ok(mut news) = self.news.lock() else { return };
-        if news.len() == MOST_NEWS {
-            news.pop_front();
-        }
-        news.push_back(what);
-    }
-
-    /// Returns the reason why no operation was executed, or `None` if at least one was. A failed
-    /// compare-and-set counts as executed, because the cluster has compared the values. Also returns `None`
-    /// if the user stopped the recording before any client received an answer or an error.
-    #[must_use]
-    pub fn obstacle(&self) -> Option<String> {
-        let (counts, refused) = (self.counts(), self.refused.load(Ordering::Relaxed));
-        if counts.ok + counts.failed > refused {
-            return None;
-        }
-        let Some((_, most)) = self.refusals() else {
-            let why = "no operation succeeded: the recording ended before any client called one";
-            return (!self.is_stopped()).then(|| why.to_owned());
-        };
-        let what = match (refused, counts.pending) {
-            (0, 0) => return Some(format!("no operation succeeded; most common error: `{most}`")),
-            (refused, 0) => format!("{refused} were refused"),
-            (0, pending) => format!("{pending} received no answer"),
-            (refused, pending) => format!("{refused} were refused, {pending} received no answer"),
-        };
-        Some(format!("no operation succeeded: {what}; most common error: `{most}`"))
-    }
-
-    /// Returns the number of operations that were never executed, with the most common error. `None` if no client has
-    /// received an error.
-    #[must_use]
-    pub fn refusals(&self) -> Option<(u64, String)> {
-        let complaints = self.complaints.lock().ok()?;
-        let (most, _) = complaints.iter().max_by_key(|(_, times)| **times)?;
-        Some((self.refused.load(Ordering::Relaxed), most.clone()))
-    }
-
-    /// Counts an error that a client received instead of an answer.
-    pub(crate) fn complain(&self, what: &str) {
-        let Ok(mut complaints) = self.complaints.lock() else { return };
-        if let Some(times) = complaints.get_mut(what) {
-            *times += 1;
-        } else if complaints.len() < MOST_COMPLAINTS {
-            complaints.insert(what.to_owned(), 1);
-        }
-    }
-
-    pub(crate) fn say(&self, what: impl Into<String>) {
-        if let Ok(mut now) = self.now.lock() {
-            *now = what.into();
-        }
-    }
-
-    pub(crate) fn is_stopped(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
-    }
-
-    pub(crate) fn set_elapsed(&self, nanoseconds: u64) {
-        self.elapsed.store(nanoseconds, Ordering::Relaxed);
-    }
-}
 
 /// Writer of the files of a recording: calls, operations and faults.
 ///
@@ -171,7 +36,10 @@ pub struct Journal {
     calls: Mutex<Lines>,
     operations: Mutex<Lines>,
     faults: Mutex<Lines>,
+    watches: Option<Mutex<Lines>>,
     processes: AtomicU32,
+    /// For each key, the number of calls that may have changed it.
+    changed: Mutex<BTreeMap<u64, u64>>,
 }
 
 /// A file to which lines are added, with the first error that occurred while writing to it.
@@ -225,6 +93,22 @@ pub(crate) struct Called {
     pub(crate) node: usize,
     pub(crate) task: Task,
     pub(crate) at: u64,
+    /// Revision of the whole store at which the operation took effect, once it is known.
+    pub(crate) revision: Option<u64>,
+}
+
+/// The fields of a history's first line that differ between recordings.
+#[derive(Clone, Copy)]
+pub(crate) struct Header {
+    pub(crate) object: &'static str,
+    pub(crate) failed_cas: &'static str,
+    pub(crate) versions: Option<&'static str>,
+}
+
+impl Default for Header {
+    fn default() -> Header {
+        Header { object: "cas-register", failed_cas: "observed", versions: None }
+    }
 }
 
 impl Journal {
@@ -232,8 +116,7 @@ impl Journal {
     /// operating system at once, so that no line is lost if this program is killed.
     pub(crate) fn open(
         directory: &Path,
-        object: &str,
-        failed_cas: &str,
+        Header { object, failed_cas, versions }: Header,
         is_buffered: bool,
     ) -> Result<Journal, Error> {
         let open =
@@ -243,13 +126,55 @@ impl Journal {
             operations: open(HISTORY, is_buffered)?,
             // There are few faults, so their file needs no buffer.
             faults: open(FAULTS, false)?,
+            watches: None,
             processes: AtomicU32::new(0),
+            changed: Mutex::default(),
         };
+        let versions = versions.map(|name| format!(",\"versions\":\"{name}\"")).unwrap_or_default();
         journal.add_operation(&format!(
             "{{\"schema\":1,\"object\":\"{object}\",\"initial\":null,\"clock\":\"ns\",\
-             \"nil_read\":\"value\",\"failed_cas\":\"{failed_cas}\"}}\n"
+             \"nil_read\":\"value\",\"failed_cas\":\"{failed_cas}\"{versions}}}\n"
         ));
         Ok(journal)
+    }
+
+    pub(crate) fn open_watches(&mut self, directory: &Path) -> Result<(), Error> {
+        self.watches = Some(Mutex::new(Lines::open(&directory.join(WATCHES), false)?));
+        Ok(())
+    }
+
+    /// Writes a response of the watch with a number and a first revision.
+    pub(crate) fn notified(
+        &self,
+        (watch, from): (u64, u64),
+        node: usize,
+        at: u64,
+        response: &Notification,
+    ) {
+        let (node, response) = (Plan::node_name(node), serde_json::json!(response).to_string());
+        let line = format!(
+            r#"{{"watch":{watch},"from":{from},"node":"{node}","at":{at},{}"#,
+            &response[1..]
+        );
+        if let Some(watches) = &self.watches {
+            add(watches, &(line + "\n"));
+        }
+    }
+
+    /// Returns the keys that may have been changed, each with the number of such calls.
+    pub(crate) fn changed_keys(&self) -> BTreeMap<u64, u64> {
+        self.changed.lock().map(|keys| keys.clone()).unwrap_or_default()
+    }
+
+    /// Notes the end of the final reads, with the error of each node.
+    pub(crate) fn read_finally(&self, errors: Vec<Option<String>>, watch: &Watch) {
+        let unread = errors
+            .into_iter()
+            .enumerate()
+            .filter_map(|(node, why)| Some((Plan::node_name(node), why?)));
+        let _ = watch
+            .final_reads
+            .set(FinalReads { keys: self.changed_keys().len(), unread: unread.collect() });
     }
 
     /// Returns the number of a new process in the history. A client continues as a new process after an
@@ -264,6 +189,9 @@ impl Journal {
     pub(crate) fn called(&self, called: &Called) {
         if !called.task.is_read() {
             add(&self.calls, &call_line(called));
+            if let Ok(mut changed) = self.changed.lock() {
+                called.task.changed_keys().for_each(|key| *changed.entry(key).or_default() += 1);
+            }
         }
     }
 
@@ -283,6 +211,9 @@ impl Journal {
 
     /// Writes a single operation or a transaction that has ended.
     pub(crate) fn replied(&self, called: &Called, end: u64, reply: &Reply, watch: &Watch) {
+        if called.task.is_acknowledged_by(reply) {
+            watch.acknowledged.fetch_add(1, Ordering::Relaxed);
+        }
         match reply {
             Reply::Single(outcome) => self.returned(called, end, outcome, watch),
             Reply::Committed(results) => {
@@ -348,7 +279,10 @@ impl Journal {
     /// Writes all waiting lines, and deletes the file of calls, because every call now has a line with its
     /// outcome in the file of operations.
     pub(crate) fn finish(self, directory: &Path) -> Result<(), Error> {
-        for (lines, name) in [(self.operations, HISTORY), (self.faults, FAULTS)] {
+        let watches = self.watches.map(|lines| (lines, WATCHES));
+        for (lines, name) in
+            [(self.operations, HISTORY), (self.faults, FAULTS)].into_iter().chain(watches)
+        {
             if let Ok(lines) = lines.into_inner() {
                 lines.finish(&directory.join(name))?;
             }
@@ -380,6 +314,9 @@ fn begun(Called { process, task, .. }: &Called, results: &[Returned]) -> String 
     let mut line = String::with_capacity(160);
     let request = match task {
         Task::Single(request) => request,
+        Task::Delete(key) => {
+            return format!(r#"{{"process":{process},"key":{key},"f":"write","value":null"#);
+        }
         Task::Transaction(transaction) => {
             let _ = write!(line, "{{\"process\":{process},\"f\":\"txn\",\"value\":");
             transaction.write(results, &mut line);
@@ -431,6 +368,9 @@ fn ended(
     if let Some(version) = version {
         let _ = write!(line, ",\"version\":{version}");
     }
+    if let Some(revision) = called.revision.filter(|_| error.is_none()) {
+        let _ = write!(line, ",\"revision\":{revision}");
+    }
     if let Some(error) = error {
         let _ = write!(line, ",\"error\":{}", serde_json::Value::from(error));
     }
@@ -446,7 +386,7 @@ mod tests {
     #[test]
     fn the_files_of_a_journal_are_read_as_a_history() {
         let directory = tempfile::tempdir().expect("a directory");
-        let journal = Journal::open(directory.path(), "cas-register", "observed", false);
+        let journal = Journal::open(directory.path(), Header::default(), false);
         let journal = journal.expect("it is opened");
         let watch = Watch::default();
         let ok = Outcome::Ok(Returned::Nothing, Some(7));
@@ -457,13 +397,19 @@ mod tests {
         {
             let request = Request { key: 4, call };
             let process = journal.process();
-            let called = Called { process, node: 1, task: Task::Single(request), at: 5 };
+            let called =
+                Called { process, node: 1, task: Task::Single(request), at: 5, revision: None };
             journal.called(&called);
             journal.returned(&called, 9, outcome, &watch);
         }
         let request = Request { key: 4, call: Call::Write(8) };
-        let called =
-            Called { process: journal.process(), node: 0, task: Task::Single(request), at: 6 };
+        let called = Called {
+            process: journal.process(),
+            node: 0,
+            task: Task::Single(request),
+            at: 6,
+            revision: None,
+        };
         journal.called(&called);
         journal.refused(&called, 7, "READONLY", &watch);
         journal.fault("pause", "n1", (6, 8), "", &watch);
@@ -484,12 +430,13 @@ mod tests {
     #[test]
     fn the_most_frequent_error_is_reported_as_the_obstacle() {
         let directory = tempfile::tempdir().expect("a directory");
-        let journal = Journal::open(directory.path(), "cas-register", "observed", false);
+        let journal = Journal::open(directory.path(), Header::default(), false);
         let journal = journal.expect("it is opened");
         let watch = Watch::default();
         assert!(watch.obstacle().is_some_and(|why| why.contains("before any client called")));
         let request = Request { key: 0, call: Call::Read };
-        let called = Called { process: 0, node: 0, task: Task::Single(request), at: 1 };
+        let called =
+            Called { process: 0, node: 0, task: Task::Single(request), at: 1, revision: None };
         for why in ["LOADING", "NOAUTH", "NOAUTH"] {
             journal.refused(&called, 2, why, &watch);
         }
@@ -512,7 +459,7 @@ mod tests {
     fn unfinished_recordings_contain_the_write_of_every_read_value() {
         for is_buffered in [false, true] {
             let directory = tempfile::tempdir().expect("a directory");
-            let journal = Journal::open(directory.path(), "cas-register", "observed", is_buffered);
+            let journal = Journal::open(directory.path(), Header::default(), is_buffered);
             let journal = journal.expect("it is opened");
             let watch = Watch::default();
             for value in 0..3_000 {
@@ -523,10 +470,17 @@ mod tests {
                     node: 0,
                     task: Task::Single(request),
                     at: 1,
+                    revision: None,
                 };
                 journal.called(&write);
                 let request = Request { key: 0, call: Call::Read };
-                let read = Called { process: 0, node: 0, task: Task::Single(request), at: 2 };
+                let read = Called {
+                    process: 0,
+                    node: 0,
+                    task: Task::Single(request),
+                    at: 2,
+                    revision: None,
+                };
                 journal.called(&read);
                 let seen = Outcome::Ok(Returned::Number(value), None);
                 journal.returned(&read, 3, &seen, &watch);

@@ -47,35 +47,45 @@
 mod access;
 mod credentials;
 mod error;
+mod fault_kinds;
 mod fault_schedule;
+mod final_reads;
 mod generate_schedule;
 mod journal;
+mod links;
 mod live;
 mod own;
 mod plan;
+mod progress;
 mod recording_cost;
 mod request_error;
 mod run_json;
 mod run_recording;
+mod slow_disk;
 mod system;
 mod systems;
 mod transaction;
+mod watchers;
 mod workload;
 
 pub use credentials::{Credentials, PASSWORD_VARIABLE};
 pub use error::Error;
-pub use fault_schedule::{Kind, RepeatedFault, Schedule, Step, Target};
+pub use fault_kinds::{Fault, Kind};
+pub use fault_schedule::{PlannedFault, RepeatedFault, Schedule, Step, Target};
 pub use generate_schedule::Pace;
-pub use journal::{CALLS, Counts, FAULTS, HISTORY, Journal, Watch};
+pub use journal::{CALLS, FAULTS, HISTORY, Journal};
+pub use links::Links;
 pub use own::{Client, Contact, Program, record_with};
 pub use plan::{Object, Plan, ReadMode, Sessions};
+pub use progress::{Counts, FinalReads, Watch};
 pub use recording_cost::{ClockCost, Cost, RecordCost, cost};
 pub use request_error::RequestError;
 pub use run_json::{RUN, Recorded, RecordedCluster};
 pub use run_recording::{Prepared, SCHEDULE, prepare, prepare_transactions, record};
-pub use system::{Bug, Defaults, Demonstration, Output, System, nearest};
+pub use system::{Bug, Defaults, Demonstration, Output, PublishedBug, System, nearest};
 pub use systems::SYSTEMS;
 pub use transaction::{TRANSACTIONS, TransactionKeys};
+pub use watchers::Watcher;
 pub use workload::{Call, Outcome, Request, Returned};
 
 // Old names of two types, which programs for earlier versions of this crate still use.

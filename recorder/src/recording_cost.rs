@@ -6,10 +6,10 @@
 use std::path::Path;
 use std::time::Duration;
 
-use crate::journal::Called;
+use crate::journal::{Called, Header};
 use crate::live::Clock;
 use crate::transaction::Task;
-use crate::{Call, Error, Journal, Object, Outcome, Request, Returned, Watch};
+use crate::{Call, Error, Journal, Outcome, Request, Returned, Watch};
 
 /// Number of readings of the clock from which its speed and resolution are computed.
 const READINGS: usize = 1_000_000;
@@ -100,7 +100,7 @@ fn records_of(
     clients: usize,
     buffered: bool,
 ) -> Result<RecordCost, Error> {
-    let journal = Journal::open(directory, Object::Register.judged_as(), "observed", buffered)?;
+    let journal = Journal::open(directory, Header::default(), buffered)?;
     let watch = Watch::default();
     let mut times: Vec<u64> = std::thread::scope(|scope| {
         let of = |_| scope.spawn(|| write(&journal, &watch, clock));
@@ -131,7 +131,13 @@ fn write(journal: &Journal, watch: &Watch, clock: Clock) -> Vec<u64> {
     let mut times = Vec::with_capacity(RECORDS);
     for value in 0..RECORDS {
         let request = Request { key: value as u64 / 200, call: Call::Write(value as i64) };
-        let called = Called { process, node: 1, task: Task::Single(request), at: clock.now() };
+        let called = Called {
+            process,
+            node: 1,
+            task: Task::Single(request),
+            at: clock.now(),
+            revision: None,
+        };
         journal.called(&called);
         journal.returned(&called, called.at, &outcome, watch);
         times.push(clock.now() - called.at);

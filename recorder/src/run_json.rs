@@ -11,7 +11,7 @@ use serde::Serialize;
 use traces::passwords::Passwords;
 
 use crate::credentials::command_line;
-use crate::{Counts, Error, Plan, TRANSACTIONS};
+use crate::{Counts, Error, Plan, TRANSACTIONS, Watch};
 
 /// Name of the file that says how a recording was made.
 pub const RUN: &str = "run.json";
@@ -136,17 +136,17 @@ impl RunDescription {
         }))
     }
 
-    /// Returns a copy with the results. `obstacle` is the reason why no operation succeeded, if there is
-    /// one.
-    pub(crate) fn finished(&self, recorded: &Recorded, obstacle: Option<String>) -> RunDescription {
+    /// Returns a copy with the results.
+    pub(crate) fn finished(&self, recorded: &Recorded, watch: &Watch) -> RunDescription {
         let description = self.started(&recorded.ran).with(json!({
             "finished": true,
             "seconds": recorded.seconds,
             "wall_seconds": recorded.wall_seconds,
             "interrupted": recorded.is_interrupted,
             "counts": recorded.counts,
+            "final_reads": watch.final_reads(),
         }));
-        match obstacle {
+        match watch.obstacle() {
             Some(why) => description.with(json!({ "error": why })),
             None => description,
         }

@@ -4,10 +4,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::journal::{CALLS, HISTORY};
+use crate::journal::{CALLS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
+use crate::slow_disk::SlowDisk;
 use crate::{
-    Credentials, Error, Journal, Output, Plan, System, TRANSACTIONS, TransactionKeys, Watch,
+    Credentials, Error, Fault, Journal, Output, Plan, System, TRANSACTIONS, TransactionKeys, Watch,
+    Watcher,
 };
 
 /// Name of the file with the schedule of faults.
@@ -21,6 +23,8 @@ pub struct Prepared<'a> {
     keeps_server_logs: bool,
     transactions: Option<TransactionKeys>,
     credentials: Credentials,
+    watchers: Vec<Watcher>,
+    settings: Vec<(String, String)>,
 }
 
 /// Checks that a system can be recorded as planned, and creates the directory, which must be empty or not
@@ -38,6 +42,9 @@ pub fn prepare<'a>(
     if plan.endpoints.is_empty() {
         system.check_installed()?;
     }
+    if plan.schedule.has(Fault::SlowDisk) {
+        SlowDisk::check()?;
+    }
     make_directory(directory)?;
     Ok(Prepared {
         system,
@@ -46,6 +53,8 @@ pub fn prepare<'a>(
         keeps_server_logs: true,
         transactions: None,
         credentials: Credentials::default(),
+        watchers: Vec::new(),
+        settings: Vec::new(),
     })
 }
 
@@ -77,13 +86,33 @@ impl Prepared<'_> {
         Prepared { credentials, ..self }
     }
 
+    /// Adds clients that watch the keys, if the system has watches.
+    #[must_use]
+    pub fn with_watchers(self, watchers: Vec<Watcher>) -> Self {
+        Prepared { watchers, ..self }
+    }
+
+    /// Starts the nodes of a built-in system with further settings, each with its name and value.
+    #[must_use]
+    pub fn with_settings(self, settings: Vec<(String, String)>) -> Self {
+        Prepared { settings, ..self }
+    }
+
     /// Runs the recording. Starts a cluster first, unless the plan names one that already runs.
     ///
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
     pub fn record(self, watch: &Arc<Watch>) -> Result<Recorded, Error> {
-        let Prepared { system, plan, directory, keeps_server_logs, transactions, credentials } =
-            self;
+        let Prepared {
+            system,
+            plan,
+            directory,
+            keeps_server_logs,
+            transactions,
+            credentials,
+            watchers,
+            settings,
+        } = self;
         let (began, passwords) = (Instant::now(), credentials.passwords(plan));
         let description =
             RunDescription::of(system.name(), system.is_embedded(), plan, &directory, &passwords);
@@ -93,13 +122,20 @@ impl Prepared<'_> {
         plan.schedule.write(&directory.join(SCHEDULE))?;
         let is_buffered = system.is_embedded();
         let object = if transactions.is_some() { TRANSACTIONS } else { plan.object.judged_as() };
-        let journal = Journal::open(&directory, object, system.failed_cas(), is_buffered)?;
+        let header =
+            Header { object, failed_cas: system.failed_cas(), versions: system.versions() };
+        let mut journal = Journal::open(&directory, header, is_buffered)?;
+        if !watchers.is_empty() {
+            journal.open_watches(&directory)?;
+        }
         let output = Output {
             directory: directory.clone(),
             journal,
             description,
             keeps_server_logs,
             transactions,
+            watchers,
+            settings,
             credentials,
             passwords,
             watch: watch.clone(),
@@ -121,7 +157,7 @@ impl Prepared<'_> {
             wall_seconds: began.elapsed().as_secs_f64(),
             is_interrupted: watch.is_stopped(),
         };
-        output.description.finished(&recorded, watch.obstacle()).write()?;
+        output.description.finished(&recorded, watch).write()?;
         Ok(recorded)
     }
 }
@@ -146,7 +182,7 @@ fn remove_if_useless(directory: &Path, operations: u64) {
     let has_logs = entries.any(|entry| entry.path().is_dir());
     if operations == 0 && !has_logs {
         // Keeps the files that the user's own commands have written there.
-        for name in [SCHEDULE, RUN, HISTORY, CALLS] {
+        for name in [SCHEDULE, RUN, HISTORY, CALLS, WATCHES] {
             drop(std::fs::remove_file(directory.join(name)));
         }
         drop(std::fs::remove_dir(directory));

@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use traces::passwords::Passwords;
 
 use crate::run_json::{RecordedCluster, RunDescription};
 use crate::{
-    Credentials, Error, Journal, Kind, Object, Pace, Plan, ReadMode, RepeatedFault, Sessions,
-    TransactionKeys, Watch,
+    Credentials, Error, Fault, Journal, Kind, Object, Pace, Plan, PlannedFault, ReadMode,
+    RepeatedFault, Schedule, Sessions, TransactionKeys, Watch, Watcher,
 };
 
 /// The faults that can happen to nodes that the recorder runs as processes.
@@ -49,6 +50,41 @@ pub trait System: Sync {
     /// starts the nodes. Faults of the kind [`Kind::Command`] need no entry.
     fn faults(&self) -> &'static [Kind] {
         if self.node_command().is_some() { PROCESS_FAULTS } else { &[] }
+    }
+
+    /// Whether a fault can happen to this system. The default follows from [`System::faults`].
+    fn supports(&self, fault: Fault) -> bool {
+        let has = |kind| self.faults().contains(&kind);
+        match fault {
+            Fault::Basic(kind) => has(kind),
+            Fault::KillAfterAck => has(Kind::Kill),
+            Fault::SlowDisk => has(Kind::Kill) && !self.is_embedded(),
+            Fault::Network(_) => has(Kind::Kill) && has(Kind::Partition),
+            Fault::Compact | Fault::Defragment => self.has_watches(),
+        }
+    }
+
+    /// Whether the system keeps old revisions, which can be watched and compacted. Only for built-in systems.
+    #[doc(hidden)]
+    fn has_watches(&self) -> bool {
+        false
+    }
+
+    /// Whether the recorder can pass settings to the nodes. Only for built-in systems.
+    #[doc(hidden)]
+    fn has_settings(&self) -> bool {
+        false
+    }
+
+    /// Returns `revision` or `zxid` if the versions of all keys come from one counter, which never goes back or repeats.
+    /// `validate` then checks that.
+    fn versions(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns further demonstrations, of bugs that releases of the system had.
+    fn published_bugs(&self) -> &'static [PublishedBug] {
+        &[]
     }
 
     /// Returns the seeded bugs that can be switched on.
@@ -133,6 +169,9 @@ pub struct Output {
     pub(crate) keeps_server_logs: bool,
     /// The keys on which clients run transactions; `None` if they call single operations.
     pub(crate) transactions: Option<TransactionKeys>,
+    pub(crate) watchers: Vec<Watcher>,
+    /// Names and values of further settings for each node.
+    pub(crate) settings: Vec<(String, String)>,
     /// The means by which clients log in to a cluster that already runs.
     pub(crate) credentials: Credentials,
     /// Passwords that are masked in everything that is written.
@@ -175,6 +214,51 @@ pub struct Demonstration {
     pub clients: usize,
     /// Faults, which are repeated until the end.
     pub cues: &'static [RepeatedFault],
+}
+
+/// A demonstration of a bug that some releases of a system have.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct PublishedBug {
+    /// The name and the clients.
+    pub demonstration: Demonstration,
+    /// Number of nodes.
+    pub nodes: usize,
+    /// Names and values of further settings for each node.
+    pub settings: &'static [(&'static str, &'static str)],
+    /// The clients that watch keys.
+    pub watchers: &'static [Watcher],
+    /// Faults that begin again when the last of them has ended.
+    pub(crate) faults: &'static [PlannedFault],
+    /// The first repaired release of each series, in ascending order.
+    pub(crate) repaired_in: &'static [[u32; 3]],
+}
+
+impl PublishedBug {
+    /// Returns the schedule for a recording of this length, and the kinds of faults that the bug needs.
+    #[must_use]
+    pub fn schedule(&self, duration: Duration) -> (Schedule, Vec<Fault>) {
+        let period = self.faults.iter().map(|one| one.at_ms + one.for_ms).max().unwrap_or(u64::MAX);
+        let mut schedule = Schedule::of(Vec::new());
+        for round in 0..duration.as_millis() as u64 / period {
+            for one in self.faults {
+                schedule.add(PlannedFault { at_ms: round * period + one.at_ms, ..*one });
+            }
+        }
+        (schedule, self.faults.iter().map(|one| one.fault).collect())
+    }
+
+    /// Whether a release has the bug. `version` ends with its number, as [`RecordedCluster::version`] does.
+    #[must_use]
+    pub fn affects(&self, version: &str) -> bool {
+        let mut numbers = version.rsplit(' ').take(1).flat_map(|last| last.split(['.', '-']));
+        let release: [u32; 3] =
+            std::array::from_fn(|_| numbers.next().and_then(|one| one.parse().ok()).unwrap_or(0));
+        self.repaired_in
+            .iter()
+            .find(|repaired| release[..2] <= repaired[..2])
+            .is_some_and(|repaired| release < *repaired)
+    }
 }
 
 /// Values of a [`Plan`] for options that the user has not given.

@@ -40,6 +40,8 @@ pub(crate) struct Transaction {
 pub(crate) enum Task {
     Single(Request),
     Transaction(Transaction),
+    /// Removes a register. Recordings show this as a write of null.
+    Delete(u64),
 }
 
 /// The end of a [`Task`].
@@ -59,6 +61,28 @@ impl Task {
         Task::Transaction(Transaction { keys, steps })
     }
 
+    /// Returns a transaction that only reads one key.
+    pub(crate) fn reading(keys: TransactionKeys, key: u64) -> Task {
+        Task::Transaction(Transaction { keys, steps: [Step { key, change: None }; STEPS] })
+    }
+
+    pub(crate) fn changed_keys(&self) -> impl Iterator<Item = u64> {
+        let (key, steps) = match self {
+            Task::Single(Request { key, .. }) | Task::Delete(key) => (Some(*key), &[][..]),
+            Task::Transaction(transaction) => (None, &transaction.steps[..]),
+        };
+        steps
+            .iter()
+            .filter(|step| step.change.is_some())
+            .map(|step| step.key)
+            .chain(key.filter(|_| !self.is_read()))
+    }
+
+    /// Whether the task is a write that has succeeded.
+    pub(crate) fn is_acknowledged_by(&self, reply: &Reply) -> bool {
+        !self.is_read() && matches!(reply, Reply::Single(Outcome::Ok(..)) | Reply::Committed(_))
+    }
+
     /// Lets the generator of a client learn from the reply to this task.
     pub(crate) fn teach(&self, workload: &mut Workload, reply: &Reply) {
         if let (Task::Single(request), Reply::Single(outcome)) = (self, reply) {
@@ -70,6 +94,7 @@ impl Task {
     pub(crate) fn is_read(&self) -> bool {
         match self {
             Task::Single(request) => request.call.is_read(),
+            Task::Delete(_) => false,
             Task::Transaction(transaction) => {
                 transaction.steps.iter().all(|step| step.change.is_none())
             }

@@ -1,6 +1,7 @@
 //! Networks that last, by their names or as pairs of actors.
 
 use base::nearest_name::nearest;
+use base::networks::Star;
 use checker::search::liveness::{LivenessQuestion, Starts};
 use checker::system::{Links, MOST_LINKED};
 
@@ -13,9 +14,6 @@ use crate::view::EventView;
 /// Names of the networks that are not given as pairs, in the order of a table's columns.
 pub const NETWORKS: [&str; 5] =
     ["full", "one-down", "quorum-loss", "constrained-election", "chained"];
-
-/// Networks in [`NETWORKS`] that are about elections, and mean nothing for a protocol without a leader.
-const ABOUT_ELECTIONS: [&str; 3] = ["quorum-loss", "constrained-election", "chained"];
 
 /// Scopes that are tried in this order for a network if the user names none.
 const SCOPES: [&str; 3] = ["network-3", "network-5", "default"];
@@ -54,7 +52,7 @@ pub fn group_by_scope(
 ) -> Vec<NetworkGroup> {
     let mut groups: Vec<NetworkGroup> = Vec::new();
     for (column, (instance, network)) in columns {
-        if !instance.has_leader() && ABOUT_ELECTIONS.contains(&&*network.name) {
+        if !instance.has_leader() && Star::named(&network.name).is_some() {
             continue;
         }
         match groups.iter_mut().find(|(known, _)| known.scope() == instance.scope()) {
@@ -110,23 +108,26 @@ impl Network {
                 "`{protocol}` has no liveness properties in the scope `{scope}`"
             ));
         }
-        let needed = match text {
-            "quorum-loss" | "constrained-election" => 5,
-            "chained" => 3,
-            _ => count,
-        };
+        let star = Star::named(text);
+        let needed = star.map_or(count, |star| star.servers);
         if count != needed {
             return undefined(format!(
                 "the network `{text}` needs {needed} servers, but the scope `{scope}` has {count}"
             ));
         }
-        let star = |spokes: usize| Links::of((1..=spokes).map(|spoke| (0, spoke)));
-        let (links, down, leader) = match text {
-            "full" => (Links::full(count), vec![0], None),
-            "one-down" => (Links::full(count), (0..count).map(|actor| 1 << actor).collect(), None),
-            "quorum-loss" | "chained" => (star(count - 1), vec![0], None),
-            "constrained-election" => (star(3), vec![1 << 4], Some(4)),
-            pairs => parse_pairs(pairs, &names).map(|(links, down)| (links, vec![down], None))?,
+        let (links, down, leader) = match (text, star) {
+            ("full", _) => (Links::full(count), vec![0], None),
+            ("one-down", _) => {
+                (Links::full(count), (0..count).map(|actor| 1 << actor).collect(), None)
+            }
+            (_, Some(star)) => {
+                let (links, leader) =
+                    (Links::of((1..=star.spokes).map(|spoke| (0, spoke))), star.lost_leader());
+                (links, vec![leader.map_or(0, |leader| 1 << leader)], leader)
+            }
+            (pairs, None) => {
+                parse_pairs(pairs, &names).map(|(links, down)| (links, vec![down], None))?
+            }
         };
         let summary = match down[..] {
             [down] => describe(links, down, &names),

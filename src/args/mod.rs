@@ -48,7 +48,7 @@ pub(crate) use list::ListArgs;
 pub(crate) use liveness::{FromArg, LivenessArgs};
 pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
-pub(crate) use record::{RecordArgs, all_demonstrations, all_systems, object_names};
+pub(crate) use record::{RecordArgs, all_demonstrations, all_systems, fault_names, object_names};
 pub(crate) use scale::ScaleArgs;
 pub(crate) use shared::{TimeArg, limits};
 pub(crate) use simulate::SimulateArgs;

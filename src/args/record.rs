@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
-use recorder::{Demonstration, Program, System};
+use recorder::{Demonstration, Fault, Program, System};
 
 use super::credentials::CredentialArgs;
 use super::shared::OutputArg;
@@ -23,11 +23,20 @@ pub(crate) struct RecordArgs {
     /// [default: 20]
     #[arg(long, value_name = "N")]
     pub(crate) seconds: Option<u64>,
-    /// The kinds of faults, separated by commas: kill, pause, partition, mute, deaf, one-way, delay, wipe,
-    /// command; or none. A mute node cannot send to other nodes, and a deaf one cannot receive from them.
-    /// one-way stands for both kinds
+    /// The kinds of faults, separated by commas: those listed below, one-way, command, or none. A mute node cannot
+    /// send to other nodes, and a deaf one cannot receive from them. one-way stands for both kinds
     #[arg(long, value_name = "FAULTS", value_delimiter = ',')]
     pub(crate) faults: Vec<String>,
+    /// A network of `check --network` that lasts for most of the recording, such as chained or S1-S2,S1-S3. S1 is the
+    /// node of --target
+    #[arg(long, value_name = "NETWORK", conflicts_with = "schedule")]
+    pub(crate) network: Option<String>,
+    /// Kinds of clients that watch the keys, separated by commas: steady, reconnecting, progress
+    #[arg(long, value_name = "WATCHERS", value_delimiter = ',')]
+    pub(crate) watch: Vec<String>,
+    /// A setting for each node, by the name that the system gives it, such as pre-vote=true; can be repeated
+    #[arg(long, value_name = "NAME=VALUE", conflicts_with = "endpoints")]
+    pub(crate) set: Vec<String>,
     /// The nodes that faults hit: leader, follower, random, minority, all, or a single node such as n1
     #[arg(long, value_name = "TARGET")]
     pub(crate) target: Option<String>,
@@ -124,11 +133,17 @@ pub(crate) fn object_names(system: &dyn System) -> Vec<&'static str> {
     system.objects().iter().map(|object| object.name()).chain(transactions).collect()
 }
 
-/// Returns the demonstrations of a system, with those of transactions.
+/// Returns the values of `--faults` for a system.
+pub(crate) fn fault_names(system: &dyn System) -> Vec<&'static str> {
+    Fault::all().filter(|fault| system.supports(*fault)).map(Fault::name).collect()
+}
+
+/// Returns the demonstrations of a system, with those of transactions and of published bugs.
 pub(crate) fn all_demonstrations(
     system: &dyn System,
 ) -> impl Iterator<Item = &'static Demonstration> + use<> {
-    system.demonstrations().iter().chain(system.demonstrations_of_transactions())
+    let published = system.published_bugs().iter().map(|bug| &bug.demonstration);
+    system.demonstrations().iter().chain(system.demonstrations_of_transactions()).chain(published)
 }
 
 /// Lists the systems that can be recorded, with their options, for the end of the help text.
@@ -144,7 +159,7 @@ pub(super) fn systems(own: Systems) -> String {
         };
         line("--reads ", names(system.reads().iter().map(|mode| mode.name).collect()));
         line("--object", names(object_names(system)));
-        line("--faults", names(system.faults().iter().map(|kind| kind.name()).collect()));
+        line("--faults", names(fault_names(system)));
         line("--bug   ", names(system.bugs().iter().map(|bug| bug.name).collect()));
         line("--demo  ", names(all_demonstrations(system).map(|demo| demo.name).collect()));
     }

@@ -3,7 +3,9 @@
 
 use std::path::Path;
 
-use recorder::{Cost, Demonstration, Kind, Plan, Recorded, System, Watch};
+use recorder::{
+    Cost, Demonstration, Fault, FinalReads, Plan, PublishedBug, Recorded, System, Watch,
+};
 use serde_json::json;
 
 use super::formatting::{
@@ -24,6 +26,7 @@ pub(crate) struct RecordReport<'a> {
     pub(crate) recorded: &'a Recorded,
     /// Number of operations that were refused, with the most common error, if there was any error.
     pub(crate) refusals: Option<(u64, String)>,
+    pub(crate) final_reads: Option<&'a FinalReads>,
     /// The report of `validate`, in the output format of this command. Only with the option `--validate`.
     pub(crate) judged: Option<String>,
 }
@@ -34,6 +37,7 @@ pub(crate) struct DemonstrationRow {
     pub(crate) version: String,
     pub(crate) demonstration: &'static Demonstration,
     pub(crate) has_transactions: bool,
+    pub(crate) published: Option<&'static PublishedBug>,
     /// Numbers of recordings that were linearizable or strictly serializable, that were not, and that were undecided.
     pub(crate) verdicts: [u32; 3],
     pub(crate) operations: u64,
@@ -45,7 +49,12 @@ pub(crate) struct DemonstrationRow {
 impl DemonstrationRow {
     /// Returns the number of recordings with the expected verdict.
     pub(crate) fn confirmed(&self) -> u32 {
-        self.verdicts[usize::from(self.demonstration.violates)]
+        self.verdicts[usize::from(self.violates())]
+    }
+
+    /// Whether a violation is expected of the version that was recorded.
+    fn violates(&self) -> bool {
+        self.published.map_or(self.demonstration.violates, |bug| bug.affects(&self.version))
     }
 
     pub(crate) fn runs(&self) -> u32 {
@@ -57,7 +66,7 @@ impl DemonstrationRow {
 pub(crate) fn print_beginning(
     system: &dyn System,
     plan: &Plan,
-    left_out: &[Kind],
+    left_out: &[Fault],
     directory: &Path,
 ) {
     if !left_out.is_empty() {
@@ -69,7 +78,7 @@ pub(crate) fn print_beginning(
         ));
     }
     let (length, place) = (seconds(plan.duration.as_secs_f64()), directory.display());
-    let faults = match plan.schedule.steps.len() as u64 {
+    let faults = match plan.schedule.faults().len() as u64 {
         0 => "no faults".to_owned(),
         count => format!("{}, planned in {}", counted(count, "fault"), recorder::SCHEDULE),
     };
@@ -135,6 +144,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
         line("warning", warning);
     }
     line("faults", format!("{}, in {place}/{}", thousands(counts.faults), recorder::FAULTS));
+    line("final reads", final_reads(shown.final_reads, plan.nodes));
     line("seed", plan.seed.to_string());
     line("took", seconds(recorded.wall_seconds));
     if let (Some(prefix), Some(why)) = (&recorded.ran.prefix, &recorded.ran.left_behind) {
@@ -154,6 +164,20 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
                 text += &format!("  {command} --protocol {protocol} {place}\n");
             }
             text
+        }
+    }
+}
+
+fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
+    let Some(FinalReads { keys, unread, .. }) = reads else {
+        return "none, because the recording was interrupted".to_owned();
+    };
+    let keys = counted(*keys as u64, "key");
+    let reasons: Vec<_> = unread.iter().map(|(node, why)| format!("{node}: {why}")).collect();
+    match nodes - unread.len() {
+        all if all == nodes => format!("{keys} at each node"),
+        some => {
+            format!("{keys} at {some} of {}; {}", counted(nodes as u64, "node"), reasons.join("; "))
         }
     }
 }
@@ -179,6 +203,7 @@ pub(crate) fn json(shown: &RecordReport<'_>) -> Result<String, Failure> {
         "refused": shown.refusals.as_ref().map_or(0, |(refused, _)| *refused),
         "pending": recorded.counts.pending,
         "faults": recorded.counts.faults,
+        "final_reads": shown.final_reads,
         "seconds": recorded.seconds,
         "total_seconds": recorded.wall_seconds,
         "interrupted": recorded.is_interrupted,
@@ -233,7 +258,8 @@ pub(crate) fn print_round(row: &DemonstrationRow, round: u32, times: u32) {
 
 /// Returns the verdict that the demonstration should have.
 fn expected_verdict(row: &DemonstrationRow) -> &'static str {
-    match (row.has_transactions, row.demonstration.violates) {
+    match (row.has_transactions, row.violates()) {
+        (_, true) if row.published.is_some() => "breaks a guarantee",
         (false, false) => "linearizable",
         (false, true) => "not linearizable",
         (true, false) => "keeps strict-serializable",

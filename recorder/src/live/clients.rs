@@ -6,10 +6,11 @@ use std::time::Duration;
 use super::fault_injection::FaultyNodes;
 use super::{Clock, Server, Session, Setup};
 use crate::fault_schedule::moment;
+use crate::final_reads::{self, Reader};
 use crate::journal::Called;
 use crate::transaction::{Reply, Task};
 use crate::workload::{Part, Workload, stream};
-use crate::{Error, Outcome, Output, Plan, RequestError, Sessions};
+use crate::{Call, Error, Fault, Outcome, Output, Plan, Request, RequestError, Sessions};
 
 /// Time that a client waits before it tries again to open a session.
 const SESSION_RETRY_WAIT: Duration = Duration::from_millis(20);
@@ -67,14 +68,24 @@ impl Client<'_> {
         let mut process = output.journal.process();
         let interval = 1_000_000_000 * plan.clients as u64 / u64::from(plan.rate);
         let end = plan.duration.as_nanos() as u64;
+        // Deletions leave tombstones, which compaction and watches have to handle.
+        let deletes = self.server.store().is_some()
+            && (!output.watchers.is_empty() || plan.schedule.has(Fault::Compact));
         let mut next = random.u64(0..=interval);
         while self.wait(next.min(end), &mut open) && clock.now() < end {
             next = (next + interval / 2 + random.u64(0..=interval)).max(clock.now());
             let preferred = self.choose(&mut random);
-            let task = Task::next(&mut workload, output.transactions, clock.now());
+            let task = match Task::next(&mut workload, output.transactions, clock.now()) {
+                Task::Single(Request { key, call: Call::Write(_) })
+                    if deletes && random.u8(..3) == 0 =>
+                {
+                    Task::Delete(key)
+                }
+                task => task,
+            };
             let node = match &task {
                 Task::Single(request) => self.server.route(request, preferred, plan),
-                Task::Transaction(_) => preferred,
+                Task::Transaction(_) | Task::Delete(_) => preferred,
             };
             match self.call(process, node, task, &mut open[node]) {
                 Ok(reply) => task.teach(&mut workload, &reply),
@@ -92,6 +103,13 @@ impl Client<'_> {
         Ok(())
     }
 
+    /// Does the final reads at the node with the number of this client.
+    pub(super) fn read_finally(&self, recovered: u64) -> Result<(), String> {
+        let mut reader =
+            FinalReader { client: self, process: self.output.journal.process(), session: None };
+        final_reads::read_all(&mut reader, self.plan, self.output, recovered)
+    }
+
     /// Calls an operation and writes its outcome. Opens a session first if there is none.
     fn call(
         &self,
@@ -101,7 +119,7 @@ impl Client<'_> {
         session: &mut Option<Box<dyn Session>>,
     ) -> Result<Reply, RequestError> {
         let Client { output: Output { journal, watch, passwords, .. }, clock, .. } = self;
-        let mut called = Called { process, node, task, at: clock.now() };
+        let mut called = Called { process, node, task, at: clock.now(), revision: None };
         let session = match session {
             Some(session) => session,
             None => match self.server.session(node, self.setup, self.plan) {
@@ -118,10 +136,12 @@ impl Client<'_> {
         journal.called(&called);
         let answer = match &task {
             Task::Single(request) => session.call(request).map(Reply::Single),
+            Task::Delete(key) => session.delete(*key).map(Reply::Single),
             Task::Transaction(transaction) => session.transact(transaction).map(Reply::Committed),
         };
         let end = clock.now();
         called.node = session.redirected_to().unwrap_or(node);
+        called.revision = session.revision();
         let answer = answer.map_err(|error| error.reworded(|why| passwords.masked(&why)));
         match &answer {
             Ok(reply) => journal.replied(&called, end, reply, watch),
@@ -166,5 +186,42 @@ impl Client<'_> {
                 self.output.watch.report(self.output.passwords.masked(&what));
             }
         }
+    }
+}
+
+struct FinalReader<'a> {
+    client: &'a Client<'a>,
+    process: u32,
+    session: Option<Box<dyn Session>>,
+}
+
+impl FinalReader<'_> {
+    fn call(&mut self, task: Task) -> Result<Reply, RequestError> {
+        let Client { number, server, plan, setup, .. } = *self.client;
+        let node = match &task {
+            Task::Single(request) if !task.is_read() => server.route(request, number, plan),
+            _ => number,
+        };
+        if self.session.is_none() {
+            self.session = Some(server.final_session(node, setup, plan)?);
+        }
+        self.client.call(self.process, node, task, &mut self.session)
+    }
+}
+
+impl Reader for FinalReader<'_> {
+    fn now(&self) -> u64 {
+        self.client.clock.now()
+    }
+
+    fn attempt(&mut self, task: Task) -> Result<Reply, String> {
+        self.call(task).map_err(|error| {
+            let Output { journal, passwords, .. } = self.client.output;
+            if self.session.take().is_some() {
+                self.process = journal.process();
+            }
+            std::thread::sleep(10 * SESSION_RETRY_WAIT);
+            passwords.masked(&error.into_text())
+        })
     }
 }

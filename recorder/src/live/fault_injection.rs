@@ -1,14 +1,17 @@
 //! Carries out the schedule of faults on a cluster whose nodes are processes.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
+use std::sync::RwLock;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
 
 use super::log::Log;
 use super::{Clock, Cluster, Server, Setup};
-use crate::fault_schedule::{Moment, RECORDING_ENDED, Step, moment, named, resolve};
+use crate::fault_schedule::{Moment, RECORDING_ENDED, moment, named, resolve};
+use crate::final_reads::RECOVERY;
+use crate::links::{Damage, described};
 use crate::live::process::shell;
 use crate::workload::stream;
-use crate::{Kind, Output, Plan};
+use crate::{Fault, Kind, Output, Plan, PlannedFault};
 
 /// Maximum time to wait for a leader, if there is none when a fault should hit the leader or a follower.
 const LEADER_WAIT: Duration = Duration::from_millis(1500);
@@ -19,18 +22,28 @@ const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two attempts to bring back a node that has lost its data.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Set of the nodes that have a fault now, as a bit mask. With `--sessions split`, clients that write avoid
-/// these nodes.
+/// Longest time that a kill waits for the acknowledgement of a write.
+const ACKNOWLEDGEMENT_WAIT: Duration = Duration::from_secs(2);
+
+/// Time in which a node that is cut off from the leader falls behind. Shorter than an election timeout.
+const LAG: Duration = Duration::from_millis(300);
+
+/// The nodes that have a fault now, each with this fault.
 #[derive(Debug, Default)]
-pub(crate) struct FaultyNodes(AtomicU64);
+pub(crate) struct FaultyNodes(RwLock<Vec<(usize, Fault)>>);
 
 impl FaultyNodes {
+    /// Whether a node may be unable to serve. With `--sessions split`, clients that write avoid it.
     pub(crate) fn contains(&self, node: usize) -> bool {
-        self.0.load(Ordering::Relaxed) & (1 << node) != 0
+        let hinders = |fault: Fault| !fault.is_of_disk() && !matches!(fault, Fault::Network(_));
+        self.0
+            .read()
+            .is_ok_and(|all| all.iter().any(|(other, fault)| *other == node && hinders(*fault)))
     }
 
-    fn set(&self, nodes: impl Iterator<Item = usize>) {
-        self.0.store(nodes.fold(0, |bits, node| bits | 1 << node), Ordering::Relaxed);
+    pub(super) fn with(&self, fault: Fault) -> Vec<usize> {
+        let Ok(all) = self.0.read() else { return Vec::new() };
+        all.iter().filter(|(_, other)| *other == fault).map(|(node, _)| *node).collect()
     }
 }
 
@@ -38,6 +51,8 @@ impl FaultyNodes {
 pub(super) struct ActiveFault {
     nodes: Vec<usize>,
     since: u64,
+    /// What the fault of a network has broken.
+    damage: Vec<Damage>,
     /// Nodes whose data this fault has deleted, and that are not back yet. Empty until the end of the fault,
     /// because the nodes stay down until then.
     pub(super) away: Vec<usize>,
@@ -77,6 +92,13 @@ pub(crate) struct FaultInjector<'a> {
     output: &'a Output,
     clock: Clock,
     faulty_nodes: &'a FaultyNodes,
+    steps: Vec<PlannedFault>,
+    /// For each node, the number of faults that keep it down.
+    down: Vec<u32>,
+    /// Time until which the nodes may still suffer from the last fault.
+    pub(super) recovered: u64,
+    /// For each node that has ended by itself and is still down, how it has ended.
+    pub(super) aborted: Vec<Option<String>>,
     /// Output of the user's commands, from the first one on.
     log: Option<Log>,
     /// Faults that have begun and are not written to the recording yet, by their index in the schedule.
@@ -98,7 +120,8 @@ impl<'a> FaultInjector<'a> {
         clock: Clock,
         faulty_nodes: &'a FaultyNodes,
     ) -> FaultInjector<'a> {
-        let active = plan.schedule.steps.iter().map(|_| None).collect();
+        let steps = plan.schedule.faults();
+        let active = steps.iter().map(|_| None).collect();
         let data = vec![DataState::Kept; plan.nodes];
         let commands = cluster.nodes.iter().map(|node| node.command.clone()).collect();
         FaultInjector {
@@ -109,6 +132,10 @@ impl<'a> FaultInjector<'a> {
             output,
             clock,
             faulty_nodes,
+            steps,
+            down: vec![0; plan.nodes],
+            recovered: 0,
+            aborted: vec![None; plan.nodes],
             log: None,
             active,
             data,
@@ -116,14 +143,14 @@ impl<'a> FaultInjector<'a> {
         }
     }
 
-    /// Carries out the schedule until its end or until the recording is stopped. Then it ends all faults
+    /// Carries out the schedule until the recording ends or is stopped. Then it ends all faults
     /// that are still active.
     pub(crate) fn run(&mut self) {
         let mut random = stream(self.plan.seed, 3);
         let mut late = 0;
         for Moment { at_ms, is_begin, step } in self.plan.schedule.moments() {
             // Lets a fault that began late, for example after a search for the leader, last its whole time.
-            let length = self.plan.schedule.steps[step].for_ms * 1_000_000;
+            let length = self.steps[step].for_ms * 1_000_000;
             let full_length = self.active[step].as_ref().map_or(0, |active| active.since + length);
             if !self.wait(full_length.max(at_ms * 1_000_000 + late)) {
                 break;
@@ -135,9 +162,20 @@ impl<'a> FaultInjector<'a> {
             if is_begin { self.begin(step, &mut random) } else { self.end(step) }
         }
         let is_away = |active: &ActiveFault| !active.away.is_empty();
+        self.wait(u64::MAX);
+        for step in 0..self.active.len() {
+            if !self.output.watch.is_stopped() && !self.active[step].as_ref().is_some_and(is_away) {
+                self.end(step);
+            }
+        }
+        let until = self.clock.now() + RECOVERY;
         while self.active.iter().flatten().any(is_away)
-            && self.wait(self.clock.now() + CHECK_INTERVAL.as_nanos() as u64)
-        {}
+            && !self.output.watch.is_stopped()
+            && self.clock.now() < until
+        {
+            std::thread::sleep(CHECK_INTERVAL);
+            (0..self.active.len()).for_each(|index| self.readmit(index));
+        }
         for step in 0..self.active.len() {
             let Some(active) = &self.active[step] else { continue };
             if !is_away(active) {
@@ -145,7 +183,7 @@ impl<'a> FaultInjector<'a> {
             }
             if let Some(active) = &mut self.active[step]
                 && active.note.is_empty()
-                && self.plan.schedule.steps[step].fault == Kind::Wipe
+                && self.steps[step].fault == Kind::Wipe
             {
                 RECORDING_ENDED.clone_into(&mut active.note);
             }
@@ -176,25 +214,64 @@ impl<'a> FaultInjector<'a> {
     }
 
     fn begin(&mut self, index: usize, random: &mut fastrand::Rng) {
-        let step = &self.plan.schedule.steps[index];
-        let leader = self.leader(step);
+        let step = self.steps[index];
+        let leader = self.leader(&step);
         let nodes = resolve(step.target, self.plan.nodes, leader, random);
+        let damage = match step.fault {
+            Fault::Network(links) => links.damage(self.plan.nodes, nodes[0], leader),
+            _ => Vec::new(),
+        };
+        let note = match step.fault == Fault::KillAfterAck && !self.await_acknowledgement() {
+            true => "no write was acknowledged in time".to_owned(),
+            false => described(&damage),
+        };
         let since = self.clock.now();
         self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
         self.output.watch.report(step.begun(since, &nodes, leader));
         if step.fault == Kind::Wipe {
             self.forget(&nodes);
         }
-        self.active[index] =
-            Some(ActiveFault { nodes, since, away: Vec::new(), note: String::new() });
+        self.active[index] = Some(ActiveFault { nodes, since, damage, away: Vec::new(), note });
         // The nodes are marked as faulty before the fault begins, so that clients can avoid them in time.
         self.mark();
         self.apply(index, true);
     }
 
+    /// Returns whether a client has just received the acknowledgement of a write.
+    fn await_acknowledgement(&self) -> bool {
+        let count = || self.output.watch.acknowledged.load(Ordering::Relaxed);
+        let (before, began) = (count(), Instant::now());
+        while count() == before
+            && began.elapsed() < ACKNOWLEDGEMENT_WAIT
+            && !self.output.watch.is_stopped()
+        {
+            std::thread::sleep(Duration::from_micros(50));
+        }
+        count() > before
+    }
+
+    /// Records each node that has ended by itself, for example by a panic, as the fault `abort`.
+    pub(super) fn notice_aborts(&mut self) {
+        for (node, process) in self.cluster.nodes.iter_mut().enumerate() {
+            let end = process.ended().filter(|_| self.data[node] == DataState::Kept);
+            let note = end.map(|end| format!("{end} by itself; see {}/log", process.name));
+            if let (Some(note), None) = (&note, &self.aborted[node]) {
+                let now = self.clock.now();
+                self.output.journal.fault(
+                    "abort",
+                    &process.name,
+                    (now, now),
+                    note,
+                    &self.output.watch,
+                );
+            }
+            self.aborted[node] = note;
+        }
+    }
+
     fn end(&mut self, index: usize) {
         let Some(active) = &mut self.active[index] else { return };
-        if self.plan.schedule.steps[index].fault == Kind::Wipe {
+        if self.steps[index].fault == Kind::Wipe {
             active.away.clone_from(&active.nodes);
             return self.readmit(index);
         }
@@ -207,15 +284,22 @@ impl<'a> FaultInjector<'a> {
         let Some(ActiveFault { nodes, since, note, .. }) = self.active[index].take() else {
             return;
         };
-        let (name, now) = (self.plan.schedule.steps[index].fault.name(), self.clock.now());
+        let (name, now) = (self.steps[index].fault.name(), self.clock.now());
         let Output { journal, watch, .. } = self.output;
         journal.fault(name, &named(&nodes), (since, now), &note, watch);
         watch.say("");
         self.mark();
+        self.recovered = now + RECOVERY;
     }
 
     fn mark(&self) {
-        self.faulty_nodes.set(self.active.iter().flatten().flat_map(|one| one.nodes.clone()));
+        let Ok(mut all) = self.faulty_nodes.0.write() else { return };
+        all.clear();
+        for (active, step) in self.active.iter().zip(&self.steps) {
+            all.extend(active.iter().flat_map(|one| &one.nodes).map(|node| (*node, step.fault)));
+        }
+        let down = (0..self.plan.nodes).filter(|node| self.down[*node] > 0);
+        all.extend(down.map(|node| (node, Fault::Basic(Kind::Kill))));
     }
 
     /// Waits until the time `at`. Meanwhile, tries to bring back nodes that have lost their data. Returns
@@ -231,6 +315,7 @@ impl<'a> FaultInjector<'a> {
                 return true;
             }
             if now >= next_check {
+                self.notice_aborts();
                 (0..self.active.len()).for_each(|index| self.readmit(index));
                 next_check = self.clock.now() + CHECK_INTERVAL.as_nanos() as u64;
             }
@@ -238,7 +323,7 @@ impl<'a> FaultInjector<'a> {
         }
     }
 
-    fn leader(&self, step: &Step) -> Option<usize> {
+    fn leader(&self, step: &PlannedFault) -> Option<usize> {
         if !step.needs_leader() || !self.server.has_leader() {
             return None;
         }
@@ -254,7 +339,7 @@ impl<'a> FaultInjector<'a> {
 
     /// Begins the fault `index` of the schedule, or ends the fault if `is_begin` is false.
     fn apply(&mut self, index: usize, is_begin: bool) {
-        let step = &self.plan.schedule.steps[index];
+        let step = self.steps[index];
         if step.fault == Kind::Command {
             if let Some(command) = &self.plan.commands[usize::from(!is_begin)] {
                 let open = || {
@@ -268,38 +353,85 @@ impl<'a> FaultInjector<'a> {
             }
             return;
         }
-        let nodes = self.active[index].as_ref().map(|one| one.nodes.clone()).unwrap_or_default();
+        let Some(active) = &self.active[index] else { return };
+        let (nodes, damage) = (active.nodes.clone(), active.damage.clone());
+        if let Fault::Network(links) = step.fault {
+            return self.apply_damage(&damage, links.loses_leader(), is_begin);
+        }
         for &node in &nodes {
-            self.apply_to(step, node, &nodes, is_begin);
+            match step.fault {
+                Fault::Basic(kind) => self.apply_to(kind, step.by_ms, node, &nodes, is_begin),
+                Fault::KillAfterAck => self.keep_down(node, is_begin),
+                Fault::SlowDisk => {
+                    let slowed =
+                        self.cluster.nodes[node].slow_down(step.by_ms.filter(|_| is_begin));
+                    if let (Err(why), Some(active)) = (slowed, &mut self.active[index]) {
+                        active.note = format!("the disk could not be slowed down: {why}");
+                    }
+                }
+                // The background load finds these in `faulty_nodes`.
+                Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
+            }
         }
     }
 
-    fn apply_to(&mut self, step: &Step, node: usize, nodes: &[usize], is_begin: bool) {
+    fn apply_damage(&mut self, damage: &[Damage], lags: bool, is_begin: bool) {
+        for (place, damage) in damage.iter().enumerate() {
+            match *damage {
+                Damage::Down(node) => self.keep_down(node, is_begin),
+                Damage::Cut(one, other) => {
+                    self.cluster.network.cut(one, other, is_begin);
+                    self.cluster.network.cut(other, one, is_begin);
+                }
+            }
+            if lags && is_begin && place == 0 {
+                std::thread::sleep(LAG);
+            }
+        }
+        self.mark();
+    }
+
+    /// Kills a node, or starts it again if no other fault keeps it down.
+    fn keep_down(&mut self, node: usize, is_begin: bool) {
+        if is_begin {
+            self.down[node] += 1;
+            return self.cluster.nodes[node].kill();
+        }
+        self.down[node] -= 1;
+        // The method `readmit` brings back a node whose data another fault has deleted.
+        if self.down[node] == 0 && self.data[node].can_start() {
+            // If the node does not start, clients record that it does not answer, and its log says why.
+            drop(self.cluster.nodes[node].start());
+        }
+    }
+
+    fn apply_to(
+        &mut self,
+        kind: Kind,
+        by_ms: Option<u64>,
+        node: usize,
+        nodes: &[usize],
+        is_begin: bool,
+    ) {
         let process = &mut self.cluster.nodes[node];
-        match step.fault {
-            Kind::Kill if is_begin => process.kill(),
+        match kind {
+            Kind::Kill => self.keep_down(node, is_begin),
             Kind::Wipe if is_begin => {
                 process.kill();
                 let _ = process.wipe();
                 self.data[node] = DataState::Lost;
             }
-            // Does not start a node whose data another fault has deleted. The method `readmit` brings this
-            // node back.
-            Kind::Kill if !self.data[node].can_start() => {}
-            // Ignores an error. If the node does not start, clients record that it does not answer, and the
-            // log of the node says why.
-            Kind::Kill => drop(process.start()),
             Kind::Pause if is_begin => process.pause(),
             Kind::Pause => process.resume(),
             Kind::Delay => {
-                self.cluster.network.delay(node, step.by_ms.unwrap_or(0), is_begin);
+                self.cluster.network.delay(node, by_ms.unwrap_or(0), is_begin);
             }
             Kind::Partition | Kind::Mute | Kind::Deaf => {
                 for other in (0..self.plan.nodes).filter(|other| !nodes.contains(other)) {
-                    if step.fault != Kind::Deaf {
+                    if kind != Kind::Deaf {
                         self.cluster.network.cut(node, other, is_begin);
                     }
-                    if step.fault != Kind::Mute {
+                    if kind != Kind::Mute {
                         self.cluster.network.cut(other, node, is_begin);
                     }
                 }

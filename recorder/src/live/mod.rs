@@ -7,6 +7,7 @@
 //! The recorder chooses ports outside the range that the operating system uses for outgoing connections. If another
 //! program takes a port before the node does, the recorder starts the cluster again with other ports.
 
+pub(crate) mod background;
 mod clients;
 mod fault_injection;
 mod kept_logs;
@@ -23,13 +24,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
+use self::background::{Background, Store};
 use self::clients::Client;
 use self::fault_injection::{FaultInjector, FaultyNodes};
 use self::network::{Network, Ports};
 use self::process::Node;
 use crate::transaction::Transaction;
 use crate::{
-    Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, workload,
+    Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, final_reads,
+    workload,
 };
 
 /// Maximum time until a new cluster is ready. Even a busy machine needs less.
@@ -124,6 +127,21 @@ pub(crate) trait Server: Sync {
         setup: &Setup,
         plan: &Plan,
     ) -> Result<Box<dyn Session>, RequestError>;
+
+    /// Opens a session for the final reads. They use the strongest way to read, because a node may still be behind.
+    fn final_session(
+        &self,
+        node: usize,
+        setup: &Setup,
+        plan: &Plan,
+    ) -> Result<Box<dyn Session>, RequestError> {
+        self.session(node, setup, plan)
+    }
+
+    /// Returns the system as a store with old revisions, if it is one.
+    fn store(&self) -> Option<&dyn Store> {
+        None
+    }
 }
 
 /// A connection of one client to one node.
@@ -135,6 +153,16 @@ pub(crate) trait Session: Send {
     /// Runs a transaction, like [`Session::call`]. Returns the result of each step.
     fn transact(&mut self, _transaction: &Transaction) -> Result<Vec<Returned>, RequestError> {
         Err(RequestError::Refused("the system has no transactions".to_owned()))
+    }
+
+    /// Removes a register of a [`Store`]. The outcome has no version if there was none.
+    fn delete(&mut self, _key: u64) -> Result<Outcome, RequestError> {
+        Err(RequestError::Refused("the system has no deletions".to_owned()))
+    }
+
+    /// Returns the revision of the whole store after the last request, if the system promises that it was the newest.
+    fn revision(&self) -> Option<u64> {
+        None
     }
 
     /// Returns the index of the node to which the last request went in the end, if the first node has redirected it.
@@ -221,6 +249,8 @@ pub(crate) struct Layout<'a> {
     pub(crate) directories: Vec<PathBuf>,
     pub(crate) ports: Ports,
     pub(crate) network: &'a Arc<Network>,
+    /// Names and values of further settings for each node.
+    pub(crate) settings: &'a [(String, String)],
 }
 
 /// A cluster of processes. `nodes` is empty if the cluster was already running before the recording.
@@ -325,8 +355,8 @@ fn prefix() -> String {
     format!("quorate-{:016x}", RandomState::new().hash_one(0))
 }
 
-/// Runs the clients and the schedule of faults until the planned time is over. Returns the error of a client that has
-/// ended the recording early, if there is one.
+/// Runs the clients and the schedule of faults until the planned time is over, and then the final reads. Returns the
+/// error of a client that has ended the recording early, if there is one.
 fn run(
     server: &dyn Server,
     plan: &Plan,
@@ -336,12 +366,18 @@ fn run(
 ) -> Option<Error> {
     let (clock, fatal) = (Clock::start(), OnceLock::new());
     let faulty_nodes = FaultyNodes::default();
-    let are_done = AtomicBool::new(false);
+    let are_done = Arc::new(AtomicBool::new(false));
+    let background = server.store().map(|store| {
+        let (faulty_nodes, is_over, watches) = (&faulty_nodes, Arc::clone(&are_done), 0.into());
+        Background { store, plan, output, setup, clock, faulty_nodes, is_over, watches }
+    });
     std::thread::scope(|scope| {
         let (faulty_nodes, are_done, fatal) = (&faulty_nodes, &are_done, &fatal);
+        background.iter().for_each(|background| background.spawn(scope));
+        let client = |number| Client { number, server, plan, output, clock, faulty_nodes, setup };
         let clients: Vec<_> = (0..plan.clients)
             .map(|number| {
-                let client = Client { number, server, plan, output, clock, faulty_nodes, setup };
+                let client = client(number);
                 scope.spawn(move || {
                     if let Err(error) = client.run() {
                         let _ = fatal.set(error);
@@ -357,17 +393,31 @@ fn run(
                 std::thread::sleep(Duration::from_millis(20));
             }
         });
-        FaultInjector::new(server, cluster, setup, plan, output, clock, faulty_nodes).run();
-        let is_over =
-            || output.watch.is_stopped() || clock.now() >= plan.duration.as_nanos() as u64;
-        while !is_over() {
-            std::thread::sleep(Duration::from_millis(10));
-        }
-        are_done.store(true, Ordering::Relaxed);
+        let mut injector =
+            FaultInjector::new(server, cluster, setup, plan, output, clock, faulty_nodes);
+        injector.run();
         let until = Instant::now() + LAST_ANSWERS_TIMEOUT;
         while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
             std::thread::sleep(Duration::from_millis(10));
         }
+        if final_reads::are_due(output) {
+            output.watch.say("reading all keys");
+            let recovered: Vec<_> = injector
+                .aborted
+                .iter()
+                .map(|end| if end.is_some() { 0 } else { injector.recovered })
+                .collect();
+            let errors = trial::at_each_node(plan.nodes, |node| {
+                client(node).read_finally(recovered[node]).err()
+            });
+            injector.notice_aborts();
+            let errors =
+                errors.into_iter().zip(&injector.aborted).map(|(error, end)| end.clone().or(error));
+            output.journal.read_finally(errors.collect(), &output.watch);
+            output.watch.say("");
+        }
+        are_done.store(true, Ordering::Relaxed);
+        drop(injector);
         // Killing the nodes breaks the connections of clients that still wait for an answer. These clients
         // record an unknown outcome.
         cluster.nodes.iter_mut().for_each(Node::kill);
@@ -417,6 +467,7 @@ fn try_start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluste
         directories: directories.clone(),
         ports: Ports::new(plan.base_port),
         network: &network,
+        settings: &output.settings,
     };
     let members = server.members(&mut layout).inspect_err(|_| network.close())?;
     layout.ports.release();

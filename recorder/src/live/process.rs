@@ -21,6 +21,7 @@ use traces::passwords::Passwords;
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
 use crate::Error;
+use crate::slow_disk::SlowDisk;
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
 /// The node runs in the background, so that Ctrl-C in the terminal does not reach it. The shell exits with
@@ -59,6 +60,7 @@ struct Running {
     _input: ChildStdin,
     pid: Pid,
     log: Log,
+    slow_disk: Option<SlowDisk>,
 }
 
 impl Node {
@@ -108,7 +110,7 @@ impl Node {
         let read = BufReader::new(output).read_line(&mut line);
         let pid = read.ok().and_then(|_| line.trim().parse().ok()).map(Pid::from_raw);
         let Some(pid) = pid else { return Err(failed("was not started by the shell".to_owned())) };
-        self.running = Some(Running { shell, _input: input, pid, log });
+        self.running = Some(Running { shell, _input: input, pid, log, slow_disk: None });
         Ok(())
     }
 
@@ -130,8 +132,22 @@ impl Node {
     pub(crate) fn kill(&mut self) {
         self.signal(Signal::SIGKILL);
         if let Some(mut running) = self.running.take() {
+            running.slow_disk = None;
             let _ = running.shell.wait();
         }
+    }
+
+    /// Delays each write to the write-ahead log, or to all data if no such log is known. `None` or a kill ends this.
+    pub(crate) fn slow_down(&mut self, by_ms: Option<u64>) -> std::io::Result<()> {
+        let folder = Node::data(&self.directory).join(self.write_ahead_log.unwrap_or_default());
+        let has_ended = self.ended().is_some();
+        let Some(running) = self.running.as_mut().filter(|_| !has_ended) else { return Ok(()) };
+        let process = running.pid.as_raw().unsigned_abs();
+        // A process can have only one tracer.
+        running.slow_disk = None;
+        running.slow_disk =
+            by_ms.map(|by_ms| SlowDisk::attach(process, &folder, by_ms)).transpose()?;
+        Ok(())
     }
 
     pub(crate) fn pause(&mut self) {

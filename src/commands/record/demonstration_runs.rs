@@ -69,6 +69,7 @@ fn repeat(
         version: String::new(),
         demonstration,
         has_transactions: false,
+        published: None,
         verdicts: [0; 3],
         operations: 0,
         pending: 0,
@@ -82,16 +83,15 @@ fn repeat(
         let of_round = args.of_round(system.name(), name, args.seed + u64::from(round));
         let (plan, _) = plan::plan(system, &of_round)?;
         row.has_transactions = plan::has_transactions(system, &of_round);
+        row.published = plan::published(system, &of_round);
         let folder = tempfile::tempdir().map_err(|error| {
             Failure::new(Kind::File, format!("no temporary directory can be created: {error}"))
         })?;
         let watch = Arc::new(Watch::default());
         let directory = folder.path().join("recording");
-        let recorded = progress::with_bar_only(interrupted, &watch, &plan, || {
-            plan::prepare(system, &plan, &of_round, &directory)?
-                .without_server_logs()
-                .record(&watch)
-        })?;
+        let prepared = plan::prepare(system, &plan, &of_round, &directory)?.without_server_logs();
+        let recorded =
+            progress::with_bar_only(interrupted, &watch, &plan, || prepared.record(&watch))?;
         if recorded.is_interrupted {
             break;
         }

@@ -93,6 +93,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         object,
         recorded: &recorded,
         refusals: watch.refusals(),
+        final_reads: watch.final_reads(),
         judged,
     };
     let text = if args.output.format.is_json() {

@@ -4,13 +4,14 @@
 use std::path::Path;
 use std::time::Duration;
 
+use models::registry::NETWORKS;
 use recorder::{
-    Demonstration, Kind, Object, Plan, Prepared, ReadMode, RepeatedFault, Schedule, Sessions,
-    System, TRANSACTIONS, Target,
+    Demonstration, Fault, Kind, Object, Plan, Prepared, PublishedBug, ReadMode, RepeatedFault,
+    Schedule, Sessions, System, TRANSACTIONS, Target, Watcher,
 };
 
 use super::unknown;
-use crate::args::{RecordArgs, all_demonstrations, object_names};
+use crate::args::{RecordArgs, all_demonstrations, fault_names, object_names};
 use crate::runtime::error;
 use crate::runtime::error::Failure;
 
@@ -38,17 +39,66 @@ pub(super) fn prepare<'a>(
     plan: &'a Plan,
     args: &RecordArgs,
     directory: &Path,
-) -> Result<Prepared<'a>, recorder::Error> {
+) -> Result<Prepared<'a>, Failure> {
+    let (watchers, settings) = (watchers(system, args)?, settings(system, args)?);
     let prepare = if has_transactions(system, args) {
         recorder::prepare_transactions
     } else {
         recorder::prepare
     };
-    prepare(system, plan, directory)
+    Ok(prepare(system, plan, directory)?.with_watchers(watchers).with_settings(settings))
+}
+
+/// Returns the bug of a release that `--demo` names, if it names one.
+pub(super) fn published(system: &dyn System, args: &RecordArgs) -> Option<&'static PublishedBug> {
+    system.published_bugs().iter().find(|bug| Some(bug.demonstration.name) == args.demo.as_deref())
+}
+
+fn watchers(system: &dyn System, args: &RecordArgs) -> Result<Vec<Watcher>, Failure> {
+    if args.watch.is_empty() {
+        return Ok(published(system, args).map(|bug| bug.watchers.to_vec()).unwrap_or_default());
+    }
+    if !system.has_watches() {
+        return Err(usage(format!("{} does not support --watch", system.name())));
+    }
+    args.watch
+        .iter()
+        .map(|name| find_named("kind of watcher", name, Watcher::ALL, Watcher::name))
+        .collect()
+}
+
+/// Returns the settings of the demonstration, and then those of the user, which thereby take precedence.
+fn settings(system: &dyn System, args: &RecordArgs) -> Result<Vec<(String, String)>, Failure> {
+    if !args.set.is_empty() && !system.has_settings() {
+        return Err(usage(format!("{} does not support --set", system.name())));
+    }
+    let mut all = published(system, args).map(|bug| bug.settings.to_vec()).unwrap_or_default();
+    for setting in &args.set {
+        let parts =
+            setting.trim_start_matches('-').split_once('=').filter(|(name, _)| !name.is_empty());
+        all.push(
+            parts.ok_or_else(|| usage(format!("--set needs NAME=VALUE, and not `{setting}`")))?,
+        );
+    }
+    Ok(all.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
+}
+
+/// Returns the fault of `--network`, if there is any.
+fn network(args: &RecordArgs) -> Result<Option<Fault>, Failure> {
+    match args.network.as_deref().map(|name| (name, Fault::parse(name))) {
+        None | Some(("full", _)) => Ok(None),
+        Some(("one-down", _)) => Ok(Some(Fault::Basic(Kind::Kill))),
+        Some((_, fault @ Some(Fault::Network(_)))) => Ok(fault),
+        Some((name, _)) => Err(unknown(
+            "network",
+            name,
+            &[&NETWORKS[..], &["or pairs such as S1-S2,S1-S3"]].concat(),
+        )),
+    }
 }
 
 /// Returns the plan, and the kinds of faults for which the recording is too short.
-pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<Kind>), Failure> {
+pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<Fault>), Failure> {
     let demo = args.demo.as_deref().map(|name| demonstration(system, name)).transpose()?;
     let bug = args.bug.as_deref().map(|name| bug(system, name)).transpose()?;
     let defaults = system.defaults();
@@ -63,10 +113,14 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         None => demo.map_or(Sessions::Pinned, |demo| demo.sessions),
     };
     let endpoints = endpoints(args)?;
-    let nodes =
-        if endpoints.is_empty() { args.nodes.unwrap_or(defaults.nodes) } else { endpoints.len() };
     let (schedule, mut left_out) = schedule(system, args, cues, duration)?;
-    left_out.retain(|kind| schedule.steps.iter().all(|step| step.fault != *kind));
+    left_out.retain(|kind| !schedule.has(*kind));
+    let usual = published(system, args).map_or(defaults.nodes, |bug| bug.nodes);
+    let usual = schedule.faults().iter().fold(usual, |nodes, step| match step.fault {
+        Fault::Network(links) => nodes.max(links.servers()),
+        _ => nodes,
+    });
+    let nodes = if endpoints.is_empty() { args.nodes.unwrap_or(usual) } else { endpoints.len() };
     let plan = Plan {
         nodes,
         duration,
@@ -163,35 +217,44 @@ fn schedule(
     args: &RecordArgs,
     cues: Option<&'static [RepeatedFault]>,
     duration: Duration,
-) -> Result<(Schedule, Vec<Kind>), Failure> {
+) -> Result<(Schedule, Vec<Fault>), Failure> {
     if let Some(path) = &args.schedule {
         return Ok((Schedule::read(path)?, Vec::new()));
     }
     let target = args.target.as_deref().map(str::parse::<Target>).transpose();
     let target = target.map_err(usage)?;
-    if let (Some(cues), true) = (cues, args.faults.is_empty()) {
-        let kinds = cues.iter().map(|cue| cue.fault).collect();
-        return Ok((Schedule::repeat(cues, FIRST_FAULT_MS, duration), kinds));
+    let (mut schedule, kinds) = match (args.faults.is_empty(), published(system, args), cues) {
+        (true, Some(bug), _) => bug.schedule(duration),
+        (true, None, Some(cues)) => {
+            let kinds = cues.iter().map(|cue| Fault::Basic(cue.fault)).collect();
+            (Schedule::repeat(cues, FIRST_FAULT_MS, duration), kinds)
+        }
+        _ => {
+            let (kinds, pace) = (fault_kinds(system, args)?, system.defaults().pace);
+            (Schedule::random(&kinds, target, pace, duration, args.seed), kinds)
+        }
+    };
+    if let Some(fault) = network(args)? {
+        schedule.add_lasting(fault, target, duration);
     }
-    let kinds = fault_kinds(system, args)?;
-    let pace = system.defaults().pace;
-    Ok((Schedule::generate(&kinds, target, pace, duration, args.seed), kinds))
+    Ok((schedule, kinds))
 }
 
-fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Kind>, Failure> {
-    if args.faults.is_empty() {
+fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Failure> {
+    if args.faults.is_empty() && args.network.is_none() {
         let is_ours = args.endpoints.is_empty() && !system.faults().is_empty();
         let commanded = if args.fault_command.is_some() { vec![Kind::Command] } else { Vec::new() };
-        return Ok(if is_ours { system.defaults().faults.to_vec() } else { commanded });
+        let kinds = if is_ours { system.defaults().faults.to_vec() } else { commanded };
+        return Ok(kinds.into_iter().map(Fault::Basic).collect());
     }
     let mut kinds = Vec::new();
     for name in args.faults.iter().filter(|name| *name != "none") {
         if name == ONE_WAY {
-            kinds.extend([Kind::Mute, Kind::Deaf]);
+            kinds.extend([Kind::Mute, Kind::Deaf].map(Fault::Basic));
             continue;
         }
-        let found = Kind::ALL.into_iter().find(|kind| kind.name() == name);
-        let names: Vec<&str> = Kind::ALL.iter().map(|kind| kind.name()).chain([ONE_WAY]).collect();
+        let found = Fault::all().find(|kind| kind.name() == name);
+        let names: Vec<&str> = Fault::all().map(Fault::name).chain([ONE_WAY]).collect();
         kinds.push(found.ok_or_else(|| unknown("fault", name, &names))?);
     }
     Ok(kinds)
@@ -199,7 +262,7 @@ fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Kind>, Fail
 
 /// Fails if the plan has a fault or a target that the system does not support.
 fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
-    for step in &plan.schedule.steps {
+    for step in plan.schedule.faults() {
         if step.fault == Kind::Command && plan.commands[0].is_none() {
             return Err(usage("a fault of the kind `command` needs a --fault-command"));
         }
@@ -214,10 +277,10 @@ fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
                 usage(what)
             });
         }
-        let is_offered = step.fault == Kind::Command && !system.is_embedded()
-            || system.faults().contains(&step.fault);
+        let is_offered =
+            step.fault == Kind::Command && !system.is_embedded() || system.supports(step.fault);
         if !is_offered {
-            let known: Vec<&str> = system.faults().iter().map(|kind| kind.name()).collect();
+            let known = fault_names(system);
             return Err(usage(format!(
                 "{} does not support the fault `{}`, but only {}",
                 system.name(),

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::gateway::Gateway;
 use crate::live::Session;
-use crate::transaction::{Step, Transaction};
+use crate::transaction::{Step, Task, Transaction};
 use crate::{Call, Outcome, Request, RequestError, Returned};
 
 /// A session with one member.
@@ -14,11 +14,25 @@ pub(super) struct Client {
     pub(super) gateway: Gateway,
     pub(super) prefix: String,
     pub(super) is_serializable: bool,
+    /// Revision in the last answer, unless that was to a serializable read.
+    pub(super) revision: Option<u64>,
 }
 
 impl Session for Client {
     fn call(&mut self, request: &Request) -> Result<Outcome, RequestError> {
-        self.perform(request)
+        let outcome = self.perform(request);
+        self.revision.take_if(|_| self.is_serializable && request.call.is_read());
+        outcome
+    }
+
+    fn delete(&mut self, key: u64) -> Result<Outcome, RequestError> {
+        let answer = self
+            .ask("kv/deleterange", &json!({ "key": coded(&format!("{}/{key}", self.prefix)) }))?;
+        Ok(Outcome::Ok(Returned::Nothing, number(&answer["deleted"]).and(self.revision)))
+    }
+
+    fn revision(&self) -> Option<u64> {
+        self.revision
     }
 
     /// Sends all steps as one transaction of etcd. A member answers from its own data only if all steps are
@@ -36,7 +50,9 @@ impl Session for Client {
             }
         };
         let requests: Vec<Value> = transaction.steps.iter().map(request).collect();
-        let answer = self.gateway.ask("kv/txn", &json!({ "success": requests }))?;
+        let answer = self.ask("kv/txn", &json!({ "success": requests }))?;
+        self.revision
+            .take_if(|_| self.is_serializable && Task::Transaction(*transaction).is_read());
         let responses = answer["responses"].as_array().filter(|all| all.len() == requests.len());
         let responses = responses
             .ok_or_else(|| format!("the answer lacks the results of some steps: {answer}"))?;
@@ -46,25 +62,29 @@ impl Session for Client {
 }
 
 impl Client {
-    fn perform(&self, request: &Request) -> Result<Outcome, RequestError> {
+    fn ask(&mut self, path: &str, body: &Value) -> Result<Value, RequestError> {
+        self.gateway.ask(path, body).inspect(|answer| self.revision = revision(answer))
+    }
+
+    fn perform(&mut self, request: &Request) -> Result<Outcome, RequestError> {
         let name = format!("{}/{}", self.prefix, request.key);
         let key = coded(&name);
         match request.call {
             Call::Read => {
                 let body = json!({ "key": key, "serializable": self.is_serializable });
-                let answer = self.gateway.ask("kv/range", &body)?;
+                let answer = self.ask("kv/range", &body)?;
                 let (value, version) = first(&answer["kvs"])?;
                 Ok(Outcome::Ok(value.into(), version))
             }
             Call::Write(value) => {
                 let body = json!({ "key": key, "value": coded(&value.to_string()) });
-                let answer = self.gateway.ask("kv/put", &body)?;
+                let answer = self.ask("kv/put", &body)?;
                 Ok(Outcome::Ok(Returned::Nothing, revision(&answer)))
             }
             Call::Cas(expected, value) => {
                 let expected = coded(&expected.to_string());
                 let put = json!({ "key": key, "value": coded(&value.to_string()) });
-                let answer = self.gateway.ask(
+                let answer = self.ask(
                     "kv/txn",
                     &json!({
                         "compare": [{
@@ -82,7 +102,7 @@ impl Client {
             }
             Call::Add(element) => {
                 let body = json!({ "key": coded(&format!("{name}/{element}")), "value": "" });
-                let answer = self.gateway.ask("kv/put", &body)?;
+                let answer = self.ask("kv/put", &body)?;
                 Ok(Outcome::Ok(Returned::Nothing, revision(&answer)))
             }
             Call::Elements => self.elements(&name),
@@ -91,11 +111,11 @@ impl Client {
     }
 
     /// Reads the elements of the set `name`. Each element is a key that begins with `name` and `/`.
-    fn elements(&self, name: &str) -> Result<Outcome, RequestError> {
+    fn elements(&mut self, name: &str) -> Result<Outcome, RequestError> {
         let mut body = below(name);
         body["keys_only"] = true.into();
         body["serializable"] = self.is_serializable.into();
-        let answer = self.gateway.ask("kv/range", &body)?;
+        let answer = self.ask("kv/range", &body)?;
         let mut elements = Vec::new();
         for entry in answer["kvs"].as_array().into_iter().flatten() {
             let key = decoded(&entry["key"])?;
@@ -112,19 +132,24 @@ pub(super) fn below(name: &str) -> Value {
     json!({ "key": coded(&format!("{name}/")), "range_end": coded(&format!("{name}0")) })
 }
 
-fn coded(text: &str) -> String {
+pub(super) fn coded(text: &str) -> String {
     BASE64_STANDARD.encode(text)
 }
 
-fn decoded(value: &Value) -> Result<String, String> {
+pub(super) fn decoded(value: &Value) -> Result<String, String> {
     let bytes = BASE64_STANDARD.decode(value.as_str().unwrap_or_default());
     let bytes = bytes.map_err(|error| format!("{value}: {error}"))?;
     String::from_utf8(bytes).map_err(|error| error.to_string())
 }
 
 /// Returns the revision at which a request took effect.
-fn revision(answer: &Value) -> Option<u64> {
-    answer["header"]["revision"].as_str()?.parse().ok()
+pub(super) fn revision(answer: &Value) -> Option<u64> {
+    number(&answer["header"]["revision"])
+}
+
+/// Returns a positive number, which the gateway writes as a text.
+pub(super) fn number(value: &Value) -> Option<u64> {
+    value.as_str()?.parse().ok().filter(|number| *number > 0)
 }
 
 /// Returns the value of the first key in an answer, and the revision that wrote it. Both are `None` if the
@@ -133,5 +158,5 @@ fn first(entries: &Value) -> Result<(Option<i64>, Option<u64>), String> {
     let Some(entry) = entries.get(0) else { return Ok((None, None)) };
     let value = decoded(&entry["value"])?;
     let value = value.parse().map_err(|error| format!("`{value}`: {error}"))?;
-    Ok((Some(value), entry["mod_revision"].as_str().and_then(|text| text.parse().ok())))
+    Ok((Some(value), number(&entry["mod_revision"])))
 }

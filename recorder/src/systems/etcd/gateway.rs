@@ -1,5 +1,7 @@
 //! Requests to the JSON gateway of an etcd member, and the meaning of its errors.
 
+use std::io::{BufRead, BufReader};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -86,7 +88,7 @@ impl Gateway {
     pub(super) fn new(endpoint: Endpoint, token: Token, timeout: Duration) -> Gateway {
         // The scheme is always `http`, because the connections of the agent decide about TLS themselves.
         let base = format!("http://{}{}", endpoint.address.place(), endpoint.address.path);
-        Gateway { agent: transport::agent(endpoint.clone(), timeout), endpoint, base, token }
+        Gateway { agent: transport::agent(endpoint.clone(), timeout, None), endpoint, base, token }
     }
 
     /// Checks that the member answers, before a client sends its first operation. The socket of a killed
@@ -164,6 +166,23 @@ impl Gateway {
         Ok(serde_json::from_str(&text).map_err(|error| format!("{error} in {text}"))?)
     }
 
+    /// Sends requests, and returns the responses that arrive within the time `length`, or until `is_over` is set.
+    pub(super) fn stream(
+        &self,
+        path: &str,
+        requests: &str,
+        length: Duration,
+        is_over: &Arc<AtomicBool>,
+    ) -> Result<impl BufRead + use<>, RequestError> {
+        let agent = transport::agent(self.endpoint.clone(), length, Some(Arc::clone(is_over)));
+        let mut request = agent.post(format!("{}/v3/{path}", self.base));
+        if let Some(token) = self.token.lock().ok().and_then(|token| token.clone()) {
+            request = request.header("Authorization", token);
+        }
+        let response = request.send(requests).map_err(transport::request_error)?;
+        Ok(BufReader::new(response.into_body().into_reader()))
+    }
+
     pub(super) fn status(&self) -> Result<Status, RequestError> {
         let answer = self.ask("maintenance/status", &json!({}))?;
         let text = |value: &Value| value.as_str().unwrap_or("0").to_owned();
@@ -196,7 +215,7 @@ pub(super) fn explained(error: RequestError) -> RequestError {
 
 #[cfg(test)]
 mod tests {
-    use std::io::{BufRead, BufReader, Write};
+    use std::io::Write;
 
     use super::*;
     use crate::access::open_endpoint;

@@ -8,7 +8,9 @@
 
 mod client;
 mod gateway;
+mod published_bugs;
 mod readmission;
+mod store;
 mod transport;
 
 use std::collections::BTreeMap;
@@ -20,13 +22,14 @@ use self::client::{Client, below};
 use self::gateway::{Gateway, Token, explained};
 use crate::access::{Access, AddressForms};
 use crate::fault_schedule::READMITTED;
+use crate::live::background::Store;
 use crate::live::network::{Dialer, Identify, LOOPBACK, Proxy};
 use crate::live::process::printed;
 use crate::live::{self, Layout, Member, NodeWithoutData, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, ReadMode, RecordedCluster,
-    RepeatedFault, RequestError, Sessions, System, Target, TransactionKeys,
+    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, PublishedBug, ReadMode,
+    RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target, TransactionKeys,
 };
 
 /// The system etcd.
@@ -103,6 +106,22 @@ impl System for Etcd {
 
     fn demonstrations(&self) -> &'static [Demonstration] {
         &[CUT_OFF_MEMBER, LINEARIZABLE_READS]
+    }
+
+    fn published_bugs(&self) -> &'static [PublishedBug] {
+        published_bugs::ALL
+    }
+
+    fn has_watches(&self) -> bool {
+        true
+    }
+
+    fn has_settings(&self) -> bool {
+        true
+    }
+
+    fn versions(&self) -> Option<&'static str> {
+        Some("revision")
     }
 
     fn transaction_keys(&self) -> Option<TransactionKeys> {
@@ -235,7 +254,11 @@ impl Server for Members {
                 // seconds. Without this check, a member that has lost its data can return sooner.
                 "--strict-reconfig-check=false",
             ];
-            Member { command: command.map(str::to_owned).to_vec(), endpoint }
+            let settings = layout.settings.iter().map(|(name, value)| format!("--{name}={value}"));
+            Member {
+                command: command.into_iter().map(str::to_owned).chain(settings).collect(),
+                endpoint,
+            }
         };
         Ok(ports.iter().enumerate().map(member).collect())
     }
@@ -295,7 +318,21 @@ impl Server for Members {
             gateway,
             prefix: setup.prefix.clone(),
             is_serializable: plan.reads.name == "serializable",
+            revision: None,
         }))
+    }
+
+    fn final_session(
+        &self,
+        node: usize,
+        setup: &Setup,
+        plan: &Plan,
+    ) -> Result<Box<dyn Session>, RequestError> {
+        self.session(node, setup, &Plan { reads: &READS[0], ..plan.clone() })
+    }
+
+    fn store(&self) -> Option<&dyn Store> {
+        Some(self)
     }
 }
 

@@ -2,8 +2,10 @@
 //! for all systems, and an error shows whether a request may have been sent.
 
 use std::fmt;
-use std::io::{Read, Write};
-use std::time::Duration;
+use std::io::{ErrorKind, Read, Write};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use ureq::config::Config;
 use ureq::http::Uri;
@@ -15,15 +17,25 @@ use ureq::unversioned::transport::{
 use crate::RequestError;
 use crate::access::{Endpoint, Stream};
 
+/// A switch that ends a long request early.
+type Stop = Option<Arc<AtomicBool>>;
+
+/// Time between two looks at such a switch.
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+
+/// Time-out for the connection of a long request, during which nobody looks at the switch.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// Returns an agent that sends all requests to `endpoint`, and gives each of them the time `timeout`.
-pub(super) fn agent(endpoint: Endpoint, timeout: Duration) -> ureq::Agent {
+pub(super) fn agent(endpoint: Endpoint, timeout: Duration, stop: Stop) -> ureq::Agent {
     let config = ureq::Agent::config_builder()
         .http_status_as_error(false)
         .timeout_global(Some(timeout))
         .max_redirects(0)
         .proxy(None)
         .build();
-    ureq::Agent::with_parts(config, Member { endpoint, timeout }, NoResolver)
+    let timeout = if stop.is_some() { timeout.min(CONNECT_TIMEOUT) } else { timeout };
+    ureq::Agent::with_parts(config, Member { endpoint, timeout, stop }, NoResolver)
 }
 
 /// Converts an error of the agent. The outcome is unknown, unless no connection could be opened.
@@ -57,6 +69,7 @@ impl Resolver for NoResolver {
 struct Member {
     endpoint: Endpoint,
     timeout: Duration,
+    stop: Stop,
 }
 
 impl fmt::Debug for Member {
@@ -81,13 +94,14 @@ impl Connector for Member {
             details.config.input_buffer_size(),
             details.config.output_buffer_size(),
         );
-        Ok(Some(Connection { stream, buffers }))
+        Ok(Some(Connection { stream, buffers, stop: self.stop.clone() }))
     }
 }
 
 struct Connection {
     stream: Stream,
     buffers: LazyBuffers,
+    stop: Stop,
 }
 
 impl fmt::Debug for Connection {
@@ -107,8 +121,19 @@ impl Transport for Connection {
     }
 
     fn await_input(&mut self, timeout: NextTimeout) -> Result<bool, ureq::Error> {
-        self.stream.set_timeout(*timeout.after)?;
-        let length = self.stream.read(self.buffers.input_append_buf())?;
+        let (began, longest) =
+            (Instant::now(), if self.stop.is_some() { LOOK_EVERY } else { Duration::MAX });
+        let length = loop {
+            if self.stop.as_ref().is_some_and(|stop| stop.load(Ordering::Relaxed)) {
+                return Err(ureq::Error::Timeout(timeout.reason));
+            }
+            let left = timeout.after.saturating_sub(began.elapsed());
+            self.stream.set_timeout(left.min(longest))?;
+            match self.stream.read(self.buffers.input_append_buf()) {
+                Err(error) if error.kind() == ErrorKind::WouldBlock && left > longest => {}
+                read => break read?,
+            }
+        };
         self.buffers.input_appended(length);
         Ok(length > 0)
     }

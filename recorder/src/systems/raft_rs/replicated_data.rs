@@ -26,6 +26,7 @@ impl ReplicatedData {
             return None;
         }
         Some(match task {
+            Task::Delete(_) => unreachable!("simulated clients delete nothing"),
             Task::Single(request) => Reply::Single(self.apply_single(request, index)),
             Task::Transaction(transaction) => Reply::Committed(
                 transaction.steps.iter().map(|step| self.apply_step(step)).collect(),
@@ -70,6 +71,7 @@ impl ReplicatedData {
     pub(super) fn read(&self, task: &Task, index: u64) -> Reply {
         let request = match task {
             Task::Single(request) => request,
+            Task::Delete(_) => unreachable!("a deletion is no read"),
             Task::Transaction(transaction) => {
                 return Reply::Committed(
                     transaction.steps.iter().map(|step| self.list(step)).collect(),

@@ -1,6 +1,8 @@
 //! The scheduler of the simulation: decides which event happens next, when, and to which node. Time is only a
 //! number, and all random choices come from the seed.
 
+mod ending;
+mod faults;
 mod readmission;
 
 use std::cmp::Reverse;
@@ -11,11 +13,12 @@ use raft::eraftpb::Message;
 use super::node::{Effects, Input, Node};
 use super::server_log::ServerLog;
 use super::{REUSED_CONTEXT, SeededBug};
-use crate::fault_schedule::{Moment, Step, named, resolve};
+use crate::fault_schedule::Moment;
 use crate::journal::Called;
+use crate::links::Damage;
 use crate::transaction::{Reply, Task};
 use crate::workload::{Part, Workload, stream};
-use crate::{Kind, Outcome, Output, Plan, Sessions, Target};
+use crate::{Fault, Outcome, Output, Plan, PlannedFault, Sessions};
 
 const MICROSECOND: u64 = 1_000;
 const MILLISECOND: u64 = 1_000_000;
@@ -59,6 +62,11 @@ enum Event {
         operation: u64,
     },
     Moment(Moment),
+    /// Breaks the rest of the network of the fault `step`.
+    Break {
+        step: usize,
+        damage: Vec<Damage>,
+    },
     /// Tries to bring back the nodes whose disks the fault `step` of the schedule has deleted.
     Readmit {
         step: usize,
@@ -112,6 +120,7 @@ struct NodeFaults {
 struct Simulation<'a> {
     plan: &'a Plan,
     output: &'a Output,
+    log: &'a ServerLog,
     now: u64,
     end: u64,
     numbers: u64,
@@ -131,6 +140,11 @@ struct Simulation<'a> {
     requests: Vec<Task>,
     operations: Vec<Operation>,
     clients: Vec<Client>,
+    steps: Vec<PlannedFault>,
+    /// The faults that begin when the next write is acknowledged.
+    waiting_kills: Vec<usize>,
+    /// For each fault of a network, what it has broken.
+    damage: Vec<Vec<Damage>>,
     /// For each fault of the schedule that is active: its nodes, and the time at which it began.
     targets: Vec<Option<(Vec<usize>, u64)>>,
     /// For each fault that has deleted disks and has ended: the nodes that are not back yet.
@@ -146,20 +160,15 @@ struct Simulation<'a> {
 
 /// Runs the simulation to its end, or until the recording is stopped.
 pub(super) fn run(plan: &Plan, bug: Option<SeededBug>, output: &Output, log: &ServerLog) {
-    let mut simulation = Simulation::new(plan, bug, output);
+    let mut simulation = Simulation::new(plan, bug, output, log);
     simulation.nodes.iter_mut().for_each(|node| node.log = log.clone());
     simulation.begin();
     let mut count = 0_u32;
-    while let Some((at, event)) = simulation.take() {
-        if at >= simulation.end {
-            break;
-        }
-        simulation.now = at;
-        log.set_time(at);
+    while let Some(event) = simulation.advance(simulation.end) {
         simulation.happen(event);
         count = count.wrapping_add(1);
         if count.is_multiple_of(1024) {
-            output.watch.set_elapsed(at);
+            output.watch.set_elapsed(simulation.now);
             if output.watch.is_stopped() {
                 break;
             }
@@ -169,8 +178,13 @@ pub(super) fn run(plan: &Plan, bug: Option<SeededBug>, output: &Output, log: &Se
 }
 
 impl<'a> Simulation<'a> {
-    fn new(plan: &'a Plan, bug: Option<SeededBug>, output: &'a Output) -> Simulation<'a> {
-        let nodes = plan.nodes;
+    fn new(
+        plan: &'a Plan,
+        bug: Option<SeededBug>,
+        output: &'a Output,
+        log: &'a ServerLog,
+    ) -> Simulation<'a> {
+        let (nodes, steps) = (plan.nodes, plan.schedule.faults());
         let node = |node: usize| {
             Node::new(node as u64 + 1, nodes as u64, bug, stream(plan.seed, 100 + node as u64))
         };
@@ -187,6 +201,7 @@ impl<'a> Simulation<'a> {
         Simulation {
             plan,
             output,
+            log,
             now: 0,
             end: plan.duration.as_nanos() as u64,
             numbers: 0,
@@ -203,10 +218,13 @@ impl<'a> Simulation<'a> {
             requests: Vec::new(),
             operations: Vec::new(),
             clients: (0..plan.clients).map(client).collect(),
-            targets: vec![None; plan.schedule.steps.len()],
-            returning: vec![Vec::new(); plan.schedule.steps.len()],
+            targets: vec![None; steps.len()],
+            returning: vec![Vec::new(); steps.len()],
             members: nodes as u64,
             next_voter_down_ns: None,
+            waiting_kills: Vec::new(),
+            damage: vec![Vec::new(); steps.len()],
+            steps,
         }
     }
 
@@ -224,27 +242,6 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Ends the recording. Pending operations get an unknown outcome, and active faults end.
-    fn finish(&mut self) {
-        self.now = self.now.min(self.end);
-        for id in 0..self.operations.len() {
-            if !self.operations[id].is_over {
-                self.close(
-                    id as u64,
-                    &Reply::Single(Outcome::Unknown("the recording ended".to_owned())),
-                );
-            }
-        }
-        for step in 0..self.targets.len() {
-            if self.plan.schedule.steps[step].fault == Kind::Wipe {
-                self.give_up(step);
-            } else {
-                self.end_step(step);
-            }
-        }
-        self.output.watch.set_elapsed(self.now);
-    }
-
     // ---- The queue of events -------------------------------------------------------------------
 
     fn after(&mut self, delay: u64, event: Event) {
@@ -257,10 +254,14 @@ impl<'a> Simulation<'a> {
         self.queue.push(Reverse((Due(self.now + delay, self.numbers), place)));
     }
 
-    fn take(&mut self) -> Option<(u64, Event)> {
+    /// Moves the clock to the next event and returns it, if it happens before `end`.
+    fn advance(&mut self, end: u64) -> Option<Event> {
+        self.queue.peek().filter(|Reverse((Due(at, _), _))| *at < end)?;
         let Reverse((Due(at, _), place)) = self.queue.pop()?;
         self.free.push(place);
-        Some((at, self.events[place].take()?))
+        self.now = at;
+        self.log.set_time(at);
+        self.events[place].take()
     }
 
     fn happen(&mut self, event: Event) {
@@ -286,6 +287,12 @@ impl<'a> Simulation<'a> {
                 }
             }
             Event::Moment(moment) if self.postpone(moment) => {}
+            Event::Moment(Moment { is_begin: true, step, .. })
+                if self.steps[step].fault == Fault::KillAfterAck =>
+            {
+                self.waiting_kills.push(step);
+            }
+            Event::Break { step, damage } => self.add_damage(step, damage),
             Event::Moment(moment) if moment.is_begin => self.begin_step(moment.step),
             Event::Moment(moment) => self.end_step(moment.step),
             Event::Readmit { step } => self.readmit(step),
@@ -309,13 +316,19 @@ impl<'a> Simulation<'a> {
         let now = self.now;
         let caller = &mut self.clients[client];
         let task = Task::next(&mut caller.workload, self.output.transactions, now);
+        self.send_task(client, node, task);
+    }
+
+    /// Sends the request of a client, and returns the number of its operation.
+    fn send_task(&mut self, client: usize, node: usize, task: Task) -> u64 {
         let operation = self.operations.len() as u64;
-        let process = caller.process;
+        let (process, now) = (self.clients[client].process, self.now);
         self.requests.push(task);
         self.operations.push(Operation { client, process, node, call: now, is_over: false });
         let travel = self.network.u64(20 * MICROSECOND..200 * MICROSECOND);
         self.after(travel, Event::Ask { operation });
         self.after(self.plan.timeout.as_nanos() as u64, Event::GiveUp { operation });
+        operation
     }
 
     fn choose(&mut self, client: usize) -> usize {
@@ -369,8 +382,13 @@ impl<'a> Simulation<'a> {
         let operation = &mut self.operations[id as usize];
         operation.is_over = true;
         let Operation { client, process, node, call: at, .. } = *operation;
-        let called = Called { process, node, task, at };
+        let called = Called { process, node, task, at, revision: None };
         self.output.journal.replied(&called, self.now, reply, &self.output.watch);
+        if task.is_acknowledged_by(reply) {
+            std::mem::take(&mut self.waiting_kills)
+                .into_iter()
+                .for_each(|step| self.begin_step(step));
+        }
         let jitter = self.interval() / 2 + self.chance.u64(0..self.interval());
         let caller = &mut self.clients[client];
         task.teach(&mut caller.workload, reply);
@@ -432,7 +450,7 @@ impl<'a> Simulation<'a> {
         if let Some(id) = asked.filter(|id| !is_refused(*id)) {
             let Operation { process, node, call: at, .. } = self.operations[id as usize];
             let task = self.requests[id as usize];
-            self.output.journal.called(&Called { process, node, task, at });
+            self.output.journal.called(&Called { process, node, task, at, revision: None });
         }
         match result {
             Ok(effects) => self.take_effect(node, effects),
@@ -469,101 +487,6 @@ impl<'a> Simulation<'a> {
             travel += self.node_faults[from].late_by + self.node_faults[to].late_by;
             if self.cuts[from][to] == 0 && !is_lost {
                 self.after(travel, Event::Arrive { node: to, message: Box::new(message.clone()) });
-            }
-        }
-    }
-
-    // ---- Faults --------------------------------------------------------------------------------
-
-    fn leader(&self) -> Option<usize> {
-        let leading = self.nodes.iter().enumerate();
-        leading
-            .filter_map(|(index, node)| Some((node.leads()?, index)))
-            .max()
-            .map(|(_, index)| index)
-    }
-
-    fn begin_step(&mut self, index: usize) {
-        let step = self.plan.schedule.steps[index];
-        if step.target == Target::Voter {
-            self.next_voter_down_ns = Some(step.for_ms * MILLISECOND);
-            return;
-        }
-        let leader = self.leader();
-        let nodes = resolve(step.target, self.nodes.len(), leader, &mut self.chance);
-        self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
-        self.output.watch.report(step.begun(self.now, &nodes, leader));
-        if step.fault == Kind::Wipe {
-            self.forget(&nodes);
-        }
-        self.apply(&step, &nodes, true);
-        self.targets[index] = Some((nodes, self.now));
-    }
-
-    fn end_step(&mut self, index: usize) {
-        let step = self.plan.schedule.steps[index];
-        let Some((nodes, _)) = self.targets[index].clone() else { return };
-        if step.fault == Kind::Wipe {
-            self.returning[index] = nodes;
-            return self.readmit(index);
-        }
-        self.apply(&step, &nodes, false);
-        self.close_step(index, "");
-    }
-
-    /// Writes the fault `index`, which has ended, to the recording, and removes it from the active faults.
-    fn close_step(&mut self, index: usize, note: &str) {
-        let Some((nodes, since)) = self.targets[index].take() else { return };
-        self.log(self.plan.schedule.steps[index].fault.name(), &nodes, since, note);
-        self.output.watch.say("");
-    }
-
-    fn log(&mut self, what: &str, nodes: &[usize], since: u64, note: &str) {
-        let Output { journal, watch, .. } = self.output;
-        journal.fault(what, &named(nodes), (since, self.now), note, watch);
-    }
-
-    fn apply(&mut self, step: &Step, nodes: &[usize], is_begin: bool) {
-        for &node in nodes {
-            match step.fault {
-                Kind::Kill | Kind::Wipe if is_begin => {
-                    self.kill(node);
-                    if step.fault == Kind::Wipe {
-                        self.node_faults[node].is_empty = true;
-                        self.node_faults[node].is_in_new_cluster = false;
-                    }
-                }
-                Kind::Kill => self.revive(node),
-                Kind::Pause if is_begin => self.node_faults[node].paused += 1,
-                Kind::Pause => self.resume(node),
-                Kind::Delay => {
-                    let by = step.by_ms.unwrap_or(0) * MILLISECOND;
-                    let late_by = &mut self.node_faults[node].late_by;
-                    *late_by = if is_begin { *late_by + by } else { late_by.saturating_sub(by) };
-                }
-                Kind::Partition | Kind::Mute | Kind::Deaf => {
-                    self.cut(step.fault, node, nodes, is_begin);
-                }
-                Kind::Wipe | Kind::Command => {}
-            }
-        }
-    }
-
-    fn resume(&mut self, node: usize) {
-        self.node_faults[node].paused -= 1;
-        if self.node_faults[node].paused == 0 {
-            for input in std::mem::take(&mut self.backlogs[node]) {
-                self.give(node, input);
-            }
-        }
-    }
-
-    fn cut(&mut self, fault: Kind, node: usize, nodes: &[usize], is_begin: bool) {
-        for other in (0..self.nodes.len()).filter(|other| !nodes.contains(other)) {
-            let links = [(fault != Kind::Deaf, node, other), (fault != Kind::Mute, other, node)];
-            for (_, from, to) in links.into_iter().filter(|(is_cut, ..)| *is_cut) {
-                let cuts = &mut self.cuts[from][to];
-                *cuts = if is_begin { *cuts + 1 } else { cuts.saturating_sub(1) };
             }
         }
     }

@@ -1,8 +1,8 @@
 //! A session with Redis, for operations on registers, sets and queues.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use super::connection::Reply;
+use super::connection::{Connection, Reply};
 use super::routing::Router;
 use crate::live::Session;
 use crate::{Call, Outcome, Request, RequestError, Returned};
@@ -18,10 +18,13 @@ pub(super) struct Client {
     /// Number of replicas that must have received a write before the write counts as acknowledged.
     pub(super) waits_for: usize,
     pub(super) timeout: Duration,
+    /// The primary, if each operation first waits until this replica has caught up with it.
+    pub(super) primary: Option<Connection>,
 }
 
 impl Session for Client {
     fn call(&mut self, request: &Request) -> Result<Outcome, RequestError> {
+        self.catch_up().map_err(RequestError::into_refusal)?;
         let outcome = self.perform(request)?;
         if self.waits_for > 0 && !request.call.is_read() {
             self.wait().map_err(RequestError::into_unknown_outcome)?;
@@ -89,6 +92,19 @@ impl Client {
         Ok(outcome)
     }
 
+    fn catch_up(&mut self) -> Result<(), RequestError> {
+        let Some(primary) = &mut self.primary else { return Ok(()) };
+        let (began, (stream, offset)) = (Instant::now(), replicated(primary)?);
+        while began.elapsed() < self.timeout.min(Duration::from_secs(1)) {
+            let own = replicated(&mut self.router.first)?;
+            if own.0 == stream && own.1 >= offset {
+                return Ok(());
+            }
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        Err("the replica has not caught up with the primary".to_owned().into())
+    }
+
     /// Waits until all replicas have the last write. If they do not have it in time, the outcome of the
     /// write is unknown.
     fn wait(&mut self) -> Result<(), RequestError> {
@@ -101,4 +117,17 @@ impl Client {
             .into()),
         }
     }
+}
+
+/// Returns the ID of a server's stream of replication, and its offset in it.
+fn replicated(server: &mut Connection) -> Result<(String, u64), RequestError> {
+    let info = match server.ask(&["INFO", "replication"])? {
+        Reply::Text(Some(info)) => info,
+        _ => String::new(),
+    };
+    let field = |name| info.lines().find_map(|line| line.strip_prefix(name));
+    let found = field("master_replid:")
+        .zip(field("master_repl_offset:").and_then(|text| text.parse().ok()));
+    let (stream, offset) = found.ok_or_else(|| "INFO shows no offset of replication".to_owned())?;
+    Ok((stream.to_owned(), offset))
 }

@@ -125,6 +125,10 @@ impl System for Redis {
         }
     }
 
+    fn has_settings(&self) -> bool {
+        true
+    }
+
     fn check_installed(&self) -> Result<(), Error> {
         program().map(drop)
     }
@@ -228,6 +232,12 @@ impl Server for Servers {
             for (name, value) in options {
                 command.extend([name.to_owned(), value.to_owned()]);
             }
+            command.extend(
+                layout
+                    .settings
+                    .iter()
+                    .flat_map(|(name, value)| [format!("--{name}"), value.clone()]),
+            );
             if node > 0 {
                 let target = SocketAddr::new(LOOPBACK, ports[0][0]);
                 let proxy = Proxy { dialer: Dialer::Node(node), owner: 0, target };
@@ -305,7 +315,21 @@ impl Server for Servers {
             prefix: setup.prefix.clone(),
             waits_for: if self.reads == REPLICA_WAIT { plan.nodes - 1 } else { 0 },
             timeout: plan.timeout,
+            primary: None,
         }))
+    }
+
+    fn final_session(
+        &self,
+        node: usize,
+        setup: &Setup,
+        plan: &Plan,
+    ) -> Result<Box<dyn Session>, RequestError> {
+        let router = |node| self.router(node, setup, plan.timeout, false);
+        let is_replica = node > 0 && !self.is_cluster.load(Ordering::Relaxed);
+        let primary = if is_replica { Some(router(0)?.first) } else { None };
+        let (prefix, timeout) = (setup.prefix.clone(), plan.timeout);
+        Ok(Box::new(Client { router: router(node)?, prefix, waits_for: 0, timeout, primary }))
     }
 }
 

@@ -132,6 +132,14 @@ impl System for ZooKeeper {
         }
     }
 
+    fn has_settings(&self) -> bool {
+        true
+    }
+
+    fn versions(&self) -> Option<&'static str> {
+        Some("zxid")
+    }
+
     fn failed_cas(&self) -> &'static str {
         "absent"
     }
@@ -267,6 +275,7 @@ impl Server for Ensemble {
             let name = Plan::node_name(node);
             servers += &format!("server.{}={name}:{quorum}:{election}\n", node + 1);
         }
+        servers.extend(layout.settings.iter().map(|(name, value)| format!("{name}={value}\n")));
         let mut members = Vec::new();
         for (node, [client, ..]) in ports.iter().enumerate() {
             let directory = &layout.directories[node];
@@ -314,6 +323,15 @@ impl Server for Ensemble {
         plan: &Plan,
     ) -> Result<Box<dyn Session>, RequestError> {
         Ok(Box::new(self.client(node, setup, plan.timeout, plan.reads.name == "sync")?))
+    }
+
+    fn final_session(
+        &self,
+        node: usize,
+        setup: &Setup,
+        plan: &Plan,
+    ) -> Result<Box<dyn Session>, RequestError> {
+        Ok(Box::new(self.client(node, setup, plan.timeout, true)?))
     }
 }
 

@@ -1,0 +1,156 @@
+//! The kinds of faults. [`Kind`] is released and cannot grow, so [`Fault`] wraps it.
+
+use std::fmt;
+
+use base::networks::Star;
+use serde::{Deserialize, Serialize};
+
+use crate::Links;
+
+/// Kind of a fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    /// Kills the process of a node. When the fault ends, the process starts again with its data.
+    Kill,
+    /// Kills the process of a node and deletes its data. When the fault ends, the node returns without data.
+    Wipe,
+    /// Suspends the process of a node, and resumes it when the fault ends.
+    Pause,
+    /// Blocks all messages between the target nodes and the other nodes.
+    Partition,
+    /// Blocks all messages from the target nodes to the other nodes.
+    Mute,
+    /// Blocks all messages from the other nodes to the target nodes.
+    Deaf,
+    /// Delays all messages from and to the target nodes.
+    Delay,
+    /// Runs a shell command of the user when the fault begins, and another one when it ends.
+    Command,
+}
+
+impl Kind {
+    /// All kinds of faults.
+    pub const ALL: [Kind; 8] = [
+        Kind::Kill,
+        Kind::Wipe,
+        Kind::Pause,
+        Kind::Partition,
+        Kind::Mute,
+        Kind::Deaf,
+        Kind::Delay,
+        Kind::Command,
+    ];
+
+    /// Returns the name of this kind in files and on the command line.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Kind::Kill => "kill",
+            Kind::Wipe => "wipe",
+            Kind::Pause => "pause",
+            Kind::Partition => "partition",
+            Kind::Mute => "mute",
+            Kind::Deaf => "deaf",
+            Kind::Delay => "delay",
+            Kind::Command => "command",
+        }
+    }
+}
+
+/// Any kind of fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+#[non_exhaustive]
+pub enum Fault {
+    /// One of the kinds that a [`Step`](crate::Step) can have.
+    Basic(Kind),
+    /// Like [`Kind::Kill`], at the moment when a client receives the acknowledgement of a write.
+    KillAfterAck,
+    /// Delays each write of a node to its log on disk.
+    SlowDisk,
+    /// Discards all old revisions, again and again.
+    Compact,
+    /// Rewrites the database of a node, again and again.
+    Defragment,
+    /// Leaves only some links working.
+    Network(Links),
+}
+
+impl Fault {
+    /// Returns the faults that have names.
+    pub fn all() -> impl Iterator<Item = Fault> {
+        let further = [Fault::KillAfterAck, Fault::SlowDisk, Fault::Compact, Fault::Defragment];
+        Kind::ALL
+            .into_iter()
+            .map(Fault::Basic)
+            .chain(further)
+            .chain(Star::ALL.map(Links::of).map(Fault::Network))
+    }
+
+    /// Parses a name, or the links of a network, such as `S1-S2,S1-S3`.
+    #[must_use]
+    pub fn parse(text: &str) -> Option<Fault> {
+        Fault::all()
+            .find(|fault| fault.name() == text)
+            .or_else(|| Links::parse(text).map(Fault::Network))
+    }
+
+    /// Returns the name in recordings and on the command line.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Fault::Basic(kind) => kind.name(),
+            Fault::KillAfterAck => "kill-after-ack",
+            Fault::SlowDisk => "slow-disk",
+            Fault::Compact => "compact",
+            Fault::Defragment => "defragment",
+            Fault::Network(links) => links.name().unwrap_or("network"),
+        }
+    }
+
+    /// Whether the fault ends a process, and keeps its data.
+    pub(crate) fn is_kill(self) -> bool {
+        self == Kind::Kill || self == Fault::KillAfterAck
+    }
+
+    /// Whether the fault keeps a node busy with its disk. The node still serves clients.
+    pub(crate) fn is_of_disk(self) -> bool {
+        matches!(self, Fault::SlowDisk | Fault::Compact | Fault::Defragment)
+    }
+}
+
+impl PartialEq<Kind> for Fault {
+    fn eq(&self, kind: &Kind) -> bool {
+        *self == Fault::Basic(*kind)
+    }
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Fault::Network(links) => links.fmt(f),
+            other => f.write_str(other.name()),
+        }
+    }
+}
+
+impl From<Fault> for String {
+    fn from(fault: Fault) -> String {
+        fault.to_string()
+    }
+}
+
+impl TryFrom<String> for Fault {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Fault, String> {
+        Fault::parse(&text).ok_or_else(|| {
+            let known: Vec<_> = Fault::all().map(Fault::name).collect();
+            format!(
+                "unknown variant `{text}`, expected {} or links such as S1-S2",
+                known.join(", ")
+            )
+        })
+    }
+}

@@ -1,0 +1,74 @@
+//! The reads after the faults have healed. Without them, a lost write shows only if a client happens to read its key
+//! again. Real and simulated clusters share this module.
+
+use crate::transaction::{Reply, Task};
+use crate::{Call, Object, Outcome, Output, Plan, Request, Returned};
+
+/// Time in nanoseconds that nodes get to recover from the last fault.
+pub(crate) const RECOVERY: u64 = 15_000_000_000;
+
+/// Time in nanoseconds for which a read is tried again after that. The followers of some systems refuse all reads.
+const PATIENCE: u64 = 1_000_000_000;
+
+/// A client that reads at one node.
+pub(crate) trait Reader {
+    /// Returns the time of the recording.
+    fn now(&self) -> u64;
+
+    /// Calls and records an operation. Lets some time pass before it returns an error.
+    fn attempt(&mut self, task: Task) -> Result<Reply, String>;
+}
+
+/// Whether the recording has run as planned, so that final reads follow.
+pub(crate) fn are_due(output: &Output) -> bool {
+    !output.watch.is_stopped() && output.watch.obstacle().is_none()
+}
+
+/// Reads each key that a client has tried to change, and empties each queue. `recovered` is the time until which the
+/// node may still suffer from a fault.
+///
+/// # Errors
+/// The reason why some keys were not read.
+pub(crate) fn read_all(
+    reader: &mut dyn Reader,
+    plan: &Plan,
+    output: &Output,
+    recovered: u64,
+) -> Result<(), String> {
+    let call = match plan.object {
+        Object::Register => Call::Read,
+        Object::Set => Call::Elements,
+        Object::Queue => Call::Dequeue,
+    };
+    for (key, changes) in output.journal.changed_keys() {
+        let task = output
+            .transactions
+            .map_or(Task::Single(Request { key, call }), |keys| Task::reading(keys, key));
+        // A faulty queue may never become empty.
+        for _ in 0..=changes {
+            let reply = until_answered(reader, task, output, recovered)?;
+            if task.is_read()
+                || !matches!(reply, Reply::Single(Outcome::Ok(Returned::Number(_), _)))
+            {
+                break;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn until_answered(
+    reader: &mut dyn Reader,
+    task: Task,
+    output: &Output,
+    recovered: u64,
+) -> Result<Reply, String> {
+    let until = recovered.max(reader.now() + PATIENCE);
+    while !output.watch.is_stopped() {
+        let reply = reader.attempt(task);
+        if reply.is_ok() || reader.now() > until {
+            return reply;
+        }
+    }
+    Err("the recording was interrupted".to_owned())
+}

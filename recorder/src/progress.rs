@@ -1,0 +1,163 @@
+//! The progress of a recording: its counts, and lines for the user.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, OnceLock};
+
+/// Progress of a recording, for a caller who shows it and may stop the recording.
+#[derive(Debug, Default)]
+pub struct Watch {
+    /// Set this to stop the recording. Everything that was recorded until then is kept.
+    pub stop: AtomicBool,
+    pub(crate) ok: AtomicU64,
+    pub(crate) failed: AtomicU64,
+    pub(crate) pending: AtomicU64,
+    pub(crate) faults: AtomicU64,
+    /// Time since the clients began to call, in nanoseconds.
+    elapsed: AtomicU64,
+    now: Mutex<String>,
+    /// Number of operations that were never executed, because the cluster refused them or did not answer when
+    /// a client connected. They are part of `failed`, like compare-and-sets that found another value.
+    pub(crate) refused: AtomicU64,
+    /// Errors that clients received instead of an answer, each with the number of times that it occurred.
+    complaints: Mutex<BTreeMap<String, u64>>,
+    /// Lines for the user about faults and other events, which the caller has not fetched yet.
+    news: Mutex<VecDeque<String>>,
+    /// Number of writes that have succeeded.
+    pub(crate) acknowledged: AtomicU64,
+    pub(crate) final_reads: OnceLock<FinalReads>,
+}
+
+/// The result of reading all written keys at each node, after the faults.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[non_exhaustive]
+pub struct FinalReads {
+    /// Number of keys.
+    pub keys: usize,
+    /// The nodes that have not answered for all keys, each with the reason.
+    pub unread: BTreeMap<String, String>,
+}
+
+/// Maximum number of lines in `news`. Without this limit, the memory would grow if the caller never fetched
+/// the lines.
+const MOST_NEWS: usize = 1000;
+
+/// Maximum number of different errors in `complaints`. Without this limit, the memory could grow forever,
+/// because the errors of some systems contain a changing number.
+const MOST_COMPLAINTS: usize = 100;
+
+/// Numbers of operations and faults in a recording.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
+pub struct Counts {
+    /// Number of all operations.
+    pub operations: u64,
+    /// Number of operations that succeeded.
+    pub ok: u64,
+    /// Number of operations that were refused, and of compare-and-sets that found another value.
+    pub failed: u64,
+    /// Number of operations whose outcome is unknown.
+    pub pending: u64,
+    /// Number of faults that have ended.
+    pub faults: u64,
+}
+
+impl Watch {
+    /// Returns the result of the final reads. A recording that was interrupted has none.
+    #[must_use]
+    pub fn final_reads(&self) -> Option<&FinalReads> {
+        self.final_reads.get()
+    }
+
+    /// Returns the numbers of operations and faults that were recorded so far.
+    #[must_use]
+    pub fn counts(&self) -> Counts {
+        let load = |count: &AtomicU64| count.load(Ordering::Relaxed);
+        let (ok, failed, pending) = (load(&self.ok), load(&self.failed), load(&self.pending));
+        let operations = ok + failed + pending;
+        Counts { operations, ok, failed, pending, faults: load(&self.faults) }
+    }
+
+    /// Returns the time since the clients began to call, in nanoseconds.
+    #[must_use]
+    pub fn elapsed(&self) -> u64 {
+        self.elapsed.load(Ordering::Relaxed)
+    }
+
+    /// Returns a short text for the user about the current event of the recording, for example `pause n1` or
+    /// `starting the cluster`. The text is empty if nothing special happens.
+    #[must_use]
+    pub fn now(&self) -> String {
+        self.now.lock().map(|now| now.clone()).unwrap_or_default()
+    }
+
+    /// Returns a line for the user about each event since the last call of this method, such as the beginning
+    /// of a fault or the end of a session. If there were more than `MOST_NEWS` events, the oldest ones are
+    /// missing.
+    #[must_use]
+    pub fn news(&self) -> Vec<String> {
+        self.news.lock().map(|mut news| news.drain(..).collect()).unwrap_or_default()
+    }
+
+    pub(crate) fn report(&self, what: String) {
+        let Ok(mut news) = self.news.lock() else { return };
+        if news.len() == MOST_NEWS {
+            news.pop_front();
+        }
+        news.push_back(what);
+    }
+
+    /// Returns the reason why no operation was executed, or `None` if at least one was. A failed
+    /// compare-and-set counts as executed, because the cluster has compared the values. Also returns `None`
+    /// if the user stopped the recording before any client received an answer or an error.
+    #[must_use]
+    pub fn obstacle(&self) -> Option<String> {
+        let (counts, refused) = (self.counts(), self.refused.load(Ordering::Relaxed));
+        if counts.ok + counts.failed > refused {
+            return None;
+        }
+        let Some((_, most)) = self.refusals() else {
+            let why = "no operation succeeded: the recording ended before any client called one";
+            return (!self.is_stopped()).then(|| why.to_owned());
+        };
+        let what = match (refused, counts.pending) {
+            (0, 0) => return Some(format!("no operation succeeded; most common error: `{most}`")),
+            (refused, 0) => format!("{refused} were refused"),
+            (0, pending) => format!("{pending} received no answer"),
+            (refused, pending) => format!("{refused} were refused, {pending} received no answer"),
+        };
+        Some(format!("no operation succeeded: {what}; most common error: `{most}`"))
+    }
+
+    /// Returns the number of operations that were never executed, with the most common error. `None` if no client has
+    /// received an error.
+    #[must_use]
+    pub fn refusals(&self) -> Option<(u64, String)> {
+        let complaints = self.complaints.lock().ok()?;
+        let (most, _) = complaints.iter().max_by_key(|(_, times)| **times)?;
+        Some((self.refused.load(Ordering::Relaxed), most.clone()))
+    }
+
+    /// Counts an error that a client received instead of an answer.
+    pub(crate) fn complain(&self, what: &str) {
+        let Ok(mut complaints) = self.complaints.lock() else { return };
+        if let Some(times) = complaints.get_mut(what) {
+            *times += 1;
+        } else if complaints.len() < MOST_COMPLAINTS {
+            complaints.insert(what.to_owned(), 1);
+        }
+    }
+
+    pub(crate) fn say(&self, what: impl Into<String>) {
+        if let Ok(mut now) = self.now.lock() {
+            *now = what.into();
+        }
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_elapsed(&self, nanoseconds: u64) {
+        self.elapsed.store(nanoseconds, Ordering::Relaxed);
+    }
+}

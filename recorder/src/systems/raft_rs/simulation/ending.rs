@@ -1,0 +1,72 @@
+//! The end of a simulation: heals the faults, and reads the keys at one node after the other.
+
+use super::{Event, MILLISECOND, Simulation};
+use crate::final_reads::{self, Reader};
+use crate::transaction::{Reply, Task};
+use crate::{Kind, Outcome};
+
+/// Time that simulated nodes get to recover. Their timers are ten times as fast as real ones.
+const RECOVERY: u64 = final_reads::RECOVERY / 10;
+
+impl Simulation<'_> {
+    /// Ends the recording. Pending operations get an unknown outcome, and active faults end.
+    pub(super) fn finish(&mut self) {
+        self.output.watch.set_elapsed(self.now);
+        for id in 0..self.operations.len() {
+            if !self.operations[id].is_over {
+                self.close(
+                    id as u64,
+                    &Reply::Single(Outcome::Unknown("the recording ended".to_owned())),
+                );
+            }
+        }
+        self.next_voter_down_ns = None;
+        let reads = final_reads::are_due(self.output);
+        for step in 0..self.steps.len() {
+            if self.steps[step].fault != Kind::Wipe || reads && self.returning[step].is_empty() {
+                self.end_step(step);
+            }
+        }
+        if reads {
+            let (plan, output, recovered) = (self.plan, self.output, self.now + RECOVERY);
+            let read = |node| {
+                final_reads::read_all(&mut AtNode(self, node), plan, output, recovered).err()
+            };
+            output.journal.read_finally((0..plan.nodes).map(read).collect(), &output.watch);
+        }
+        (0..self.steps.len()).for_each(|step| self.give_up(step));
+    }
+}
+
+struct AtNode<'a, 'b>(&'a mut Simulation<'b>, usize);
+
+impl Reader for AtNode<'_, '_> {
+    fn now(&self) -> u64 {
+        self.0.now
+    }
+
+    fn attempt(&mut self, task: Task) -> Result<Reply, String> {
+        let AtNode(simulation, node) = self;
+        let (own, retry) =
+            (simulation.send_task(0, *node, task), simulation.now + 20 * MILLISECOND);
+        let mut reply = None;
+        while let Some(event) = simulation.advance(u64::MAX) {
+            let was_over = simulation.operations[own as usize].is_over;
+            let is_done = was_over && (reply.is_some() || simulation.now >= retry);
+            if let Event::Answer { operation, outcome } = &event
+                && *operation == own
+                && !was_over
+            {
+                reply.clone_from(outcome);
+            }
+            if !matches!(event, Event::Call { .. } | Event::Moment(_)) {
+                simulation.happen(event);
+            }
+            if is_done {
+                break;
+            }
+        }
+        let known = reply.filter(|reply| !matches!(reply, Reply::Single(Outcome::Unknown(_))));
+        known.ok_or_else(|| "the node refuses reads, or does not answer".to_owned())
+    }
+}
