@@ -83,6 +83,9 @@ function reasonOf(history) {
   if (history.isFolded) lines.push(...history.groups.map(({ letter, summary, operations }) => (summary ? `  ${letter}  ${summary}` : line(operations[0]))));
   else history.core.forEach((one) => lines.push(line(one)));
   if (core && !history.isFolded) lines.push('', ...[core.sentences].flat().map((sentence) => `  ${sentence}`));
+  for (const { guarantee, rows, sentence } of history.data.findings ?? []) {
+    lines.push('', `Breaks ${guarantee}:`, ...rows.map((row, index) => `  ${'ABC'[index]}  ${row.text} (${row.whereabouts})`), `  ${sentence}`);
+  }
   return `${lines.join('\n')}\n`;
 }
 

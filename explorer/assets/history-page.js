@@ -8,7 +8,8 @@ import { HistoryData, NO_KEY, endOf, firstIn } from './history-data.js';
 import { exportHistory, historyFormats, learnWords } from './history-export.js';
 import { FaultsPanel } from './history-faults.js';
 import { KeysPanel } from './history-key-list.js';
-import { CorePanel, LevelsPanel, OperationPanel } from './history-panels.js';
+import { LatencyPlot } from './history-latency.js';
+import { CorePanel, GuaranteesPanel, LevelsPanel, OperationPanel } from './history-panels.js';
 import { placesOf, timeIn } from './history-search.js';
 import { States } from './history-states.js';
 import { HistoryVerdict } from './history-verdict.js';
@@ -22,7 +23,7 @@ import { count, label, moment, plural, shorten } from './text.js';
 export function HistoryPage({ data, columns, look, hasServer, place, isLasting }) {
   const start = look.op;
   const [history] = useState(() => new HistoryData(data, columns ?? null));
-  const [named] = useState(() => (start === null ? null : history.byId(Number(start)) ?? null));
+  const [named] = useState(() => (start === null ? ofGuarantee(history) : history.byId(Number(start)) ?? null));
   const [window, setWindow] = useState(() => (look.window ? within(look.window, history) : named && !named.core ? around(named, history.opening, history) : history.opening));
   const [selected, setSelectedOnly] = useState(named ?? history.unordered);
   const [key, setKey] = useState(() => (look.isEveryKey ? null : history.keys.includes(look.key) ? look.key : history.keyOf(named ?? history.core[0])));
@@ -103,12 +104,14 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
       <${Tools} page=${page} query=${query} setWanted=${setWanted} window=${window} />
       <div class="split history-split">
         <section class="diagram-side" aria-label="Operations">
+          ${data.latency && html`<${LatencyPlot} history=${history} window=${window} goTo=${(time) => goToTime(page, time)} />`}
           <${Overview} history=${history} window=${window} move=${move} />
           <${RowsBar} page=${page} view=${view} />
           <${HistoryChart} history=${history} view=${view} move=${move} select=${select} />
         </section>
         <div class="inspector" tabindex="0" role="region" aria-label="Details">
           <${CorePanel} history=${history} view=${view} select=${select} toCore=${() => toCore(page)} />
+          <${GuaranteesPanel} history=${history} select=${(operation) => { setKey(null); select(operation); }} />
           ${history.hasTransactions && html`<${LevelsPanel} levels=${data.weaker} />`}
           <${OperationPanel} history=${history} operation=${selected}>
             ${selected && !history.hasTransactions && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
@@ -188,6 +191,12 @@ function shareOperation({ history, selected, hasServer, isLasting, setDialog }) 
   setDialog({ share: { link, about } });
 }
 
+// Returns an operation that breaks a guarantee, if the page has no core to open on.
+function ofGuarantee(history) {
+  const rows = history.core.length ? [] : history.data.findings?.[0]?.rows ?? [];
+  return rows.map(({ id }) => history.byId(id)).findLast(Boolean) ?? null;
+}
+
 function textOf(item) {
   return typeof item === 'string' ? item : item.message ?? JSON.stringify(item);
 }
@@ -208,6 +217,14 @@ function around(operation, [from, to], history) {
   const length = Math.max(to - from, (end - operation.call) * 1.2);
   const middle = (operation.call + end) / 2;
   return within([middle - length / 2, middle + length / 2], history);
+}
+
+// Shows all keys and processes around a time, because the selected ones may do nothing then.
+function goToTime({ history: { whole }, window: [from, to], move, setKey, showAll }, time) {
+  const half = Math.min(to - from, (whole[1] - whole[0]) / 10) / 2;
+  setKey(null);
+  showAll(true);
+  move([time - half, time + half]);
 }
 
 function toCore({ history, move, setSelected, setKey, isAll, showAll }) {

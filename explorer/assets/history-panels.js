@@ -80,3 +80,17 @@ export function OperationPanel({ history, operation, children }) {
     <dl class="facts">${rows.map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${label(value, 200)}</dd></div>`)}</dl>
   </section>`;
 }
+
+/** Shows the answers that break each guarantee of the store, and what was not checked. */
+export function GuaranteesPanel({ history, select }) {
+  const { findings = [], not_checked: unchecked = [] } = history.data;
+  const row = ({ text, whereabouts, id }, index) => html`<li key=${index}><b>${'ABC'[index]} </b>
+    ${history.byId(id) ? html`<button type="button" class="link-button" onClick=${() => select(history.byId(id))}>${label(text)}</button>` : label(text)}
+    <div class="quiet">${label(whereabouts)}</div></li>`;
+  return html`${findings.map((finding) => html`<section class="panel violation guarantee" key=${finding.guarantee}>
+      <div class="panel-head"><h2>Breaks ${finding.guarantee}</h2></div>
+      <ul>${finding.rows.map(row)}</ul>
+      <p>${finding.sentence}</p>
+    </section>`)}
+    ${unchecked.length > 0 && html`<p class="panel quiet">Not checked: ${unchecked.join('; ')}.</p>`}`;
+}

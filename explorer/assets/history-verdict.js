@@ -10,8 +10,9 @@ export function HistoryVerdict({ history, select }) {
   const omitted = history.handle ? 0 : data.omitted;
   const isBad = data.verdict === 'not linearizable' || data.verdict === 'broken';
   const isGood = data.verdict === 'linearizable' || data.verdict === 'kept';
+  const isOfStore = history.hasTransactions || data.level === data.findings?.[0]?.guarantee;
   return html`<section class=${classes('verdict', 'of-history', isBad && 'bad', isGood && 'good')}>
-    <h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, history.hasTransactions)}${data.object && !history.hasTransactions && html` as a ${label(data.object, 60)}`}${explanation && html`. <span class="reason">${reasonWithLinks(history, select)}</span>`}</h1>
+    <h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, isOfStore)}${data.object && !isOfStore && html` as a ${label(data.object, 60)}`}${explanation && html`. <span class="reason">${reasonWithLinks(history, select)}</span>`}</h1>
     ${data.weaker?.length > 0 && !history.hasTransactions && html`<p class="statement">${weaker(data.weaker)}</p>`}
     <p class="statement">${plural(history.count, history.hasTransactions ? 'transaction' : 'operation')} of ${plural(data.processes.length, 'process', 'processes')}${data.keys?.length > 1 && `, ${plural(data.keys.length, 'key')}`}${data.engine && html`, judged by ${label(data.engine, 60)}`}${data.reason && html`. ${label(data.reason, 600)}`}${omitted > 0 && `. ${count(omitted)} more operations are missing, because this page contains only part of the recording`}</p>
   </section>`;
@@ -35,9 +36,9 @@ function reasonWithLinks({ explanation, groups }, select) {
 
 // Describes the verdict in words. If another consistency level than linearizability was judged, says whether
 // the history satisfies this level.
-function told({ verdict, level }, hasTransactions) {
+function told({ verdict, level }, isOfStore) {
   if (verdict === 'unknown') return 'is not decided';
-  if (verdict === 'kept' || verdict === 'broken') return html`${verdict === 'kept' ? 'keeps' : 'breaks'} <strong>${label(level, 60)}</strong>${hasTransactions ? '' : ' consistency'}`;
+  if (verdict === 'kept' || verdict === 'broken') return html`${verdict === 'kept' ? 'keeps' : 'breaks'} <strong>${label(level, 60)}</strong>${isOfStore ? '' : ' consistency'}`;
   return html`is <strong>${verdict}</strong>`;
 }
 

@@ -45,6 +45,7 @@ pub(crate) static ASSETS: &[Asset] = assets! {
     "history-export.js",
     "history-faults.js",
     "history-key-list.js",
+    "history-latency.js",
     "history-page.js",
     "history-panels.js",
     "history-search.js",

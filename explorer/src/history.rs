@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use checker::linearize::{Core, Level};
 use histories::judge::{Answer, Judge, Judgement, ShortReason, Unproved, Weaker};
 use serde::Serialize;
-use traces::{FaultPeriod, Format, Function, History, JsonLines, Key, Operation, Outcome, Value};
+use traces::{
+    FaultPeriod, Format, Function, History, JsonLines, Key, Operation, Outcome, Timeline, Value,
+};
 
 use crate::SCHEMA;
-use crate::timeline::Timeline;
 
 /// Largest number of operations in one [`HistoryView`]. From a larger recording, only the operations
 /// around the contradiction are sent.

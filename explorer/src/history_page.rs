@@ -10,6 +10,7 @@ use serde::Serialize;
 use traces::{History, Key};
 
 use crate::history::{key_name, keys_in_order, view_around};
+use crate::survey::SurveyView;
 use crate::{HistoryView, Words};
 
 /// Largest number of operations that a row of an explanation lists. These are the last ones.
@@ -32,6 +33,8 @@ pub struct HistoryPage {
     pub explanation: Option<Explanation>,
     /// States of the object for some keys; empty unless [`HistoryPage::add_states`] was called.
     pub states: Vec<StatesView>,
+    #[serde(flatten)]
+    survey: SurveyView,
 }
 
 impl HistoryPage {
@@ -47,7 +50,22 @@ impl HistoryPage {
         let named: Vec<u32> = rows.flat_map(|row| row.operations.iter().copied()).collect();
         let mut view = view_around(history, object, &decision.judgement, words, &named);
         view.core = view.core.map(|core| core.with_reason(decision.reason.as_ref()));
-        HistoryPage { view, explanation, states: Vec::new() }
+        HistoryPage::surveyed(history, view, explanation)
+    }
+
+    /// Completes a page. A broken guarantee becomes its verdict, unless the level is broken, too.
+    pub(crate) fn surveyed(
+        history: &History,
+        mut view: HistoryView,
+        explanation: Option<Explanation>,
+    ) -> HistoryPage {
+        let survey = SurveyView::of(history);
+        if let Some(guarantee) =
+            survey.broken().filter(|_| !["broken", "not-linearizable"].contains(&view.verdict))
+        {
+            (view.verdict, view.level, view.reason) = ("broken", guarantee, None);
+        }
+        HistoryPage { view, explanation, states: Vec::new(), survey }
     }
 
     /// Adds the states for a file, which has no server to ask: those of the key with the violation, or else of the

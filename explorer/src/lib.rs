@@ -16,6 +16,7 @@ mod history;
 mod history_page;
 mod html_report;
 mod instance_description;
+mod latency;
 mod measured;
 mod problem;
 mod reached_state;
@@ -24,7 +25,7 @@ mod recording_in_parts;
 mod saved_counterexample;
 #[cfg(feature = "server")]
 mod server;
-mod timeline;
+mod survey;
 pub mod trace;
 mod transactions_page;
 mod view_helpers;

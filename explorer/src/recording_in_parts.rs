@@ -7,14 +7,14 @@ use histories::isolation::{Level, Report};
 use histories::judge::{Answer, Judge, JudgeOptions, Judgement};
 use serde::Serialize;
 use serde_json::json;
-use traces::{History, Key, Operation, Outcome, Text};
+use traces::{History, Key, Operation, Outcome, Text, Timeline};
 
 use crate::history::{
     contradicting_operations, core_view, key_name, keys_in_order, operation, places_in_order,
     verdict,
 };
 use crate::history_page::places_of_key;
-use crate::timeline::Timeline;
+use crate::survey::SurveyView;
 use crate::{
     CoreView, Explanation, OperationView, Problem, SCHEMA, StatesView, Words, transactions_page,
 };
@@ -89,6 +89,10 @@ impl Recording {
         let orders = transactions_page::places_in_order(&history, report, level);
         let timeline = Timeline::of(&history);
         Recording { history, object: None, words, timeline, explanation: None, core, orders }
+    }
+
+    pub(crate) fn survey(&self) -> SurveyView {
+        SurveyView::of(&self.history)
     }
 
     fn object(&self) -> Result<&'static dyn Judge, Problem> {

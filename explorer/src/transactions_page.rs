@@ -1,10 +1,9 @@
 //! The page of a recording of transactions: the verdicts for the isolation levels, and the cycle of an anomaly.
 
 use histories::isolation::{Dependency, Finding, Level, OBJECT, Report, Verdict};
-use traces::History;
+use traces::{History, Timeline};
 
 use crate::history::{Judged, LevelView, core_of, key_name, view_of};
-use crate::timeline::Timeline;
 use crate::{Arrow, Explanation, ExplanationRow, HistoryPage, Words};
 
 impl HistoryPage {
@@ -36,11 +35,7 @@ impl HistoryPage {
             orders: places_in_order(history, report, level),
         };
         let explanation = finding.map(|finding| explanation(history, finding, verdict));
-        HistoryPage {
-            view: view_of(history, judged, words, &timeline, &[]),
-            explanation,
-            states: Vec::new(),
-        }
+        HistoryPage::surveyed(history, view_of(history, judged, words, &timeline, &[]), explanation)
     }
 }
 

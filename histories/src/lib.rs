@@ -4,7 +4,7 @@
 //! [`linearize`] has the engines that search for a valid order of the operations. [`objects`] has the objects
 //! that recordings are judged by; an object is one file there and one line in [`OBJECTS`]. [`judge`] translates
 //! a recording for an engine, and translates the engine's verdict back. [`generate`] makes random histories.
-//! [`isolation`] judges histories of transactions.
+//! [`isolation`] judges histories of transactions, and `guarantees` the revisions and watches of a store.
 //!
 //! This crate knows no protocol and reads no file: recordings come from the crate `traces`. Without the feature
 //! `recordings`, this crate has only the engines.
@@ -12,12 +12,18 @@
 #[cfg(feature = "recordings")]
 pub mod generate;
 #[cfg(feature = "recordings")]
+#[doc(hidden)]
+pub mod guarantees;
+#[cfg(feature = "recordings")]
 pub mod isolation;
 #[cfg(feature = "recordings")]
 pub mod judge;
 pub mod linearize;
 #[cfg(feature = "recordings")]
 pub mod objects;
+#[cfg(feature = "recordings")]
+#[doc(hidden)]
+pub mod survey;
 
 #[cfg(feature = "recordings")]
 use judge::{Judge, Of};

@@ -17,6 +17,8 @@ pub mod protocols;
 
 pub use histories::{OBJECTS, generate, isolation, judge, objects};
 #[doc(hidden)]
+pub use histories::{guarantees, survey};
+#[doc(hidden)]
 pub use registry::flaws;
 pub use registry::{self, bounds, register_histories, seeded_bugs};
 

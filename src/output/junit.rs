@@ -188,6 +188,7 @@ fn trace(run: &CheckRun<'_>, property: &PropertyReport<StateView, EventView>) ->
 /// Returns the test case for a recording that was judged.
 pub(crate) fn recording(validated: &Validated<'_>) -> TestCase {
     let kind = match validated.judgement.answer {
+        _ if validated.survey.verdict().is_some() => Some((NonSuccessKind::Failure, "violated")),
         Answer::Linearizable(_) | Answer::Kept(_) => None,
         Answer::NotLinearizable(_) | Answer::Broken(_) => {
             Some((NonSuccessKind::Failure, "violated"))
@@ -207,6 +208,7 @@ pub(crate) fn recording(validated: &Validated<'_>) -> TestCase {
 /// Returns the test case for a recording of transactions.
 pub(crate) fn transactions(judged: &Transactions<'_>) -> TestCase {
     let kind = match judged.verdict() {
+        _ if judged.survey.verdict().is_some() => Some((NonSuccessKind::Failure, "violated")),
         isolation::Verdict::Kept => None,
         isolation::Verdict::Broken => Some((NonSuccessKind::Failure, "violated")),
         _ => Some((NonSuccessKind::Error, "unknown")),

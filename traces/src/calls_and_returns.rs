@@ -154,7 +154,10 @@ impl Events {
         };
         self.processes[number] = State::Idle;
         match event.kind.bytes {
-            b":info" => self.processes[number] = State::Unknown,
+            b":info" => {
+                self.processes[number] = State::Unknown;
+                builder.given_up(builder.history.operations[called], at);
+            }
             kind => self.end(called, kind == b":ok", at, event, builder)?,
         }
         self.same_function(called, event, builder)

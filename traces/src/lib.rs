@@ -31,6 +31,8 @@ pub use history::{
     Clock, Conventions, EventKind, FailedCas, Fault, Format, Function, Header, History, LeftOut,
     NilRead, Operation, Outcome, ProtocolEvent, Span, Warning, WarningKind, Weakened,
 };
+#[doc(hidden)]
+pub use history::{revisions, timeline::Timeline};
 pub use read::{read, read_with};
 pub use read_options::{Dialect, Keys, OperationNumbers, Options, PutReturns};
 pub use write::{JsonLines, write_jepsen_edn, write_json_lines};

@@ -196,6 +196,9 @@ struct Marks<'a> {
     is_request: bool,
     #[serde(rename = "Responses", deserialize_with = "is_given")]
     is_watch: bool,
+    /// A watch without responses has only this field.
+    #[serde(rename = "Request", deserialize_with = "is_given")]
+    has_request: bool,
     #[serde(rename = "invoke", deserialize_with = "is_given")]
     has_call: bool,
     #[serde(rename = "return", deserialize_with = "is_given")]
@@ -206,6 +209,8 @@ struct Marks<'a> {
     process: Scalar<'a>,
     #[serde(rename = "f", deserialize_with = "is_given")]
     has_function: bool,
+    #[serde(rename = "watch", deserialize_with = "is_given")]
+    is_response: bool,
     #[serde(rename = "event", deserialize_with = "is_given")]
     is_event: bool,
     #[serde(rename = "schema", deserialize_with = "is_given")]
@@ -242,10 +247,12 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
     let is_event = is(&marks.kind, "invoke") || is(&marks.process, NEMESIS);
     let has_process = !marks.process.is_nothing() || !marks.kind.is_nothing();
     let is_header = marks.is_header && !marks.has_verdict && !marks.has_protocol;
-    let is_recorded = has_process || marks.has_call || marks.has_function || marks.is_event;
+    let is_recorded =
+        has_process || marks.has_call || marks.has_function || marks.is_event || marks.is_response;
     match marks {
         Marks { is_request: true, .. } | Marks { is_watch: true, .. } => Some(Format::EtcdReport),
         Marks { has_call: false, .. } if is_event => Some(Format::JepsenEdn),
+        Marks { has_request: true, .. } if !is_recorded => Some(Format::EtcdReport),
         _ if !is_recorded && !is_header => is_respelled(rest).then_some(Format::JsonLines),
         _ => Some(Format::JsonLines),
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use crate::function_names::FunctionNames;
+use crate::revisions::Counter;
 use crate::{Clock, Conventions, FailedCas, Format, Names, NilRead, Value};
 
 /// Options for reading a history. Where an option is not set, the content of the files decides, and then the
@@ -43,6 +44,9 @@ pub struct Dialect {
     /// Whether to keep the field `time` for display in files that are judged by the order of their lines; see
     /// [`Annotations::times`](crate::Annotations::times).
     pub keeps_times: bool,
+    /// The counter from which all versions come, for a recording whose header does not name it.
+    #[doc(hidden)]
+    pub counter: Option<Counter>,
 }
 
 /// Meaning of the answer to a write.

@@ -27,6 +27,7 @@ use crate::export::file_name as export_name;
 use crate::graph::graph;
 use crate::html_report::{SentReport, report_on};
 use crate::reached_state::why_path_ends;
+use crate::survey::SurveyView;
 use crate::trace::TraceRequest;
 use crate::{
     Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, Problem,
@@ -402,6 +403,8 @@ struct OpenedHistory<'a> {
     #[serde(flatten)]
     view: &'a HistoryView,
     explanation: Option<Explanation>,
+    #[serde(flatten)]
+    survey: Option<SurveyView>,
 }
 
 #[derive(Deserialize)]
@@ -442,9 +445,10 @@ async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> An
                 let held = history.handle.as_ref().and_then(|one| all.recordings.find(one).ok());
                 brief = (how.brief != 0 && history.omitted > 0 && held.is_some())
                     .then(|| history.brief());
+                let survey = held.as_ref().map(|recording| recording.survey());
                 let explanation = held.and_then(|recording| recording.explanation.clone());
                 let history = brief.as_ref().unwrap_or(history);
-                view.history = Some(OpenedHistory { view: history, explanation });
+                view.history = Some(OpenedHistory { view: history, explanation, survey });
             }
         }
         json(&view)

@@ -110,9 +110,6 @@ fn judge_one(plan: &Plan<'_>, files: &RecordingFiles, is_brief: bool) -> Result<
 pub(crate) fn open(
     plan: &Plan<'_>,
 ) -> Result<(explorer::HistoryView, explorer::Recording), Failure> {
-    let mut plan = plan.clone();
-    plan.dialect.keeps_times = true;
-    let plan = &plan;
     let found = finding::find(plan)?;
     let files = finding::only(&found, "only one recording can be opened")?;
     let history = match reading::read(plan, files)? {

@@ -63,7 +63,7 @@ impl<'a> Plan<'a> {
     pub(crate) fn new(context: &'a Context, args: &ValidateArgs) -> Plan<'a> {
         let mut dialect = Dialect::default();
         dialect.operation_numbers.clone_from(&args.op_numbers);
-        dialect.keeps_times = args.report.is_some();
+        dialect.keeps_times = true;
         dialect.put_returns = args.put_returns.map(|meaning| match meaning {
             PutReturnsArg::Old => PutReturns::Old,
             PutReturnsArg::Nothing => PutReturns::Nothing,

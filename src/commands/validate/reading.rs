@@ -48,8 +48,9 @@ fn within_limits(
             stopped.get().is_none()
         }
     };
-    let (files, options, dialect) = (files.clone(), plan.reading.clone(), plan.dialect.clone());
+    let (files, options, mut dialect) = (files.clone(), plan.reading.clone(), plan.dialect.clone());
     let work = move || {
+        dialect.counter = files.counter();
         let sources = files.open()?.into_iter().map(|source| source.watched(go_on.clone()));
         // Lets go of an unpacked archive, which a thread that is left behind would never delete.
         drop(files);

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use checker::linearize::Reason;
-use models::isolation::{Undecided, Verdict};
+use models::isolation::{OBJECT, Undecided, Verdict};
 use models::judge::Answer;
 use quick_junit::TestCase;
 use traces::directory::{Found, RecordingFiles};
@@ -15,7 +15,9 @@ use super::reasoning::Reasoned;
 use super::transactions::Isolated;
 use super::verdict::Decided;
 use crate::files::{ResultFile, html_report};
-use crate::output::validate::{LeftOut, MOST_IN_FULL, Printed, Several, Transactions, Validated};
+use crate::output::validate::{
+    LeftOut, MOST_IN_FULL, Printed, Several, Survey, Transactions, Validated,
+};
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::{files, output};
 
@@ -64,6 +66,7 @@ fn of_transactions(
 ) -> Result<Outcome, Failure> {
     let judged = transactions(plan, files, isolated);
     let exit = match judged.verdict() {
+        _ if judged.survey.verdict().is_some() => Exit::Violated,
         Verdict::Kept => Exit::Holds,
         Verdict::Broken => Exit::Violated,
         Verdict::Unknown(Undecided::WrongOrder) => {
@@ -102,6 +105,7 @@ fn of_operations(
     let exit = exit(&reasoned.judged.decision.judgement.answer)?;
     write_witness(plan, &reasoned.judged)?;
     let validated = validated(plan, files, reasoned);
+    let exit = validated.survey.verdict().map_or(exit, |_| Exit::Violated);
     if let Some(path) = &plan.report {
         let Judged { history, object, .. } = &reasoned.judged;
         let (mut page, limits) = (
@@ -144,6 +148,7 @@ fn transactions<'a>(
         history,
         options,
         report,
+        survey: Survey::of(history, OBJECT, report.verdict(options.level) == Verdict::Broken),
         depends_on,
         memory_limit,
         completed_from,
@@ -155,8 +160,10 @@ fn validated<'a>(
     files: &'a RecordingFiles,
     Reasoned { judged, remarks }: &'a Reasoned,
 ) -> Validated<'a> {
+    let breaks_level = matches!(exit(&judged.decision.judgement.answer), Ok(Exit::Violated));
     Validated {
         context: plan.context,
+        survey: Survey::of(&judged.history, judged.object.name(), breaks_level),
         history: &judged.history,
         object: judged.object,
         decision: &judged.decision,

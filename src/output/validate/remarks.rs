@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use checker::linearize::Level;
-use traces::{FailedCas, History, NilRead, Outcome, WarningKind};
+use traces::{FailedCas, History, LeftOut, NilRead, Outcome, WarningKind};
 
 use crate::output::formatting::{and, counted, paragraph, thousands, width};
 
@@ -189,10 +189,15 @@ impl Warning {
     }
 
     fn of_reader(history: &History) -> Vec<Warning> {
-        let warnings = history.warnings.iter().map(|warning| {
-            let (file, line, count) = (warning.file.clone(), warning.line, warning.count);
-            Warning { file, line, count, message: describe(warning.kind) }
-        });
+        // These are left out of the operations, but held against the guarantees of the store.
+        let checked = [LeftOut::Watch, LeftOut::OldRevision].map(WarningKind::LeftOut);
+        let warnings =
+            history.warnings.iter().filter(|warning| !checked.contains(&warning.kind)).map(
+                |warning| {
+                    let (file, line, count) = (warning.file.clone(), warning.line, warning.count);
+                    Warning { file, line, count, message: describe(warning.kind) }
+                },
+            );
         let notices = history.annotations.notices.iter().map(|notice| {
             let (file, line, count) = (notice.file.clone(), notice.line, notice.count);
             Warning { file, line, count, message: notice.message.clone() }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
-use super::text::Text;
+use super::lengths::Text;
 use super::transactions::Transactions;
 use super::validated::Validated;
 use super::{json, transactions_json};
@@ -27,14 +27,18 @@ pub(crate) enum Printed {
 impl Printed {
     pub(crate) fn new(validated: &Validated<'_>, format: Format) -> Printed {
         match format {
-            Format::Json => Printed::Json(serde_json::json!(json::report(validated))),
+            Format::Json => Printed::Json(
+                validated.survey.complete_json(serde_json::json!(json::report(validated))),
+            ),
             Format::Human => Printed::Human(Box::new(Text::new(validated))),
         }
     }
 
     pub(crate) fn of_transactions(judged: &Transactions<'_>, format: Format) -> Printed {
         match format {
-            Format::Json => Printed::Json(transactions_json::report(judged)),
+            Format::Json => {
+                Printed::Json(judged.survey.complete_json(transactions_json::report(judged)))
+            }
             Format::Human => Printed::Human(Box::new(judged.text())),
         }
     }

@@ -7,7 +7,9 @@ use models::judge::{Answer, Judgement, Unproved, Weaker};
 use traces::{FailedCas, NilRead, Value};
 
 use super::contradiction_explanation::describe;
+use super::lengths::Text;
 use super::remarks::{Warning, before_verdict, warnings};
+use super::survey::title;
 use super::validated::Validated;
 use super::violation;
 use crate::output::formatting::{
@@ -15,21 +17,6 @@ use crate::output::formatting::{
 };
 use crate::runtime::command_context::Context;
 use crate::runtime::memory;
-
-/// The report on a recording, in all lengths in which it is printed.
-pub(crate) struct Text {
-    pub(crate) file: String,
-    /// The verdict in a few words, such as `not linearizable`.
-    pub(crate) verdict: String,
-    /// The first line of the complete report, without a line break.
-    pub(crate) headline: String,
-    /// The verdict with its reason, in one line.
-    pub(crate) line: String,
-    /// The warnings, and the notes that could change the verdict. Their texts are equal for all recordings.
-    pub(crate) remarks: Vec<String>,
-    /// The complete report.
-    pub(crate) whole: String,
-}
 
 impl Text {
     pub(crate) fn new(validated: &Validated<'_>) -> Text {
@@ -40,14 +27,14 @@ impl Text {
             options.map(|option| format!("the verdict is the opposite with {option}")).collect();
         said.extend(Warning::all(history).into_iter().map(|warning| warning.message));
         said.extend(validated.undone());
-        Text {
-            file: validated.file(),
+        validated.survey.complete(Text {
+            file: title(history),
             verdict: verdict(validated.judgement),
             headline: first_line(validated),
             line: one_line(validated),
             remarks: said,
             whole: whole(validated),
-        }
+        })
     }
 }
 
@@ -83,7 +70,7 @@ fn first_line(validated: &Validated<'_>) -> String {
         }
         _ => (BAD, verdict(judgement)),
     };
-    format!("{style}{}: {verdict}{style:#}", validated.file())
+    format!("{style}{}: {verdict}{style:#}", title(history))
 }
 
 /// Returns the report in one line: the verdict, and the reason for a violation.
@@ -131,6 +118,7 @@ fn facts(validated: &Validated<'_>) -> String {
         let faults = thousands(history.faults.len() as u64);
         text += &paragraph("  faults      ", &format!("{faults} recorded"), width());
     }
+    text += &validated.survey.facts();
     if !history.events.is_empty() {
         let events = counted(history.events.len() as u64, "event");
         let said = format!(

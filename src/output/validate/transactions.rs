@@ -5,8 +5,10 @@ use std::path::Path;
 use models::isolation::{Finding, Isolation, Level, Options, Report, Timing, Verdict, describe};
 use traces::{History, NilRead, Outcome, Value};
 
+use super::lengths::Text;
 use super::remarks::{Warning, before_verdict, warnings};
-use super::text::{Text, cost};
+use super::survey::{Survey, title};
+use super::text::cost;
 use super::violation::{bars, has_several_files, recorded_place};
 use crate::output::formatting::{
     BAD, BOLD, DIM, GOOD, OPEN, and, counted, fitted_table, padded, paragraph, thousands, width,
@@ -17,7 +19,6 @@ use crate::runtime::command_context::Context;
 const MOST_DRAWN: usize = 30;
 
 /// A recording of transactions that was judged, with everything that its reports need.
-#[derive(Clone, Copy)]
 pub(crate) struct Transactions<'a> {
     pub(crate) context: &'a Context,
     pub(crate) history: &'a History,
@@ -25,6 +26,7 @@ pub(crate) struct Transactions<'a> {
     pub(crate) report: &'a Report,
     /// Options with which the level would be kept.
     pub(crate) depends_on: &'a [&'static str],
+    pub(crate) survey: Survey<'a>,
     pub(crate) memory_limit: Option<u64>,
     /// The directory of a report of etcd, if the user named only one of its clients.
     pub(crate) completed_from: Option<&'a str>,
@@ -123,7 +125,7 @@ impl Transactions<'_> {
             .reason(self.history)
             .map(|(_, text)| format!(": {text}"))
             .unwrap_or_default();
-        let headline = format!("{style}{}: {verdict}{why}{style:#}", self.file());
+        let headline = format!("{style}{}: {verdict}{why}{style:#}", title(self.history));
         let finding = self.report.main_finding(level);
         let reason = finding
             .filter(|_| self.verdict() == Verdict::Broken)
@@ -136,7 +138,8 @@ impl Transactions<'_> {
             .into_iter()
             .chain(Warning::all(self.history).into_iter().map(|one| one.message));
         let line = format!("{headline}{}\n", reason.unwrap_or_default());
-        Text { file: self.file(), verdict, headline, line, remarks: remarks.collect(), whole }
+        let (file, remarks) = (title(self.history), remarks.collect());
+        self.survey.complete(Text { file, verdict, headline, line, remarks, whole })
     }
 
     /// Returns the lines about the recording, the assumptions, and the work of judging.
@@ -173,6 +176,7 @@ impl Transactions<'_> {
             text +=
                 &line("faults", &format!("{} recorded", thousands(history.faults.len() as u64)));
         }
+        text += &self.survey.facts();
         text += &line("versions", versions);
         text.extend(
             self.assumptions()

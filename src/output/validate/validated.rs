@@ -4,10 +4,10 @@ use models::judge::{Answer, Decision, Judge, Judgement, ShortReason};
 use traces::History;
 
 use super::remarks::Remarks;
+use super::survey::Survey;
 use crate::runtime::command_context::Context;
 
 /// A recording with its verdict, the reason, and the facts that were found after the verdict.
-#[derive(Clone, Copy)]
 pub(crate) struct Validated<'a> {
     pub(crate) context: &'a Context,
     pub(crate) history: &'a History,
@@ -24,6 +24,7 @@ pub(crate) struct Validated<'a> {
     /// The directory of a report of etcd, if the user named only one of its clients.
     pub(crate) completed_from: Option<&'a str>,
     pub(crate) remarks: &'a Remarks,
+    pub(crate) survey: Survey<'a>,
 }
 
 impl Validated<'_> {

@@ -8,6 +8,7 @@ use tempfile::TempDir;
 
 use super::layouts::{CALLS, RECORDED, RUN, plain_name, there};
 use crate::passwords::Passwords;
+use crate::revisions::Counter;
 use crate::{Error, Notice, Source, TextLines};
 
 /// The recordings that some paths lead to.
@@ -92,15 +93,32 @@ impl RecordingFiles {
         self.files.iter().map(open).collect()
     }
 
+    /// Returns the history of `quorate record`, and the lines and fields of the file `run.json` beside it.
+    fn run(&self) -> Option<(&FoundFile, TextLines, serde_json::Value)> {
+        let history = self.files.iter().find(|file| plain_name(&file.path) == RECORDED[0])?;
+        let run = Source::open(&there(history.path.parent()?, RUN)?).ok()?;
+        let lines = TextLines::new(run).ok()?;
+        let text = lines.beginning().into_owned();
+        let fields: serde_json::Value = serde_json::from_str(&text).ok()?;
+        Some((history, lines, fields))
+    }
+
+    /// Returns the counter of the system that `run.json` names. Earlier recorders did not write it into the header.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn counter(&self) -> Option<Counter> {
+        match self.run()?.2["system"].as_str()? {
+            "etcd" => Some(Counter::Revision),
+            "zookeeper" => Some(Counter::Zxid),
+            _ => None,
+        }
+    }
+
     /// Returns a notice if the file `run.json` beside the history has a password. Earlier versions of `quorate record`
     /// wrote their command line into this file without masking anything.
     #[must_use]
     pub fn password_notice(&self) -> Option<Notice> {
-        let history = self.files.iter().find(|file| plain_name(&file.path) == RECORDED[0])?;
-        let run = Source::open(&there(history.path.parent()?, RUN)?).ok()?;
-        let mut lines = TextLines::new(run).ok()?;
-        let text = lines.beginning().into_owned();
-        let fields: serde_json::Value = serde_json::from_str(&text).ok()?;
+        let (history, mut lines, fields) = self.run()?;
         let words = |name: &str| Vec::<String>::deserialize(&fields[name]).unwrap_or_default();
         let mut passwords = Passwords::default();
         passwords.add_from_arguments(&words("command"));

@@ -2,7 +2,11 @@
 //! why no verdict is possible, the lines of returns, and the steps of transactions.
 
 use std::fmt;
+use std::sync::Arc;
 
+use rustc_hash::FxHashMap;
+
+use super::revisions::Revisions;
 use super::steps::StepStore;
 
 /// Facts about a recording that its reader has found. A history that was not read from files has none.
@@ -20,6 +24,11 @@ pub struct Annotations {
     pub times: Vec<Option<u64>>,
     /// The steps of transactions, which [`History::steps`](crate::History::steps) returns.
     pub(crate) steps: StepStore,
+    /// The revisions of the store, and its watches.
+    #[doc(hidden)]
+    pub revisions: Arc<Revisions>,
+    /// For the process and the call of a pending operation, the time at which its client gave up.
+    pub(crate) given_up: FxHashMap<(u32, u64), u64>,
 }
 
 impl Annotations {
@@ -43,8 +52,8 @@ impl Annotations {
             notices: self.notices.clone(),
             doubt: self.doubt.clone(),
             return_lines: lines.copied().collect(),
-            times: Vec::new(),
             steps: self.steps.of_part(),
+            ..Annotations::default()
         }
     }
 

@@ -5,7 +5,9 @@
 pub(crate) mod annotations;
 pub(crate) mod fault_periods;
 pub(crate) mod interned_values;
+pub mod revisions;
 pub(crate) mod steps;
+pub(crate) mod timeline;
 
 use std::num::NonZeroU64;
 
@@ -83,6 +85,17 @@ impl History {
     #[must_use]
     pub fn is_weakened(&self) -> bool {
         self.warnings.iter().any(|warning| matches!(warning.kind, WarningKind::Weakened(_)))
+    }
+
+    /// Returns the time at which an operation returned or its client gave up, if the recording has one.
+    #[must_use]
+    pub fn waited_until(&self, operation: &Operation) -> Option<u64> {
+        match operation.outcome {
+            Outcome::Pending => {
+                self.annotations.given_up.get(&(operation.process, operation.call)).copied()
+            }
+            _ => Some(operation.end()),
+        }
     }
 
     /// Returns the number of operations with an unknown outcome.

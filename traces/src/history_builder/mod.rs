@@ -13,6 +13,7 @@ use self::lint::{Ids, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::function_names::{FunctionNames, is_get_and_set, is_transaction};
+use crate::revisions::{Counter, Origin, Revisions};
 use crate::syntax::edn::Scanner;
 use crate::syntax::json_scalar::Scalar;
 use crate::syntax::step_parser::StepParser;
@@ -31,6 +32,9 @@ pub(crate) struct HistoryBuilder<'a> {
     /// The initial value that the content of the files suggests, instead of the default of their format.
     pub usual_initial: Option<Value>,
     pub step_parser: StepParser,
+    pub revisions: Revisions,
+    /// For the number and the first revision of a watch, its index in `revisions`.
+    pub watch_places: BTreeMap<(u64, Option<u64>), usize>,
     functions: FunctionNames,
     ids: Ids,
     sequences: Sequences,
@@ -48,6 +52,7 @@ pub(crate) struct HeaderValues {
     pub clock: Option<Clock>,
     pub keys: Keys,
     pub put_returns: Option<PutReturns>,
+    pub counter: Option<Counter>,
 }
 
 impl<'a> HistoryBuilder<'a> {
@@ -61,6 +66,8 @@ impl<'a> HistoryBuilder<'a> {
             header_values: HeaderValues::default(),
             usual_initial: None,
             step_parser: StepParser::default(),
+            revisions: Revisions::default(),
+            watch_places: BTreeMap::new(),
             functions,
             ids: Ids::default(),
             sequences: Sequences::default(),
@@ -103,6 +110,24 @@ impl<'a> HistoryBuilder<'a> {
     /// Returns the meaning of the answer to a write, if the caller or the header states it.
     pub fn put_returns(&self) -> Option<PutReturns> {
         self.dialect.put_returns.or(self.header_values.put_returns)
+    }
+
+    /// Returns the counter from which all versions come, if the header or the caller names one.
+    pub fn counter(&self) -> Option<Counter> {
+        self.header_values.counter.or(self.dialect.counter)
+    }
+
+    /// Returns the origin of something in the current file that arrived at the time `at`.
+    pub fn origin(&self, line: u32, at: u64) -> Origin {
+        let file = self.history.files.len().saturating_sub(1);
+        Origin { file, line, process: None, node: None, call: at, end: at }
+    }
+
+    /// Notes when the client of a pending operation gave up. Some tools write the largest number for never.
+    pub fn given_up(&mut self, operation: Operation, at: u64) {
+        if (operation.call..1 << 62).contains(&at) {
+            self.history.annotations.given_up.insert((operation.process, operation.call), at);
+        }
     }
 
     /// Counts a line of the current file about which the user has to know `message`.
@@ -184,6 +209,8 @@ impl<'a> HistoryBuilder<'a> {
     /// Completes the history after the last file.
     pub fn finish(mut self, format: Format) -> History {
         self.history.format = format;
+        self.revisions.counter = self.counter().unwrap_or_default();
+        self.history.annotations.revisions = std::mem::take(&mut self.revisions).into();
         self.resolve_conventions(format);
         if std::mem::take(&mut self.calls).add_to(&mut self.history) {
             self.sequences = Sequences::default();

@@ -12,9 +12,10 @@
 //! operations in its place, which allow everything that the system may have done. If this history is not
 //! linearizable, the system has really violated linearizability, but some violations may be missed.
 //! [`History::is_weakened`](crate::History::is_weakened) says whether a history has such weaker operations.
-//! `whole_requests.rs` also keeps each request as one transaction.
+//! `whole_requests.rs` also keeps each request as one transaction, and `revisions.rs` keeps revisions and watches.
 
 mod report_lines;
+mod revisions;
 mod single_client;
 mod whole_requests;
 
@@ -66,6 +67,7 @@ pub(crate) fn read(
         let (line, bytes) = (input.line(), place.of(input));
         if is_watch(bytes) {
             let watch: Watch = parse(bytes, line)?;
+            revisions::add_watch(&watch, line, builder)?;
             for response in watch.responses.unwrap_or_default() {
                 for _ in response.events.unwrap_or_default() {
                     builder.suspect(WarningKind::LeftOut(LeftOut::Watch), line);
@@ -75,6 +77,7 @@ pub(crate) fn read(
             let entry = parse(bytes, line)?;
             report.add(&entry, line, builder)?;
             report.whole.add(&entry, line, builder);
+            revisions::add_answer(&entry, line, builder);
         }
         place.consume(input);
     }

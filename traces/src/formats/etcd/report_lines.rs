@@ -189,18 +189,52 @@ pub(super) struct KeyValue<'a> {
     pub(super) version: u64,
 }
 
-/// Responses to a watch. Only the number of events in them is needed.
+/// A watch with its responses.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(super) struct Watch {
-    pub(super) responses: Option<Vec<WatchResponse>>,
+pub(super) struct Watch<'a> {
+    pub(super) request: WatchRequest,
+    #[serde(borrow)]
+    pub(super) responses: Option<Vec<WatchResponse<'a>>>,
 }
 
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "PascalCase")]
-pub(super) struct WatchResponse {
-    #[serde(default)]
-    pub(super) events: Option<Vec<serde::de::IgnoredAny>>,
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct WatchRequest {
+    pub(super) key: String,
+    pub(super) revision: i64,
+    pub(super) with_prefix: bool,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct WatchResponse<'a> {
+    #[serde(borrow)]
+    pub(super) events: Option<Vec<WatchEvent<'a>>>,
+    pub(super) is_progress_notify: bool,
+    pub(super) revision: i64,
+    pub(super) time: i64,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct WatchEvent<'a> {
+    #[serde(borrow, rename = "Type")]
+    pub(super) kind: Cow<'a, str>,
+    #[serde(borrow)]
+    pub(super) key: Cow<'a, str>,
+    pub(super) value: Content<'a>,
+    pub(super) revision: u64,
+    pub(super) is_create: bool,
+    pub(super) prev_value: Option<PreviousValue<'a>>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct PreviousValue<'a> {
+    #[serde(borrow)]
+    pub(super) value: Content<'a>,
+    pub(super) mod_revision: u64,
 }
 
 impl Range<'_> {

@@ -53,6 +53,7 @@ fn set<'a>(fields: &mut Fields<'a>, name: &str, value: Scalar<'a>) -> Option<u16
         "node" => (&mut fields.node, 1 << 7),
         "version" => (&mut fields.version, 1 << 8),
         "error" => (&mut fields.error, 1 << 9),
+        "revision" => (&mut fields.revision, 1 << 12),
         "value" => {
             fields.value = Some(value);
             return Some(1 << 10);
@@ -61,7 +62,7 @@ fn set<'a>(fields: &mut Fields<'a>, name: &str, value: Scalar<'a>) -> Option<u16
             fields.result = Some(value);
             return Some(1 << 11);
         }
-        "schema" | "event" => return None,
+        "schema" | "event" | "watch" => return None,
         _ if is_respelled(name) => return None,
         _ => return Some(0),
     };

@@ -2,6 +2,7 @@
 //! docs/history-format.md.
 
 mod fast_parser;
+mod revisions;
 
 use std::borrow::Cow;
 use std::num::NonZeroU64;
@@ -20,6 +21,7 @@ use crate::history_builder::arguments_and_results::{
 };
 use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
 use crate::history_builder::{FaultTime, HeaderValues, HistoryBuilder, call};
+use crate::revisions::Counter;
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::{OBJECT, Scalar, is_given, syntax};
 use crate::syntax::step_parser::{StepContext, has_json_steps};
@@ -58,7 +60,7 @@ fn add(
         return Err(Problem::syntax("a line must be a JSON object, which begins with `{`").at(line));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-    let Spelled { fields, unknown } = match fast_parser::fields(text) {
+    let Spelled { fields, mut unknown } = match fast_parser::fields(text) {
         Some(fields) => fields,
         None => Spelled::parse(text).map_err(|error| syntax(&error, line))?,
     };
@@ -70,6 +72,9 @@ fn add(
     }
     if fields.process.is_nothing() && fields.is_event {
         return protocol_events::read(text, line, builder);
+    }
+    if fields.process.is_nothing() && fields.is_watch {
+        return revisions::add_response(text, line, builder);
     }
     if let Scalar::Text(process) = &fields.process
         && process == NEMESIS
@@ -87,6 +92,16 @@ fn add(
         return Ok(());
     }
     let operation = operation(text, &fields, line, builder)?;
+    if builder.counter().is_some() {
+        revisions::add_answer(
+            &operation,
+            revisions::positive(&fields.revision, "revision", line)?,
+            builder,
+        );
+    } else if !fields.revision.is_nothing() {
+        unknown.push("revision".into());
+    }
+    unknown.extend(fields.is_watch.then(|| "watch".into()));
     name_unknown(&unknown, line, builder);
     if fields.is_call() {
         return builder.unanswered_call(operation);
@@ -139,6 +154,11 @@ struct Fields<'a> {
     version: Scalar<'a>,
     #[serde(borrow)]
     error: Scalar<'a>,
+    #[serde(borrow)]
+    revision: Scalar<'a>,
+    /// Whether the line is a response of a watch.
+    #[serde(rename = "watch", deserialize_with = "is_given")]
+    is_watch: bool,
     /// Whether the line is a header.
     #[serde(rename = "schema", deserialize_with = "is_given")]
     is_header: bool,
@@ -181,6 +201,8 @@ struct HeaderFields<'a> {
     keys: Scalar<'a>,
     #[serde(borrow)]
     put_returns: Scalar<'a>,
+    #[serde(borrow)]
+    versions: Scalar<'a>,
     /// The stamp of `generate --save`.
     #[serde(rename = "written_by")]
     _written_by: serde::de::IgnoredAny,
@@ -242,6 +264,9 @@ fn operation(
             return Err(Problem::UnknownType { name, known: "ok, fail, info and invoke" }.at(line));
         }
     };
+    if kind == "info" {
+        builder.given_up(operation, at);
+    }
     operation.node = fields.node.optional_text("node", builder.names(), line)?;
     if is_transaction {
         let context = StepContext { group: key, is_answered: kind == "ok" };
@@ -422,7 +447,9 @@ pub(crate) fn header(
         &[("old", PutReturns::Old), ("nothing", PutReturns::Nothing)],
         line,
     )?;
-    let values = HeaderValues { nil_read, failed_cas, initial, clock, keys, put_returns };
+    let counters = [("revision", Counter::Revision), ("zxid", Counter::Zxid)];
+    let counter = fields.versions.one_of("versions", "`revision` or `zxid`", &counters, line)?;
+    let values = HeaderValues { nil_read, failed_cas, initial, clock, keys, put_returns, counter };
     builder.header(header, values, line)
 }
 

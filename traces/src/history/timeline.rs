@@ -1,24 +1,26 @@
-//! Converts the times of a recording to those of the page's axis.
+//! Converts the times of a recording to those that reports and pages show.
 //!
 //! Jepsen's histories are judged by the order of their lines. If the lines also have times, the axis shows these. The
 //! times are made to rise strictly, so that the picture has the order that was judged.
 
-use traces::{Clock, History};
+use crate::{Clock, History};
 
 /// Times from this number of nanoseconds on, about eleven days, are dates. Smaller ones count from the start of a test.
 const LEAST_DATE: u64 = 1_000_000_000_000_000;
 
-/// The axis of time on the page of a recording.
-pub(crate) struct Timeline {
+/// The axis of time of a recording.
+pub struct Timeline {
     /// Value that is subtracted from all times.
-    pub(crate) base: u64,
+    pub base: u64,
     /// For each position in the order of lines, its time; empty if the axis has the times that were judged.
     times: Vec<u64>,
     is_in_nanoseconds: bool,
 }
 
 impl Timeline {
-    pub(crate) fn of(history: &History) -> Timeline {
+    /// Returns the axis of a history.
+    #[must_use]
+    pub fn of(history: &History) -> Timeline {
         match rising(&history.annotations.times).filter(|_| history.clock == Clock::Order) {
             Some(times) => {
                 let base = if times[0] < LEAST_DATE { 0 } else { times[0] };
@@ -33,13 +35,15 @@ impl Timeline {
     }
 
     /// Returns the place on the axis for a time by the clock of the history.
-    pub(crate) fn at(&self, time: u64) -> u64 {
+    #[must_use]
+    pub fn at(&self, time: u64) -> u64 {
         let recorded = usize::try_from(time).ok().and_then(|position| self.times.get(position));
         recorded.or(self.times.last()).unwrap_or(&time).saturating_sub(self.base)
     }
 
     /// Returns `ns`, or `index` if the axis shows only an order.
-    pub(crate) fn unit(&self) -> &'static str {
+    #[must_use]
+    pub fn unit(&self) -> &'static str {
         if self.is_in_nanoseconds { "ns" } else { "index" }
     }
 }

@@ -1,0 +1,126 @@
+//! Facts about a recording that need no search: its longest outage, and the writes whose loss it could not show.
+//! Not part of the supported API.
+
+use rustc_hash::FxHashMap;
+use traces::{Function, History, Key, Operation, Outcome, StepKind, Timeline, Value};
+
+/// Shortest recording whose times are taken for nanoseconds. Handwritten ones count in small numbers.
+const SHORTEST: u64 = 1_000_000;
+
+/// Returns the operations without the assumed writes of initial values.
+pub fn recorded(history: &History) -> impl Iterator<Item = &Operation> {
+    history.operations.iter().filter(|operation| operation.line > 0 || history.files.is_empty())
+}
+
+/// Returns the first and the last moment of any operation, if the recording has real times.
+#[must_use]
+pub fn span(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
+    let first = timeline.at(recorded(history).map(|one| one.call).min()?);
+    let last = timeline
+        .at(recorded(history).map(|one| history.waited_until(one).unwrap_or(one.call)).max()?);
+    (timeline.unit() == "ns" && last.saturating_sub(first) >= SHORTEST).then_some((first, last))
+}
+
+/// Returns the longest time in which no operation has succeeded, if the recording has real times.
+#[must_use]
+pub fn longest_outage(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
+    let (first, last) = span(history, timeline)?;
+    let successes = recorded(history)
+        .filter(|one| matches!(one.outcome, Outcome::Ok { .. }))
+        .map(Operation::end);
+    // Some requests in a report of etcd are no operations.
+    let answers = history.annotations.revisions.answers.iter().map(|answer| answer.origin.end);
+    let answers = answers.filter(|_| history.format == traces::Format::EtcdReport);
+    let ends = successes.chain(answers).map(|end| timeline.at(end).clamp(first, last));
+    let mut times: Vec<u64> = [first].into_iter().chain(ends).chain([last]).collect();
+    times.sort_unstable();
+    times.windows(2).rev().map(|pair| (pair[0], pair[1])).max_by_key(|(from, to)| to - from)
+}
+
+/// The acknowledged writes of a recording.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Writes {
+    /// Number of all of them. Each step of a transaction counts.
+    pub acknowledged: u64,
+    /// Number of those whose value no later operation has seen, usually because another write came first.
+    pub unconfirmed: u64,
+    /// Number of the unconfirmed ones whose key was never read again.
+    pub never_read: u64,
+}
+
+/// Counts the writes to registers, sets, lists, queues and stacks. Returns `None` for other objects, whose reads do not
+/// show single writes.
+#[must_use]
+pub fn writes(history: &History) -> Option<Writes> {
+    let mut seen = Seen::default();
+    let mut written = Vec::new();
+    for operation in recorded(history) {
+        let Operation { key, argument, result, .. } = *operation;
+        let names = &history.names;
+        let mut write = |key, value| written.push((key, value, operation));
+        match (operation.outcome, operation.function) {
+            (Outcome::Failed { .. }, Function::Cas)
+                if result != Value::Nil && names.refusal(result).is_none() =>
+            {
+                seen.add(key, &[result], operation);
+            }
+            (Outcome::Failed { .. } | Outcome::Pending, _) => {}
+            (_, Function::Write | Function::Add | Function::Enqueue | Function::Push) => {
+                write(key, argument);
+                names.previous(result).inspect(|old| seen.add(key, &[*old], operation));
+            }
+            (_, Function::Delete) => write(key, Value::Nil),
+            (_, Function::Cas) => {
+                let (old, new) = names.pair(argument)?;
+                write(key, new);
+                seen.add(key, &[old], operation);
+            }
+            (_, Function::Read | Function::Dequeue | Function::Pop | Function::Drain) => {
+                seen.add(key, &[result], operation);
+                if let Value::List(list) = result {
+                    seen.add(key, names.list(list), operation);
+                }
+            }
+            _ => {
+                for step in history.steps(operation)? {
+                    match step.kind {
+                        StepKind::Read => seen.add(Some(step.key), &[step.value()], operation),
+                        StepKind::ReadList => {
+                            seen.add(Some(step.key), history.elements(step), operation)
+                        }
+                        _ if step.is_change() => write(Some(step.key), step.value()),
+                        _ => {}
+                    }
+                }
+            }
+        }
+    }
+    let mut writes = Writes { acknowledged: written.len() as u64, ..Writes::default() };
+    for (key, value, write) in written {
+        if seen.values.get(&(key, value)).is_none_or(|end| *end <= write.end()) {
+            writes.unconfirmed += 1;
+            writes.never_read +=
+                u64::from(seen.keys.get(&key).is_none_or(|call| *call < write.end()));
+        }
+    }
+    Some(writes)
+}
+
+#[derive(Default)]
+struct Seen {
+    /// For each value of each key, the last return of an operation that has seen it.
+    values: FxHashMap<(Option<Key>, Value), u64>,
+    /// For each key, the last call of an operation that has read it.
+    keys: FxHashMap<Option<Key>, u64>,
+}
+
+impl Seen {
+    fn add(&mut self, key: Option<Key>, values: &[Value], by: &Operation) {
+        let raise = |last: &mut u64, time: u64| *last = time.max(*last);
+        raise(self.keys.entry(key).or_default(), by.call);
+        values
+            .iter()
+            .for_each(|value| raise(self.values.entry((key, *value)).or_default(), by.end()));
+    }
+}
