@@ -1,5 +1,6 @@
 """The commands that `.ci/figures` measures, and the Markdown that it makes of their reports."""
 
+import re
 import statistics
 from collections.abc import Iterable
 from typing import Any, Protocol
@@ -199,6 +200,25 @@ def recording(runner: Runner) -> str:
     )
 
 
+def networks(runner: Runner) -> str:
+    sticky = "raft --set check-quorum=1 --set leader-stickiness=1"
+    systems = [
+        ("etcd --set pre-vote=false", sticky),
+        ("etcd --set pre-vote=true", f"{sticky} --set pre-vote=1"),
+        ("zookeeper --reads sync", "zab"),
+    ]
+    load = "--seconds 30 --rate 100 --clients 10 --timeout 300ms --validate --out $(mktemp -d -p target)"
+    rows: dict[str, list[str]] = {}
+    for system, model in systems:
+        lines = runner.text(f"quorate check {model} --network all").splitlines()
+        for network, verdict in zip(lines[0].split(), re.split(" {2,}", lines[1].strip())[1:], strict=True):
+            reports = [runner.report(f"record {system} --network {network} --seed {run} {load}") for run in range(RUNS)]
+            outages = sorted(report["validation"]["outage"]["seconds"] for report in reports)
+            rows.setdefault(f"`{network}`", []).extend([verdict, f"{outages[0]:.1f} to {outages[-1]:.1f} s"])
+    head = "network | Raft | etcd | Raft, pre-vote | etcd, pre-vote | ZAB | ZooKeeper"
+    return table(head, ([network, *cells] for network, cells in rows.items()))
+
+
 def mutants(runner: Runner) -> str:
     _, counts = runner.text(".ci/mutants").split("equivalent uncovered\n")
     rows: list[list[Any]] = [[name, *map(int, cells)] for name, *cells in map(str.split, counts.splitlines())]
@@ -218,5 +238,6 @@ SECTIONS = [
     models,
     simulation,
     recording,
+    networks,
     mutants,
 ]

@@ -84,7 +84,7 @@ export function OperationPanel({ history, operation, children }) {
 /** Shows the answers that break each guarantee of the store, and what was not checked. */
 export function GuaranteesPanel({ history, select }) {
   const { findings = [], not_checked: unchecked = [] } = history.data;
-  const row = ({ text, whereabouts, id }, index) => html`<li key=${index}><b>${'ABC'[index]} </b>
+  const row = ({ text, whereabouts, id }, index) => html`<li key=${index}><b>${'ABC'[index]}</b>
     ${history.byId(id) ? html`<button type="button" class="link-button" onClick=${() => select(history.byId(id))}>${label(text)}</button>` : label(text)}
     <div class="quiet">${label(whereabouts)}</div></li>`;
   return html`${findings.map((finding) => html`<section class="panel violation guarantee" key=${finding.guarantee}>

@@ -10,6 +10,9 @@ pub(crate) const RECOVERY: u64 = 15_000_000_000;
 /// Time in nanoseconds for which a read is tried again after that. The followers of some systems refuse all reads.
 const PATIENCE: u64 = 1_000_000_000;
 
+/// Number of attempts that a read gets even if each of them takes longer.
+const LEAST_ATTEMPTS: u64 = 3;
+
 /// A client that reads at one node.
 pub(crate) trait Reader {
     /// Returns the time of the recording.
@@ -64,9 +67,9 @@ fn until_answered(
     recovered: u64,
 ) -> Result<Reply, String> {
     let until = recovered.max(reader.now() + PATIENCE);
-    while !output.watch.is_stopped() {
+    for attempts in (1_u64..).take_while(|_| !output.watch.is_stopped()) {
         let reply = reader.attempt(task);
-        if reply.is_ok() || reader.now() > until {
+        if reply.is_ok() || attempts >= LEAST_ATTEMPTS && reader.now() > until {
             return reply;
         }
     }

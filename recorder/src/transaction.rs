@@ -80,7 +80,11 @@ impl Task {
 
     /// Whether the task is a write that has succeeded.
     pub(crate) fn is_acknowledged_by(&self, reply: &Reply) -> bool {
-        !self.is_read() && matches!(reply, Reply::Single(Outcome::Ok(..)) | Reply::Committed(_))
+        !self.is_read()
+            && matches!(
+                reply,
+                Reply::Single(Outcome::Ok(Returned::Nothing, _)) | Reply::Committed(_)
+            )
     }
 
     /// Lets the generator of a client learn from the reply to this task.

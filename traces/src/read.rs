@@ -127,6 +127,10 @@ fn unwrapped(
         input = input.unfenced(first_prose.clone())?;
         while input.window().len() < ENOUGH && input.fill()? {}
     }
+    // The fields of the first object decide, and one watch or transaction can have megabytes.
+    while !input.is_at_end() && is_cut_off(first_object(input.window())) {
+        input.double()?;
+    }
     let mut found = recognise(input.window());
     let is_plain = match found {
         Some((Format::JepsenLog, true)) => !input.has_quoted_columns(),
@@ -142,6 +146,14 @@ fn unwrapped(
         }
     }
     Ok((input, found.map(|(format, _)| format)))
+}
+
+/// Whether a text is the beginning of a JSON object without its end.
+fn is_cut_off(text: &[u8]) -> bool {
+    let mut objects =
+        serde_json::Deserializer::from_slice(text).into_iter::<serde::de::IgnoredAny>();
+    text.trim_ascii_start().starts_with(b"{")
+        && matches!(objects.next(), Some(Err(error)) if error.is_eof())
 }
 
 /// Describes a file that Jepsen writes beside its history, by the name and the first bytes of the file. Returns

@@ -9,7 +9,7 @@ use traces::{History, Value};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Guarantee {
-    /// A revision belongs to one write.
+    /// A revision belongs to one write, and a write to one revision.
     UniqueRevisions,
     /// The revision never goes back.
     IncreasingRevisions,

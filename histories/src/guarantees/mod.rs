@@ -2,7 +2,8 @@
 //! states them. Not part of the supported API.
 //!
 //! The revisions give the order, so no search is needed: after sorting, the time is linear. A finding rests only on
-//! what clients have received. A missing answer, client or watch can hide a violation, but never cause one.
+//! what clients have received. A missing answer, client or watch can hide a violation, but causes none, unless
+//! a missing write has the key and the value of a recorded one.
 
 mod findings;
 mod revisions;
@@ -28,6 +29,7 @@ pub struct Report {
 pub fn check(history: &History) -> Report {
     let (recorded, mut findings) = (&*history.annotations.revisions, Findings::new(history));
     let changes = Changes::collect(recorded, &mut findings);
+    changes.check_repeats(history, &mut findings);
     revisions::check_increasing(recorded, &mut findings);
     changes.check_reads(recorded, &mut findings);
     watches::check(history, &changes, &mut findings);

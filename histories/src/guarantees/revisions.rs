@@ -1,8 +1,8 @@
 //! The guarantees about revisions: they are unique, they increase, and reads agree with them.
 
 use rustc_hash::FxHashMap;
-use traces::Key;
 use traces::revisions::{Answer, Change, Response, Revisions, Watch};
+use traces::{Function, History, Key, Value};
 
 use super::findings::{Evidence, Findings, Guarantee};
 
@@ -28,7 +28,7 @@ impl<'a> Changes<'a> {
             findings.tested(Guarantee::UniqueRevisions);
             let evidence = Evidence::Answer(answer);
             if let Some(other) = writers.insert(answer.revision, answer) {
-                let sentence = "A and B were both acknowledged with the same revision, so the store has lost a write, \
+                let sentence = "A and B were both acknowledged with the same revision, so the store has lost a change, \
                     or its members disagree.";
                 findings.broken(
                     Guarantee::UniqueRevisions,
@@ -80,6 +80,25 @@ impl<'a> Changes<'a> {
         all
     }
 
+    /// Checks that a value which only one request has written does not get a second revision after its acknowledged one.
+    pub(super) fn check_repeats(&self, history: &History, findings: &mut Findings<'_>) {
+        let mut acknowledged = FxHashMap::default();
+        let mut requests = None;
+        for known in self.in_order().iter().map(|place| &self.0[place]) {
+            let Change { key, value: Some(value), .. } = *known.change else { continue };
+            if known.step.is_some() {
+                acknowledged.insert((key, value), known.evidence);
+            } else if let Some(first) =
+                acknowledged.get(&(key, value)).filter(|_| value != Value::Nil)
+                && requests.get_or_insert_with(|| requests_by_value(history)).get(&(key, value))
+                    == Some(&1)
+            {
+                let sentence = "Only A writes this value, but B shows it with a later revision: it was applied twice.";
+                findings.broken(Guarantee::UniqueRevisions, &[*first, known.evidence], sentence);
+            }
+        }
+    }
+
     pub(super) fn check_reads(&self, recorded: &Revisions, findings: &mut Findings<'_>) {
         for (evidence, &Change { revision, key, .. }, as_of) in reads(recorded) {
             let Some(as_of) = as_of else { continue };
@@ -102,6 +121,22 @@ impl<'a> Changes<'a> {
             }
         }
     }
+}
+
+/// Counts the operations that may have written each value of each key, whatever their outcome.
+fn requests_by_value(history: &History) -> FxHashMap<(Key, Value), u32> {
+    let mut counts = FxHashMap::default();
+    for operation in &history.operations {
+        let pair =
+            history.names.pair(operation.argument).filter(|_| operation.function == Function::Cas);
+        let single =
+            operation.key.map(|key| (key, pair.map_or(operation.argument, |(_, new)| new)));
+        let steps = history.steps(operation).into_iter().flatten().filter(|step| step.is_change());
+        for written in steps.map(|step| (step.key, step.value())).chain(single) {
+            *counts.entry(written).or_default() += 1;
+        }
+    }
+    counts
 }
 
 fn responses(recorded: &Revisions) -> impl Iterator<Item = (&Watch, &Response)> {

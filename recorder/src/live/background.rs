@@ -63,9 +63,10 @@ impl Background<'_> {
                 scope.spawn(move || self.maintain(fault));
             }
         }
-        for &kind in &self.output.watchers {
+        for (number, &kind) in (0..).zip(&self.output.watchers) {
             for node in 0..self.plan.nodes {
-                scope.spawn(move || self.watch(kind, node));
+                let random = stream(self.plan.seed, 9000 + 10 * number + node as u64);
+                scope.spawn(move || self.watch(kind, node, random));
             }
         }
     }
@@ -83,8 +84,7 @@ impl Background<'_> {
         self.report_failure(fault.name(), best);
     }
 
-    fn watch(&self, kind: Watcher, home: usize) {
-        let mut random = stream(self.plan.seed, 9000 + 10 * kind as u64 + home as u64);
+    fn watch(&self, kind: Watcher, home: usize, mut random: fastrand::Rng) {
         let (mut next, mut best) = (None, None);
         while !self.is_over.load(Ordering::Relaxed) {
             let first = next.map_or_else(|| self.store.revision(home, self.setup), Ok);

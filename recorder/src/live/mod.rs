@@ -396,26 +396,17 @@ fn run(
         let mut injector =
             FaultInjector::new(server, cluster, setup, plan, output, clock, faulty_nodes);
         injector.run();
-        let until = Instant::now() + LAST_ANSWERS_TIMEOUT;
-        while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
-            std::thread::sleep(Duration::from_millis(10));
-        }
-        if final_reads::are_due(output) {
-            output.watch.say("reading all keys");
-            let recovered: Vec<_> = injector
-                .aborted
-                .iter()
-                .map(|end| if end.is_some() { 0 } else { injector.recovered })
-                .collect();
-            let errors = trial::at_each_node(plan.nodes, |node| {
-                client(node).read_finally(recovered[node]).err()
-            });
-            injector.notice_aborts();
-            let errors =
-                errors.into_iter().zip(&injector.aborted).map(|(error, end)| end.clone().or(error));
-            output.journal.read_finally(errors.collect(), &output.watch);
-            output.watch.say("");
-        }
+        let await_clients = |most: Duration| {
+            let until = Instant::now() + most;
+            while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
+                std::thread::sleep(Duration::from_millis(1));
+            }
+        };
+        read_finally(
+            &mut injector,
+            &(0..plan.nodes).map(client).collect::<Vec<_>>(),
+            await_clients,
+        );
         are_done.store(true, Ordering::Relaxed);
         drop(injector);
         // Killing the nodes breaks the connections of clients that still wait for an answer. These clients
@@ -423,6 +414,43 @@ fn run(
         cluster.nodes.iter_mut().for_each(Node::kill);
     });
     fatal.into_inner()
+}
+
+/// Does the final reads, with one of `readers` for each node. `await_clients` waits for the last answers of the others.
+fn read_finally(
+    injector: &mut FaultInjector<'_>,
+    readers: &[Client<'_>],
+    await_clients: impl Fn(Duration),
+) {
+    let Client { output, .. } = readers[0];
+    let acknowledged = || output.watch.acknowledged.load(Ordering::Relaxed);
+    let recovered: Vec<_> = injector
+        .aborted
+        .iter()
+        .map(|end| if end.is_some() { 0 } else { injector.recovered })
+        .collect();
+    let read = || {
+        final_reads::are_due(output).then(|| {
+            trial::at_each_node(readers.len(), |node| {
+                readers[node].read_finally(recovered[node]).err()
+            })
+        })
+    };
+    output.watch.say("reading all keys");
+    // A longer wait would look like an outage. If a write is acknowledged later, the keys are read again.
+    await_clients(LAST_ANSWERS_TIMEOUT / 20);
+    let (before, mut errors) = (acknowledged(), read());
+    await_clients(LAST_ANSWERS_TIMEOUT);
+    if errors.is_none() || acknowledged() > before {
+        errors = read();
+    }
+    injector.notice_aborts();
+    if let Some(errors) = errors {
+        let errors =
+            errors.into_iter().zip(&injector.aborted).map(|(error, end)| end.clone().or(error));
+        output.journal.read_finally(errors.collect(), &output.watch);
+    }
+    output.watch.say("");
 }
 
 fn start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluster, Error> {

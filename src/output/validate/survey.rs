@@ -58,7 +58,7 @@ impl<'a> Survey<'a> {
             verdicts.map(|(verb, names)| format!("{verb} {}", and(&names))).collect();
         let writes = self.writes.map(|Writes { acknowledged, unconfirmed, never_read, .. }| {
             let [all, unconfirmed, never_read] = [acknowledged, unconfirmed, never_read].map(thousands);
-            format!("{all} acknowledged; no later operation confirms {unconfirmed}, of which {never_read} had no later read")
+            format!("{all} acknowledged, {unconfirmed} of them not confirmed by a later operation; {never_read} on keys that were never read again")
         });
         let unchecked =
             Vec::from_iter(self.history.annotations.revisions.unchecked.iter().copied());
@@ -84,7 +84,7 @@ impl<'a> Survey<'a> {
             .filter(|fault| overlap(fault).is_some());
         let during = fault.map(|fault| format!(" (fault: {})", fault.name)).unwrap_or_default();
         format!(
-            "at most {} without a successful operation, from {}{during}",
+            "the longest time without a success is {}, from {} on{during}",
             time(to - from),
             time(from)
         )

@@ -30,6 +30,24 @@ const fn fault(at_ms: u64, fault: Fault, target: Target, for_ms: u64) -> Planned
 /// A single member elects itself within this time after a restart, so that many kills fit into a recording.
 const QUICK_RESTART: &[(&str, &str)] = &[("heartbeat-interval", "20"), ("election-timeout", "100")];
 
+/// Tiny batches let a compaction last until the kill. Both bugs need a deletion as the last change, hence few writes.
+const KILL_WHILE_COMPACTING: PublishedBug = PublishedBug {
+    demonstration: demonstration(
+        "falling-revision",
+        "the revision goes back after a crash during compaction (17780)",
+        60,
+        20,
+    ),
+    repaired_in: &[[3, 4, 32], [3, 5, 14]],
+    nodes: 1,
+    settings: &[QUICK_RESTART[0], QUICK_RESTART[1], ("experimental-compaction-batch-limit", "1")],
+    watchers: &[],
+    faults: &[
+        fault(500, Fault::Compact, Target::All, 150),
+        fault(650, Fault::Basic(Kind::Kill), Target::All, 10),
+    ],
+};
+
 pub(super) const ALL: &[PublishedBug] = &[
     PublishedBug {
         demonstration: demonstration(
@@ -43,8 +61,8 @@ pub(super) const ALL: &[PublishedBug] = &[
         settings: QUICK_RESTART,
         watchers: &[],
         faults: &[
-            PlannedFault { by_ms: Some(100), ..fault(600, Fault::SlowDisk, Target::All, 800) },
-            fault(900, Fault::KillAfterAck, Target::All, 600),
+            PlannedFault { by_ms: Some(100), ..fault(900, Fault::SlowDisk, Target::All, 600) },
+            fault(1200, Fault::KillAfterAck, Target::All, 100),
         ],
     },
     PublishedBug {
@@ -72,6 +90,17 @@ pub(super) const ALL: &[PublishedBug] = &[
         settings: &[],
         watchers: &[Watcher::Progress],
         faults: &[],
+    },
+    KILL_WHILE_COMPACTING,
+    PublishedBug {
+        demonstration: Demonstration {
+            name: "lost-delete-after-crash",
+            summary: "a watch misses a deletion after a crash during compaction (19179)",
+            ..KILL_WHILE_COMPACTING.demonstration
+        },
+        repaired_in: &[[3, 4, 36], [3, 5, 18]],
+        watchers: &[Watcher::Reconnecting, Watcher::Reconnecting],
+        ..KILL_WHILE_COMPACTING
     },
     // A leader sends a snapshot only to a member that lacks more than 5,000 entries.
     PublishedBug {

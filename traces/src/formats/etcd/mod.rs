@@ -408,6 +408,12 @@ impl Report {
     /// Completes the operations that wait for an expected value, after the last file. If the value is still
     /// unknown, a plain write or deletion replaces the compare-and-set.
     pub fn finish(mut self, builder: &mut HistoryBuilder<'_>) {
+        let responses = builder.revisions.watches.iter().flat_map(|watch| &watch.responses);
+        for event in responses.flat_map(|response| &response.events) {
+            if let Some(value) = event.value.filter(|value| *value != Value::Nil) {
+                store_value(&mut self.values, (event.key, event.revision), value);
+            }
+        }
         std::mem::take(&mut self.whole).finish(|key, expected| self.value(key, expected), builder);
         for &(number, key, expected) in &self.waiting {
             let operation = builder.history.operations[number];

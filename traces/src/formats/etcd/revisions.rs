@@ -114,6 +114,9 @@ pub(super) fn add_watch(
         responses.push(Response { origin, events, previous, progress });
     }
     let report_lines::WatchRequest { key, revision, with_prefix } = &watch.request;
+    if *revision < 0 {
+        unchecked("where a watch from a negative revision begins", builder);
+    }
     let is_prefix = *with_prefix || key.is_empty();
     builder.revisions.watches.push(Watch {
         key: key.clone(),
