@@ -65,6 +65,7 @@ printed! {
     simulation_prints_what_it_shows: "docs/simulation.md",
     #[ignore = "slow"]
     liveness_prints_what_it_shows: "docs/liveness.md",
+    revisions_and_watches_prints_what_it_shows: "docs/revisions-and-watches.md",
     large_searches_prints_what_it_shows: "docs/large-searches.md",
     #[ignore = "slow"]
     your_code_prints_what_it_shows: "docs/your-code.md",

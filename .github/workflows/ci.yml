@@ -33,6 +33,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      # The fault `slow-disk` attaches strace to running servers.
+      - run: sudo sysctl kernel.yama.ptrace_scope=0
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'

@@ -12,7 +12,8 @@ const MOST_WRITTEN = 50_000;
 
 /** Returns the formats in which the history can be exported. */
 export function historyFormats(history, view, hasServer) {
-  const { recorded } = history.data;
+  // An export has no watches and revisions, so it would lose a verdict that rests on them.
+  const recorded = history.data.level !== history.data.findings?.[0]?.guarantee && history.data.recorded;
   const many = judgedAlone(history, view);
   const inCore = history.data.core?.operations.length ?? 0;
   return [

@@ -7,6 +7,7 @@ mod common;
 mod consistency_levels;
 mod first_violations;
 mod generated_histories;
+mod guarantees;
 mod handwritten_recordings;
 mod internal_modules;
 mod isolation;

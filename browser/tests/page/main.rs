@@ -11,6 +11,7 @@ mod first_page;
 mod history;
 mod home_page_to_branch;
 mod large_recordings;
+mod latency;
 mod links;
 mod loops;
 mod measure;

@@ -26,6 +26,11 @@ fn the_screenshots_of_the_documentation_are_taken() {
         browser.goto(&history.page("")).await;
         browser.until("document.querySelectorAll('g.bar').length > 0").await;
         keep(browser, "history").await;
+        let healthy = Explorer::start(&[&RECORDING.replace("paused-leader", "sync-reads")]);
+        browser.size(1280, 640).await;
+        browser.goto(&healthy.page("")).await;
+        browser.until("document.querySelector('.latency-picture') !== null").await;
+        keep(browser, "latency").await;
         let transactions = Explorer::start(&[crate::transactions::RECORDING]);
         browser.size(1280, 720).await;
         browser.goto(&transactions.page("")).await;

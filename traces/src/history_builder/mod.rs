@@ -209,6 +209,9 @@ impl<'a> HistoryBuilder<'a> {
     /// Completes the history after the last file.
     pub fn finish(mut self, format: Format) -> History {
         self.history.format = format;
+        for place in self.watch_places.values() {
+            self.revisions.watches[*place].responses.sort_by_key(|response| response.origin.end);
+        }
         self.revisions.counter = self.counter().unwrap_or_default();
         self.history.annotations.revisions = std::mem::take(&mut self.revisions).into();
         self.resolve_conventions(format);
