@@ -120,3 +120,16 @@ pub(super) const ALL: &[PublishedBug] = &[
         faults: &[fault(2000, Fault::Basic(Kind::Partition), Target::Follower, 22_000)],
     },
 ];
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_bug_is_expected_until_the_repair_in_each_series() {
+        let versions =
+            ["etcd 3.4.16", "etcd 3.4.21", "etcd 3.5.4", "etcd 3.5.30", "etcd 3.6.0-rc.1"];
+        assert_eq!(
+            versions.map(|version| super::ALL[0].affects(version)),
+            [true, false, true, false, false]
+        );
+    }
+}

@@ -38,25 +38,32 @@ impl Store for Members {
         let mut requests = json!({ "create_request": range }).to_string();
         requests.extend(watch.asks_for_progress.then_some(r#"{"progress_request":{}}"#));
         let gateway = self.gateway(&setup.endpoints[watch.node], REQUEST_TIMEOUT)?;
-        let lines = gateway.stream("watch", &requests, watch.length, &watch.is_over)?.lines();
-        let mut begun = Err("the watch has ended without a response".to_owned());
-        for line in lines.map_while(Result::ok) {
-            let Ok(response) = serde_json::from_str::<Value>(&line) else { break };
-            let result = &response["result"];
-            if let Some(oldest) = number(&result["compact_revision"]) {
-                receive(Notification::Compacted(oldest));
-                break;
-            } else if result["canceled"] == true || !result.is_object() {
-                begun = begun.or(Err(line));
-                break;
-            } else if result["created"] == true {
-                begun = Ok(());
-            } else {
-                receive(notification(result).ok_or_else(|| format!("unexpected response {line}"))?);
-            }
-        }
-        Ok(begun?)
+        read_responses(gateway.stream("watch", &requests, watch.length, &watch.is_over)?, receive)
     }
+}
+
+fn read_responses(
+    stream: impl BufRead,
+    receive: &mut dyn FnMut(Notification),
+) -> Result<(), RequestError> {
+    let mut begun = Err("the watch has ended without a response".to_owned());
+    for line in stream.lines().map_while(Result::ok) {
+        let Ok(response) = serde_json::from_str::<Value>(&line) else { break };
+        let result = &response["result"];
+        if let Some(oldest) = number(&result["compact_revision"]) {
+            receive(Notification::Compacted(oldest));
+            break;
+        } else if result["canceled"] == true || !result.is_object() {
+            begun = begun.or(Err(line));
+            break;
+        } else if result["created"] == true {
+            begun = Ok(());
+        } else if begun.is_ok() || result["events"].is_array() {
+            // A progress notification is for the whole stream, and covers only the watches that were announced.
+            receive(notification(result).ok_or_else(|| format!("unexpected response {line}"))?);
+        }
+    }
+    Ok(begun?)
 }
 
 fn notification(result: &Value) -> Option<Notification> {
@@ -73,5 +80,36 @@ fn notification(result: &Value) -> Option<Notification> {
     match result["events"].as_array().filter(|events| !events.is_empty()) {
         Some(events) => events.iter().map(event).collect::<Option<_>>().map(Notification::Events),
         None => revision(result).map(Notification::Progress),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_progress_notification_before_the_creation_is_not_for_the_watch() {
+        let progress = json!({ "header": { "revision": "7" }, "watch_id": "-1" });
+        let deletion =
+            json!({ "type": "DELETE", "kv": { "key": coded("prefix/3"), "mod_revision": "7" } });
+        let compacted = json!({ "canceled": true, "compact_revision": "9" });
+        let results = [
+            &progress,
+            &json!({ "created": true }),
+            &json!({ "events": [deletion] }),
+            &progress,
+            &compacted,
+        ];
+        let (text, mut all) =
+            (results.map(|result| json!({ "result": result }).to_string()).join("\n"), Vec::new());
+        assert_eq!(read_responses(text.as_bytes(), &mut |one| all.push(one)), Ok(()));
+        assert_eq!(
+            all,
+            [
+                Notification::Events(vec![(7, 3, None)]),
+                Notification::Progress(7),
+                Notification::Compacted(9)
+            ]
+        );
     }
 }
