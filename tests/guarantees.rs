@@ -69,7 +69,8 @@ fn a_report_may_begin_with_a_long_or_an_empty_watch() {
             .expect("text");
     let event =
         |at| json!({ "Type": "put-operation", "Key": "z", "Revision": at, "IsCreate": at == 9 });
-    let long = json!({ "Request": { "Key": "z" }, "Responses": [{ "Events": (9..9_000).map(event).collect::<Value>() }] });
+    let events: Value = (9..9_000).map(event).collect();
+    let long = json!({ "Request": { "Key": "z" }, "Responses": [{ "Events": events }] });
     for (watch, unchecked) in
         [(long, json!(["whether an event creates its key"])), (json!({ "Request": {} }), json!([]))]
     {
@@ -120,4 +121,14 @@ fn the_outage_of_a_jepsen_history_is_in_seconds() {
             json!({ "from_seconds": from, "seconds": seconds })
         );
     }
+}
+
+#[test]
+fn the_wait_for_final_reads_is_no_outage() {
+    let (_, report) = report_on(
+        r#"{"schema":1,"until":3000000000}
+        {"process":0,"f":"write","value":1,"type":"ok","invoke":0,"return":2000000000}
+        {"process":1,"f":"read","result":1,"type":"ok","invoke":9000000000,"return":9000000001}"#,
+    );
+    assert_eq!(report["outage"]["seconds"], 2.0);
 }

@@ -10,7 +10,9 @@ use std::process::{Command, Stdio};
 use serde_json::{Value, json};
 
 use crate::common::quorate;
-use crate::common::record_command::{at_once, lines_of, read, record, require, signal, until};
+use crate::common::record_command::{
+    assert_nowhere, at_once, lines_of, read, record, require, signal, until,
+};
 
 fn record_words(arguments: &str) -> (i32, Value, tempfile::TempDir) {
     record(&arguments.split(' ').collect::<Vec<_>>())
@@ -214,4 +216,27 @@ fn a_node_that_ends_by_itself_is_reported() {
             .iter()
             .any(|fault| fault["f"] == "abort")
     );
+}
+
+#[test]
+#[ignore = "needs the servers of `.ci/servers`"]
+fn a_disk_stays_slow_after_a_restart_and_secret_settings_are_masked() {
+    require("redis");
+    let schedule = tempfile::NamedTempFile::new().expect("a file");
+    let text = r#"{"schema":1,"steps":[{"at_ms":0,"for_ms":9000,"fault":"slow-disk","target":"n1","by_ms":50},
+        {"at_ms":50,"for_ms":50,"fault":"slow-disk","target":"n1","by_ms":1},
+        {"at_ms":200,"for_ms":50,"fault":"kill","target":"n1"}]}"#;
+    std::fs::write(&schedule, text).expect("it is written");
+    let begin = "redis --nodes 1 --seconds 4 --rate 50 --set masterauth=sekret1 --schedule";
+    let (_, report, folder) = record_words(&format!("{begin} {}", schedule.path().display()));
+    let time = |one: &Value, field: &str| one[field].as_u64().expect("a time");
+    let run = folder.path().join("run");
+    let restart = time(&lines_of(&run, "faults.jsonl")[1], "return");
+    let is_slow = |one: &Value| {
+        one["type"] == "ok"
+            && time(one, "invoke") > restart
+            && time(one, "return") - time(one, "invoke") >= 100_000_000
+    };
+    assert!(lines_of(&run, "history.jsonl").iter().any(is_slow), "{report}");
+    assert_nowhere("sekret1", &run);
 }

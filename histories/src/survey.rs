@@ -2,14 +2,18 @@
 //! Not part of the supported API.
 
 use rustc_hash::FxHashMap;
-use traces::{Function, History, Key, Operation, Outcome, StepKind, Timeline, Value};
+use traces::{Format, Function, History, Key, Operation, Outcome, StepKind, Timeline, Value};
 
 /// Shortest recording whose times are taken for nanoseconds. Handwritten ones count in small numbers.
 const SHORTEST: u64 = 1_000_000;
 
-/// Returns the operations without the assumed writes of initial values.
+/// Returns the operations without the assumed ones: writes of initial values, and ends of leases.
 pub fn recorded(history: &History) -> impl Iterator<Item = &Operation> {
-    history.operations.iter().filter(|operation| operation.line > 0 || history.files.is_empty())
+    history
+        .operations
+        .iter()
+        .filter(|operation| operation.line > 0 || history.files.is_empty())
+        .filter(|one| history.format != Format::EtcdReport || history.waited_until(one).is_some())
 }
 
 /// Returns the first and the last moment of any operation, if the recording has real times.
@@ -25,12 +29,15 @@ pub fn span(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
 #[must_use]
 pub fn longest_outage(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
     let (first, last) = span(history, timeline)?;
+    // Final reads wait for the slowest node, while the others could serve.
+    let last =
+        history.annotations.until.map_or(last, |until| timeline.at(until).clamp(first, last));
     let successes = recorded(history)
         .filter(|one| matches!(one.outcome, Outcome::Ok { .. }))
         .map(Operation::end);
     // Some requests in a report of etcd are no operations.
     let answers = history.annotations.revisions.answers.iter().map(|answer| answer.origin.end);
-    let answers = answers.filter(|_| history.format == traces::Format::EtcdReport);
+    let answers = answers.filter(|_| history.format == Format::EtcdReport);
     let ends = successes.chain(answers).map(|end| timeline.at(end).clamp(first, last));
     let mut times: Vec<u64> = [first].into_iter().chain(ends).chain([last]).collect();
     times.sort_unstable();

@@ -17,7 +17,7 @@ fn broken(history: &History) -> Vec<&'static str> {
 }
 
 /// Makes a history of steps that follow each other, a second apart: `put KEY VALUE REVISION`,
-/// `get KEY VALUE REVISION STORE`, `lost KEY VALUE`, or `watch FROM FIELD CONTENT`.
+/// `get KEY VALUE REVISION STORE`, `lost KEY VALUE`, `refused KEY VALUE`, or `watch FROM FIELD CONTENT`.
 fn history_of(steps: &str) -> History {
     let line = |(step, second): (&str, u64)| {
         let at = second * 1_000_000_000;
@@ -26,6 +26,7 @@ fn history_of(steps: &str) -> History {
                 format!(r#""ok","f":"write","key":{key},"value":{value},"version":{version}"#)
             }
             ["lost", key, value] => format!(r#""info","f":"write","key":{key},"value":{value}"#),
+            ["refused", key, value] => format!(r#""fail","f":"write","key":{key},"value":{value}"#),
             ["get", key, value, version, store] => {
                 format!(
                     r#""ok","f":"read","key":{key},"result":{value},"version":{version},"revision":{store}"#
@@ -66,6 +67,18 @@ fn made_up_histories_with_the_shapes_of_etcds_bugs_break_their_guarantees() {
             "a split revision",
             "watch 5 events [[5,1,11]]; watch 5 events [[5,2,21]]",
             "atomic-watches",
+        ),
+        (
+            "a write without an answer, twice",
+            "lost 1 11; watch 5 events [[5,1,11],[6,1,11]]",
+            "unique-revisions",
+        ),
+        ("a refused write", "refused 1 11; watch 5 events [[5,1,11]]", "unique-revisions"),
+        ("a notification", "watch 0 progress 9; put 1 11 5", "increasing-revisions"),
+        (
+            "`from` only once",
+            "watch 2 events [[2,1,10]]; watch null events [[4,3,30]]",
+            "reliable-watches",
         ),
         ("an old value", "put 1 11 5; get 1 10 2 5", "consistent-reads"),
     ] {
@@ -240,14 +253,20 @@ fn oracle(history: &History) -> [bool; 4] {
     let all: Vec<_> =
         answers.iter().flat_map(|one| one.changes.iter().chain(&one.found)).chain(events).collect();
     let writes: Vec<_> = answers.iter().filter(|one| !one.changes.is_empty()).collect();
+    let first = writes.iter().map(|write| write.revision).min().unwrap_or(u64::MAX);
+    let is_repeat = |one: &&Change, other: &&Change| {
+        (one.key, one.value) == (other.key, other.value)
+            && (first..other.revision).contains(&one.revision)
+    };
     let contradicts = |write: &Answer, seen: &Change| {
         let is_again =
             write.changes.iter().any(|own| (own.key, own.value) == (seen.key, seen.value));
-        seen.revision == write.revision && !is_again || seen.revision > write.revision && is_again
+        seen.revision == write.revision && !is_again
     };
     let repeat = any_pair(&all, |one, other| {
         (one.revision, one.key) == (other.revision, other.key) && one != other
-    }) || writes.iter().any(|write| all.iter().any(|seen| contradicts(write, seen)));
+    }) || any_pair(&all, is_repeat)
+        || writes.iter().any(|write| all.iter().any(|seen| contradicts(write, seen)));
     let go_back = any_pair(answers, |one, next| {
         let least = one.revision + u64::from(!next.changes.is_empty());
         one.origin.end < next.origin.call && next.is_current && next.revision < least

@@ -346,6 +346,15 @@ impl Schedule {
                     step.fault
                 )));
             }
+            if matches!(
+                (step.fault, step.target),
+                (Fault::Network(_), Target::All | Target::Minority)
+            ) {
+                return Err(Error::Plan(format!(
+                    "the target of a network is one node, and not `{}`",
+                    step.target
+                )));
+            }
             if let Fault::Network(links) = step.fault
                 && !links.fits(nodes)
             {

@@ -103,11 +103,13 @@ pub(crate) struct Header {
     pub(crate) object: &'static str,
     pub(crate) failed_cas: &'static str,
     pub(crate) versions: Option<&'static str>,
+    /// Planned end of the workload.
+    pub(crate) until: u64,
 }
 
 impl Default for Header {
     fn default() -> Header {
-        Header { object: "cas-register", failed_cas: "observed", versions: None }
+        Header { object: "cas-register", failed_cas: "observed", versions: None, until: 0 }
     }
 }
 
@@ -116,7 +118,7 @@ impl Journal {
     /// operating system at once, so that no line is lost if this program is killed.
     pub(crate) fn open(
         directory: &Path,
-        Header { object, failed_cas, versions }: Header,
+        Header { object, failed_cas, versions, until }: Header,
         is_buffered: bool,
     ) -> Result<Journal, Error> {
         let open =
@@ -133,7 +135,7 @@ impl Journal {
         let versions = versions.map(|name| format!(",\"versions\":\"{name}\"")).unwrap_or_default();
         journal.add_operation(&format!(
             "{{\"schema\":1,\"object\":\"{object}\",\"initial\":null,\"clock\":\"ns\",\
-             \"nil_read\":\"value\",\"failed_cas\":\"{failed_cas}\"{versions}}}\n"
+             \"nil_read\":\"value\",\"failed_cas\":\"{failed_cas}\"{versions},\"until\":{until}}}\n"
         ));
         Ok(journal)
     }

@@ -113,7 +113,11 @@ impl Prepared<'_> {
             watchers,
             settings,
         } = self;
-        let (began, passwords) = (Instant::now(), credentials.passwords(plan));
+        let (began, mut passwords) = (Instant::now(), credentials.passwords(plan));
+        settings
+            .iter()
+            .filter(|(name, _)| is_secret(name))
+            .for_each(|(_, value)| passwords.add(value));
         let description =
             RunDescription::of(system.name(), system.is_embedded(), plan, &directory, &passwords);
         let description =
@@ -122,8 +126,12 @@ impl Prepared<'_> {
         plan.schedule.write(&directory.join(SCHEDULE))?;
         let is_buffered = system.is_embedded();
         let object = if transactions.is_some() { TRANSACTIONS } else { plan.object.judged_as() };
-        let header =
-            Header { object, failed_cas: system.failed_cas(), versions: system.versions() };
+        let header = Header {
+            object,
+            failed_cas: system.failed_cas(),
+            versions: system.versions(),
+            until: plan.duration.as_nanos() as u64,
+        };
         let mut journal = Journal::open(&directory, header, is_buffered)?;
         if !watchers.is_empty() {
             journal.open_watches(&directory)?;
@@ -187,6 +195,13 @@ fn remove_if_useless(directory: &Path, operations: u64) {
         }
         drop(std::fs::remove_dir(directory));
     }
+}
+
+/// Whether the name of a setting suggests that its value is a password.
+fn is_secret(name: &str) -> bool {
+    ["pass", "secret", "masterauth", "primaryauth"]
+        .iter()
+        .any(|word| name.to_lowercase().contains(word))
 }
 
 fn make_directory(directory: &Path) -> Result<(), Error> {

@@ -76,8 +76,7 @@ pub trait System: Sync {
         false
     }
 
-    /// Returns `revision` or `zxid` if the versions of all keys come from one counter, which never goes back or repeats.
-    /// `validate` then checks that.
+    /// Returns `revision` or `zxid` if the versions of all keys come from one counter, which `validate` then checks.
     fn versions(&self) -> Option<&'static str> {
         None
     }

@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 use traces::revisions::{Answer, Change, Response, Revisions, Watch};
-use traces::{Function, History, Key, Value};
+use traces::{Function, History, Key, Operation, Outcome, Value};
 
 use super::findings::{Evidence, Findings, Guarantee};
 
@@ -80,21 +80,30 @@ impl<'a> Changes<'a> {
         all
     }
 
-    /// Checks that a value which only one request has written does not get a second revision after its acknowledged one.
+    /// Checks that the value of a single request has one revision at most, and none if the request has failed.
     pub(super) fn check_repeats(&self, history: &History, findings: &mut Findings<'_>) {
-        let mut acknowledged = FxHashMap::default();
-        let mut requests = None;
-        for known in self.in_order().iter().map(|place| &self.0[place]) {
-            let Change { key, value: Some(value), .. } = *known.change else { continue };
-            if known.step.is_some() {
-                acknowledged.insert((key, value), known.evidence);
-            } else if let Some(first) =
-                acknowledged.get(&(key, value)).filter(|_| value != Value::Nil)
-                && requests.get_or_insert_with(|| requests_by_value(history)).get(&(key, value))
-                    == Some(&1)
+        let (mut seen, mut requests) = (FxHashMap::default(), None);
+        let all = self.in_order().into_iter().map(|place| &self.0[&place]);
+        // Changes before the first acknowledged one may be left from an earlier run with the same values.
+        for known in all.skip_while(|known| known.step.is_none()) {
+            let Some(value) = known.change.value.filter(|value| *value != Value::Nil) else {
+                continue;
+            };
+            let written = (known.change.key, value);
+            let requests = requests.get_or_insert_with(|| only_requests(history));
+            match (requests.get(&written).copied().flatten(), seen.insert(written, known.evidence))
             {
-                let sentence = "Only A writes this value, but B shows it with a later revision: it was applied twice.";
-                findings.broken(Guarantee::UniqueRevisions, &[*first, known.evidence], sentence);
+                (Some(Operation { outcome: Outcome::Failed { .. }, line, .. }), _) => {
+                    let sentence = format!(
+                        "Only the request in line {line} writes the value of A, and it has failed."
+                    );
+                    findings.broken(Guarantee::UniqueRevisions, &[known.evidence], &sentence);
+                }
+                (Some(_), Some(first)) => {
+                    let sentence = "Only one request writes this value, so it was applied twice.";
+                    findings.broken(Guarantee::UniqueRevisions, &[first, known.evidence], sentence);
+                }
+                _ => {}
             }
         }
     }
@@ -104,7 +113,10 @@ impl<'a> Changes<'a> {
             let Some(as_of) = as_of else { continue };
             findings.tested(Guarantee::ConsistentReads);
             let known = &self.0[&(revision, key)];
-            let is_own = matches!(evidence, Evidence::Found(by, _) if !by.changes.is_empty() && by.revision == revision);
+            let is_own = match evidence {
+                Evidence::Found(by, _) => !by.changes.is_empty() && by.revision == revision,
+                _ => false,
+            };
             if let Some(missed) = known.next.filter(|next| *next <= as_of) {
                 let sentence = "B shows a value that A had replaced by that revision.";
                 findings.broken(
@@ -123,9 +135,9 @@ impl<'a> Changes<'a> {
     }
 }
 
-/// Counts the operations that may have written each value of each key, whatever their outcome.
-fn requests_by_value(history: &History) -> FxHashMap<(Key, Value), u32> {
-    let mut counts = FxHashMap::default();
+/// Returns the operation that writes each value of each key, or `None` if several do.
+fn only_requests(history: &History) -> FxHashMap<(Key, Value), Option<&Operation>> {
+    let mut requests = FxHashMap::default();
     for operation in &history.operations {
         let pair =
             history.names.pair(operation.argument).filter(|_| operation.function == Function::Cas);
@@ -133,10 +145,10 @@ fn requests_by_value(history: &History) -> FxHashMap<(Key, Value), u32> {
             operation.key.map(|key| (key, pair.map_or(operation.argument, |(_, new)| new)));
         let steps = history.steps(operation).into_iter().flatten().filter(|step| step.is_change());
         for written in steps.map(|step| (step.key, step.value())).chain(single) {
-            *counts.entry(written).or_default() += 1;
+            requests.entry(written).and_modify(|only| *only = None).or_insert(Some(operation));
         }
     }
-    counts
+    requests
 }
 
 fn responses(recorded: &Revisions) -> impl Iterator<Item = (&Watch, &Response)> {
@@ -172,7 +184,10 @@ pub(super) fn check_increasing(recorded: &Revisions, findings: &mut Findings<'_>
         let last = response.events.iter().max_by_key(|event| event.revision)?;
         Some((response.origin.end, last.revision, Evidence::Event(watch, response, last)))
     });
-    let mut records: Vec<_> = answers.chain(events).collect();
+    let notifications = responses(recorded).filter_map(|(watch, response)| {
+        Some((response.origin.end, response.progress?, Evidence::Progress(watch, response)))
+    });
+    let mut records: Vec<_> = answers.chain(events).chain(notifications).collect();
     records.sort_by_key(|(end, ..)| *end);
     records.dedup_by(|later, highest| later.1 <= highest.1);
     for answer in recorded.answers.iter().filter(|answer| answer.is_current) {

@@ -122,7 +122,7 @@ fn check_sequence<'a>(
                 );
             }
             if known(event).step.zip(known(last).step).is_some_and(|(step, before)| step < before) {
-                let sentence = "One watch has received B after A, although the transaction C has them in the other order.";
+                let sentence = "One watch has received B after A, against their order in C.";
                 findings.broken(
                     Guarantee::Ordered,
                     &[both[0], both[1], known(event).evidence],

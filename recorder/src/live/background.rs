@@ -35,7 +35,7 @@ pub(crate) trait Store: Sync {
 /// The request for one watch.
 pub(crate) struct Watching {
     pub(crate) node: usize,
-    /// First revision whose events are wanted.
+    /// First revision whose events are wanted, or 0 for the next one.
     pub(crate) from: u64,
     pub(crate) asks_for_progress: bool,
     pub(crate) length: Duration,
@@ -113,6 +113,8 @@ impl Background<'_> {
         let from = match random.u8(..4) {
             0 => next.saturating_sub(random.u64(..LONGEST_JUMP)).max(1),
             1 => next + random.u64(..LONGEST_JUMP),
+            // A correct server answers a request for progress only if the watch has nothing to catch up on.
+            2 if kind == Watcher::Progress => 0,
             _ => next,
         };
         let (node, length) =

@@ -235,6 +235,7 @@ impl<'a> FaultInjector<'a> {
         // The nodes are marked as faulty before the fault begins, so that clients can avoid them in time.
         self.mark();
         self.apply(index, true);
+        self.slow_disks();
     }
 
     /// Returns whether a client has just received the acknowledgement of a write.
@@ -290,6 +291,7 @@ impl<'a> FaultInjector<'a> {
         watch.say("");
         self.mark();
         self.recovered = now + RECOVERY;
+        self.slow_disks();
     }
 
     fn mark(&self) {
@@ -362,15 +364,27 @@ impl<'a> FaultInjector<'a> {
             match step.fault {
                 Fault::Basic(kind) => self.apply_to(kind, step.by_ms, node, &nodes, is_begin),
                 Fault::KillAfterAck => self.keep_down(node, is_begin),
-                Fault::SlowDisk => {
-                    let slowed =
-                        self.cluster.nodes[node].slow_down(step.by_ms.filter(|_| is_begin));
-                    if let (Err(why), Some(active)) = (slowed, &mut self.active[index]) {
-                        active.note = format!("the disk could not be slowed down: {why}");
-                    }
-                }
-                // The background load finds these in `faulty_nodes`.
-                Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
+                // `slow_disks` and the background load follow the active faults.
+                Fault::SlowDisk | Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
+            }
+        }
+    }
+
+    /// Gives each node the longest delay of its slow disks, also if it has just been restarted.
+    fn slow_disks(&mut self) {
+        for (node, process) in self.cluster.nodes.iter_mut().enumerate() {
+            let active = self
+                .active
+                .iter_mut()
+                .zip(&self.steps)
+                .filter_map(|(active, step)| Some((active.as_mut()?, step)));
+            let slow = active.filter(|(active, step)| {
+                step.fault == Fault::SlowDisk && active.nodes.contains(&node)
+            });
+            let slowest = slow.max_by_key(|(_, step)| step.by_ms);
+            let slowed = process.slow_down(slowest.as_ref().and_then(|(_, step)| step.by_ms));
+            if let (Err(why), Some((active, _))) = (slowed, slowest) {
+                active.note = format!("the disk could not be slowed down: {why}");
             }
         }
     }

@@ -60,7 +60,9 @@ struct Running {
     _input: ChildStdin,
     pid: Pid,
     log: Log,
-    slow_disk: Option<SlowDisk>,
+
+    /// The delay in milliseconds, with the tracer that causes it.
+    slow_disk: Option<(u64, SlowDisk)>,
 }
 
 impl Node {
@@ -142,11 +144,14 @@ impl Node {
         let folder = Node::data(&self.directory).join(self.write_ahead_log.unwrap_or_default());
         let has_ended = self.ended().is_some();
         let Some(running) = self.running.as_mut().filter(|_| !has_ended) else { return Ok(()) };
+        if running.slow_disk.as_ref().map(|(by_ms, _)| *by_ms) == by_ms {
+            return Ok(());
+        }
         let process = running.pid.as_raw().unsigned_abs();
         // A process can have only one tracer.
         running.slow_disk = None;
         running.slow_disk =
-            by_ms.map(|by_ms| SlowDisk::attach(process, &folder, by_ms)).transpose()?;
+            by_ms.zip(by_ms.map(|by_ms| SlowDisk::attach(process, &folder, by_ms)).transpose()?);
         Ok(())
     }
 
@@ -176,7 +181,16 @@ impl Node {
     }
 
     /// Returns an error that says what is wrong with the node, and shows the end of its log.
-    pub(crate) fn failure(&self, what: String) -> Error {
+    pub(crate) fn failure(&self, mut what: String) -> Error {
+        // After a wrong option, the end of the log is only a help text.
+        let lines = std::fs::File::open(self.log())
+            .into_iter()
+            .flat_map(|file| BufReader::new(file).lines());
+        if let [first, second] = &lines.take(2).flatten().collect::<Vec<_>>()[..]
+            && second.to_lowercase().starts_with("usage")
+        {
+            what += &format!(": {first}");
+        }
         Error::Start { node: self.name.clone(), what, path: self.log(), log: end_of(&self.log()) }
     }
 }

@@ -12,7 +12,7 @@ use super::contradiction_explanation::label;
 use super::lengths::Text;
 use super::violation::bars;
 use crate::output::formatting::{
-    BAD, BOLD, DIM, and, padded, paragraph, seconds, thousands, width,
+    BAD, BOLD, DIM, and, listed, padded, paragraph, seconds, thousands, width,
 };
 
 pub(crate) struct Survey<'a> {
@@ -57,8 +57,12 @@ impl<'a> Survey<'a> {
         let verdicts: Vec<_> =
             verdicts.map(|(verb, names)| format!("{verb} {}", and(&names))).collect();
         let writes = self.writes.map(|Writes { acknowledged, unconfirmed, never_read, .. }| {
-            let [all, unconfirmed, never_read] = [acknowledged, unconfirmed, never_read].map(thousands);
-            format!("{all} acknowledged, {unconfirmed} of them not confirmed by a later operation; {never_read} on keys that were never read again")
+            let [all, unconfirmed, never_read] =
+                [acknowledged, unconfirmed, never_read].map(thousands);
+            format!(
+                "{all} acknowledged, {unconfirmed} of them not confirmed by a later operation; \
+                 {never_read} on keys that were never read again"
+            )
         });
         let unchecked =
             Vec::from_iter(self.history.annotations.revisions.unchecked.iter().copied());
@@ -73,16 +77,19 @@ impl<'a> Survey<'a> {
             1..100_000_000 => format!("{:.2} ms", time as f64 / 1e6),
             _ => seconds(time as f64 / 1e9),
         };
-        let overlap = |fault: &traces::FaultPeriod<'_>| {
-            let end = self.timeline.at(fault.to.unwrap_or(fault.from));
-            end.min(to).checked_sub(self.timeline.at(fault.from).max(from))
+        let mut names = Vec::new();
+        for fault in self.history.fault_periods() {
+            let overlaps = self.timeline.at(fault.from) < to
+                && from < self.timeline.at(fault.to.unwrap_or(fault.from));
+            if overlaps && !names.contains(&fault.name) {
+                names.push(fault.name);
+            }
+        }
+        let during = if names.is_empty() {
+            String::new()
+        } else {
+            format!(" (faults then: {})", listed(names.into_iter().map(str::to_owned)))
         };
-        let faults = self.history.fault_periods();
-        let fault = faults
-            .iter()
-            .max_by_key(|fault| overlap(fault))
-            .filter(|fault| overlap(fault).is_some());
-        let during = fault.map(|fault| format!(" (fault: {})", fault.name)).unwrap_or_default();
         format!(
             "the longest time without a success is {}, from {} on{during}",
             time(to - from),

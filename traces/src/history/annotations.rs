@@ -27,6 +27,8 @@ pub struct Annotations {
     /// The revisions of the store, and its watches.
     #[doc(hidden)]
     pub revisions: Arc<Revisions>,
+    /// The time at which the workload ended and final reads began, if the header names it.
+    pub until: Option<u64>,
     /// For the process and the call of a pending operation, the time at which its client gave up.
     pub(crate) given_up: FxHashMap<(u32, u64), u64>,
 }

@@ -33,8 +33,8 @@ pub(crate) struct HistoryBuilder<'a> {
     pub usual_initial: Option<Value>,
     pub step_parser: StepParser,
     pub revisions: Revisions,
-    /// For the number and the first revision of a watch, its index in `revisions`.
-    pub watch_places: BTreeMap<(u64, Option<u64>), usize>,
+    /// For the number of a watch, its index in `revisions`.
+    pub watch_places: BTreeMap<u64, usize>,
     functions: FunctionNames,
     ids: Ids,
     sequences: Sequences,

@@ -35,6 +35,7 @@ impl Store for Members {
     ) -> Result<(), RequestError> {
         let mut range = below(&setup.prefix);
         range["start_revision"] = watch.from.into();
+        range["progress_notify"] = watch.asks_for_progress.into();
         let mut requests = json!({ "create_request": range }).to_string();
         requests.extend(watch.asks_for_progress.then_some(r#"{"progress_request":{}}"#));
         let gateway = self.gateway(&setup.endpoints[watch.node], REQUEST_TIMEOUT)?;

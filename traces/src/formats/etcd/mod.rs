@@ -487,6 +487,9 @@ fn add_operation(
         operation.result = effect.result;
         operation.version = std::num::NonZeroU64::new(effect.version);
     }
+    if !entry.output.is_known() {
+        builder.given_up(operation, u64::try_from(entry.end).unwrap_or(0));
+    }
     builder.timed_operation(operation)
 }
 

@@ -203,6 +203,8 @@ struct HeaderFields<'a> {
     put_returns: Scalar<'a>,
     #[serde(borrow)]
     versions: Scalar<'a>,
+    #[serde(borrow)]
+    until: Scalar<'a>,
     /// The stamp of `generate --save`.
     #[serde(rename = "written_by")]
     _written_by: serde::de::IgnoredAny,
@@ -447,6 +449,9 @@ pub(crate) fn header(
         &[("old", PutReturns::Old), ("nothing", PutReturns::Nothing)],
         line,
     )?;
+    if !fields.until.is_nothing() {
+        builder.history.annotations.until = Some(fields.until.moment("until", line)?);
+    }
     let counters = [("revision", Counter::Revision), ("zxid", Counter::Zxid)];
     let counter = fields.versions.one_of("versions", "`revision` or `zxid`", &counters, line)?;
     let values = HeaderValues { nil_read, failed_cas, initial, clock, keys, put_returns, counter };

@@ -16,7 +16,8 @@ pub(super) fn add_answer(
 ) {
     let Operation { process, function, argument, result, call, outcome, node, line, .. } =
         *operation;
-    let version = operation.version.map(u64::from);
+    let writes = matches!(outcome, Outcome::Ok { .. }) && argument != Value::Nil;
+    let version = operation.version.map(u64::from).or(current.filter(|_| writes));
     let Some(revision) = current.or(version).filter(|_| outcome != Outcome::Pending) else {
         return;
     };
@@ -97,20 +98,20 @@ pub(super) fn add_response(
     let origin = Origin { node, ..builder.origin(line, fields.at.moment("at", line)?) };
     let (from, progress) =
         (positive(&fields.from, "from", line)?, positive(&fields.progress, "progress", line)?);
+    if builder.counter().is_none() {
+        builder.notice(
+            "watches are not compared with writes, because the header lacks `versions`",
+            line,
+        );
+    }
     let watches = &mut builder.revisions.watches;
-    let place = *builder
-        .watch_places
-        .entry((fields.watch.natural("watch", line)?, from))
-        .or_insert_with(|| {
-            watches.push(Watch {
-                key: String::new(),
-                is_prefix: true,
-                from,
-                responses: Vec::new(),
-            });
-            watches.len() - 1
-        });
-    watches[place].responses.push(Response { origin, events, previous: Vec::new(), progress });
+    let known =
+        builder.watch_places.entry(fields.watch.natural("watch", line)?).or_insert(watches.len());
+    if watches.get(*known).is_none_or(|watch| from.is_some() && watch.from != from) {
+        *known = watches.len();
+        watches.push(Watch { key: String::new(), is_prefix: true, from, responses: Vec::new() });
+    }
+    watches[*known].responses.push(Response { origin, events, previous: Vec::new(), progress });
     Ok(())
 }
 
