@@ -223,8 +223,7 @@ fn a_gateway_of_etcd_that_is_off_is_named_with_its_option() {
 #[test]
 fn a_recording_of_mostly_refused_operations_says_so_before_its_verdict() {
     // The client stores nothing, and acknowledges only the trial and one write.
-    let client = r#"read _; echo '{"type":"ok"}'
-        [ -e tried ] || { read _; echo '{"type":"ok","result":null}'; : > tried; }
+    let client = r#"read _; echo '{"type":"ok"}'; read _; echo '{"type":"ok","result":null}'
         while read question; do case "$question$written" in
             *write*}) written=yes; echo '{"type":"ok"}' ;;
             *) echo '{"type":"fail","error":"too busy"}' ;;
