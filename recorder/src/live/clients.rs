@@ -1,6 +1,8 @@
 //! The clients of a cluster whose nodes are processes. Each client is a thread, and opens its own connections
 //! to the nodes, which are called sessions.
 
+use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use super::fault_injection::FaultyNodes;
@@ -27,6 +29,8 @@ pub(crate) struct Client<'a> {
     pub(crate) clock: Clock,
     pub(crate) faulty_nodes: &'a FaultyNodes,
     pub(crate) setup: &'a Setup,
+    /// For each node, a session that a client has left for the final reads.
+    pub(crate) left: &'a Mutex<BTreeMap<usize, Box<dyn Session>>>,
 }
 
 impl Client<'_> {
@@ -100,14 +104,25 @@ impl Client<'_> {
                 }
             }
         }
+        open.into_iter().enumerate().for_each(|(node, session)| self.leave(node, session));
         Ok(())
+    }
+
+    fn leave(&self, node: usize, session: Option<Box<dyn Session>>) {
+        if let Some(session) = session.filter(|_| self.server.reuses_sessions()) {
+            // Closing the replaced session can take time, so it happens outside of the lock.
+            drop(self.left.lock().map(|mut left| left.insert(node, session)));
+        }
     }
 
     /// Does the final reads at the node with the number of this client.
     pub(super) fn read_finally(&self, recovered: u64) -> Result<(), String> {
+        let session = self.left.lock().ok().and_then(|mut left| left.remove(&self.number));
         let mut reader =
-            FinalReader { client: self, process: self.output.journal.process(), session: None };
-        final_reads::read_all(&mut reader, self.plan, self.output, recovered)
+            FinalReader { client: self, process: self.output.journal.process(), session };
+        let read = final_reads::read_all(&mut reader, self.plan, self.output, recovered);
+        self.leave(self.number, reader.session);
+        read
     }
 
     /// Calls an operation and writes its outcome. Opens a session first if there is none.
@@ -217,7 +232,9 @@ impl Reader for FinalReader<'_> {
     fn attempt(&mut self, task: Task) -> Result<Reply, String> {
         self.call(task).map_err(|error| {
             let Output { journal, passwords, .. } = self.client.output;
-            if self.session.take().is_some() {
+            let keeps =
+                matches!(error, RequestError::Refused(_)) && self.client.server.reuses_sessions();
+            if !keeps && self.session.take().is_some() {
                 self.process = journal.process();
             }
             std::thread::sleep(10 * SESSION_RETRY_WAIT);

@@ -21,7 +21,7 @@ use std::collections::BTreeSet;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use self::background::{Background, Store};
@@ -136,6 +136,11 @@ pub(crate) trait Server: Sync {
         plan: &Plan,
     ) -> Result<Box<dyn Session>, RequestError> {
         self.session(node, setup, plan)
+    }
+
+    /// Whether the final reads continue the sessions of the clients, which may hold all data of an embedded store.
+    fn reuses_sessions(&self) -> bool {
+        false
     }
 
     /// Returns the system as a store with old revisions, if it is one.
@@ -365,7 +370,7 @@ fn run(
     setup: &Setup,
 ) -> Option<Error> {
     let (clock, fatal) = (Clock::start(), OnceLock::new());
-    let faulty_nodes = FaultyNodes::default();
+    let (faulty_nodes, left) = (FaultyNodes::default(), &Mutex::default());
     let are_done = Arc::new(AtomicBool::new(false));
     let background = server.store().map(|store| {
         let (faulty_nodes, is_over, watches) = (&faulty_nodes, Arc::clone(&are_done), 0.into());
@@ -374,7 +379,8 @@ fn run(
     std::thread::scope(|scope| {
         let (faulty_nodes, are_done, fatal) = (&faulty_nodes, &are_done, &fatal);
         background.iter().for_each(|background| background.spawn(scope));
-        let client = |number| Client { number, server, plan, output, clock, faulty_nodes, setup };
+        let client =
+            |number| Client { number, server, plan, output, clock, faulty_nodes, setup, left };
         let clients: Vec<_> = (0..plan.clients)
             .map(|number| {
                 let client = client(number);
@@ -396,8 +402,8 @@ fn run(
         let mut injector =
             FaultInjector::new(server, cluster, setup, plan, output, clock, faulty_nodes);
         injector.run();
-        let await_clients = |most: Duration| {
-            let until = Instant::now() + most;
+        let await_clients = || {
+            let until = Instant::now() + LAST_ANSWERS_TIMEOUT;
             while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
                 std::thread::sleep(Duration::from_millis(1));
             }
@@ -420,7 +426,7 @@ fn run(
 fn read_finally(
     injector: &mut FaultInjector<'_>,
     readers: &[Client<'_>],
-    await_clients: impl Fn(Duration),
+    await_clients: impl Fn(),
 ) {
     let Client { output, .. } = readers[0];
     let acknowledged = || output.watch.acknowledged.load(Ordering::Relaxed);
@@ -437,11 +443,10 @@ fn read_finally(
         })
     };
     output.watch.say("reading all keys");
-    // A longer wait would look like an outage. If a write is acknowledged later, the keys are read again.
-    await_clients(LAST_ANSWERS_TIMEOUT / 20);
+    await_clients();
     let (before, mut errors) = (acknowledged(), read());
-    await_clients(LAST_ANSWERS_TIMEOUT);
-    if errors.is_none() || acknowledged() > before {
+    // A client may have received a late acknowledgement meanwhile.
+    if acknowledged() > before {
         errors = read();
     }
     injector.notice_aborts();

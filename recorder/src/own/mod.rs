@@ -140,6 +140,10 @@ impl Server for Own<'_> {
         self.system.name()
     }
 
+    fn reuses_sessions(&self) -> bool {
+        true
+    }
+
     fn can_start_nodes(&self) -> bool {
         self.system.node_command().is_some()
     }
