@@ -19,10 +19,13 @@ pub fn recorded(history: &History) -> impl Iterator<Item = &Operation> {
 /// Returns the first and the last moment of any operation, if the recording has real times.
 #[must_use]
 pub fn span(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
+    if timeline.unit() != "ns" {
+        return None;
+    }
     let first = timeline.at(recorded(history).map(|one| one.call).min()?);
     let last = timeline
         .at(recorded(history).map(|one| history.waited_until(one).unwrap_or(one.call)).max()?);
-    (timeline.unit() == "ns" && last.saturating_sub(first) >= SHORTEST).then_some((first, last))
+    (last.saturating_sub(first) >= SHORTEST).then_some((first, last))
 }
 
 /// Returns the longest time in which no operation has succeeded, if the recording has real times.

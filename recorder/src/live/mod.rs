@@ -402,17 +402,11 @@ fn run(
         let mut injector =
             FaultInjector::new(server, cluster, setup, plan, output, clock, faulty_nodes);
         injector.run();
-        let await_clients = || {
-            let until = Instant::now() + LAST_ANSWERS_TIMEOUT;
-            while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
-                std::thread::sleep(Duration::from_millis(1));
-            }
-        };
-        read_finally(
-            &mut injector,
-            &(0..plan.nodes).map(client).collect::<Vec<_>>(),
-            await_clients,
-        );
+        let until = Instant::now() + LAST_ANSWERS_TIMEOUT;
+        while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
+            std::thread::sleep(Duration::from_millis(1));
+        }
+        read_finally(&mut injector, &(0..plan.nodes).map(client).collect::<Vec<_>>());
         are_done.store(true, Ordering::Relaxed);
         drop(injector);
         // Killing the nodes breaks the connections of clients that still wait for an answer. These clients
@@ -422,12 +416,8 @@ fn run(
     fatal.into_inner()
 }
 
-/// Does the final reads, with one of `readers` for each node. `await_clients` waits for the last answers of the others.
-fn read_finally(
-    injector: &mut FaultInjector<'_>,
-    readers: &[Client<'_>],
-    await_clients: impl Fn(),
-) {
+/// Does the final reads, with one of `readers` for each node.
+fn read_finally(injector: &mut FaultInjector<'_>, readers: &[Client<'_>]) {
     let Client { output, .. } = readers[0];
     let acknowledged = || output.watch.acknowledged.load(Ordering::Relaxed);
     let recovered: Vec<_> = injector
@@ -443,7 +433,6 @@ fn read_finally(
         })
     };
     output.watch.say("reading all keys");
-    await_clients();
     let (before, mut errors) = (acknowledged(), read());
     // A client may have received a late acknowledgement meanwhile.
     if acknowledged() > before {
