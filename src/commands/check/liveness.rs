@@ -19,7 +19,6 @@ pub(super) fn instance_and_network(
     plan: &Plan<'_>,
 ) -> Result<(Box<dyn Instance>, Network), NetworkError> {
     let (instance, mut network) = instance_in_network(protocol, request, name)?;
-
     match (plan.asked.liveness.from, &plan.asked.liveness.leader) {
         (Some(FromArg::Any), Some(_)) => {
             return Err(NetworkError::Invalid(

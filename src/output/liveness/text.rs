@@ -137,7 +137,6 @@ fn first_leaders(judged: &NetworkRun) -> Option<String> {
         let names = judged.names(*set);
         (!names.is_empty()).then(|| format!("{verdict} {}", names.join(", ")))
     });
-
     (covered != 0 && judged.network.question.starts == Starts::Led(None))
         .then(|| format!("{}; `--leader` chooses one", groups.collect::<Vec<_>>().join("; ")))
 }

@@ -193,7 +193,6 @@ fn explore(
 /// Returns everything that must be equal for one run to continue another.
 fn identity(context: &Context<'_>, properties: &[&str], scale: &Scale<'_>) -> Identity {
     let switch = |is: bool| if is { "on" } else { "off" };
-
     Identity(scale.identity.clone())
         .with(identity::VERSION, env!("CARGO_PKG_VERSION"))
         .with("the number of processes", context.exchange.count)

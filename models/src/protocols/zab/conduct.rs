@@ -62,7 +62,6 @@ pub(super) fn broken_rule(ensemble: &Ensemble, step: &Step<'_, Ensemble>) -> Opt
         }
         Message::Notification { round, vote, standing } if after.role == Role::Looking => {
             let (old, new) = (before.election.as_ref()?, after.election.as_ref()?);
-
             if round != new.round || !Rule::judges_votes(ensemble) {
                 return None;
             }

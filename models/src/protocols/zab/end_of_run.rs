@@ -20,7 +20,12 @@ const JOINS: &str = "a server joins the leader of all others";
 pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Ensemble>> {
     let mut properties = Vec::new();
     if bounds.election != Elections::Oracle {
-        properties.push(Property::always(JOINS, "a server ends its election if all others say that they have elected the same leader in its round", Condition::Actor(|ensemble, id, state| refused_leader(ensemble, id, state).is_none())));
+        properties.push(Property::always(
+            JOINS,
+            "a server ends its election if all others say that they have elected the same leader \
+             in its round",
+            Condition::Actor(|ensemble, id, state| refused_leader(ensemble, id, state).is_none()),
+        ));
     }
     if bounds.progress == 0 {
         return properties;
@@ -28,7 +33,8 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Ensemble>> {
     properties.push(Property::always(
         NOBODY_WAITS,
         "a follower has a timer for its leader, and a leader one for each follower; when it fires, the connection ends",
-        Condition::System(|view| endless_wait(view.state).is_none()), ));
+        Condition::System(|view| endless_wait(view.state).is_none()),
+    ));
     // A vote can be lost together with a connection: ZooKeeper repeats such a vote, and this model does not. In scopes
     // with votes, connections must therefore last. They end after timeouts, and if a server leads although another one
     // has a longer history.
