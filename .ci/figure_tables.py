@@ -121,6 +121,15 @@ def models(runner: Runner) -> str:
     return table("comparison | states | Quorate | `spawn_bfs`: time, memory | `spawn_dfs`: time, memory", rows)
 
 
+def five_servers(runner: Runner) -> str:
+    rows = []
+    for protocol in ["raft", "zab", "multi-paxos"]:
+        reports = repeated(runner, f"check {protocol} --scope large-5")
+        time, peak = duration(median(reports, "seconds")), memory(median(reports, "peak_memory_bytes"))
+        rows.append([protocol, reports[0]["verdict"], reports[0]["distinct_states"], time, peak])
+    return table("protocol | verdict | states | time | memory", rows)
+
+
 def scale(runner: Runner) -> str:
     rows = []
     for way in runner.report("bench --scale --protocol raft --scope large --memory-limit 400MiB")["ways"]:
@@ -244,6 +253,7 @@ SECTIONS = [
     text_logs,
     histories,
     real_code,
+    five_servers,
     scale,
     headline,
     raft,
