@@ -127,6 +127,28 @@ fn damage(path: &Path, random: &mut fastrand::Rng) {
     std::fs::write(path, bytes).expect("the file can be written");
 }
 
+fn is_kept_twice(path: &Path) -> bool {
+    ["journal", "search-id"].iter().any(|name| path.to_string_lossy().contains(name))
+}
+
+#[test]
+fn a_damaged_tie_between_the_two_directories_costs_no_level() {
+    let (directory, mut random) = (directory(), fastrand::Rng::with_seed(1));
+    let command = format!("{SMALL} --max-depth 3 --checkpoint saved --disk keys");
+    report(&command, directory.path());
+    let expected = report(&command, directory.path());
+    assert!(expected["scale"]["restored_levels"].as_u64() > Some(2), "{expected}");
+    let mut ties = files(directory.path());
+    ties.retain(|path| path.to_string_lossy().contains("search-id"));
+    assert_eq!(ties.len(), 4);
+    for victim in ties.iter().cycle().take(12) {
+        damage(victim, &mut random);
+        let found = report(&command, directory.path());
+        assert_eq!(results(&found), results(&expected), "{victim:?}");
+        assert_eq!(found["scale"]["restored_levels"], expected["scale"]["restored_levels"]);
+    }
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_damaged_file_costs_at_most_one_level() {
@@ -136,20 +158,18 @@ fn a_damaged_file_costs_at_most_one_level() {
         let command = format!("{SMALL} {way}");
         let levels = report(&command, directory.path())["depth"].as_u64().expect("a depth") + 1;
         for round in 0..if slow_test_sample::is_everything() { 60 } else { 6 } {
-            let (mut all, is_journal) = (files(directory.path()), round % 3 == 2);
-            all.retain(|path| {
-                size(path) > 0 && path.to_string_lossy().contains("journal") == is_journal
-            });
+            let (mut all, is_copy) = (files(directory.path()), round % 3 == 2);
+            all.retain(|path| size(path) > 0 && is_kept_twice(path) == is_copy);
             let victim = random.choice(all).expect("a file");
             damage(&victim, &mut random);
             let found = report(&command, directory.path());
             assert_eq!(results(&found), expected, "{way}, {victim:?}");
-            let restored = levels - u64::from(!is_journal);
+            let restored = levels - u64::from(!is_copy);
             assert_eq!(found["scale"]["restored_levels"], restored, "{way}, {victim:?}");
             let named =
                 json!([victim.strip_prefix(directory.path()).expect("a path below the directory")]);
             assert!(
-                is_journal || found["scale"]["damaged_files"] == named,
+                is_copy || found["scale"]["damaged_files"] == named,
                 "{way}, {victim:?}: {}",
                 found["scale"]
             );

@@ -14,7 +14,8 @@
 //!   state was first reached.
 //! - `level-N.keys`: 64 bits of each key, sorted.
 //! - `level-N.parents`: the other bits of each key, and 32 bits of the parent's key.
-//! - `quorate-search-id`: a random number that ties a separate `--disk` to its checkpoint.
+//! - `quorate-search-id`, `quorate-search-id-2`: copies of a random number that ties a separate `--disk` to its
+//!   checkpoint.
 //! - `quorate-candidates.keys`, `.rows`: the successors of the level that is being explored.
 //!
 //! Files are only appended to. A level becomes valid when its record is in the journal, which a second thread appends

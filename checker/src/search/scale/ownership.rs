@@ -9,18 +9,18 @@ use std::path::{Path, PathBuf};
 use super::halt::Halt;
 use super::journal::COPIES;
 
-/// Name of the file with the number that ties two directories together.
-const TIE: &str = "quorate-search-id";
+/// Names of the files with the number that ties two directories together. There are two, so that one can be damaged.
+const TIES: [&str; 2] = ["quorate-search-id", "quorate-search-id-2"];
 
 /// Fails if a search would replace a file of the user or of another search. Changes nothing.
 pub(super) fn verify(checkpoint: &Path, disk: &Path) -> Result<(), Halt> {
     let is_continued = journals(checkpoint).next().is_some();
     let mut foreign = levels(checkpoint).next().filter(|_| !is_continued);
     if !is_same(checkpoint, disk) {
-        let is_tied = match (tie_in(checkpoint), tie_in(disk)) {
+        let is_tied = match ties_in(checkpoint).chain(ties_in(disk)).next() {
             // Earlier versions wrote no number.
-            (None, None) => is_continued && disk.join("level-0000.parents").exists(),
-            (one, other) => one == other,
+            None => is_continued && disk.join("level-0000.parents").exists(),
+            Some(_) => shared_tie(checkpoint, disk).is_some(),
         };
         foreign =
             foreign.or_else(|| journals(disk).chain(levels(disk).filter(|_| !is_tied)).next());
@@ -38,9 +38,10 @@ pub(super) fn tie(checkpoint: &Path, disk: &Path) -> Result<(), Halt> {
     if is_same(checkpoint, disk) {
         return Ok(());
     }
-    let number = tie_in(checkpoint).unwrap_or_else(|| fastrand::u64(..));
-    for directory in [checkpoint, disk].into_iter().filter(|one| tie_in(one) != Some(number)) {
-        let path = directory.join(TIE);
+    let known = shared_tie(checkpoint, disk).or_else(|| ties_in(checkpoint).next());
+    let number = known.unwrap_or_else(|| fastrand::u64(..));
+    let paths = [checkpoint, disk].into_iter().flat_map(|one| TIES.map(|name| one.join(name)));
+    for path in paths.filter(|path| read_tie(path) != Some(number)) {
         let written = fs::File::create(&path).and_then(|mut file| {
             std::io::Write::write_all(&mut file, number.to_string().as_bytes())?;
             file.sync_data()
@@ -50,8 +51,16 @@ pub(super) fn tie(checkpoint: &Path, disk: &Path) -> Result<(), Halt> {
     Ok(())
 }
 
-fn tie_in(directory: &Path) -> Option<u64> {
-    fs::read_to_string(directory.join(TIE)).ok()?.parse().ok()
+fn shared_tie(checkpoint: &Path, disk: &Path) -> Option<u64> {
+    ties_in(checkpoint).find(|one| ties_in(disk).any(|other| other == *one))
+}
+
+fn ties_in(directory: &Path) -> impl Iterator<Item = u64> {
+    TIES.into_iter().filter_map(|name| read_tie(&directory.join(name)))
+}
+
+fn read_tie(path: &Path) -> Option<u64> {
+    fs::read_to_string(path).ok()?.parse().ok()
 }
 
 fn is_same(one: &Path, other: &Path) -> bool {
