@@ -103,6 +103,17 @@ fn injected_mistakes_are_refused_at_their_first_line_and_named() {
     assert!(results.len() >= 20 && misnamed.len() * 10 <= results.len(), "{}", misnamed.join("\n"));
 }
 
+/// A refusal arrives early in these runs. Its sender refuses again when it has more entries, or knows a later commit.
+#[test]
+fn a_later_refusal_excuses_no_commit() {
+    for seed in [68, 56] {
+        let cluster = Cluster::run(seed, 4000, "match-index-from-sent");
+        let report = judge("raft", &[text(&cluster.lines, VIEWS[0].1)]);
+        assert!(cluster.first_wrong.is_some());
+        assert_eq!(refused_line(&report), cluster.first_wrong, "seed {seed}");
+    }
+}
+
 #[test]
 fn the_order_of_the_servers_logs_does_not_matter() {
     for seed in seeds("orders", 40, 10) {

@@ -1,9 +1,9 @@
 //! Logs of servers that run Raft.
 //!
 //! A verdict "conforms" depends only on `kernel/`, which runs the handlers of the model and decides what may be
-//! delivered, on `goal.rs` and `entries.rs`, which say what a line means, and on `effects.rs`, which records what
-//! each server has said. `proposals.rs` and `help.rs` only suggest steps: a mistake there can refuse a good log, but
-//! not accept a bad one.
+//! delivered, on `goal.rs`, `entries.rs` and `refusals.rs`, which say what a line means, and on `effects.rs`, which
+//! records what each server has said. `proposals.rs` and `help.rs` only suggest steps: a mistake there can refuse a good
+//! log, but not accept a bad one.
 
 mod coverage;
 mod effects;
@@ -17,6 +17,7 @@ mod line;
 mod mismatch;
 mod observations;
 mod proposals;
+mod refusals;
 mod run;
 mod survey;
 #[cfg(test)]

@@ -10,6 +10,7 @@ use super::kernel::{
 };
 use super::line::{Detail, Envelope, Event, Kinds, Line, Message, Role, Seen};
 use super::proposals::Proposals;
+use super::refusals::Position;
 use super::survey::{Shows, Survey, after};
 use crate::digests::Digests;
 use crate::log_tree::{Index, Term};
@@ -202,7 +203,7 @@ impl<'a> Run<'a> {
         is_last_resort: bool,
     ) -> Result<(), Stuck> {
         if let Event::Receive(envelope) = line.event {
-            self.receive(me, envelope)?;
+            self.receive(me, line, envelope)?;
         }
         self.vote_in_time(me, place, line);
         let (goal, mut found) = (self.goal(me, line), std::mem::take(&mut self.spare));
@@ -299,7 +300,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn receive(&mut self, me: Server, envelope: Envelope) -> Result<(), Stuck> {
+    fn receive(&mut self, me: Server, line: &Line, envelope: Envelope) -> Result<(), Stuck> {
         let Envelope { peer: from, message, commit, detail, .. } =
             self.resolved(me, envelope).ok_or(Stuck::NotSaid)?;
         let goal = Goal {
@@ -317,14 +318,13 @@ impl<'a> Run<'a> {
         if !is_said && !self.kernel.believes(from, said) {
             return Err(Stuck::NotSaid);
         }
+        let term = message.term();
+        let repeated = (detail == Detail::EntriesRefused && self.survey.shows == Shows::OwnLines)
+            .then(|| self.survey.refusals.repeated(from, term, self.furthest(me, term, line)));
         let own = &mut self.servers[usize::from(me)];
         own.inbox.add(from, me, message);
-        if detail == Detail::EntriesRefused
-            && self.survey.shows == Shows::OwnLines
-            && let Some(index) = self.survey.positions.get(from, message.term()).stored
-        {
-            // Some libraries refuse with their last position, which repeats an earlier acknowledgement.
-            own.inbox.add(from, me, Message::Ack { term: message.term(), index });
+        if let Some(index) = repeated.flatten() {
+            own.inbox.add(from, me, Message::Ack { term, index });
         }
         own.inbox.commit = own.inbox.commit.max(commit);
         if own.recent.last() != Some(&(from, said)) {
@@ -332,6 +332,26 @@ impl<'a> Run<'a> {
             own.recent.push((from, said));
         }
         Ok(())
+    }
+
+    /// Returns how far the followers of `me` in this term can be when it writes this line.
+    fn furthest(&self, me: Server, term: Term, line: &Line) -> Position {
+        let states = || self.servers[usize::from(me)].paths.iter().map(|path| path.state);
+        let leads = |state: State| (state.role, state.term) == (Role::Leader, term);
+        if !states().all(leads) || term <= self.kernel.belief.entries_term {
+            return Position { last: Index::MAX, commit: Index::MAX };
+        }
+        let shows_appends = self.survey.shown_sends(me).has(Kinds::APPEND);
+        let sent = states().map(|state| state.log.last).max().filter(|_| shows_appends);
+        // Earlier leaders may have told a follower more about their own entries.
+        let inherited = states().map(|state| match self.kernel.tree.branch(state.log) {
+            branch if branch.term == term => branch.facts.inherited,
+            _ => state.log.last,
+        });
+        Position {
+            last: line.seen.last.or(sent).unwrap_or(Index::MAX),
+            commit: inherited.fold(line.seen.commit.unwrap_or(Index::MAX), Index::max),
+        }
     }
 
     /// Returns the end of the log in the next line of a server that shows it.

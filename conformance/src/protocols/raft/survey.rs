@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::kernel::{Belief, Promises};
 use super::line::{Change, Detail, Envelope, Event, Kinds, Line, Members, Message, Role};
+use super::refusals::Refusals;
 use crate::log_tree::{Index, Term};
 use crate::ranks::SERVERS_OF_A_STEP;
 use crate::servers::{Names, Server, Servers};
@@ -36,9 +37,7 @@ pub(crate) struct Survey {
     pub(super) changes: BTreeMap<(Term, Index), Change>,
     /// All promises that some server has received.
     pub(super) arrived: Promises,
-    /// What each server had acknowledged before its last refusal of entries in each term.
-    pub(super) positions: Promises,
-    acknowledged: Promises,
+    pub(super) refusals: Refusals,
     pub(super) belief: Belief,
     /// The voters with which the cluster begins.
     pub(super) voters: Servers,
@@ -177,7 +176,7 @@ impl Survey {
             Event::Send(envelope) => {
                 self.involved = self.involved.with(envelope.peer);
                 self.sent.0 |= envelope.kind().0;
-                self.note_position(server, &envelope);
+                self.refusals.note(server, line, &envelope);
                 self.vague.0 |= if envelope.detail == Detail::Unknown { Kinds::ALL.0 } else { 0 };
                 self.note_message(&envelope);
             }
@@ -191,21 +190,6 @@ impl Survey {
                 self.note_message(&envelope);
             }
             _ => {}
-        }
-    }
-
-    fn note_position(
-        &mut self,
-        server: Server,
-        &Envelope { peer, message, detail, .. }: &Envelope,
-    ) {
-        let term = message.term();
-        if let Message::Ack { .. } = message {
-            self.acknowledged.add(server, peer, message);
-        } else if detail == Detail::EntriesRefused
-            && let Some(index) = self.acknowledged.get(server, term).stored
-        {
-            self.positions.add(server, peer, Message::Ack { term, index });
         }
     }
 
