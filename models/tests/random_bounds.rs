@@ -161,7 +161,7 @@ fn correct_protocols_are_never_violated_with_random_bounds() {
 }
 
 /// Bounds for which a correct protocol was once called violated.
-const REGRESSIONS: [(&str, &str); 6] = [
+const REGRESSIONS: [(&str, &str); 7] = [
     ("multi-paxos", "servers=4 duplicates=1"),
     ("raft", "rejections=1"),
     // In this case, a link is cut, restored, and cut again.
@@ -175,6 +175,12 @@ const REGRESSIONS: [(&str, &str); 6] = [
         "terms=1 crashes=0 restarts=0 reads=1 reading=read-index changes=2 members=2 learners=1",
     ),
     ("zab", "servers=2 election=votes-by-server logs=leader-only"),
+    // In this case, a digest waits for a crashed site, which then needs no rumour.
+    (
+        "gossip",
+        "sites=3 spreading=both direction=push-pull comparing=digests answer=feedback k=1 writes=1 \
+         deletes=0 contacts=1 crashes=1 restarts=0 audit=1",
+    ),
 ];
 
 #[test]

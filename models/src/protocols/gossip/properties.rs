@@ -6,7 +6,7 @@ use stateright::actor::Id;
 
 use super::algorithm::versions;
 use super::ghost_history::History;
-use super::scopes::{Answer, Direction, Partners};
+use super::scopes::{Answer, Direction, Partners, Spreading};
 use super::state::{Entries, Entry, Key, Rumours, State, Timer, Version, Versions};
 use super::{Bounds, Cluster};
 use crate::protocols::shared::Name;
@@ -305,6 +305,12 @@ pub(super) fn deaf_at_end(view: &View<'_, Cluster>) -> Option<Id> {
     let mut new = newest(&view.state.aux);
     new.retain(|key, version| is_new_rumour(view.state, *key, *version));
     if new.is_empty() || !view.is_quiet() {
+        return None;
+    }
+    // A crashed site may yet learn the update by anti-entropy, from a message that waits for its restart.
+    if view.protocol.site.bounds.spreading == Spreading::Both
+        && view.state.network.in_flight().iter().any(|sent| view.state.state_of(sent.to).is_none())
+    {
         return None;
     }
     let after = view.after_calm(Returning::Everybody, |timer| matches!(timer, Timer::Tell(_)));
