@@ -108,6 +108,15 @@ fn messages_arrive_and_timers_fire_in_a_run_without_faults() {
 }
 
 #[test]
+fn a_run_without_faults_can_end_early() {
+    let view = View { protocol: &Call, state: &behind(&[]) };
+    let has_rung = |state: &SystemState<Call>| state.state_of(CALLED.into()) == Some(&1);
+    let after = view.after_calm_until(Returning::Nobody, |()| true, &has_rung);
+    assert!(has_rung(&after));
+    assert_eq!(after.state_of(CALLER.into()), Some(&0), "the answer has not arrived");
+}
+
+#[test]
 fn a_message_without_an_effect_can_have_one_after_another_message() {
     let mut state = behind(&[]);
     let [from, to] = [CALLER, CALLED].map(Id::from);

@@ -66,10 +66,23 @@ impl<P: Protocol> View<'_, P> {
         returning: Returning,
         fires: fn(&<P::Actor as Actor>::Timer) -> bool,
     ) -> SystemState<P> {
+        self.after_calm_until(returning, fires, &|_| false)
+    }
+
+    /// Like [`View::after_calm`], but ends soon after `is_over` has become true. A livelock is slow to follow to the
+    /// limit, because ignored messages pile up, and each is offered again whenever its receiver changes.
+    #[doc(hidden)]
+    pub fn after_calm_until(
+        &self,
+        returning: Returning,
+        fires: fn(&<P::Actor as Actor>::Timer) -> bool,
+        is_over: &dyn Fn(&SystemState<P>) -> bool,
+    ) -> SystemState<P> {
         let actors = self.protocol.actors();
         let state = self.state.clone();
         let idle = FxHashSet::default();
-        let mut calm = Calm { protocol: self.protocol, actors, state, fires, deliveries: 0, idle };
+        let mut calm =
+            Calm { protocol: self.protocol, actors, state, fires, is_over, deliveries: 0, idle };
         if returning == Returning::Everybody {
             calm.restart();
         }
@@ -98,6 +111,7 @@ struct Calm<'a, P: Protocol> {
     actors: Vec<P::Actor>,
     state: SystemState<P>,
     fires: fn(&<P::Actor as Actor>::Timer) -> bool,
+    is_over: &'a dyn Fn(&SystemState<P>) -> bool,
     deliveries: usize,
     /// Messages in flight that would not change their receivers now.
     idle: FxHashSet<Envelope<Message<P>>>,
@@ -168,6 +182,9 @@ impl<P: Protocol> Quiesce for Calm<'_, P> {
 
     /// Delivers each message that can arrive now, and would change something.
     fn deliver_next(&mut self) -> Result<usize, Restless> {
+        if (self.is_over)(&self.state) {
+            return Err(Restless);
+        }
         let mut count = 0;
         for envelope in self.state.network.deliverable() {
             if self.idle.contains(&envelope) {

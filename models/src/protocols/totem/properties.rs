@@ -345,28 +345,29 @@ pub(super) fn bad_end(view: &View<'_, Group>) -> Option<(Id, String)> {
     }
     // Lets the token go round often enough to form a new ring, and to deliver all messages there.
     let later = stopped_after(group, passes + 7 * processors);
+    let has_to_unite = has_to_unite(state);
+    let may_exclude = !has_to_unite || state.running().count() < state.locals.len();
+    // The known limit of this model: more than three processors can exclude each other for ever.
+    let is_livelock = |end: &SystemState<Group>| {
+        may_exclude
+            && processors > 3
+            && highest_ring(end).saturating_sub(highest_ring(state)) >= MOST_RINGS
+    };
     let calm = |state: &SystemState<Group>, fires: fn(&Timer) -> bool| {
-        View { protocol: &later, state }.after_calm(Returning::Nobody, fires)
+        let view = View { protocol: &later, state };
+        let end = view.after_calm_until(Returning::Nobody, fires, &is_livelock);
+        (!is_livelock(&end)).then_some(end)
     };
     // Processors exclude others only after they have repeated the messages that were lost.
-    let mut end = calm(state, |timer| *timer != Timer::Consensus);
-    let has_to_unite = has_to_unite(state);
-    let mut trouble = trouble_at_end(group, &end, has_to_unite);
-    if has_to_unite && state.running().count() == state.locals.len() {
-        return trouble;
-    }
+    let mut end = calm(state, |timer| *timer != Timer::Consensus)?;
     for _ in 0..MOST_CALMS {
-        if trouble.is_none() {
-            break;
+        let trouble = trouble_at_end(group, &end, has_to_unite);
+        if trouble.is_none() || !may_exclude {
+            return trouble;
         }
-        // The known limit of this model: more than three processors can exclude each other for ever.
-        if processors > 3 && highest_ring(&end) - highest_ring(state) >= MOST_RINGS {
-            return None;
-        }
-        end = calm(&end, |_| true);
-        trouble = trouble_at_end(group, &end, has_to_unite);
+        end = calm(&end, |_| true)?;
     }
-    trouble
+    trouble_at_end(group, &end, has_to_unite)
 }
 
 fn highest_ring(state: &SystemState<Group>) -> u8 {
