@@ -16,7 +16,8 @@ use crate::common::{check, instance};
 const MOST_STATES: u64 = 200_000;
 
 /// Properties that no seeded bug violates within the limit on states. The file `violation_explanations.rs` of
-/// each protocol tests the explanations for these properties.
+/// each protocol tests the explanations for these properties, except for two that only a changed handler can violate:
+/// `the members come from the log` and `a server joins the leader of all others`.
 const NEVER_VIOLATED: [(&str, &[&str]); 8] = [
     (
         "raft",
@@ -27,7 +28,9 @@ const NEVER_VIOLATED: [(&str, &[&str]); 8] = [
             "a confirmed read does not wait",
             "a crash erases no promise",
             "a deposed leader forgets its reads",
+            "a follower accepts a snapshot",
             "a joint consensus leaves the new members",
+            "a leader commits what a majority has",
             "a leader hands over when asked",
             "a leader that a majority answers stays",
             "a leader that hands over takes no command",
@@ -60,6 +63,7 @@ const NEVER_VIOLATED: [(&str, &[&str]); 8] = [
             "only the chosen successor takes over",
             "terms never fall along a log",
             "the cluster works after faults",
+            "the members come from the log",
             "what a deposed leader took is void",
             "what a majority has stored is kept",
             "what no leader has taken is not applied",
@@ -80,13 +84,16 @@ const NEVER_VIOLATED: [(&str, &[&str]); 8] = [
     (
         "zab",
         &[
+            "a new epoch is later than all promises",
+            "a server joins the leader of all others",
             "every server can give up a silent one",
+            "every vote counts",
             "everybody goes on without further faults",
             "global primary order",
-            "histories are in order of zxid",
             "integrity",
             "no promise is broken",
             "the elected leader is the best of a quorum",
+            "what is delivered is on a quorum",
         ],
     ),
     (
@@ -130,6 +137,7 @@ fn violated(instance: &dyn Instance) -> Vec<(PropertyInfo, String)> {
 #[ignore = "slow"]
 fn every_violation_names_the_responsible_actors() {
     let protocols = slow_test_sample::part(models::PROTOCOLS, 6, |protocol| protocol.name());
+    let (mut unlisted, mut outdated) = (Vec::new(), Vec::new());
     for protocol in protocols {
         let name = protocol.name();
         let mut seen = BTreeSet::new();
@@ -149,12 +157,14 @@ fn every_violation_names_the_responsible_actors() {
         let rest = always.map(|property| property.name).filter(|name| !seen.contains(name));
         let known = NEVER_VIOLATED.iter().find(|(protocol, _)| *protocol == name);
         let known = known.map_or(BTreeSet::new(), |(_, names)| names.iter().copied().collect());
-        assert_eq!(
-            rest.collect::<BTreeSet<_>>(),
-            known,
-            "{name}: properties without a violation; test their explanations, and list them above"
-        );
+        let rest: BTreeSet<_> = rest.collect();
+        unlisted.extend(rest.difference(&known).map(|property| (name, *property)));
+        outdated.extend(known.difference(&rest).map(|property| (name, *property)));
     }
+    assert!(
+        unlisted.is_empty() && outdated.is_empty(),
+        "test the explanations of these, and list them above: {unlisted:?}\nremove these from the list: {outdated:?}"
+    );
 }
 
 #[test]

@@ -210,6 +210,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::super::Zab;
+    use super::super::conduct::Rule;
     use super::super::ghost_history::NotableEvent;
     use super::super::state::{Name, Phase, Role, Zxid};
     use super::*;
@@ -274,6 +275,34 @@ mod tests {
             Arc::make_mut(&mut state.aux).notable_event = Some(broken);
         });
         assert_eq!(said, "1 (1) follows the leader of an earlier epoch than it has promised");
+    }
+
+    #[test]
+    fn witness_names_a_step_against_the_rules_for_epochs_and_votes() {
+        let said = |property, rule| {
+            witness(&Zab, "election", property, |state| {
+                Arc::make_mut(&mut state.aux).notable_event = Some(NotableEvent::Broke(rule));
+            })
+        };
+        assert_eq!(
+            said("a new epoch is later than all promises", Rule::LaterEpoch),
+            "0 (1) proposed an epoch that one of its followers can no longer promise"
+        );
+        assert_eq!(
+            said("every vote counts", Rule::BestVote),
+            "0 (1) ignored a vote, or kept the worse of two"
+        );
+    }
+
+    #[test]
+    fn witness_names_a_delivery_without_a_quorum() {
+        let said = witness(&Zab, "goes-on", "what is delivered is on a quorum", |state| {
+            Arc::make_mut(&mut state.aux).delivered = vec![vec![sent(1, 1, 1)]];
+            let running = &mut Arc::make_mut(&mut state.locals[1]).running;
+            let server = &mut running.as_mut().expect("a server").state;
+            (server.persistent.history, server.delivered) = (vec![sent(1, 1, 1)], 1);
+        });
+        assert_eq!(said, "1 (1) delivered a@1.1, which is not on the disks of a majority");
     }
 
     #[test]

@@ -428,3 +428,16 @@ fn witness_names_what_clients_and_operators_wait_for() {
     });
     assert_eq!(said, format!("after the step of 0 (1), no leader hands over to S2, {why}"));
 }
+
+#[test]
+fn witness_names_a_commit_that_is_held_back() {
+    let said = witness(&Raft, "lost-question", "a leader commits what a majority has", |state| {
+        let leader = state_of(state, 0);
+        leader.persistent.log.push(A);
+        let last = leader.last_index();
+        let Role::Leader { match_index, .. } = &mut leader.role else { panic!("S1 leads") };
+        match_index[1] = last;
+    });
+    let what = "a majority has an entry that the leader has not committed";
+    assert_eq!(said, format!("after the step of 0 (1), {what}"));
+}
