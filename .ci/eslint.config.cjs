@@ -4,6 +4,6 @@ const globals = require("globals");
 
 module.exports = [
   js.configs.recommended,
-  { files: ["explorer/**/*.js", "browser/**/*.js"], languageOptions: { globals: globals.browser } },
+  { files: ["explorer/**/*.js"], languageOptions: { globals: globals.browser } },
   { ignores: ["explorer/**", "browser/**"], languageOptions: { globals: globals.node } },
 ];

@@ -7,17 +7,18 @@ mod cyclic_imports;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use serde_json::Value;
 
-/// Each crate with the crates that it may depend on, by the names of their folders. `src` is the command
+/// Each crate with the crates that it may depend on, by their names without `quorate-`. `src` is the command
 /// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
 const MAY_KNOW: [(&str, &[&str]); 20] = [
     (
         "src",
         &[
             "bench",
-            "bench/comparisons",
+            "bench-figures",
             "conformance",
             "driver",
             "explorer",
@@ -32,13 +33,13 @@ const MAY_KNOW: [(&str, &[&str]); 20] = [
     ),
     ("base", &[]),
     ("testing", &["checker"]),
-    ("examples/stateright", &["checker"]),
-    ("bench", &["examples/stateright", "checker", "histories", "traces"]),
+    ("examples-stateright", &["checker"]),
+    ("bench", &["examples-stateright", "checker", "histories", "traces"]),
     (
-        "bench/comparisons",
-        &["bench", "bench/stateright", "models", "registry", "checker", "histories", "traces"],
+        "bench-figures",
+        &["bench", "bench-stateright", "models", "registry", "checker", "histories", "traces"],
     ),
-    ("bench/stateright", &["bench", "checker"]),
+    ("bench-stateright", &["bench", "checker"]),
     // `explorer` depends on `models` only in its tests.
     ("explorer", &["models", "simulation", "registry", "checker", "histories", "traces"]),
     // `conformance` depends on `checker` only in its tests.
@@ -53,7 +54,7 @@ const MAY_KNOW: [(&str, &[&str]); 20] = [
     ("registry", &["checker"]),
     ("checker", &["histories", "traces"]),
     // The tests of `checker` are a crate of their own, so that they are compiled without optimisation.
-    ("checker/tests", &["checker"]),
+    ("checker-tests", &["checker"]),
     ("histories", &["traces"]),
     ("recorder", &["traces"]),
     ("traces", &[]),
@@ -64,10 +65,10 @@ const MAY_KNOW: [(&str, &[&str]); 20] = [
 /// Crates that may depend on stateright. `src` does, because the library exports stateright to its users.
 const KNOW_STATERIGHT: [&str; 11] = [
     "bench",
-    "bench/comparisons",
-    "bench/stateright",
+    "bench-figures",
+    "bench-stateright",
     "checker",
-    "checker/tests",
+    "checker-tests",
     "driver",
     "implementation",
     "models",
@@ -80,8 +81,8 @@ const KNOW_STATERIGHT: [&str; 11] = [
 const SILENT: [&str; 15] = [
     "base",
     "bench",
-    "bench/comparisons",
-    "bench/stateright",
+    "bench-figures",
+    "bench-stateright",
     "checker",
     "conformance",
     "driver",
@@ -120,9 +121,8 @@ fn assert_none(rule: &str, wrong: &[String]) {
 
 // ---- Crates ------------------------------------------------------------------------------------
 
-/// Returns the crates of the workspace by the names of their folders, each with all its dependencies,
-/// including those for tests.
-fn crates() -> BTreeMap<String, BTreeSet<String>> {
+/// The packages of the workspace, as Cargo describes them.
+static PACKAGES: LazyLock<Vec<Value>> = LazyLock::new(|| {
     let output = Command::new(env!("CARGO"))
         .args(["metadata", "--no-deps", "--offline", "--format-version", "1"])
         .current_dir(root())
@@ -130,26 +130,31 @@ fn crates() -> BTreeMap<String, BTreeSet<String>> {
         .expect("cargo runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let metadata: Value = serde_json::from_slice(&output.stdout).expect("cargo writes JSON");
-    let packages = metadata["packages"].as_array().expect("packages");
-    packages.iter().map(|package| (folder(&package["name"]), dependencies(package))).collect()
+    metadata["packages"].as_array().expect("packages").clone()
+});
+
+/// Returns the crates of the workspace by their short names, each with all its dependencies, including those for tests.
+fn crates() -> BTreeMap<String, BTreeSet<String>> {
+    PACKAGES.iter().map(|package| (short_name(package), dependencies(package))).collect()
 }
 
-/// Returns the folder of a package of this workspace. Other packages keep their names.
-fn folder(package: &Value) -> String {
-    match package.as_str().expect("a name") {
+/// Returns the name of a package of this workspace without `quorate-`. Other packages keep their names.
+fn short_name(package: &Value) -> String {
+    match package["name"].as_str().expect("a name") {
         "quorate" => "src".to_owned(),
-        // The folder was renamed, and the published package kept its name.
-        "quorate-bench-figures" => "bench/comparisons".to_owned(),
-        name => match name.strip_prefix("quorate-") {
-            Some(ours) => ours.replace('-', "/"),
-            None => name.to_owned(),
-        },
+        name => name.trim_start_matches("quorate-").to_owned(),
     }
+}
+
+/// Returns the folder with the manifest of the crate that has this short name.
+fn folder_of(name: &str) -> PathBuf {
+    let package = PACKAGES.iter().find(|package| short_name(package) == name).expect("a crate");
+    Path::new(package["manifest_path"].as_str().expect("a path")).with_file_name("")
 }
 
 fn dependencies(package: &Value) -> BTreeSet<String> {
     let dependencies = package["dependencies"].as_array().expect("dependencies");
-    dependencies.iter().map(|dependency| folder(&dependency["name"])).collect()
+    dependencies.iter().map(short_name).collect()
 }
 
 /// Returns the names of all dependencies that are not part of this workspace.
@@ -261,7 +266,7 @@ impl Source {
 
 /// Returns the folder with the sources of a crate.
 fn sources_of(name: &str) -> PathBuf {
-    if name == "src" { root().join("src") } else { root().join(name).join("src") }
+    folder_of(name).join("src")
 }
 
 /// Returns every Rust file in a folder and below it; none if the folder does not exist.
@@ -288,9 +293,8 @@ fn all_files() -> Vec<Source> {
     let mut sources = Vec::new();
     for name in crates().into_keys() {
         sources.extend(files(&sources_of(&name)));
-        let around = if name == "src" { root() } else { root().join(&name) };
         for folder in ["tests", "examples"] {
-            sources.extend(files(&around.join(folder)));
+            sources.extend(files(&folder_of(&name).join(folder)));
         }
     }
     assert!(sources.len() > 20, "this test does not find the source files");
@@ -320,37 +324,35 @@ fn no_source_is_a_symbolic_link() {
 fn modules_have_no_cyclic_imports() {
     let mut wrong = Vec::new();
     for name in crates().into_keys() {
-        let folder = if name == "src" { name } else { format!("{name}/src") };
-        let circles = cyclic_imports::circles(&folder, &files(&root().join(&folder)));
+        let sources = sources_of(&name);
+        let folder = sources.strip_prefix(root()).expect("it is below the root").to_string_lossy();
+        let circles = cyclic_imports::circles(&folder.replace('\\', "/"), &files(&sources));
         wrong.extend(circles.iter().map(|(place, all)| format!("{place}: {}", all.join(", "))));
     }
     assert_none("the modules of a folder import each other in one direction", &wrong);
 }
 
-/// Checks that `tests/main.rs` lists every file of tests. The tests of a crate are one program, and a file
-/// that is missing there would silently not be compiled.
+/// The tests of a crate are one program, and a file that no module declares would silently not be compiled.
 #[test]
-fn every_file_of_tests_is_listed_in_its_main_file() {
+fn every_file_of_tests_is_declared() {
     let mut wrong = Vec::new();
-    for name in
-        crates().into_keys().filter(|name| !["browser", "checker/tests"].contains(&name.as_str()))
-    {
-        let around = if name == "src" { root() } else { root().join(&name) };
-        let manifest = std::fs::read_to_string(around.join("Cargo.toml")).expect("a manifest");
-        let sources = files(&around.join("tests"));
-        let is_main = |source: &&Source| source.path.ends_with("tests/main.rs");
-        let main = sources.iter().find(is_main).map_or("", |source| &source.text);
-        for source in &sources {
-            let Some((_, file)) = source.path.rsplit_once("tests/") else { continue };
-            let name = file.trim_end_matches("/mod.rs").trim_end_matches(".rs");
-            let is_module = main.contains(&format!("\nmod {name};"));
+    for name in crates().into_keys() {
+        let manifest = folder_of(&name).join("Cargo.toml");
+        let manifest = std::fs::read_to_string(manifest).expect("a manifest");
+        let sources = files(&folder_of(&name).join("tests"));
+        for source in sources.iter().filter(|source| !source.path.starts_with("tests/released/")) {
+            let module = source.path.trim_end_matches("/mod.rs").trim_end_matches(".rs");
+            let (folder, name) = module.rsplit_once('/').expect("a folder");
+            let parents = ["/main.rs", "/mod.rs", ".rs"].map(|end| format!("{folder}{end}"));
+            let mut parents = sources.iter().filter(|other| parents.contains(&other.path));
+            let is_module = parents.any(|parent| parent.text.contains(&format!("mod {name};")));
             let is_program = manifest.contains(&format!("[[test]]\nname = \"{name}\""));
-            if !(name.contains('/') || name == "main" || is_module || is_program) {
+            if !(name == "main" || is_module || is_program) {
                 wrong.push(source.path.clone());
             }
         }
     }
-    assert_none("`tests/main.rs` names every file beside it", &wrong);
+    assert_none("`main.rs` or `mod.rs` names every file of tests beside it", &wrong);
 }
 
 #[test]
@@ -359,11 +361,11 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
     for source in crates().into_keys().flat_map(|name| files(&sources_of(&name))) {
         let is_list = source.path == "models/src/lib.rs";
         // `bench` may name protocols, because it lists those on which the program `quorate` is measured.
-        let is_figure = source.path.starts_with("bench/");
+        let is_figure = source.path.starts_with("support/bench/");
         // A recorded system may have the same name as its protocol. Only the files of that system contain the
         // name.
-        let is_system = source.path.starts_with("recorder/src/systems/");
-        let is_own = ["models/src/protocols/", "conformance/src/protocols/"]
+        let is_system = source.path.starts_with("traces/recorder/src/systems/");
+        let is_own = ["models/src/protocols/", "traces/conformance/src/protocols/"]
             .iter()
             .any(|folder| source.path.starts_with(folder));
         // The pages of the API have examples with built-in protocols.

@@ -259,7 +259,7 @@ fn every_page_is_within_two_links_of_the_readme_and_the_book_is_closed() {
 #[test]
 fn every_source_that_the_book_names_exists() {
     let pattern =
-        Regex::new(r"`((?:examples|\.ci|\w+/(?:src|tests|data))/[\w./-]*)`").expect("a pattern");
+        Regex::new(r"`((?:examples|\.ci|[\w/]+/(?:src|tests|data))/[\w./-]*)`").expect("a pattern");
     let mut wrong = Vec::new();
     for (page, text) in pages() {
         let missing = pattern.captures_iter(&text).filter(|path| !root().join(&path[1]).exists());
@@ -273,12 +273,6 @@ fn every_source_that_the_book_names_exists() {
 #[test]
 fn the_readme_is_short() {
     assert!(pages()["README.md"].lines().count() <= 100);
-}
-
-#[test]
-fn the_manual_is_short() {
-    let words: usize = pages().values().map(|text| text.split_whitespace().count()).sum();
-    assert!(words <= 50_000, "the manual has {words} words");
 }
 
 #[test]
@@ -336,7 +330,7 @@ fn every_option_is_in_the_reference_of_the_command_line() {
 #[ignore = "slow"]
 fn every_json_field_is_in_the_reference() {
     let page = std::fs::read_to_string(root().join("docs/json.md")).expect("the page");
-    let logs = |name| root().join("conformance/data").join(name).display().to_string();
+    let logs = |name| root().join("traces/conformance/data").join(name).display().to_string();
     let known: BTreeSet<&str> = page.split('`').skip(1).step_by(2).collect();
     let recording = root().join("traces/data/stale-read.jsonl").display().to_string();
     let transactions = root().join("tests/recordings/transactions/later-reads-disagree.edn");

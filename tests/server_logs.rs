@@ -11,7 +11,11 @@ use crate::common::shell::shell;
 use crate::common::{json, quorate};
 
 fn data(name: &str) -> String {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("conformance/data").join(name).display().to_string()
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("traces/conformance/data")
+        .join(name)
+        .display()
+        .to_string()
 }
 
 fn judge(path: &str, options: &[&str]) -> (i32, Value) {

@@ -1,4 +1,4 @@
-//! Runs `simulate` as its users do. `simulation/tests` has the search itself, and `transcripts/9-simulate.txt` the texts.
+//! Runs `simulate` as its users do. `checker/simulation/tests` has the search itself, and `transcripts/9-simulate.txt` the texts.
 
 #![cfg(unix)]
 

@@ -165,8 +165,9 @@ pub fn matches(expected: &[String], found: &[&str]) -> bool {
 /// Copies the files that commands in documents read, to the same relative paths as in the repository.
 fn copy_recordings(directory: &Path) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut folders =
-        Vec::from(["traces/data", "conformance/data", "examples"].map(std::path::PathBuf::from));
+    let mut folders = Vec::from(
+        ["traces/data", "traces/conformance/data", "examples"].map(std::path::PathBuf::from),
+    );
     while let Some(folder) = folders.pop() {
         std::fs::create_dir_all(directory.join(&folder)).expect("a folder");
         for file in std::fs::read_dir(root.join(&folder)).expect("a folder of ours") {

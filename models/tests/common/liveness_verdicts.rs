@@ -1,7 +1,7 @@
 //! The expected verdicts on liveness, in the folder `tests/liveness`: a file for each protocol, with a line for each
 //! variant, network and kind of start. `every_scope.rs` includes this file too, so it uses no other helpers.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use checker::search::liveness::{Outlook, Starts};
 use checker::{Limits, Options, Watch};
@@ -14,8 +14,10 @@ const MOST_STATES: u64 = 1_000_000;
 
 /// Returns the path of a protocol's expected verdicts.
 pub fn path(protocol: &dyn Listed) -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
-        .join(format!("../models/tests/liveness/{}.txt", protocol.name()))
+    // Packages at different depths include this file.
+    let above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    let folder = above.map(|one| one.join("models/tests/liveness")).find(|one| one.is_dir());
+    folder.expect("the folder of verdicts").join(format!("{}.txt", protocol.name()))
 }
 
 /// Returns the verdicts on all goals in each network.

@@ -9,7 +9,7 @@
 //! `isolation.rs` measures the judge of transactions.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
-//! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `bench/comparisons/`, which does not
+//! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `support/bench/comparisons/`, which does not
 //! belong to the library. `small_histories.rs`, which `cargo bench` runs, uses the judges of that suite.
 
 mod isolation;

@@ -1,0 +1,101 @@
+//! Holds the logs of real servers against the models that `quorate check` explores.
+//!
+//! [`Listed::find`] recognises logs, and [`Listed::judge`] returns a [`Report`]: whether steps of the model explain
+//! every line, and otherwise the first line that no step explains, with the seeded bugs that do explain it. A protocol
+//! takes part by implementing [`Protocol`]; [`PROTOCOLS`] lists those that come with Quorate.
+//!
+//! # The passes
+//!
+//! 1. **Reading.** A reader in `formats/` turns each line into the protocol's `Line`, in which any field may be
+//!    missing. `spool.rs` keeps the lines of each server in a temporary file, so memory hardly grows with the logs.
+//!    Only the sentences of stock servers are sorted in memory, by `text_logs/`.
+//! 2. **The survey** finds out which kinds of events the logs show, where they begin, and who the first members are.
+//! 3. **Explaining.** `schedule.rs` needs no clock. A message that was said can arrive at any later time, so each
+//!    server goes on until it needs a message that nobody has said yet. A line is refused only when no server can go
+//!    on.
+//! 4. **Diagnosis.** After a refusal, `judge.rs` repeats the third pass from the first line with each seeded bug,
+//!    because a crash can hide a cause long before a line shows it.
+//!
+//! A reader also says what its logs may lack, and may find a contradiction that no gap explains (`evidence.rs`). A line
+//! without a step is refused only if no gap is possible. `account/` tells of leaders and elections, whatever the verdict.
+//!
+//! # The kernel and the search
+//!
+//! Only the **kernel** of a protocol, and the meaning of a line in `goal.rs`, can accept a step.
+//!
+//! - The kernel runs the handlers of the model, through `single_step.rs` of each model. Terms and indices are bytes
+//!   there. A handler only compares them, so `ranks.rs` replaces each by its rank among the few that occur in one step.
+//! - A message may be delivered if its sender has said it, or a stronger one: a longer log, a higher acknowledgement,
+//!   or a higher commit index.
+//! - A promise counts as said only when the disk backs it, and a restart may lose everything else.
+//! - All logs form one tree (`log_tree.rs`), so a state has a fixed size. The members are derived from the entries in
+//!   this tree, and `digests.rs` compares their payloads.
+//! - The kernel allows a few steps that the model lacks and real servers take, such as stepping down.
+//!
+//! The **search** (`search.rs`, and `proposals.rs` and `help.rs` of each protocol) proposes up to ten hidden steps
+//! between two lines. Depending on the protocol, it keeps 1 to 16 possible states of a server. A mistake in the
+//! search can refuse a good log, but cannot accept a bad one.
+//!
+//! # Tests
+//!
+//! **Invariant:** the kernel is safe. Each protocol's `tests.rs` explores it in small scopes, with every step and every
+//! weaker message. No property breaks there, and most seeded bugs break one.
+//!
+//! **Invariant:** each path of a correct model conforms, and a counterexample to a seeded bug that logs can show is
+//! refused. Tested by `traces/conformance/tests/model_runs.rs`.
+//!
+//! **Invariant:** clusters on TiKV's crate conform, in any order of their logs, and an injected mistake is refused at
+//! the first line that shows it. Tested by `seeded_runs.rs`. `mutated_logs.rs` changes single fields, and compares the
+//! verdict with that of a simple monitor.
+//!
+//! **Invariant:** no missing, repeated or rearranged lines or files get healthy stock servers refused. Tested by
+//! `incomplete_logs.rs` and `incomplete_disks.rs`.
+
+mod account;
+mod census;
+mod copies;
+mod digests;
+mod error;
+mod event_lines;
+mod evidence;
+pub mod fields;
+mod files;
+mod judge;
+mod location;
+mod log_tree;
+mod logs;
+mod observation;
+mod observers;
+mod protocol;
+mod protocols;
+mod ranks;
+mod refused_state;
+mod registry;
+mod report;
+mod rotation;
+mod schedule;
+mod search;
+mod servers;
+#[cfg(test)]
+mod small_scopes;
+mod spool;
+mod text_logs;
+mod timestamps;
+
+pub use account::{
+    Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange,
+};
+pub use error::Error;
+pub use files::File;
+pub use location::Location;
+pub use logs::{Format, Logs, Mistake, Stop, Versions};
+pub use protocol::{Mismatch, Passage, Protocol, Run, Setup, Stage, Usage};
+pub use protocols::PROTOCOLS;
+pub use registry::{Found, Listed, Options};
+pub use report::{
+    Action, Commit, Coverage, Excerpt, Exposed, Knowledge, NearStep, Refusal, Report, ServerReport,
+    ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
+};
+pub use search::Flaws;
+pub use servers::{Names, Server, Servers, subject};
+pub use spool::Place;
