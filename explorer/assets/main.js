@@ -1,20 +1,20 @@
 // The entry point: shows the content of a report, or the page that the URL names.
 
-import { html, preference, render, useEffect, useState } from './preact-helpers.js';
-import { get, getBytes, post } from './api.js';
-import { TopBar, placeOf } from './dialogs.js';
-import { GraphPage } from './graph-page.js';
-import { columnsIn } from './history-data.js';
-import { HistoryPage, historyLook } from './history-page.js';
-import { HomePage } from './home-page.js';
-import { icon } from './icons.js';
-import { decode, fitsLink, linkOf, readRoute } from './links.js';
+import { html, preference, render, useEffect, useState } from './common/preact-helpers.js';
+import { get, getBytes, post } from './common/api.js';
+import { TopBar, placeOf } from './common/dialogs.js';
+import { GraphPage } from './graph/page.js';
+import { columnsIn } from './history/data.js';
+import { HistoryPage, historyLook } from './history/page.js';
+import { HomePage } from './home/page.js';
+import { icon } from './common/icons.js';
+import { decode, fitsLink, linkOf, readRoute } from './common/links.js';
 import { MeasurePage, MeasuredReport } from './measure-page.js';
 import { ScopesPage } from './scopes-page.js';
-import { label } from './text.js';
-import { Trace } from './trace-data.js';
-import { TracePage, placeIn } from './trace-page.js';
-import { Tabs, formQuery } from './trace-tabs.js';
+import { label } from './common/text.js';
+import { Trace } from './trace/data.js';
+import { TracePage, placeIn } from './trace/page.js';
+import { Tabs, formQuery } from './trace/tabs.js';
 
 // Content of the file that the visitor has opened. Its URL ends with /file, and is valid until the page is
 // reloaded.

@@ -1,11 +1,11 @@
 // The page for measurements: a form to start them, and the results as tables and curves.
 
-import { html, classes, useEffect, useKeys, useState } from './preact-helpers.js';
-import { post } from './api.js';
-import { HelpDialog, Notice, TopBar, toggleTheme } from './dialogs.js';
-import { icon } from './icons.js';
-import { setQuery } from './links.js';
-import { capital, count, label, plural, sentence } from './text.js';
+import { html, classes, useEffect, useKeys, useState } from './common/preact-helpers.js';
+import { post } from './common/api.js';
+import { HelpDialog, Notice, TopBar, toggleTheme } from './common/dialogs.js';
+import { icon } from './common/icons.js';
+import { setQuery } from './common/links.js';
+import { capital, count, label, plural, sentence } from './common/text.js';
 
 // Each curve has its own pattern of dashes, so that colour is not the only difference.
 const DASHES = ['', '6 3', '2 3', '9 3 2 3', '12 4'];

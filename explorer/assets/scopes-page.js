@@ -1,12 +1,12 @@
 // The page that compares scopes of a protocol, as the command `compare` does. Each answer with a path links to it.
 
-import { html, classes, useEffect, useKeys, useState } from './preact-helpers.js';
-import { HelpDialog, Notice, TopBar } from './dialogs.js';
-import { Runs } from './home-checks-data.js';
-import { icon } from './icons.js';
+import { html, classes, useEffect, useKeys, useState } from './common/preact-helpers.js';
+import { HelpDialog, Notice, TopBar } from './common/dialogs.js';
+import { Runs } from './home/checks-data.js';
+import { icon } from './common/icons.js';
 import { pageKeys } from './measure-page.js';
-import { scopeOptions } from './scope-options.js';
-import { count, label, plural } from './text.js';
+import { scopeOptions } from './common/scope-options.js';
+import { count, label, plural } from './common/text.js';
 
 // Time limit for each scope, in seconds. The command `compare` has the same default.
 const SECONDS_FOR_A_SCOPE = 60;

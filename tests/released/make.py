@@ -1,4 +1,4 @@
-"""Saves files of every kind that a release of Quorate writes. tests/released.rs tests later versions with these files.
+"""Saves files of every kind that a release of Quorate writes. tests/compatibility/released.rs tests later versions with these files.
 
 Run this script once for each release, with the short name of its commit: python3 tests/released/make.py 1aa4676
 The program `quorate` of this release must be on the PATH.

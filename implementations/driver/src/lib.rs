@@ -30,7 +30,7 @@
 //!   The driver must ask the same questions, and find every seeded bug that the oracle finds.
 //! - `implementations/driver/tests/whole_registry.rs` drives every scope through its own model, and the seeded bugs through theirs.
 //! - `implementations/driver/tests/changed_answers.rs` leaves out, changes and damages answers.
-//! - `tests/drive.rs` and `tests/transcripts/9-drive.txt` run real processes: the examples, and broken adapters.
+//! - `tests/implementations/drive.rs` and `tests/transcripts/9-drive.txt` run real processes: the examples, and broken adapters.
 
 mod adapter;
 mod allowed;

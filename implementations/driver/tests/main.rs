@@ -1,4 +1,4 @@
-//! The tests of `driver`, in which models play the servers. `tests/drive.rs` of the program runs real adapters.
+//! The tests of `driver`, in which models play the servers. `tests/implementations/drive.rs` of the program runs real adapters.
 
 mod changed_answers;
 mod every_transition;

@@ -33,7 +33,7 @@
 //!   a plain search of the same actors, and the verdicts of their model.
 //! - `invariants.rs` has a violating run for each invariant, and correct runs that look like one. `faults.rs`,
 //!   `second_look.rs` and `answers.rs` cover the network, dishonest dumps, and wrong answers.
-//! - `tests/real_code.rs` and `tests/transcripts/9-real-code.txt` run processes, and `.ci/track_record` real libraries.
+//! - `tests/implementations/real_code.rs` and `tests/transcripts/9-real-code.txt` run processes, and `.ci/track_record` real libraries.
 
 mod adapter;
 mod check;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::cluster::servers::{Server, Servers};
 use crate::report::UncheckedFields;
-use crate::servers::{Server, Servers};
 
 /// Number of unknown names that are kept, because a log may use values as keys.
 const MOST_UNKNOWN: usize = 100;

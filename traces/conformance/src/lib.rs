@@ -53,49 +53,33 @@
 
 mod account;
 mod census;
-mod copies;
-mod digests;
+mod cluster;
 mod error;
 mod event_lines;
-mod evidence;
 pub mod fields;
-mod files;
-mod judge;
-mod location;
-mod log_tree;
+mod input;
+mod lines;
 mod logs;
-mod observation;
-mod observers;
-mod protocol;
 mod protocols;
-mod ranks;
-mod refused_state;
 mod registry;
 mod report;
-mod rotation;
-mod schedule;
-mod search;
-mod servers;
-#[cfg(test)]
-mod small_scopes;
-mod spool;
 mod text_logs;
-mod timestamps;
+mod validation;
 
 pub use account::{
     Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange,
 };
+pub use cluster::servers::{Names, Server, Servers, subject};
 pub use error::Error;
-pub use files::File;
-pub use location::Location;
+pub use input::files::File;
+pub use lines::location::Location;
+pub use lines::spool::Place;
 pub use logs::{Format, Logs, Mistake, Stop, Versions};
-pub use protocol::{Mismatch, Passage, Protocol, Run, Setup, Stage, Usage};
 pub use protocols::PROTOCOLS;
 pub use registry::{Found, Listed, Options};
 pub use report::{
     Action, Commit, Coverage, Excerpt, Exposed, Knowledge, NearStep, Refusal, Report, ServerReport,
     ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
 };
-pub use search::Flaws;
-pub use servers::{Names, Server, Servers, subject};
-pub use spool::Place;
+pub use validation::protocol::{Mismatch, Passage, Protocol, Run, Setup, Stage, Usage};
+pub use validation::search::Flaws;

@@ -4,14 +4,14 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::census::Census;
+use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
-use crate::evidence::{Contradiction, Gaps};
-use crate::files::File;
-use crate::location::Location;
-use crate::observation::Cluster;
-use crate::rotation;
-use crate::servers::{Names, Server, Servers};
-use crate::spool::{Place, Spool};
+use crate::input::files::File;
+use crate::input::rotation;
+use crate::lines::evidence::{Contradiction, Gaps};
+use crate::lines::location::Location;
+use crate::lines::observation::Cluster;
+use crate::lines::spool::{Place, Spool};
 
 /// Tells long work whether to stop.
 pub type Stop<'a> = &'a (dyn Fn() -> bool + Sync);

@@ -4,16 +4,17 @@ use std::io::Read;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
+use crate::account;
 use crate::error::Error;
-use crate::files::{self, File};
-use crate::judge::Case;
-use crate::location::Location;
+use crate::input::files::{self, File};
+use crate::lines::location::Location;
+use crate::lines::spool::Place;
 use crate::logs::{Format, Logs, Stop};
-use crate::protocol::{Protocol, Setup};
 use crate::report::Report;
-use crate::spool::Place;
 use crate::text_logs::Marks;
-use crate::{account, observers, refused_state};
+use crate::validation::judge::Case;
+use crate::validation::protocol::{Protocol, Setup};
+use crate::validation::{observers, refused_state};
 
 /// Number of marked lines without a format after which a file counts as no log.
 const MOST_ATTEMPTS: u32 = 200_000;

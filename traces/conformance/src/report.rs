@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use crate::account::Account;
 use crate::fields::Difference;
-use crate::location::Location;
+use crate::lines::location::Location;
 
 /// Whether servers did what the model allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -8,7 +8,7 @@ use histories::judge::Numbers;
 use rustc_hash::FxHashMap;
 use traces::Value;
 
-#[path = "../src/linearize/renumber_consecutively.rs"]
+#[path = "../src/linearize/common/renumber_consecutively.rs"]
 mod renumber_consecutively;
 #[path = "../src/linearize/collections/segment_trees.rs"]
 mod segment_trees;

@@ -5,7 +5,7 @@
 //! (`rest.rs`). The cycles of this graph decide the verdict (`analysis.rs`), and a loop is reported only after it has
 //! been executed again without renumbering (`lasting_run.rs`).
 //!
-//! `checker/tests/liveness.rs` compares the verdicts with an oracle that enumerates paths, and
+//! `checker/tests/temporal/liveness.rs` compares the verdicts with an oracle that enumerates paths, and
 //! `models/tests/liveness.rs` with a larger distance and with a simulation in time.
 
 mod analysis;

@@ -36,7 +36,7 @@
 //! # Tests
 //!
 //! `models/tests/at_scale.rs` compares every way with the ordinary search, for all protocols and seeded bugs with up to
-//! 120,000 states. `checker/tests/random_systems.rs` compares with the oracle. `tests/large_searches.rs` kills
+//! 120,000 states. `checker/tests/systems/random_systems.rs` compares with the oracle. `tests/protocols/large_searches.rs` kills
 //! processes, damages files and fills a disk.
 
 mod block_file;

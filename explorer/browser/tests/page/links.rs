@@ -53,7 +53,7 @@ async fn share(browser: &Browser) -> String {
 async fn changed(browser: &Browser, link: &str, edit: &str) -> String {
     let script = format!(
         "(async () => {{
-            const {{ decode, encode }} = await import('/links.js');
+            const {{ decode, encode }} = await import('/common/links.js');
             const [before, rest] = '{link}'.split('#/path/');
             const [code, query] = rest.split('?');
             const link = await decode(code);

@@ -6,9 +6,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use super::Outcome;
-use crate::log_tree::Term;
-use crate::observation::{Answer, Cluster, Id, Kind, Observation};
-use crate::timestamps::{SECOND, latest};
+use crate::cluster::log_tree::Term;
+use crate::input::timestamps::{SECOND, latest};
+use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation};
 
 /// A few servers, each once.
 #[derive(Clone, Default, PartialEq)]

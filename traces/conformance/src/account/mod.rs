@@ -9,7 +9,7 @@ mod words;
 
 use serde::Serialize;
 
-use crate::location::Location;
+use crate::lines::location::Location;
 pub(crate) use telling::tell;
 
 /// Leaders and elections, as the logs tell them.

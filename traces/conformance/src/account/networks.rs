@@ -3,8 +3,8 @@
 use super::Outcome;
 use super::campaigns::{Campaign, Peers};
 use super::reigns::Course;
-use crate::observation::{Id, Kind, Observation};
-use crate::timestamps::SECOND;
+use crate::input::timestamps::SECOND;
+use crate::lines::observation::{Id, Kind, Observation};
 
 /// Number of elections that make a pattern.
 const REPEATS: usize = 3;

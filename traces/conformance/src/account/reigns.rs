@@ -3,9 +3,9 @@
 use rustc_hash::FxHashSet;
 
 use super::Cause;
-use crate::log_tree::Term;
-use crate::observation::{Cluster, Id, Kind, Observation, Warning};
-use crate::timestamps::{SECOND, Time, latest};
+use crate::cluster::log_tree::Term;
+use crate::input::timestamps::{SECOND, Time, latest};
+use crate::lines::observation::{Cluster, Id, Kind, Observation, Warning};
 
 pub(super) struct Reign<'a> {
     pub leader: Id,

@@ -8,10 +8,10 @@ use super::words::{Words, duration};
 use super::{
     Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange, networks,
 };
-use crate::observation::{Cluster, Id, Kind, Observation, Warning};
+use crate::lines::observation::{Cluster, Id, Kind, Observation, Warning};
 
-use crate::location::Location;
-use crate::timestamps::{self, SECOND, Time, latest};
+use crate::input::timestamps::{self, SECOND, Time, latest};
+use crate::lines::location::Location;
 
 /// Greatest number of reigns, and of elections, in an account. The latest ones stay.
 const MOST: usize = 1000;

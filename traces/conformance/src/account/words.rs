@@ -6,9 +6,9 @@ use super::campaigns::{Campaign, Peers};
 use super::networks::Star;
 use super::reigns::Reign;
 use super::{Cause, Outcome};
-use crate::log_tree::Term;
-use crate::observation::{Answer, Cluster, Id, Kind, Observation, Warning};
-use crate::timestamps::{SECOND, Time};
+use crate::cluster::log_tree::Term;
+use crate::input::timestamps::{SECOND, Time};
+use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation, Warning};
 
 pub(super) struct Words<'a> {
     cluster: &'a Cluster,

@@ -6,8 +6,8 @@ use base::spelling::{self, Spelled};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
+use crate::cluster::servers::{Names, Server, Servers};
 use crate::logs::{GREATEST_NUMBER, Mistake};
-use crate::servers::{Names, Server, Servers};
 
 const EVENTS: [&str; 8] =
     ["send", "receive", "state", "persist", "apply", "lead", "start", "crash"];

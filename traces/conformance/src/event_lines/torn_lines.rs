@@ -8,9 +8,9 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::syntax::{EventLine, value_of};
 use crate::error::Error;
-use crate::files::File;
+use crate::input::files::File;
+use crate::lines::spool::Place;
 use crate::logs::{Logs, Mistake};
-use crate::spool::Place;
 
 /// A half-written line whose server has not restarted yet.
 struct Torn {

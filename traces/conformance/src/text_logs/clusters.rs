@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use super::sources::Stream;
 use super::{Dialect, contradictions, eras, ordering};
-use crate::copies;
 use crate::error::Error;
-use crate::observation::{Cluster, Glossary, Id, Kind, Observation};
-use crate::timestamps::SECOND;
+use crate::input::copies;
+use crate::input::timestamps::SECOND;
+use crate::lines::observation::{Cluster, Glossary, Id, Kind, Observation};
 
 type Lines = Vec<Observation>;
 

@@ -8,11 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::eras::{self, Fall};
+use crate::cluster::log_tree::Term;
 use crate::error::Error;
-use crate::evidence::{Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, Suspicion, TERM_NEVER_DECREASES};
-use crate::log_tree::Term;
-use crate::observation::{Answer, Cluster, Id, Kind, Observation};
-use crate::timestamps::{SECOND, Time};
+use crate::input::timestamps::{SECOND, Time};
+use crate::lines::evidence::{
+    Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, Suspicion, TERM_NEVER_DECREASES,
+};
+use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation};
 
 /// No cluster is set up anew, and reaches the same term again, within this time.
 const MOMENT: Time = 10 * SECOND;

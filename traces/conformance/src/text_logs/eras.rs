@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::log_tree::Term;
-use crate::observation::{Cluster, Id, Kind, Observation};
-use crate::timestamps::{self, SECOND, Time};
+use crate::cluster::log_tree::Term;
+use crate::input::timestamps::{self, SECOND, Time};
+use crate::lines::observation::{Cluster, Id, Kind, Observation};
 
 /// A line with a lower term than its server had before.
 #[derive(Clone, Copy)]

@@ -18,12 +18,12 @@ use std::sync::OnceLock;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
-use crate::evidence::{Gaps, Suspicion};
-use crate::files::File;
+use crate::input::files::File;
+use crate::lines::evidence::{Gaps, Suspicion};
+use crate::lines::observation::{Cluster, Glossary, Id, Observation};
 use crate::logs::Logs;
-use crate::observation::{Cluster, Glossary, Id, Observation};
-use crate::servers::{Names, Server, Servers};
 pub(crate) use scanning::Marks;
 pub(crate) use sentence::Sentence;
 

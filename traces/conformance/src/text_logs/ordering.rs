@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use crate::observation::{Answer, Cluster, Kind, Observation};
-use crate::timestamps::{SECOND, Time};
+use crate::input::timestamps::{SECOND, Time};
+use crate::lines::observation::{Answer, Cluster, Kind, Observation};
 
 /// Merges the lines that one server has in several files.
 pub(super) fn merge(streams: Vec<Vec<Observation>>) -> Vec<Observation> {

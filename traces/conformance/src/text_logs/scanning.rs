@@ -6,7 +6,7 @@ use aho_corasick::{AhoCorasick, MatchKind, Span, packed};
 use memchr::{memchr, memchr_iter, memrchr};
 
 use crate::error::Error;
-use crate::files::File;
+use crate::input::files::File;
 use crate::logs::Stop;
 
 /// A search for several words at once.

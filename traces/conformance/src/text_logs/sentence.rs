@@ -1,7 +1,7 @@
 //! Takes words and numbers out of a line.
 
+use crate::lines::observation::Glossary;
 use crate::logs::GREATEST_NUMBER;
-use crate::observation::Glossary;
 
 /// A line, and its parts around the words by which it was found.
 pub(crate) struct Sentence<'a> {

@@ -5,12 +5,12 @@ use std::ops::ControlFlow;
 
 use super::{Dialect, Marks, Sentence, wrappers};
 use crate::error::Error;
-use crate::files::File;
+use crate::input::files::File;
+use crate::input::rotation;
+use crate::input::timestamps::{self, SECOND};
+use crate::lines::observation::{Glossary, Id, Kind, NOBODY, Observation};
+use crate::lines::spool::Place;
 use crate::logs::Stop;
-use crate::observation::{Glossary, Id, Kind, NOBODY, Observation};
-use crate::rotation;
-use crate::spool::Place;
-use crate::timestamps::{self, SECOND};
 
 /// Of consecutive warnings, only this many are kept at each end, so that a flood needs no memory.
 const WARNINGS: usize = 64;

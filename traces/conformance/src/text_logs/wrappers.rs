@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use super::Marks;
 use super::sentence::value;
-use crate::{rotation, timestamps};
+use crate::input::{rotation, timestamps};
 
 /// Fields that name a consensus group, with or without `id` at their end.
 const GROUPS: [&str; 6] = ["channel", "group", "shard", "partition", "region_id", "range_id"];

@@ -19,7 +19,7 @@ use super::options::Options;
 use super::report::{Report, Undecided, Verdict};
 use super::verdicts::{Attempt, STEPS_WITHOUT_TIME_LIMIT, judge_from};
 use super::words::Words;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 use crate::linearize::{Limits, Reason};
 
 /// Steps for all levels together that were not asked for, and for each search of a further attempt.

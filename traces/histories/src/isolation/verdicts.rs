@@ -19,7 +19,7 @@ use super::replay::{Moment, explains};
 use super::report::{Report, Undecided, Verdict};
 use super::search::{Decision, are_times_misleading, decide};
 use super::words::Words;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 use crate::linearize::{Limits, Reason};
 
 /// Steps of the search that each level gets at first: in any case, and for each transaction.

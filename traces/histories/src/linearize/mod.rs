@@ -18,23 +18,13 @@
 //! the other is quick. A verdict comes with its reason: [an order](verify()), [a few operations that
 //! contradict each other](minimal_core()), or the limit that was reached.
 
-pub(crate) mod budget;
 mod collections;
-mod core_growth;
+pub(crate) mod common;
 mod depth_first;
-mod equal_times;
-mod history;
-mod independent_parts;
 mod levels;
 mod minimal_core;
-mod object;
-mod operation_slots;
-mod outcome;
+mod preparation;
 mod register;
-mod renumber_consecutively;
-mod step_cache;
-mod untyped_object;
-mod unwritten_values;
 mod verify;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
@@ -44,18 +34,18 @@ use base::sort::SharedSort;
 use rayon::prelude::*;
 use rustc_hash::FxHashMap;
 
-pub use budget::{Limits, Reason};
-pub use history::{Entry, PENDING};
+pub use common::budget::{Limits, Reason};
+pub use common::history::{Entry, PENDING};
+pub use common::object::{Access, Discipline, Edit, Growth, Object, Transfer};
 pub use levels::{Level, LevelVerdict, RequiredOrder, check_level, verify_sequential};
 pub use minimal_core::{Core, minimal_core, minimal_core_with};
-pub use object::{Access, Discipline, Edit, Growth, Object, Transfer};
 pub use verify::{Mistake, verify};
 
 // Older names of these types, for programs that still use them.
 #[doc(hidden)]
 pub use levels::{LevelVerdict as Kept, RequiredOrder as Keeps};
 
-pub(crate) use untyped_object::{Typed, Untyped};
+pub(crate) use common::untyped_object::{Typed, Untyped};
 // Functions for the module `judge`, which handles type-erased objects.
 #[cfg(feature = "recordings")]
 pub(crate) use {
@@ -64,10 +54,10 @@ pub(crate) use {
     verify::verify_untyped,
 };
 
-use budget::Budget;
-use equal_times::Ties;
+use common::budget::Budget;
+use common::outcome::Outcome;
 use levels::judge_as_a_whole;
-use outcome::Outcome;
+use preparation::equal_times::Ties;
 use register::{
     Register, distinct_values, frontier, guessed_reads_from, order_by_version,
     violations_in_unambiguous_values,
@@ -237,7 +227,7 @@ fn judge_by_process(
             _ => return report,
         }
     }
-    let (parts, is_by_key) = independent_parts::split(object, history);
+    let (parts, is_by_key) = preparation::independent_parts::split(object, history);
     let verdict = match judge_as_a_whole(object, history, processes, RequiredOrder::Time, budget) {
         Outcome::Linearizable(order) => Verdict::Linearizable(of_parts(&parts, &order)),
         Outcome::Violation(suspects) => {
@@ -270,7 +260,7 @@ fn judge_by_time(
     budget: &Budget<'_>,
     attention: &Attention,
 ) -> Report {
-    let (mut parts, is_by_key) = independent_parts::split(object, history);
+    let (mut parts, is_by_key) = preparation::independent_parts::split(object, history);
     parts.sort_cold_by_key(|part| std::cmp::Reverse(part.len()));
     attention.all_parts.store(parts.len() as u64, Relaxed);
     attention.operations.store(0, Relaxed);

@@ -1,7 +1,7 @@
 //! Verifies that an order explains a history, with code that is independent of the engines.
 
-use super::history::{Entry, PENDING};
-use super::object::Object;
+use crate::linearize::common::history::{Entry, PENDING};
+use crate::linearize::common::object::Object;
 
 /// An error in an order that is claimed to be a linearization. Operations are given as indices in the
 /// history.
@@ -43,7 +43,7 @@ pub fn verify<T: Object>(
 /// Like [`verify`], for a type-erased object.
 #[cfg(feature = "recordings")]
 pub(crate) fn verify_untyped(
-    object: &dyn super::untyped_object::Untyped,
+    object: &dyn crate::linearize::common::untyped_object::Untyped,
     history: &[Entry<u32>],
     members: &[u32],
     order: &[u32],

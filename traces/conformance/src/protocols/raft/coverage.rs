@@ -7,13 +7,13 @@ use models::registry::Describe;
 use super::kernel::{Belief, Disk, Kernel, State, Step, Surroundings, bugs_of};
 use super::line::{Kinds, Message};
 use super::survey::{Shows, Sight, Survey};
-use crate::log_tree::Term;
-use crate::protocol::Usage;
+use crate::cluster::log_tree::Term;
+use crate::cluster::servers::Server;
 use crate::report::Action;
-use crate::search::Outbox;
-use crate::servers::Server;
+use crate::validation::protocol::Usage;
+use crate::validation::search::Outbox;
 
-use crate::spool::Place;
+use crate::lines::spool::Place;
 
 /// The kinds of steps that the report counts.
 const ACTIONS: [&str; 10] = [

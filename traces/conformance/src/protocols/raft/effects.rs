@@ -6,10 +6,10 @@ use super::kernel::{State, Step, Surroundings};
 use super::line::{Envelope, Event, Line, Message, Role};
 use super::run::{Path, Run};
 use super::survey::Sight;
-use crate::log_tree::Term;
-use crate::search::Outbox;
-use crate::servers::Server;
-use crate::spool::Place;
+use crate::cluster::log_tree::Term;
+use crate::cluster::servers::Server;
+use crate::lines::spool::Place;
+use crate::validation::search::Outbox;
 
 impl Run<'_> {
     /// Records the effects of a line whose states were found.

@@ -5,8 +5,8 @@ use super::kernel::State;
 use super::line::{Entry, Envelope, Event, Line, Message, Role};
 use super::run::{Path, Run, Stuck};
 use super::survey::Shows;
-use crate::log_tree::{Index, Log, Term};
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Index, Log, Term};
+use crate::cluster::servers::{Server, Servers};
 
 impl Run<'_> {
     /// Checks the voters and the entries of a line, and removes the states with which the voters disagree.

@@ -2,8 +2,8 @@
 
 use super::kernel::{Belief, Promised, State, Tree};
 use super::line::{Event, Line, Message, Role, Seen};
-use crate::log_tree::{Index, Log, Term};
-use crate::servers::Server;
+use crate::cluster::log_tree::{Index, Log, Term};
+use crate::cluster::servers::Server;
 
 /// The conditions after a line.
 #[derive(Clone, Copy, Debug, Default)]

@@ -7,10 +7,10 @@ use super::line::{Event, Kinds, Line, Message, Role, Seen};
 use super::proposals::{wanted_commit, wanted_entry};
 use super::run::Run;
 use super::survey;
-use crate::log_tree::Term;
-use crate::search;
-use crate::servers::Server;
-use crate::spool::Place;
+use crate::cluster::log_tree::Term;
+use crate::cluster::servers::Server;
+use crate::lines::spool::Place;
+use crate::validation::search;
 
 /// Lets one server say something that the next line of `server` may need. Returns whether that was possible.
 pub(super) fn help(run: &mut Run<'_>, server: Server, next: &[Option<(Place, Line)>]) -> bool {

@@ -4,9 +4,9 @@ use models::registry::{LogEntry, LogOf, Picture};
 
 use super::kernel::{Fault, Kernel, State, Step};
 use super::line::{Detail, Envelope, Event, Line, Message, Role, Seen};
-use crate::log_tree::Index;
-use crate::protocol::Passage;
-use crate::servers::{Names, Server};
+use crate::cluster::log_tree::Index;
+use crate::cluster::servers::{Names, Server};
+use crate::validation::protocol::Passage;
 
 /// Number of entries at the end of the logs that a picture shows.
 const SHOWN_ENTRIES: Index = 10;

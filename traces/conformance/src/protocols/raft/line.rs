@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::log_tree::{Index, Term};
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::servers::{Server, Servers};
 
 /// An event at a server, with the variables that the server reports.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -9,13 +9,13 @@ use super::labels;
 use super::line::{Event, Kinds, Line, Message, Role};
 use super::proposals::{wanted_commit, wanted_entry};
 use super::run::{Path, Run, Stuck};
-use crate::evidence::{ENTRIES_ARE_KEPT, ONE_VOTE, TERM_NEVER_DECREASES};
+use crate::cluster::servers::{Server, Servers};
 use crate::fields::{Difference, differences};
-use crate::protocol::Mismatch;
+use crate::lines::evidence::{ENTRIES_ARE_KEPT, ONE_VOTE, TERM_NEVER_DECREASES};
+use crate::lines::spool::Place;
 use crate::report::NearStep;
-use crate::search::{Outbox, Steps};
-use crate::servers::{Server, Servers};
-use crate::spool::Place;
+use crate::validation::protocol::Mismatch;
+use crate::validation::search::{Outbox, Steps};
 
 /// Greatest number of near steps in a report.
 const NEAREST: usize = 3;

@@ -1,10 +1,10 @@
 //! Translates between the lines of the model, and what servers say about elections.
 
 use super::line::{Detail, Envelope, Event, Line, Message, Role, Seen};
+use crate::cluster::servers::Servers;
 use crate::error::Error;
+use crate::lines::observation::{Answer, Cluster, End, Kind, Observation};
 use crate::logs::Logs;
-use crate::observation::{Answer, Cluster, End, Kind, Observation};
-use crate::servers::Servers;
 use crate::text_logs::Numbers;
 
 /// Returns why logs get no verdict after an operator has made a member the only voter.

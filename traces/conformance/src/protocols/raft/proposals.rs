@@ -8,9 +8,9 @@ use models::protocols::raft::single_step::SeededBug;
 use super::goal::{Goal, has_entry};
 use super::kernel::{Disk, Kernel, Led, State, Step, Surroundings, bugs_of};
 use super::line::{Change, Kinds, Message, Role};
-use crate::log_tree::{Index, Log, Term};
-use crate::search::{Outbox, PathOf, Steps};
-use crate::servers::Server;
+use crate::cluster::log_tree::{Index, Log, Term};
+use crate::cluster::servers::Server;
+use crate::validation::search::{Outbox, PathOf, Steps};
 
 /// Greatest number of leaders from which entries are proposed for one step.
 const LEADERS: usize = 3;

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use super::kernel::Promises;
 use super::line::{Detail, Envelope, Line, Message};
-use crate::log_tree::{Index, Term};
-use crate::servers::Server;
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::servers::Server;
 
 /// How far a server has got in the log.
 #[derive(Clone, Copy)]

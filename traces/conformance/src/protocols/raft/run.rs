@@ -12,12 +12,12 @@ use super::line::{Detail, Envelope, Event, Kinds, Line, Message, Role, Seen};
 use super::proposals::Proposals;
 use super::refusals::Position;
 use super::survey::{Shows, Survey, after};
-use crate::digests::Digests;
-use crate::log_tree::{Index, Term};
-use crate::protocol::{Setup, Stage};
-use crate::search::{self, Flaws};
-use crate::servers::{Names, Server, Servers};
-use crate::spool::Place;
+use crate::cluster::digests::Digests;
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::servers::{Names, Server, Servers};
+use crate::lines::spool::Place;
+use crate::validation::protocol::{Setup, Stage};
+use crate::validation::search::{self, Flaws};
 
 /// Number of received messages that are kept for flawed steps.
 const RECENT: usize = 4;

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use super::kernel::{Belief, Promises};
 use super::line::{Change, Detail, Envelope, Event, Kinds, Line, Members, Message, Role};
 use super::refusals::Refusals;
-use crate::log_tree::{Index, Term};
-use crate::ranks::SERVERS_OF_A_STEP;
-use crate::servers::{Names, Server, Servers};
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::ranks::SERVERS_OF_A_STEP;
+use crate::cluster::servers::{Names, Server, Servers};
 
 /// What the logs of a format show.
 #[derive(Clone, Copy, Default, PartialEq, PartialOrd)]

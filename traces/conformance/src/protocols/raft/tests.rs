@@ -6,10 +6,10 @@ use rayon::prelude::*;
 
 use super::kernel::{Belief, Disk, Inbox, Kernel, Network, State, Step, Surroundings, Tree};
 use super::line::{Members, Message, Role};
-use crate::log_tree::{Index, Log, Term};
-use crate::search::Outbox;
-use crate::servers::{Server, Servers};
-use crate::small_scopes::explore;
+use crate::cluster::log_tree::{Index, Log, Term};
+use crate::cluster::servers::{Server, Servers};
+use crate::validation::search::Outbox;
+use crate::validation::small_scopes::explore;
 
 /// The bounds of an exploration of three servers.
 #[derive(Clone, Copy, Debug)]

@@ -2,7 +2,7 @@
 
 use super::line::{Epoch, Event, Line, Message, Seen, Standing, Zxid};
 use super::state::{Network, Role, State, Tree, last_zxid};
-use crate::log_tree::{Index, Log};
+use crate::cluster::log_tree::{Index, Log};
 
 /// The conditions after a line.
 #[derive(Clone, Copy, Debug, Default)]

@@ -7,9 +7,9 @@ use rustc_hash::FxHashMap;
 
 use super::line::Epoch;
 use super::state::{State, Tree};
-use crate::log_tree::{Index, Log};
-use crate::ranks::Ranks;
-use crate::servers::Server;
+use crate::cluster::log_tree::{Index, Log};
+use crate::cluster::ranks::Ranks;
+use crate::cluster::servers::Server;
 
 /// Number of results at which the cache is emptied.
 const MOST_RESULTS: usize = 10_000;

@@ -8,9 +8,9 @@ use super::kernel::Step;
 use super::line::{Epoch, Event, Line, Standing, Zxid};
 use super::run::Run;
 use super::state::{Role, last_zxid};
-use crate::log_tree::{Index, Log};
-use crate::servers::{Server, Servers};
-use crate::spool::Place;
+use crate::cluster::log_tree::{Index, Log};
+use crate::cluster::servers::{Server, Servers};
+use crate::lines::spool::Place;
 
 /// The steps of all servers on behalf of one line.
 struct Helping<'a, 'r> {

@@ -12,8 +12,8 @@ use models::protocols::zab::single_step::{
 use super::handlers::{Handlers, Numbering};
 use super::line::{Epoch, Zxid};
 use super::state::{Network, Role, State, Tree, last_zxid};
-use crate::log_tree::{Branch, Index, Log};
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Branch, Index, Log};
+use crate::cluster::servers::{Server, Servers};
 
 /// A step of one server.
 #[derive(Clone, Copy, Debug, PartialEq)]

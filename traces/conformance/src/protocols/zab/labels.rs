@@ -8,12 +8,12 @@ use super::kernel::{Call, Fault, Step};
 use super::line::{Event, Line, Message, Seen, Standing};
 use super::run::{Path, Run, Stuck};
 use super::state::{Role, State, last_zxid};
+use crate::cluster::servers::{Names, Server, Servers};
 use crate::fields::differences;
-use crate::protocol::{Mismatch, Passage};
+use crate::lines::spool::Place;
 use crate::report::NearStep;
-use crate::search::Steps;
-use crate::servers::{Names, Server, Servers};
-use crate::spool::Place;
+use crate::validation::protocol::{Mismatch, Passage};
+use crate::validation::search::Steps;
 
 /// Number of transactions at the end of each history that a picture shows.
 const SHOWN_TRANSACTIONS: u64 = 8;
@@ -244,7 +244,7 @@ pub(super) fn mismatch(run: &mut Run<'_>, me: Server, place: Place, line: &Line)
     run.broken = match stuck {
         Stuck::OtherContent(_) => Some("zxid unique and increasing"),
         Stuck::NoSteps if has_fallen => Some("no promise is broken"),
-        Stuck::NoSteps if has_lost => Some(crate::evidence::ENTRIES_ARE_KEPT),
+        Stuck::NoSteps if has_lost => Some(crate::lines::evidence::ENTRIES_ARE_KEPT),
         _ => None,
     };
     let is_about_state = stuck == Stuck::NoSteps;

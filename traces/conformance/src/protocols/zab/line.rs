@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::servers::{Server, Servers};
+use crate::cluster::servers::{Server, Servers};
 
 pub(super) type Epoch = u64;
 

@@ -22,12 +22,12 @@ mod tests;
 use models::protocols::zab::single_step::bug_named;
 use models::registry::{Bug, Describe, Picture};
 
+use crate::cluster::servers::{Names, Server};
+use crate::lines::observation::Observation;
+use crate::lines::spool::Place;
 use crate::logs::Format;
-use crate::observation::Observation;
-use crate::protocol::{self, Mismatch, Passage, Protocol, Setup, Stage, Usage};
-use crate::search::Flaws;
-use crate::servers::{Names, Server};
-use crate::spool::Place;
+use crate::validation::protocol::{self, Mismatch, Passage, Protocol, Setup, Stage, Usage};
+use crate::validation::search::Flaws;
 use line::Line;
 use run::Run;
 use survey::Survey;

@@ -2,8 +2,8 @@
 
 use super::line::{Event, Line, Seen, Standing, Zxid};
 use crate::error::Error;
+use crate::lines::observation::{Cluster, Kind, Observation};
 use crate::logs::Logs;
-use crate::observation::{Cluster, Kind, Observation};
 use crate::text_logs::Numbers;
 
 pub(super) const STANDALONE: &str =

@@ -6,8 +6,8 @@ use super::goal::{Goal, Histories};
 use super::kernel::{Call, Kernel, Step, bugs_of};
 use super::line::{Epoch, Standing, Zxid};
 use super::state::{Led, Network, Role, State, last_zxid};
-use crate::search::{Outbox, PathOf, Steps};
-use crate::servers::{Server, Servers};
+use crate::cluster::servers::{Server, Servers};
+use crate::validation::search::{Outbox, PathOf, Steps};
 
 /// Greatest number of leaders that are proposed for one step.
 const LEADERS: usize = 3;

@@ -9,12 +9,12 @@ use super::line::{Event, Line, Message, Seen, Standing, Zxid};
 use super::proposals::Proposals;
 use super::state::{Led, Network, Role, State};
 use super::survey::Survey;
-use crate::digests::Digests;
-use crate::protocol::{Setup, Stage, Usage};
+use crate::cluster::digests::Digests;
+use crate::cluster::servers::{Names, Server, Servers};
+use crate::lines::spool::Place;
 use crate::report::Action;
-use crate::search::{self, Flaws};
-use crate::servers::{Names, Server, Servers};
-use crate::spool::Place;
+use crate::validation::protocol::{Setup, Stage, Usage};
+use crate::validation::search::{self, Flaws};
 
 /// The kinds of steps that the report counts.
 const ACTIONS: [&str; 9] = [

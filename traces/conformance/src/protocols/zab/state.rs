@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::line::{Epoch, Zxid};
-use crate::log_tree::{Index, Log, LogTree};
-use crate::servers::Server;
+use crate::cluster::log_tree::{Index, Log, LogTree};
+use crate::cluster::servers::Server;
 
 /// All histories of the ensemble. The fact of a branch is the counter before its first transaction, which is 0 without
 /// a seeded bug, and -1 for believed transactions.

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::line::{Epoch, Event, Line, Message, Standing, Zxid};
-use crate::servers::{Names, Server};
+use crate::cluster::servers::{Names, Server};
 
 /// Facts about the logs of an ensemble.
 #[derive(Default)]

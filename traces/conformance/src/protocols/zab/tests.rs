@@ -6,9 +6,9 @@ use rayon::prelude::*;
 
 use super::kernel::{Call, Kernel, Step};
 use super::state::{Network, State, Tree, last_zxid};
-use crate::log_tree::{Index, Log};
-use crate::servers::Server;
-use crate::small_scopes::explore;
+use crate::cluster::log_tree::{Index, Log};
+use crate::cluster::servers::Server;
+use crate::validation::small_scopes::explore;
 
 /// For each epoch from 1 on: the servers that may lead it, and the number of transactions that they may propose.
 type Scope = &'static [(&'static [Server], u64)];

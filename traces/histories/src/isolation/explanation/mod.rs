@@ -11,7 +11,7 @@ use super::level::Level;
 use super::observed::Observed;
 use super::search::{Decision, decide};
 use super::words::Words;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 use base::sort::SharedSort;
 use facts::Facts;
 

@@ -17,7 +17,7 @@ use super::observed::{Observed, Source, Transaction, UNSEEN, source};
 use super::options::Options;
 use super::words::Words;
 use crate::linearize::Reason;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 use key_steps::{Collector, KeyStep};
 
 /// Number of steps from which threads share the keys.

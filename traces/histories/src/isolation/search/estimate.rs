@@ -8,7 +8,7 @@ use crate::isolation::graph::{Graph, Nodes};
 use crate::isolation::level::{Isolation, Level, Timing};
 use crate::isolation::observed::{Access, INITIAL, Observed, by_version, with_version};
 use crate::linearize::Reason;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 
 /// Numbers of rounds with only the certain dependencies, and in all.
 const ROUNDS: [usize; 2] = [8, 30];

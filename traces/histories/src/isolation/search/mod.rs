@@ -12,7 +12,7 @@ use super::graph::Graph;
 use super::level::Isolation;
 use super::observed::Observed;
 use crate::linearize::Reason;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 pub(super) use decision::Decision;
 pub(super) use estimate::are_times_misleading;
 

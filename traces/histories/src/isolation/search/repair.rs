@@ -20,7 +20,7 @@ use crate::isolation::graph::{Graph, Nodes};
 use crate::isolation::level::{Level, Timing};
 use crate::isolation::observed::{Access, INITIAL, NONE, Observed, Transaction, with_version};
 use crate::linearize::Reason;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 
 /// Number of steps between two checks of the limits.
 const STEPS_BETWEEN_CHECKS: u64 = 4096;

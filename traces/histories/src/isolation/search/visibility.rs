@@ -15,7 +15,7 @@ use crate::isolation::observed::{
     Access, INITIAL, NONE, Observed, Source, by_version, source_among,
 };
 use crate::linearize::Reason;
-use crate::linearize::budget::Budget;
+use crate::linearize::common::budget::Budget;
 
 /// A read whose origin is certain.
 #[derive(Clone, Copy)]

@@ -22,10 +22,10 @@
 use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::super::history::Entry;
-use super::super::object::Growth;
-use super::super::outcome::Outcome;
-use super::super::untyped_object::Untyped;
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::object::Growth;
+use crate::linearize::common::outcome::Outcome;
+use crate::linearize::common::untyped_object::Untyped;
 
 /// Judges a growing set. Returns `None` if this engine cannot decide: an operation is not one of a growing
 /// set, or the recorded result of a repeated addition is impossible in the order that was found.

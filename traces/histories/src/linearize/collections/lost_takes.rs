@@ -34,8 +34,8 @@
 
 use base::sort::SharedSort;
 
-use super::super::history::{Entry, PENDING};
 use super::{Element, Transfers};
+use crate::linearize::common::history::{Entry, PENDING};
 
 impl Element {
     /// Whether no operation is known to have taken the element. A pending take may have taken it. The put of

@@ -27,11 +27,11 @@ mod stack_with_pending_takes;
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use super::budget::Budget;
-use super::history::{Entry, PENDING};
-use super::object::{Discipline, Transfer};
-use super::outcome::Outcome;
-use super::untyped_object::Untyped;
+use crate::linearize::common::budget::Budget;
+use crate::linearize::common::history::{Entry, PENDING};
+use crate::linearize::common::object::{Discipline, Transfer};
+use crate::linearize::common::outcome::Outcome;
+use crate::linearize::common::untyped_object::Untyped;
 
 /// Stands for no operation.
 const NONE: u32 = u32::MAX;

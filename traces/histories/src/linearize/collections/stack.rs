@@ -45,10 +45,10 @@ use std::collections::BinaryHeap;
 
 use base::sort::SharedSort;
 
-use super::super::budget::{Budget, Reason, STEPS_BETWEEN_CHECKS};
-use super::super::outcome::Outcome;
 use super::segment_trees::{CoverTree, MinimumTree};
 use super::{Element, NONE, Transfers};
+use crate::linearize::common::budget::{Budget, Reason, STEPS_BETWEEN_CHECKS};
+use crate::linearize::common::outcome::Outcome;
 
 /// The reason why no order was returned.
 pub(super) enum Stuck {

@@ -23,10 +23,10 @@
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use super::super::budget::{Budget, Reason};
-use super::super::history::{Entry, PENDING};
 use super::stack::{Stuck, between_gaps};
 use super::{Element, Transfers};
+use crate::linearize::common::budget::{Budget, Reason};
+use crate::linearize::common::history::{Entry, PENDING};
 
 /// Maximum number of deadlines ([`Way`]) that are tried to find an order for one part of the elements.
 /// Deadlines that need fewer pending takes are tried first.

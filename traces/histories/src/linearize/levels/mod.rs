@@ -25,12 +25,13 @@ mod split_into_sessions;
 mod topological_order;
 mod verify_sequential_order;
 
-use super::budget::{Budget, Limits, Reason};
-use super::history::Entry;
-use super::object::Object;
-use super::outcome::Outcome;
-use super::untyped_object::{Typed, Untyped};
-use super::{Attention, Verdict, check_untyped, unwritten_values};
+use super::{Attention, Verdict, check_untyped};
+use crate::linearize::common::budget::{Budget, Limits, Reason};
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::object::Object;
+use crate::linearize::common::outcome::Outcome;
+use crate::linearize::common::untyped_object::{Typed, Untyped};
+use crate::linearize::preparation::unwritten_values;
 
 pub use sequential::RequiredOrder;
 pub(super) use sequential::judge as judge_as_a_whole;

@@ -20,8 +20,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::super::budget::{Budget, Reason};
-use super::super::object::Access;
+use crate::linearize::common::budget::{Budget, Reason};
+use crate::linearize::common::object::Access;
 
 /// Stands for no operation. As the source of a read, it stands for the initial value.
 pub(super) const NONE: u32 = u32::MAX;

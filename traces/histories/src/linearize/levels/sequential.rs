@@ -15,17 +15,17 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::super::budget::{Budget, Reason};
-use super::super::equal_times::Sequences;
-use super::super::history::Entry;
-use super::super::independent_parts::{self, is_by_key};
-use super::super::object::Access;
-use super::super::outcome::Outcome;
 use super::super::register::Register;
-use super::super::step_cache::StepCache;
-use super::super::untyped_object::Untyped;
 use super::order_constraints_from_reads::{Act, Found, NONE, saturate};
 use super::split_into_sessions::sessions;
+use crate::linearize::common::budget::{Budget, Reason};
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::object::Access;
+use crate::linearize::common::outcome::Outcome;
+use crate::linearize::common::untyped_object::Untyped;
+use crate::linearize::depth_first::step_cache::StepCache;
+use crate::linearize::preparation::equal_times::Sequences;
+use crate::linearize::preparation::independent_parts::{self, is_by_key};
 
 /// Number of steps between two checks of the limits. Small, because each step compares the whole state of the
 /// object, which can be large.

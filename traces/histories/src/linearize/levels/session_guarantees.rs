@@ -28,15 +28,15 @@
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use super::super::budget::{Budget, STEPS_BETWEEN_CHECKS};
-use super::super::equal_times::Sequences;
-use super::super::history::Entry;
-use super::super::independent_parts::is_by_key;
-use super::super::object::Access;
-use super::super::untyped_object::Untyped;
 use super::split_into_sessions::sessions;
 use super::topological_order::Order;
 use super::{Level, LevelVerdict};
+use crate::linearize::common::budget::{Budget, STEPS_BETWEEN_CHECKS};
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::object::Access;
+use crate::linearize::common::untyped_object::Untyped;
+use crate::linearize::preparation::equal_times::Sequences;
+use crate::linearize::preparation::independent_parts::is_by_key;
 
 /// Stands for no operation.
 const NONE: u32 = u32::MAX;

@@ -3,8 +3,8 @@
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use super::super::equal_times::Sequences;
-use super::super::history::Entry;
+use crate::linearize::common::history::Entry;
+use crate::linearize::preparation::equal_times::Sequences;
 
 /// Returns the operations of each session as indices in the history, in the order of their calls. Only the
 /// operations `used` are considered.

@@ -2,11 +2,11 @@
 
 use rustc_hash::FxHashMap;
 
-use super::super::equal_times::Sequences;
-use super::super::history::Entry;
-use super::super::object::Object;
-use super::super::untyped_object::{Run, Typed, Untyped};
 use super::super::verify::Mistake;
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::object::Object;
+use crate::linearize::common::untyped_object::{Run, Typed, Untyped};
+use crate::linearize::preparation::equal_times::Sequences;
 
 /// Verifies that an order proves sequential consistency. Each operation that returned must be in the order
 /// once, unless it neither changes the object nor says anything about it. Each pending operation must be in

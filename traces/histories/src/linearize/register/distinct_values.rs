@@ -31,8 +31,8 @@ use std::borrow::Cow;
 
 use base::sort::SharedSort;
 
-use super::super::outcome::Outcome;
 use super::{Effect, Operation, Register};
+use crate::linearize::common::outcome::Outcome;
 
 /// Stands for no operation and no cluster.
 const NONE: u32 = u32::MAX;

@@ -12,9 +12,9 @@
 
 use rustc_hash::FxHashMap;
 
-use super::super::budget::Budget;
-use super::super::outcome::Outcome;
 use super::{Effect, Operation, Register, distinct_values};
+use crate::linearize::common::budget::Budget;
+use crate::linearize::common::outcome::Outcome;
 
 /// Maximum number of guesses for one register.
 const MOST_GUESSES: usize = 400;

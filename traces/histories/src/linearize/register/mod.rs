@@ -11,11 +11,11 @@ pub(super) mod violations_in_unambiguous_values;
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use super::history::{Entry, PENDING};
-use super::independent_parts;
-use super::object::Access;
-use super::renumber_consecutively::ConsecutiveNumbers;
-use super::untyped_object::Untyped;
+use crate::linearize::common::history::{Entry, PENDING};
+use crate::linearize::common::object::Access;
+use crate::linearize::common::renumber_consecutively::ConsecutiveNumbers;
+use crate::linearize::common::untyped_object::Untyped;
+use crate::linearize::preparation::independent_parts;
 
 /// Number of operations between the one that is read and the one that is prefetched.
 const PREFETCH_DISTANCE: usize = 16;

@@ -14,9 +14,9 @@
 
 use rustc_hash::FxHashMap;
 
-use super::super::history::Entry;
-use super::super::outcome::Outcome;
 use super::{Effect, Operation, Register};
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::outcome::Outcome;
 
 /// Returns the order by versions if it explains all operations. `history` has the versions.
 pub(crate) fn decide(register: &Register, history: &[Entry<u32>]) -> Option<Outcome> {

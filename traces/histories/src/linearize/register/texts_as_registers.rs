@@ -17,10 +17,10 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::super::history::Entry;
-use super::super::object::Edit;
-use super::super::untyped_object::Untyped;
 use super::{Effect, Operation, Register};
+use crate::linearize::common::history::Entry;
+use crate::linearize::common::object::Edit;
+use crate::linearize::common::untyped_object::Untyped;
 
 /// The number that stands for the text without words.
 const EMPTY: u32 = 0;

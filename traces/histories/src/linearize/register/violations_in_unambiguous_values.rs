@@ -7,8 +7,8 @@
 //! register allows, because every other read follows the same write as before. Therefore, if the rest has no
 //! order, the history has none either. The rest is judged by [sorting](super::distinct_values).
 
-use super::super::outcome::Outcome;
 use super::{Effect, Operation, Register, distinct_values};
+use crate::linearize::common::outcome::Outcome;
 
 /// Returns a violation that the unambiguous values show by themselves, if there is one.
 pub(crate) fn refute(register: &Register) -> Option<Outcome> {

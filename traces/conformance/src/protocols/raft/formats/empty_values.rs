@@ -5,8 +5,8 @@
 //! lines fit no other habit, because a log may also show a variable only now and then.
 
 use super::super::line::{Event, Line, Role, Seen};
-use crate::servers::{Server, Servers};
-use crate::spool::Place;
+use crate::cluster::servers::{Server, Servers};
+use crate::lines::spool::Place;
 
 /// The variables that must survive a restart, in the order of [`values`].
 const DURABLE: [&str; 3] = ["voted_for", "current_term", "last_log_index"];

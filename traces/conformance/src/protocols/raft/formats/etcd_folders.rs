@@ -7,7 +7,7 @@ use base::sort::SharedSort;
 
 use super::etcd_records::{Record, Records};
 use crate::error::Error;
-use crate::files::File;
+use crate::input::files::File;
 
 /// The files of one member, in their order.
 pub(super) struct Member<'a> {

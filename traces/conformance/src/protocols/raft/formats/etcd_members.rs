@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::line::Change;
 use super::protobuf::Fields;
-use crate::servers::{Names, Server, Servers};
+use crate::cluster::servers::{Names, Server, Servers};
 
 /// Types of entries.
 pub(super) const CONF_CHANGE: u64 = 1;

@@ -6,12 +6,12 @@ use super::super::line::Change;
 use super::etcd_folders::Member;
 use super::etcd_members::{self as members, CONF_CHANGE, CONF_CHANGE_V2, Membership, NO_CHANGE};
 use super::etcd_records::{Record, Records};
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::servers::Names;
 use crate::error::Error;
-use crate::evidence::Contradiction;
-use crate::log_tree::{Index, Term};
+use crate::lines::evidence::Contradiction;
+use crate::lines::spool::Place;
 use crate::logs::{LINES_BETWEEN_STOPS, Stop};
-use crate::servers::Names;
-use crate::spool::Place;
 
 /// Consecutive entries of one term.
 #[derive(Clone, Copy)]

@@ -4,7 +4,7 @@ use std::io::Read;
 
 use super::protobuf::Fields;
 use crate::error::Error;
-use crate::files::File;
+use crate::input::files::File;
 use crate::logs::GREATEST_NUMBER;
 
 /// Greatest length of a record in bytes.

@@ -8,12 +8,12 @@ use serde::Deserialize;
 
 use super::super::line::{Change, Entry, Envelope, Event, Line, Message, Role, Seen};
 use super::library_messages::{self, Fields, envelope};
+use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
 use crate::event_lines::{Name, Number, servers};
-use crate::files::File;
+use crate::input::files::File;
+use crate::lines::spool::Place;
 use crate::logs::{Logs, Mistake};
-use crate::servers::{Names, Server, Servers};
-use crate::spool::Place;
 
 /// Greatest number of lines of a server that wait for its next `Ready`.
 const MOST_HELD: usize = 1000;

@@ -8,15 +8,15 @@ use super::etcd_folders::{Member, by_member};
 use super::etcd_members::named;
 use super::etcd_outline::{self, Outline};
 use super::etcd_records::{Record, Records};
-use crate::copies;
-use crate::digests::digest;
+use crate::cluster::digests::digest;
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::servers::{Names, Servers};
 use crate::error::Error;
-use crate::evidence::Gaps;
-use crate::files::File;
-use crate::log_tree::{Index, Term};
+use crate::input::copies;
+use crate::input::files::File;
+use crate::lines::evidence::Gaps;
+use crate::lines::spool::Place;
 use crate::logs::Logs;
-use crate::servers::{Names, Servers};
-use crate::spool::Place;
 
 type Changes = BTreeMap<(Term, Index), Change>;
 

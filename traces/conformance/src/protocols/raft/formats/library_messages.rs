@@ -3,9 +3,9 @@
 use serde::Deserialize;
 
 use super::super::line::{Detail, Envelope, Message};
+use crate::cluster::log_tree::{Index, Term};
+use crate::cluster::servers::Server;
 use crate::event_lines::{Name, Number};
-use crate::log_tree::{Index, Term};
-use crate::servers::Server;
 
 /// A message in the JSON of a trace. The libraries write its entries in different forms.
 #[derive(Deserialize)]

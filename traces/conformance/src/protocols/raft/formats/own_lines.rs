@@ -10,13 +10,13 @@ use super::super::line::{
 use super::empty_values::{Evidence, Habits};
 use super::own_fields::{RawEntry, RawMessage, RawState, RawStored, kind_named};
 use crate::census::{Census, STATE};
-use crate::digests::digest;
+use crate::cluster::digests::digest;
+use crate::cluster::log_tree::Term;
+use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::event_lines::{self, EventLine, number, required, servers, variant};
-use crate::files::File;
-use crate::log_tree::Term;
+use crate::input::files::File;
 use crate::logs::{Logs, Mistake};
-use crate::servers::{Names, Server};
 
 /// What the functions that read one line share.
 struct Reader<'a> {

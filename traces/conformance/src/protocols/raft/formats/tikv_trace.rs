@@ -4,12 +4,12 @@ use serde::Deserialize;
 
 use super::super::line::{Entry, Event, Line, Role, Seen};
 use super::library_messages::{self, Fields, envelope};
-use crate::digests::digest;
+use crate::cluster::digests::digest;
+use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::event_lines::{Name, Number, number};
-use crate::files::File;
+use crate::input::files::File;
 use crate::logs::{Logs, Mistake};
-use crate::servers::{Names, Server};
 
 #[derive(Deserialize)]
 struct Raw<'a> {

@@ -10,10 +10,10 @@ use rustc_hash::FxHashMap;
 
 use super::super::line::{Members, Message, Role};
 use super::state::{Facts, State, Tree};
-use crate::log_tree::{Branch, Index, Log};
-use crate::ranks::{Ranks, SERVERS_OF_A_STEP, Seats};
-use crate::search::Outbox;
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Branch, Index, Log};
+use crate::cluster::ranks::{Ranks, SERVERS_OF_A_STEP, Seats};
+use crate::cluster::servers::{Server, Servers};
+use crate::validation::search::Outbox;
 
 /// Number of results at which the cache is emptied.
 const MOST_RESULTS: usize = 10_000;

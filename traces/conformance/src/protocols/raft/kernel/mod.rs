@@ -13,9 +13,9 @@ use models::protocols::raft::single_step::SeededBug;
 use smallvec::SmallVec;
 
 use super::line::{Kinds, Members, Message, Role};
-use crate::log_tree::{Branch, Index, Log, Term};
-use crate::search::Outbox;
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Branch, Index, Log, Term};
+use crate::cluster::servers::{Server, Servers};
+use crate::validation::search::Outbox;
 use handlers::{Call, Handlers, Input};
 pub(super) use network::{Inbox, Led, Network, Promised, Promises};
 pub(super) use state::{Disk, Facts, State, Tree};

@@ -9,8 +9,8 @@ use smallvec::SmallVec;
 
 use super::super::line::{Kinds, Message, Role};
 use super::state::{State, Tree};
-use crate::log_tree::{Index, Log, Term};
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Index, Log, Term};
+use crate::cluster::servers::{Server, Servers};
 
 /// Requests for votes, votes and acknowledgements, by their senders and terms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -1,8 +1,8 @@
 //! The state of one server in the model, with the terms and indices of a real log.
 
 use super::super::line::{Members, Message, Role};
-use crate::log_tree::{Index, Log, LogTree, Term};
-use crate::servers::{Server, Servers};
+use crate::cluster::log_tree::{Index, Log, LogTree, Term};
+use crate::cluster::servers::{Server, Servers};
 
 /// All logs of the cluster.
 pub(in super::super) type Tree = LogTree<Facts>;

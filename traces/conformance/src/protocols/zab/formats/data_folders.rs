@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use base::sort::SharedSort;
 
 use super::super::line::Zxid;
-use crate::files::{File, are_equal};
+use crate::input::files::{File, are_equal};
 
 /// The files of one server.
 pub(super) struct Folder<'a> {

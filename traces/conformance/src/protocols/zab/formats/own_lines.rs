@@ -10,14 +10,14 @@ use serde_json::value::RawValue;
 
 use super::super::line::{Event, Line, Message, Seen, Standing, Zxid};
 use crate::census::{Census, STATE};
-use crate::digests::digest;
+use crate::cluster::digests::digest;
+use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::event_lines::{self, EventLine, Name, Whole, required, servers, variant};
-use crate::evidence::Gaps;
-use crate::files::File;
+use crate::input::files::File;
+use crate::lines::evidence::Gaps;
+use crate::lines::spool::Place;
 use crate::logs::{Logs, Mistake};
-use crate::servers::{Names, Server};
-use crate::spool::Place;
 
 #[derive(Deserialize)]
 struct RawState<'a> {

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::super::line::Zxid;
-use crate::digests::Digests;
-use crate::evidence::Contradiction;
-use crate::spool::Place;
+use crate::cluster::digests::Digests;
+use crate::lines::evidence::Contradiction;
+use crate::lines::spool::Place;
 
 const PRIMARY_ORDER: &str = "local primary order";
 

@@ -9,14 +9,14 @@ use super::super::line::{Event, Line, Seen, Zxid};
 use super::super::observations::STANDALONE;
 use super::data_folders::{self, Folder};
 use super::transaction_checks::{Checks, Link};
-use crate::copies;
-use crate::digests::digest;
+use crate::cluster::digests::digest;
+use crate::cluster::servers::Server;
 use crate::error::Error;
-use crate::evidence::Gaps;
-use crate::files::File;
+use crate::input::copies;
+use crate::input::files::File;
+use crate::lines::evidence::Gaps;
+use crate::lines::spool::Place;
 use crate::logs::Logs;
-use crate::servers::Server;
-use crate::spool::Place;
 
 /// Length of the header of a file in bytes.
 const FILE_HEADER: usize = 16;

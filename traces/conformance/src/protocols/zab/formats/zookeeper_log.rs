@@ -2,7 +2,7 @@
 //! epochs that the server has led. At the level DEBUG, they also show the currentEpoch, and each proposal and commit.
 
 use super::super::line::Zxid;
-use crate::observation::{End, Id, Kind, Observation, Warning};
+use crate::lines::observation::{End, Id, Kind, Observation, Warning};
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {

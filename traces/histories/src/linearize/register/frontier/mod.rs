@@ -34,12 +34,12 @@ mod pending_counts;
 use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::super::budget::{Allowance, Reason, STEPS_BETWEEN_CHECKS};
-use super::super::object::Access;
-use super::super::operation_slots::assign_slots;
-use super::super::outcome::Outcome;
-use super::super::unwritten_values::{self, TimedAccess};
 use super::{Effect, Operation, Register};
+use crate::linearize::common::budget::{Allowance, Reason, STEPS_BETWEEN_CHECKS};
+use crate::linearize::common::object::Access;
+use crate::linearize::common::operation_slots::assign_slots;
+use crate::linearize::common::outcome::Outcome;
+use crate::linearize::preparation::unwritten_values::{self, TimedAccess};
 use configuration::{Configuration, Next, Set, Situation, Wanted};
 use pending_counts::{Counting, NONE_USED, Pending};
 

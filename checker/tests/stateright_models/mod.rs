@@ -1,0 +1,12 @@
+//! Models that were written for stateright, and the library that checks them.
+
+mod actor_models;
+mod invalid_actor_models;
+mod left_out_parts;
+mod library;
+mod library_actor_models;
+mod like_stateright;
+mod random_actor_models;
+mod random_left_out_parts;
+mod stateright_defects;
+mod what_properties_read;

@@ -1,0 +1,8 @@
+//! Quorate's actor systems: their events, networks and runs.
+
+mod connections;
+mod events_and_effects;
+mod ignored_parts;
+mod random_systems;
+mod runs_without_faults;
+mod timed_simulation;

@@ -1,0 +1,4 @@
+//! Properties of whole runs: goals, and `eventually`.
+
+mod eventually;
+mod liveness;

@@ -1,0 +1,355 @@
+// The page of a recorded history: the verdict, the chart, and the explanation of a contradiction.
+
+import { html, useEffect, useKeys, useMemo, useRef, useState } from '../common/preact-helpers.js';
+import { get, post } from '../common/api.js';
+import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, toggleTheme } from '../common/dialogs.js';
+import { HistoryChart, zoomed } from './chart.js';
+import { HistoryData, NO_KEY, endOf, firstIn } from './data.js';
+import { exportHistory, historyFormats, learnWords } from './export.js';
+import { FaultsPanel } from './faults.js';
+import { KeysPanel } from './key-list.js';
+import { LatencyPlot } from './latency.js';
+import { CorePanel, GuaranteesPanel, LevelsPanel, OperationPanel } from './panels.js';
+import { placesOf, timeIn } from './search.js';
+import { States } from './states.js';
+import { HistoryVerdict } from './verdict.js';
+import { icon } from '../common/icons.js';
+import { setQuery } from '../common/links.js';
+import { count, label, moment, plural, shorten } from '../common/text.js';
+
+/** The page of a history. `data` is its view as JSON. `columns` contains all operations, if the view has only
+ * some of them. `look` contains the display settings from the URL. `isLasting` says whether a reload of the
+ * URL will open this recording again. */
+export function HistoryPage({ data, columns, look, hasServer, place, isLasting }) {
+  const start = look.op;
+  const [history] = useState(() => new HistoryData(data, columns ?? null));
+  const [named] = useState(() => (start === null ? ofGuarantee(history) : history.byId(Number(start)) ?? null));
+  const [window, setWindow] = useState(() => (look.window ? within(look.window, history) : named && !named.core ? around(named, history.opening, history) : history.opening));
+  const [selected, setSelectedOnly] = useState(named ?? history.unordered);
+  const [key, setKey] = useState(() => (look.isEveryKey ? null : history.keys.includes(look.key) ? look.key : history.keyOf(named ?? history.core[0])));
+  const [isAll, setAll] = useState(look.isAll || !history.isCrowded);
+  const [sought, setSought] = useState(0);
+  const [query, setWanted] = useState(look.text);
+  const [dialog, setDialog] = useState(null);
+  const [notice, setNotice] = useState(start !== null && !named ? { kind: 'bad', text: `The link names operation ${shorten(String(start), 40)}, which ${history.data.omitted > 0 && !history.handle ? 'this page does not have' : 'is not in this recording'}.` } : null);
+  const search = useRef(null);
+  const setSelected = (operation) => {
+    setSelectedOnly(operation);
+    setSought((times) => times + 1);
+    setQuery({ op: operation.id });
+  };
+  const [, setVersion] = useState(0);
+  const refresh = () => setVersion((number) => number + 1);
+  const [hasStates, setStates] = useState(look.hasStates);
+  const worded = useWords(history, query, refresh);
+  const isSearching = worded === 'asked for';
+  const found = useMemo(() => placesOf(history, query, isSearching ? [] : worded), [query, worded]);
+  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll, history.core]);
+  const view = { window, selected, key, numbers: history.letters, shown, sought, refresh, found: useMemo(() => new Set(found), [found]) };
+  const move = (to) => setWindow(within(to, history));
+  const select = (operation) => {
+    if (!operation) return;
+    setSelected(operation);
+    setWindow((old) => around(operation, old, history));
+  };
+  const showAll = (all) => {
+    setAll(all);
+    setSought((times) => times + 1);
+  };
+  // Selects a key. If its operations contradict each other, the page then shows the explanation for this key
+  // instead of the one for another key.
+  const chooseKey = (wanted) => {
+    if (!history.hasKey(wanted)) {
+      setNotice({ kind: 'info', text: 'This page contains only part of the recording, and no operation on the chosen key.' });
+      return;
+    }
+    if (history.cores.has(wanted)) history.showCore(...history.cores.get(wanted));
+    setKey(wanted);
+    if (wanted === null) return;
+    // Shows all processes. At first, the page may show only the processes of the contradiction, and perhaps
+    // none of them uses this key.
+    if (wanted !== history.core[0]?.key) setAll(true);
+    const time = history.timeOfKey(wanted, window);
+    if (time) move(time);
+  };
+  const judge = async (wanted) => {
+    try {
+      history.takeVerdict(await post(`/histories/${encodeURIComponent(history.handle ?? data.handle)}/judge`, { key: wanted === NO_KEY ? null : wanted }));
+      chooseKey(wanted);
+      setNotice(null);
+      refresh();
+    } catch (error) {
+      setNotice({ kind: 'bad', text: `The key could not be judged: ${error.message}`, hint: error.hint });
+    }
+  };
+  useLook({ window, key, isAll, query, hasStates });
+  const page = { history, window, move, selected, select, setSelected, setKey: chooseKey, isAll, showAll, search, found, isSearching, query, setDialog, hasServer, isLasting };
+  const take = async (format) => {
+    try {
+      await exportHistory(history, view, format);
+    } catch (error) {
+      setNotice({ kind: 'bad', text: `The export failed: ${error.message}` });
+    }
+  };
+  useKeys((pressed) => historyKey(pressed, page));
+  return html`
+    <${TopBar} place=${place} hasServer=${hasServer} help=${() => setDialog('help')}>
+      <button type="button" class="text-button" title="A link to the operation (s)" onClick=${() => shareOperation(page)}>${icon('share')} <span class="wide-only">Share</span><span class="sr narrow-only">Share</span></button>
+      <${ExportMenu} formats=${historyFormats(history, view, hasServer)} take=${take} />
+    <//>
+    ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
+    <main class="history-page">
+      <${HistoryVerdict} history=${history} select=${select} />
+      ${(data.warnings ?? []).length > 0 && html`<${Notice} kind="warning" text=${data.warnings.map((one) => label(textOf(one), 600))} />`}
+      <${Tools} page=${page} query=${query} setWanted=${setWanted} window=${window} />
+      <div class="split history-split">
+        <section class="diagram-side" aria-label="Operations">
+          ${data.latency && html`<${LatencyPlot} history=${history} window=${window} goTo=${(time) => goToTime(page, time)} />`}
+          <${Overview} history=${history} window=${window} move=${move} />
+          <${RowsBar} page=${page} view=${view} />
+          <${HistoryChart} history=${history} view=${view} move=${move} select=${select} />
+        </section>
+        <div class="inspector" tabindex="0" role="region" aria-label="Details">
+          <${CorePanel} history=${history} view=${view} select=${select} toCore=${() => toCore(page)} />
+          <${GuaranteesPanel} history=${history} select=${(operation) => { setKey(null); select(operation); }} />
+          ${history.hasTransactions && html`<${LevelsPanel} levels=${data.weaker} />`}
+          <${OperationPanel} history=${history} operation=${selected}>
+            ${selected && !history.hasTransactions && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
+          <//>
+          <${FaultsPanel} history=${history} window=${window} />
+          <${KeysPanel} keys=${history.data.keys} value=${key} setKey=${chooseKey} judge=${hasServer && data.handle ? judge : null} />
+        </div>
+      </div>
+    </main>
+    <p class="sr" role="status">${selected ? `${shorten(history.told(selected), 200)}, process ${shorten(history.data.processes[selected.process]?.name ?? '', 60)}` : ''}</p>
+    ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}
+    ${dialog?.share && html`<${ShareDialog} ...${dialog.share} close=${() => setDialog(null)} />`}`;
+}
+
+/** Reads the display settings from the parameters of a URL. An empty `key` stands for operations without a
+ * key. */
+export function historyLook(query) {
+  const window = ['from', 'to'].map((name) => Number(query.get(name)));
+  const isWindow = query.has('from') && window.every(Number.isFinite) && window[0] < window[1];
+  return { op: query.get('op'), window: isWindow ? window : null, key: query.get('key'), isEveryKey: query.has('keys'), isAll: query.has('all'), hasStates: query.has('states'), text: query.get('q') ?? '' };
+}
+
+// Writes the display settings into the URL whenever they change, so that a reload keeps them.
+function useLook({ window: [from, to], key, isAll, query, hasStates }) {
+  const isFirst = useRef(true);
+  useEffect(() => {
+    if (!isFirst.current) setQuery({ from: Number(from.toPrecision(14)), to: Number(to.toPrecision(14)), key, keys: key === null ? 'all' : null, all: isAll ? 1 : null, q: query || null, states: hasStates ? 1 : null });
+    isFirst.current = false;
+  }, [from, to, key, isAll, query, hasStates]);
+}
+
+// Loads the descriptions of the visible operations. If some descriptions are only on the server, also asks
+// the server which of them contain the searched text. Returns `asked for` while the server searches, and then
+// the ids of the operations that the server has found. Returns null if the page has all descriptions.
+function useWords(history, query, refresh) {
+  const [found, setFound] = useState(null);
+  useEffect(() => {
+    if (!history.unknown.size || !history.handle) return undefined;
+    const timer = setTimeout(async () => {
+      const ids = [...history.unknown];
+      history.unknown.clear();
+      await learnWords(history, ids).then(refresh, () => {});
+    }, 30);
+    return () => clearTimeout(timer);
+  });
+  useEffect(() => {
+    if (!history.handle) return undefined;
+    const text = query.trim();
+    setFound(text ? 'asked for' : []);
+    if (!text) return undefined;
+    const timer = setTimeout(async () => {
+      try {
+        setFound((await get(`/histories/${encodeURIComponent(history.handle)}/find?text=${encodeURIComponent(text)}`)).ids);
+      } catch {
+        // The server has not answered. Keys, processes and nodes are still found, because the page knows
+        // their names.
+        setFound([]);
+      }
+    }, 200);
+    return () => clearTimeout(timer);
+  }, [query]);
+  return found;
+}
+
+// Shares a link to the selected operation. The link does not contain the recording, which may be of any
+// size.
+function shareOperation({ history, selected, hasServer, isLasting, setDialog }) {
+  const whose = shorten(history.data.file ?? 'the recording', 200);
+  if (!isLasting) {
+    setDialog({ share: { problem: html`${label(whose, 200)} was opened only in this window, so no link can lead to it. To get a link, open the file with <code>quorate explore FILE</code>. To send the page to somebody else, write it as a file: <code>quorate validate FILE --report out.html</code>.` } });
+    return;
+  }
+  const link = new URL(`${hasServer ? '#/history' : '#/'}${selected ? `?op=${selected.id}` : ''}`, location.href).href;
+  const about = hasServer
+    ? html`The link leads to ${selected ? 'the selected operation' : 'this page'}. It <strong>opens on this machine only</strong>, while <code>quorate explore</code> shows this recording on port ${location.port}. For somebody else, write the page as a file: <code>quorate validate FILE --report out.html</code>.`
+    : html`The link leads to ${selected ? 'the selected operation' : 'this page'} in this file. If you move the file, add the end of the link, from the # on, to its new address.`;
+  setDialog({ share: { link, about } });
+}
+
+// Returns an operation that breaks a guarantee, if the page has no core to open on.
+function ofGuarantee(history) {
+  const rows = history.core.length ? [] : history.data.findings?.[0]?.rows ?? [];
+  return rows.map(({ id }) => history.byId(id)).findLast(Boolean) ?? null;
+}
+
+function textOf(item) {
+  return typeof item === 'string' ? item : item.message ?? JSON.stringify(item);
+}
+
+// Moves a window of time so that it lies within the recording, and makes it longer if it is too short to be
+// shown.
+function within([from, to], history) {
+  const [begin, end] = history.whole;
+  const least = Math.max((end - begin) / 1e9, history.data.clock?.unit === 'ns' ? 1 : 0.5);
+  const length = Math.min(end - begin, Math.max(to - from, least));
+  const start = Math.min(Math.max(begin, (from + to) / 2 - length / 2), end - length);
+  return [start, start + length];
+}
+
+function around(operation, [from, to], history) {
+  const end = Math.min(endOf(operation), history.last);
+  if (operation.call >= from && operation.call <= to && Math.min(end, operation.call + (to - from) / 2) <= to) return [from, to];
+  const length = Math.max(to - from, (end - operation.call) * 1.2);
+  const middle = (operation.call + end) / 2;
+  return within([middle - length / 2, middle + length / 2], history);
+}
+
+// Shows all keys and processes around a time, because the selected ones may do nothing then.
+function goToTime({ history: { whole }, window: [from, to], move, setKey, showAll }, time) {
+  const half = Math.min(to - from, (whole[1] - whole[0]) / 10) / 2;
+  setKey(null);
+  showAll(true);
+  move([time - half, time + half]);
+}
+
+function toCore({ history, move, setSelected, setKey, isAll, showAll }) {
+  if (!history.core.length) return;
+  if (isAll && history.isCrowded) showAll(false);
+  setKey(history.keyOf(history.core[0]));
+  setSelected(history.unordered);
+  move(history.opening);
+}
+
+// Returns the processes that have a row in the chart. These are either the processes of the contradiction, in
+// the order in which the explanation names their operations, or all active processes. The process of the
+// selected operation is always among them.
+function shownOf(history, { window, key, selected }, isAll) {
+  const shown = isAll ? history.about(window, key) : [...history.ofCore];
+  if (!selected || shown.includes(selected.process)) return shown;
+  return isAll ? [...shown, selected.process].sort((one, other) => one - other) : [...shown, selected.process];
+}
+
+// Returns the next (`way` 1) or previous (-1) operation that matches the searched text. After the last match,
+// continues with the first one. Without a match, returns nothing. If the text is a time, returns the first
+// operation after that time. If there is no text, every operation of the displayed processes matches.
+function match(page, way) {
+  const { history, selected, found, query } = page;
+  if (!query.trim()) return neighbour(page, way);
+  const time = timeIn(history, query);
+  if (time !== null) return time > history.last ? null : history.firstAt([time, Infinity]);
+  const from = selected?.place ?? -1;
+  const next = firstIn(found, (place) => (way > 0 ? place > from : place >= from)) - (way > 0 ? 0 : 1);
+  return history.at(found[(next + found.length) % found.length]);
+}
+
+function neighbour({ history, selected, isAll }, way) {
+  let place = (selected?.place ?? -1) + way;
+  while (!isAll && place >= 0 && place < history.count && !history.ofCore.has(history.process[place])) place += way;
+  return history.at(place) ?? selected;
+}
+
+function historyKey(key, page) {
+  const { window: [from, to], move, select, history } = page;
+  const way = (to - from) / 6;
+  const actions = {
+    j: () => select(neighbour(page, 1)), k: () => select(neighbour(page, -1)),
+    n: () => select(match(page, 1)), N: () => select(match(page, -1)),
+    ArrowRight: () => move([from + way, to + way]), ArrowLeft: () => move([from - way, to - way]),
+    '+': () => move(zoomed([from, to], 0.6)), '=': () => move(zoomed([from, to], 0.6)), '-': () => move(zoomed([from, to], 1.6)),
+    Home: () => move([history.whole[0], history.whole[0] + to - from]), End: () => move([history.whole[1] - (to - from), history.whole[1]]),
+    v: () => toCore(page), s: () => shareOperation(page), '/': () => page.search.current?.focus(), t: toggleTheme, '?': () => page.setDialog('help'),
+  };
+  if (!actions[key]) return false;
+  actions[key]();
+  return true;
+}
+
+function Tools({ page, query, setWanted, window }) {
+  const { history, move, search, found, select, selected, isSearching } = page;
+  const { unit } = history.data.clock ?? {};
+  const [from, to] = window;
+  const onKeyDown = (event) => {
+    if (event.key === 'Enter') select(match(page, event.shiftKey ? -1 : 1));
+    else if (event.key === 'Escape') event.currentTarget.blur();
+    else return;
+    event.preventDefault();
+  };
+  const button = (name, text, to2) => html`<button type="button" class="icon-button" aria-label=${text} title=${text} onClick=${() => move(to2)}>${icon(name)}</button>`;
+  const way = (to - from) / 3;
+  return html`<div class="diagram-bar history-bar">
+    <div class="buttons" role="group" aria-label="Time">
+      ${button('previous', 'Earlier (left)', [from - way, to - way])}${button('next', 'Later (right)', [from + way, to + way])}
+      ${button('plus', 'Zoom in (+)', zoomed(window, 0.6))}${button('minus', 'Zoom out (-)', zoomed(window, 1.6))}
+      <button type="button" class="text-button" onClick=${() => move(history.whole)}>all</button>
+      ${history.core.length > 0 && html`<button type="button" class="text-button to-violation" title="To the core: the operations that contradict each other (v)" onClick=${() => toCore(page)}>${icon('flag')} Core</button>`}
+    </div>
+    <span class="quiet window">${moment(Math.max(from, history.begin), unit, to - from, to)} to ${moment(to, unit, to - from, to)}</span>
+    <label class="search">${icon('search')}<span class="sr">Search over operations</span><input ref=${search} type="search" placeholder="Search operations" value=${query} onInput=${(event) => setWanted(event.target.value)} onKeyDown=${onKeyDown} /></label>
+    ${query && html`<span class="quiet matches" role="status">${isSearching ? 'searching…' : matches(history, query, found, selected)}</span>`}
+  </div>`;
+}
+
+function matches(history, query, found, selected) {
+  const time = timeIn(history, query);
+  if (time !== null) return time > history.last ? 'after the end' : 'Enter: go to this time';
+  const at = selected ? firstIn(found, (place) => place >= selected.place) : -1;
+  return `${selected && found[at] === selected.place ? `${count(at + 1)} of ` : ''}${plural(found.length, 'match', 'matches')}`;
+}
+
+// Says which processes have a row in the chart, if some are missing.
+function RowsBar({ page, view }) {
+  const { history, isAll, showAll } = page;
+  const all = history.lives.length;
+  const many = useMemo(() => shownOf(history, view, true).length, [view.window, view.key, view.selected]);
+  if (isAll && !history.isCrowded && many === all) return null;
+  const why = 'The other processes call nothing in the visible time, or still wait for the answer to an earlier call.';
+  const doing = view.key === null ? 'are active' : view.key === NO_KEY ? 'use no key' : html`use the key ${label(view.key, 60)}`;
+  return html`<div class="rows-bar">
+    ${isAll ? html`<span title=${why}>${count(many)} of ${plural(all, 'process', 'processes')} ${doing} in the visible time</span>`
+      : html`<span>only the ${plural(history.ofCore.size, 'process', 'processes')} of the ${history.isFolded ? 'reason' : 'core'}</span>`}
+    ${isAll ? history.isCrowded && html`<button type="button" class="link-button" onClick=${() => showAll(false)}>show only the processes of the ${history.isFolded ? 'reason' : 'core'}</button>`
+      : html`<button type="button" class="link-button" onClick=${() => showAll(true)}>show all processes (${count(many)} at this time)</button>`}
+  </div>`;
+}
+
+// Shows how many operations begin at each time of the recording, and which part of it is visible.
+function Overview({ history, window, move }) {
+  const [begin, end] = history.whole;
+  const d = useMemo(() => density(history), [history]);
+  const share = (time) => Math.max(0, Math.min(1000, ((time - begin) / (end - begin)) * 1000));
+  const length = window[1] - window[0];
+  const middle = (window[0] + window[1]) / 2;
+  return html`<div class="overview">
+    <svg viewBox="0 0 1000 30" preserveAspectRatio="none" aria-hidden="true" focusable="false">
+      ${(history.data.faults ?? []).slice(0, 200).map((fault, index) => html`<rect key=${index} class="fault" x=${share(fault.from)} y="0" width=${Math.max(1, share(fault.to ?? fault.from) - share(fault.from))} height="30" />`)}
+      <path class="density" d=${d} />
+      ${history.core.length > 0 && html`<path class="core-mark" d=${history.central.map((one) => `M${share(one.call)} 0v30`).join('')} />`}
+      <rect class="seen" x=${share(window[0])} y="0.5" width=${Math.max(2, share(window[1]) - share(window[0]))} height="29" />
+    </svg>
+    <input type="range" min="0" max="1000" step="1" value=${Math.round(share(middle))} aria-label="Time" aria-valuetext=${`${moment(window[0], history.data.clock?.unit, length)} to ${moment(window[1], history.data.clock?.unit, length)}`}
+      onInput=${(event) => { const to = begin + (Number(event.target.value) / 1000) * (end - begin); move([to - length / 2, to + length / 2]); }} />
+  </div>`;
+}
+
+function density(history) {
+  const buckets = new Float64Array(200);
+  const [begin, end] = history.whole;
+  for (const call of history.call) buckets[Math.min(199, Math.floor(((call - begin) / (end - begin)) * 200))] += 1;
+  const most = Math.max(1, ...buckets);
+  return `M0 30${[...buckets].map((many, index) => `V${(30 - (many / most) * 28).toFixed(1)}H${(index + 1) * 5}`).join('')}V30z`;
+}

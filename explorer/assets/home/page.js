@@ -1,0 +1,193 @@
+// The home page: three ways in, which are to start a check, to open a file and to measure, and the checks below them.
+
+import { html, useEffect, useKeys, useRef, useState } from '../common/preact-helpers.js';
+import { ApiError, MOST_SENT, get, post } from '../common/api.js';
+import { HelpDialog, Notice, TopBar, toggleTheme } from '../common/dialogs.js';
+import { Runs } from './checks-data.js';
+import { Run } from './runs.js';
+import { Simulation, useSimulation } from './simulation.js';
+import { icon } from '../common/icons.js';
+import { scopeOptions } from '../common/scope-options.js';
+import { bytes, capital, fileNames, label, shorten } from '../common/text.js';
+
+/** The home page. `wanted` is the check that the command line asked for. `openTrace` and `openHistory` show
+ * the content of a file. */
+export function HomePage({ wanted, openTrace, openHistory }) {
+  const [, refresh] = useState(0);
+  const [runs] = useState(() => new Runs(() => refresh((number) => number + 1)));
+  const [models, setModels] = useState(null);
+  const [notice, setNotice] = useState(null);
+  const [first, setFirst] = useState(null);
+  const [dialog, setDialog] = useState(null);
+  const [newest, setNewest] = useState(null);
+  const say = (error) => setNotice({ kind: 'bad', text: error.message, hint: error.hint });
+  const [simulation, simulate] = useSimulation(say);
+  useEffect(() => {
+    get('/models').then(setModels).catch(say);
+    get('/opened?brief=1').then(setFirst).catch(say);
+    runs.load().then((list) => { if (list.length === 0 && wanted) return start(wanted); return null; }).catch(say);
+    return () => runs.close();
+  }, []);
+  useKeys((key) => {
+    if (key === '?') setDialog('help');
+    else if (key === 't') toggleTheme();
+    else return false;
+    return true;
+  });
+  const start = (request) => { setNotice(null); return runs.start(request).then((run) => setNewest(run.id), say); };
+  const stop = (id) => runs.stop(id).catch(say);
+  const open = async (files) => {
+    setNotice({ kind: 'busy', text: `Reading and judging ${shorten(files.map((file) => file.name).join(', '), 80)}…` });
+    await openFiles(files, openTrace, openHistory).catch(say);
+  };
+  return html`
+    <${TopBar} place="checks of protocols, and their results" hasServer=${true} help=${() => setDialog('help')} />
+    ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
+    <main class="home first"><div class="ways">
+      <section class="start" aria-labelledby="start-title"><h1 id="start-title">Check a protocol</h1>
+        ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} simulate=${(request) => { setNotice(null); simulate(request); }} />` : html`<p class="quiet">Loading…</p>`}</section>
+      <section aria-labelledby="open-title"><h2 id="open-title">Open a file</h2><${OpenFile} open=${open} first=${first} /></section>
+      ${models?.protocols.some((one) => one.experiments.length > 0) && html`<section aria-labelledby="to-measure-title"><h2 id="to-measure-title">Measure</h2>
+        <div class="way to-measure"><a class="text-button" href="#/measure">${icon('target')} Measure a protocol</a><span class="quiet">how fast it is and what it costs, in many simulated runs</span></div></section>`}</div>
+      <section class="runs" aria-labelledby="runs-title"><h2 id="runs-title">Checks</h2>
+        ${simulation && html`<${Simulation} simulation=${simulation} openTrace=${openTrace} say=${say} />`}
+        ${runs.list.length === 0 && !simulation && html`<p class="empty quiet">No check was started yet. Choose a protocol. To see a counterexample, also choose one of its seeded bugs.</p>`}
+        ${runs.list.slice(0, 12).map((run) => html`<${Run} key=${run.id} run=${run} samples=${runs.samples.get(run.id) ?? []} stop=${stop} isNew=${run.id === newest} />`)}
+      </section>
+    </main>
+    ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}`;
+}
+
+// Opens a single file as a counterexample or a history if it is one, and everything else as logs of servers.
+async function openFiles(files, openTrace, openHistory) {
+  let failure = new ApiError(0, { kind: 'malformed', message: 'none of these files is a log of a server', hint: 'Choose a history or a counterexample alone.' });
+  try {
+    if (files.length === 1) return await openFile(files[0], openTrace, openHistory);
+  } catch (error) {
+    if (error.status === 0) throw error;
+    failure = error;
+  }
+  const trace = await post('/logs', new Blob([JSON.stringify(files.map(({ name, size }) => [name, size])), '\n', ...files]));
+  if (!trace) throw failure;
+  return openTrace(trace);
+}
+
+async function openFile(file, openTrace, openHistory) {
+  if (/\.json$/.test(file.name) && !(await looksLikeLines(file))) {
+    openTrace(await post('/traces', await pathOnly(file)));
+    return;
+  }
+  if (file.size > MOST_SENT) {
+    throw new ApiError(0, { kind: 'too-much', message: `${shorten(file.name, 80)} has ${bytes(file.size)}, but a page can send at most ${bytes(MOST_SENT)}`, hint: 'The command line opens files of any size: quorate explore FILE' });
+  }
+  openHistory(await post(`/histories?name=${encodeURIComponent(file.name)}`, file));
+}
+
+// The server executes a saved counterexample again and ignores its states, which are most of its size.
+// Large files are therefore sent without states.
+async function pathOnly(file) {
+  const text = await file.text();
+  if (text.length < MOST_SENT / 16) return text;
+  try {
+    const saved = JSON.parse(text);
+    return JSON.stringify({ ...saved, initial: null, steps: saved.steps.map(({ action }) => ({ action })) });
+  } catch {
+    // The text is no valid JSON, and is sent unchanged, because the server explains the error.
+    return text;
+  }
+}
+
+// Whether a file is a recorded history. The only other files that can be opened are counterexamples, which
+// are a single JSON object with a schema.
+async function looksLikeLines(file) {
+  const head = (await file.slice(0, 4096).text()).trimStart();
+  return !head.startsWith('{') || !head.includes('"schema"');
+}
+
+// Shows the way to open a file. `first` is the content that the command line has opened.
+function OpenFile({ open, first }) {
+  const input = useRef(null);
+  const onDrop = (event) => {
+    event.preventDefault();
+    if (event.dataTransfer.files[0]) open([...event.dataTransfer.files]);
+  };
+  return html`<div class="way open-file" onDragOver=${(event) => event.preventDefault()} onDrop=${onDrop}>
+    <input ref=${input} type="file" multiple class="sr" id="file" tabindex="-1" aria-label="A saved counterexample, a recorded history, or logs of servers" onChange=${(event) => event.target.files[0] && open([...event.target.files])} />
+    <button type="button" class="text-button" onClick=${() => input.current.click()}>${icon('file')} Choose a file</button>
+    <span class="quiet">or drop it here: a counterexample, a recorded history, or logs of servers</span>
+    ${first && ['trace', 'history'].includes(first.kind) && html`<p class="opened"><a class="link-button" href=${`#/${first.kind}`}>${icon('file')} ${first.kind === 'trace' ? `A trace of ${first.name}` : label(fileNames(first.name), 80)}</a> <span class="quiet">which quorate explore was started with</span></p>`}
+  </div>`;
+}
+
+function StartForm({ models, wanted, start, simulate }) {
+  const [form, setForm] = useState(() => initialForm(models, wanted));
+  const protocol = models.protocols.find((one) => one.name === form.protocol) ?? models.protocols[0];
+  const set = (change) => setForm({ ...form, ...change });
+  const choose = (name) => set({ protocol: name, scope: scopeOf(models, name), bug: '', network: '', bounds: {} });
+  const scope = protocol.scopes.find((one) => one.name === form.scope) ?? protocol.scopes[0];
+  const bugs = [...protocol.bugs, ...protocol.liveness_bugs];
+  const bug = bugs.find((one) => one.name === form.bug);
+  const network = form.network || bug?.network;
+  const bounds = Object.fromEntries(Object.entries(form.bounds).filter(([, value]) => value !== ''));
+  const submit = (event) => {
+    event.preventDefault();
+    start({ protocol: protocol.name, scope: scope?.name, bug: bug?.name ?? null, network, set: bounds, keep_going: form.keepGoing });
+  };
+  const chooseBug = (name) => {
+    const chosen = bugs.find((one) => one.name === name);
+    set({ bug: name, network: '', scope: chosen?.scope ?? form.scope, bounds: {} });
+  };
+  return html`<form onSubmit=${submit}>
+    <div class="fields">
+      <label>Protocol<select name="protocol" value=${protocol.name} onChange=${(event) => choose(event.target.value)}>
+        ${models.protocols.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
+      <label>Seeded bug<select name="bug" value=${form.bug} onChange=${(event) => chooseBug(event.target.value)}>
+        <option value="">none</option>${bugs.map((one) => html`<option key=${one.name} value=${one.name}>${one.name}</option>`)}</select></label>
+      <label>Scope<select name="scope" value=${scope?.name} onChange=${(event) => set({ scope: event.target.value, bounds: {} })}>
+        ${scopeOptions(protocol.scopes)}</select></label>
+      ${(protocol.networks.length > 0 || network) && html`<${NetworkChoice} networks=${protocol.networks} chosen=${network} isNeeded=${Boolean(bug?.network)}
+        choose=${(name, fitting) => set({ network: name, ...(fitting && fitting !== form.scope && { scope: fitting, bounds: {} }) })} />`}
+    </div>
+    <div class="go"><button type="submit" class="text-button primary">${icon('play')} Start</button>
+      <button type="button" class="text-button simulate" title="Random runs for 30 seconds, without a scope: all bounds that you leave empty are drawn"
+        onClick=${() => simulate({ protocol: protocol.name, bug: bug?.name ?? null, set: bounds })}>Simulate</button>
+      <label class="check"><input type="checkbox" checked=${form.keepGoing} onChange=${() => set({ keepGoing: !form.keepGoing })} /> continue after a violation</label>
+      <a class="link-button to-scopes" href=${`#/compare/${encodeURIComponent(protocol.name)}`}>compare scopes</a></div>
+    <p class="explain">${bug ? html`${bug.summary} Violates the property <strong>${bug.breaks}</strong>.` : html`${capital(protocol.summary)}${protocol.paper && html`: ${paperText(protocol.paper)}`}`}</p>
+    ${scope && html`<p class="explain quiet">${scope.summary}</p>`}
+    <details class="bounds"><summary>Bounds</summary><div class="fields">${protocol.bounds.map((bound) => html`<${Bound} key=${bound.name} bound=${bound} value=${form.bounds[bound.name] ?? ''} otherwise=${scope?.bounds?.[bound.name]}
+      change=${(value) => set({ bounds: { ...form.bounds, [bound.name]: value } })} />`)}</div></details>
+  </form>`;
+}
+
+// `choose` gets the name of a network, and a scope in which it is defined. The command line may have chosen a list of
+// links, which `networks` lacks.
+function NetworkChoice({ networks, chosen = '', isNeeded, choose }) {
+  const all = !chosen || networks.some(({ name }) => name === chosen) ? networks : [...networks, { name: chosen }];
+  const onChange = ({ target }) => choose(target.value, all.find(({ name }) => name === target.value)?.scope);
+  return html`<label>Liveness in the network<select name="network" value=${chosen} onChange=${onChange}>
+    <option value="" disabled=${isNeeded}>not checked</option>${all.map(({ name, summary }) => html`<option key=${name} value=${name} title=${summary}>${name}</option>`)}</select></label>`;
+}
+
+function paperText(paper) {
+  return label(typeof paper === 'string' ? paper : paper.title ?? JSON.stringify(paper), 300);
+}
+
+function scopeOf(models, name) {
+  const scopes = models.protocols.find((one) => one.name === name)?.scopes ?? [];
+  return (scopes.find((one) => one.name === 'small') ?? scopes[0])?.name;
+}
+
+function initialForm(models, wanted) {
+  const protocol = models.protocols.find((one) => one.name === wanted?.protocol)?.name ?? models.protocols[0]?.name;
+  return { protocol, scope: wanted?.scope ?? scopeOf(models, protocol), bug: wanted?.bug ?? '', network: wanted?.network ?? '', bounds: { ...wanted?.set }, keepGoing: Boolean(wanted?.keep_going) };
+}
+
+function Bound({ bound, value, otherwise, change }) {
+  const names = (bound.values ?? []).map((one) => (typeof one === 'string' ? one : one.name));
+  const onInput = (event) => change(event.target.value);
+  const asIs = otherwise === undefined ? 'as in the scope' : `${otherwise}`;
+  return html`<label title=${bound.summary}>${bound.name}${bound.aliases.map((alias) => ` / ${alias}`)}${names.length
+    ? html`<select value=${value} onChange=${onInput}><option value="">${asIs}</option>${names.map((name) => html`<option key=${name} value=${name}>${name}</option>`)}</select>`
+    : html`<input type="number" min=${bound.min} max=${bound.max} value=${value} placeholder=${asIs} onInput=${onInput} />`}</label>`;
+}

@@ -1,0 +1,140 @@
+// Tables that protocols provide for their states: logs with terms, ballots by acceptors, or epochs. For a
+// protocol without such a table, the page shows only the cards.
+
+import { html, classes } from '../common/preact-helpers.js';
+import { icon } from '../common/icons.js';
+import { label, plural } from '../common/text.js';
+
+const MOST_ENTRIES = 60;
+const MOST_ROWS = 24;
+
+/** Shows the table for the state `view`, and marks the differences from the state `before`. */
+export function ProtocolView({ view, before }) {
+  const show = { logs: LogsView, ballots: BallotsView, epochs: EpochsView }[view?.kind];
+  return show ? html`<${show} view=${view} before=${before?.kind === view.kind ? before : null} />` : null;
+}
+
+/** Returns the colour for a term. There are eight colours, which repeat for higher terms, so the number of the
+ * term stands beside the colour. */
+export function tint(number) {
+  return `tint-${((Number(number) % 8) + 8) % 8}`;
+}
+
+// Returns the index of an entry in the log. If the entry does not contain its index, the log has no gaps, and
+// the index follows from the position.
+function placeOfEntry(entry, position) {
+  return entry.index ?? position + 1;
+}
+
+function isCommitted(entry, place, commit) {
+  return entry.committed ?? place <= (commit ?? 0);
+}
+
+/** Shows the entries of a log as boxes, and marks those that differ from `old`. With `isPlain`, their tooltips do not
+ * speak of terms and commits. */
+export function Entries({ entries, old, describe, commit, isPlain }) {
+  const first = Math.max(0, entries.length - MOST_ENTRIES);
+  if (entries.length === 0 && !old?.length) return html`<span class="quiet">empty</span>`;
+  const before = new Map((old ?? []).map((entry, position) => [placeOfEntry(entry, position), describe(entry)]));
+  const now = new Set(entries.map(placeOfEntry));
+  const gone = (old ?? []).filter((entry, position) => !now.has(placeOfEntry(entry, position)));
+  const hasGaps = entries.some((entry, position) => placeOfEntry(entry, position) !== position + 1);
+  return html`<ol class="entries" start=${first + 1}>
+    ${first > 0 && html`<li class="quiet">${plural(first, 'earlier entry', 'earlier entries')}</li>`}
+    ${entries.slice(first).map((entry, index) => {
+      const place = placeOfEntry(entry, first + index);
+      const { number, text } = describe(entry);
+      const was = before.get(place);
+      const isNew = Boolean(old) && (was?.text !== text || was?.number !== number);
+      const committed = isCommitted(entry, place, commit);
+      return html`<li key=${place} class=${classes('entry', tint(entry.term ?? entry.epoch ?? 0), committed && 'committed', isNew && 'new')}
+          title=${isPlain ? text : `entry ${place}: ${text}${number === '' ? '' : ` of ${number}`}${committed ? ', committed' : ''}`}>
+        <b>${hasGaps && !(isPlain && number === place) && `${place}:`}${label(text, 24)}</b><i>${number}</i></li>`;
+    })}
+    ${gone.map((entry, index) => html`<li key=${`gone-${index}`} class="entry gone" title="removed from the log"><b>${label(describe(entry).text, 24)}</b><i>${describe(entry).number}</i></li>`)}
+  </ol>`;
+}
+
+function role(server, old) {
+  const isChanged = old && old.role !== server.role;
+  // The text of the role can have remarks behind the role itself, separated by commas.
+  const [name, ...remarks] = server.role.split(', ');
+  return html`<span class=${classes('role', `role-${name}`, isChanged && 'new')}>${label(name, 60)}</span>${remarks.length > 0
+    && html`<span class="votes quiet">${label(remarks.join(', '), 60)}</span>`}`;
+}
+
+function mark(value, old) {
+  return html`<span class=${classes('mono', old !== undefined && old !== value && 'new')}>${value === null || value === undefined ? '–' : label(value, 24)}</span>`;
+}
+
+function LogsView({ view, before }) {
+  // Whether at least one server has this field. Columns without any values are left out: for example, servers
+  // have no commit index if each entry is committed on its own.
+  const has = (name) => view.servers.some((server) => server[name] !== null && server[name] !== undefined);
+  // Protocols without terms, such as two-phase commit, get no column for terms.
+  const hasTerms = has('commit') || view.servers.some((server) => server.term > 0);
+  const columns = has('commit') ? ['term', 'vote', 'commit'] : hasTerms ? ['term'] : [];
+  const describe = (entry) => ({ number: entry.term ?? '', text: entry.label });
+  const cell = (name, server, old) => html`<td key=${name}>${name === 'term'
+    ? html`<span class=${classes('chip', tint(server.term))}>${mark(server.term, old?.term)}</span>` : mark(server[name], old?.[name])}</td>`;
+  return html`<section class="panel protocol-view" aria-labelledby="view-title">
+    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">${hasTerms && 'the small number of an entry is its term; '}a solid border means committed</span></div>
+    <div class="scroll-x" tabindex="0" role="group" aria-label="Logs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((name) => html`<th scope="col" key=${name}>${name}</th>`)}<th scope="col" class="wide">log</th></tr></thead>
+    <tbody>${view.servers.map((server, index) => {
+      const old = before?.servers[index];
+      return html`<tr key=${index}><th scope="row">${label(server.name, 24)}</th><td>${role(server, old)}${server.votes?.length > 0 && html`<span class="votes quiet">votes ${label(server.votes.join(' '), 60)}</span>`}</td>
+        ${columns.map((name) => cell(name, server, old))}
+        <td><${Entries} entries=${server.entries} old=${old?.entries} commit=${server.commit} describe=${describe} /></td></tr>`;
+    })}</tbody></table></div>
+  </section>`;
+}
+
+function EpochsView({ view, before }) {
+  const describe = (entry) => ({ number: `${entry.epoch}.${entry.counter}`, text: entry.label });
+  return html`<section class="panel protocol-view" aria-labelledby="view-title">
+    <div class="panel-head"><h2 id="view-title">Epochs and histories</h2><span class="quiet">the small numbers of an entry are its epoch and counter; a solid border means delivered</span></div>
+    <div class="scroll-x" tabindex="0" role="group" aria-label="Epochs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th><th scope="col">accepted</th><th scope="col">current</th><th scope="col">delivered</th><th scope="col" class="wide">history</th></tr></thead>
+    <tbody>${view.servers.map((server, index) => {
+      const old = before?.servers[index];
+      return html`<tr key=${index}><th scope="row">${label(server.name, 24)}</th><td>${role(server, old)}</td>
+        <td><span class=${classes('chip', tint(server.accepted_epoch))}>${mark(server.accepted_epoch, old?.accepted_epoch)}</span></td>
+        <td><span class=${classes('chip', tint(server.current_epoch))}>${mark(server.current_epoch, old?.current_epoch)}</span></td>
+        <td>${mark(server.commit, old?.commit)}</td>
+        <td><${Entries} entries=${server.entries} old=${old?.entries} commit=${server.commit} describe=${describe} /></td></tr>`;
+    })}</tbody></table></div>
+  </section>`;
+}
+
+function BallotsView({ view, before }) {
+  const oldRows = new Map((before?.rows ?? []).map((row) => [String(row.ballot), row]));
+  const rows = view.rows.slice(-MOST_ROWS);
+  const nothing = { promised: false, refuses: false, accepted: null };
+  return html`<section class="panel protocol-view" aria-labelledby="view-title">
+    <div class="panel-head"><h2 id="view-title">Ballots by acceptors</h2>
+      <span class="quiet">chosen: ${view.chosen?.length ? label(view.chosen.map(chosenText).join(', '), 200) : 'nothing'}</span></div>
+    <div class="scroll-x" tabindex="0" role="group" aria-label="Ballots by acceptors"><table class="ballots"><thead><tr><th scope="col">ballot</th><th scope="col">proposed</th>${view.columns.map((name) => html`<th scope="col" key=${name}>${label(name, 24)}</th>`)}<th scope="col">chosen</th></tr></thead>
+    <tbody>${rows.map((row) => {
+      const old = before ? oldRows.get(String(row.ballot)) ?? {} : null;
+      return html`<tr key=${row.ballot}><th scope="row"><span class=${classes('chip', tint(parseInt(row.ballot, 10) || 0))}>${label(row.ballot, 16)}</span></th>
+      <td class=${classes(old && String(old.proposed ?? '') !== String(row.proposed ?? '') && 'new')}>${row.proposed?.length ? label(row.proposed.join(', '), 60) : '–'}</td>
+      ${row.cells.map((cell, index) => html`<${BallotCell} key=${index} cell=${cell} old=${old ? old.cells?.[index] ?? nothing : undefined} />`)}
+      <td class=${classes(row.chosen !== null && row.chosen !== undefined && 'chosen', old && (old.chosen ?? null) !== (row.chosen ?? null) && 'new')}>${row.chosen === null || row.chosen === undefined ? '–' : html`<b>${label(row.chosen, 24)}</b>`}</td></tr>`;
+    })}
+    ${rows.length === 0 && html`<tr><td colspan=${view.columns.length + 3} class="quiet">no ballot yet</td></tr>`}</tbody></table></div>
+    <ul class="signs quiet"><li>${icon('ring')} has promised this ballot</li><li>${icon('close')} refuses this ballot, because it has promised a higher one</li><li>${icon('check')} has accepted the value</li>${rows.some((row) => row.cells.some((cell) => cell.overwritten)) && html`<li><del>7</del> had accepted this value, but no longer stores this vote</li>`}</ul>
+  </section>`;
+}
+
+function BallotCell({ cell, old }) {
+  const isNew = old !== undefined && ['promised', 'refuses', 'accepted'].some((name) => (old[name] || null) !== (cell[name] || null));
+  const accepted = cell.accepted !== null && cell.accepted !== undefined;
+  const sign = accepted ? html`${icon('check')}<b>${label(cell.accepted, 24)}</b>`
+    : cell.refuses ? html`<span class="quiet">${icon('close')}</span><span class="sr">refuses</span>`
+      : cell.promised ? html`${icon('ring')}<span class="sr">promised</span>` : html`<span class="quiet" aria-hidden="true">·</span><span class="sr">nothing</span>`;
+  const before = cell.overwritten?.length > 0 && html`<del title="accepted earlier, but no longer stored"><span class="sr">before: </span>${label(cell.overwritten.join(', '), 24)}</del> `;
+  return html`<td class=${classes(accepted && 'accepted', isNew && 'new')}>${before}${before && !accepted && !cell.refuses && !cell.promised ? null : sign}</td>`;
+}
+
+function chosenText(chosen) {
+  return typeof chosen === 'string' ? chosen : JSON.stringify(chosen);
+}

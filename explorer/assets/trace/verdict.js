@@ -1,0 +1,105 @@
+// The head of a trace page: what the trace shows, the statement of the property, and buttons for other
+// forms and branches of the trace.
+
+import { html, classes } from '../common/preact-helpers.js';
+import { icon } from '../common/icons.js';
+import { label, sentence } from '../common/text.js';
+import { FORMS, formsOf } from './tabs.js';
+
+/** Shows the verdict. `page` contains the current position and functions that change it. */
+export function Verdict({ trace, page }) {
+  const { data, violation } = trace;
+  const effect = data.witness?.bug_effect;
+  const kind = violation === null ? '' : trace.isExample ? 'good' : 'bad';
+  return html`<section class=${classes('verdict', kind)}>
+    <h1>${trace.witness ? headline(trace, page.go) : sentence(trace.sentence)}</h1>
+    ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
+    ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
+    ${effect && html`<p class="statement bug-effect">The bug shows in <button type="button" class="place-button" onClick=${() => page.go(effect.step)}>step ${trace.number(effect.step)}</button>: ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
+    ${trace.observed?.refusal && html`<${RefusedValues} refusal=${trace.observed.refusal} page=${page} />`}
+    ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
+    ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
+    ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
+    <div class="forms"><${AccountSwitch} page=${page} /><${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
+  </section>`;
+}
+
+// Shows the values in which a refused line differs from the model, and the line that it contradicts.
+function RefusedValues({ refusal: { fields, earlier, row }, page }) {
+  const show = () => { page.showAccount(false); page.go(row); };
+  const place = row === null ? label(earlier ?? '', 300) : html`<button type="button" class="place-button" onClick=${show}>${label(earlier, 300)}</button>`;
+  return html`<p class="statement refused-values">
+    ${fields.map(([field, seen, model]) => html`<code>${field}</code> is <mark>${seen === '-' ? 'empty' : label(seen, 80)}</mark> in the log, and <b>${label(model, 80)}</b> in the model. `)}
+    ${earlier && html`Compare ${place}${row !== null && ', which is marked in the steps'}.`}</p>`;
+}
+
+function AccountSwitch({ page: { trace, showsAccount, showAccount } }) {
+  if (!trace.observed?.accounts?.length) return null;
+  return html`<div class="tabs" role="group" aria-label="View of the logs">${[['Leaders', true], ['Steps', false]].map(([name, value]) => html`<span class=${classes('tab', value === showsAccount && 'on')} key=${name}>
+    <button type="button" aria-pressed=${String(value === showsAccount)} onClick=${() => showAccount(value)}>${name}</button></span>`)}</div>`;
+}
+
+// Explains the seeded bug, and shows the lines of the algorithm that it changes.
+function SeededBug({ name, flaw: { summary, seen_in: seenIn, excerpt } }) {
+  return html`<details class="seeded-bug"><summary>The seeded bug <strong>${label(name, 80)}</strong><span class="if-tall">: ${label(summary, 400)}</span></summary>
+    ${excerpt && html`<div class="code" tabindex="0" role="group" aria-label="The lines that the bug changes"><p class="quiet">${excerpt.file}, line ${excerpt.line}</p>
+      <ol start=${excerpt.first}>${excerpt.text.split('\n').map((line, index) => html`<li key=${index} class=${excerpt.first + index === excerpt.line ? 'changed' : ''}><code>${line || ' '}</code></li>`)}</ol></div>`}
+    <p class="quiet">Seen in practice: ${label(seenIn, 400)}.</p></details>`;
+}
+
+// Returns a sentence with the property and the step in which it is violated or reached.
+function judged(trace) {
+  const { property } = trace.data;
+  const place = trace.violation === 0 ? 'at the beginning' : `after step ${trace.number(trace.violation)}`;
+  return html`<strong>${label(property, 200)}</strong> is ${trace.isExample ? 'reached' : 'broken'} ${place}.`;
+}
+
+// Returns the sentence of the witness. Each actor in it becomes a button that selects the actor's step.
+function headline(trace, go) {
+  const parts = [];
+  let rest = trace.witness.sentence;
+  for (const { actor, step } of trace.witness.places) {
+    const name = `${actor} (${step === 0 ? 'before the first step' : `step ${trace.number(step)}`})`;
+    const at = actor === null ? -1 : rest.indexOf(name);
+    if (at < 0) continue;
+    parts.push(sentence(rest.slice(0, at)), html`<button type="button" class="place-button" onClick=${() => go(step)}>${label(name, 200)}</button>`);
+    rest = rest.slice(at + name.length);
+  }
+  return [...parts, sentence(rest), '.'];
+}
+
+function Branches({ page: { tabs, here, show, close } }) {
+  if (tabs.open.length < 2) return null;
+  return html`<div class="tabs" role="group" aria-label="Trace and branches">${tabs.open.map((tab) => html`<span class=${classes('tab', tab.id === here.id && 'on')} key=${tab.id}>
+    <button type="button" aria-pressed=${String(tab.id === here.id)} onClick=${() => show({ id: tab.id, form: tab.form })}>${tab.from && icon('branch')}${tab.name}${tab.from && html` <span class="quiet">from ${leaves(tabs, tab.from)}</span>`}</button>
+    ${tab.from && html`<button type="button" class="icon-button" aria-label=${`Close ${tab.name}`} onClick=${() => close(tab.id)}>${icon('close')}</button>`}</span>`)}</div>`;
+}
+
+// Returns the number of the step after which a branch leaves its trace. If that trace is not loaded yet, the
+// number comes from another trace: all traces have the same script, so they number their steps in the same
+// way.
+function leaves(tabs, { tab, form, row }) {
+  const number = (tabs.known(tab, form) ?? [...tabs.traces.values()][0]).number(row);
+  return form === 'found' ? number : `${number}, ${FORMS.find((one) => one.id === form).name}`;
+}
+
+// The menu of traces that can be shown beside the current one.
+function Comparing({ page: { tabs, hasServer, here, other, compare } }) {
+  const all = tabs.open.flatMap((tab) => formsOf(tabs.known(tab.id, 'found') ?? tabs.known(here.id, here.form), hasServer).map((form) => ({ id: tab.id, form: form.id })));
+  const others = all.filter(({ id, form }) => id !== here.id || form !== here.form);
+  if (!others.length) return null;
+  const value = other ? `${other.id} ${other.form}` : '';
+  const change = (event) => {
+    const [id, form] = event.target.value.split(' ');
+    compare(event.target.value ? { id: Number(id), form } : null);
+  };
+  return html`<label class="comparing">compare with <select value=${value} onChange=${change}><option value="">nothing</option>
+    ${others.map((one) => html`<option key=${`${one.id} ${one.form}`} value=${`${one.id} ${one.form}`}>${tabs.name(one)}</option>`)}</select></label>`;
+}
+
+function Forms({ page: { tabs, hasServer, here, show } }) {
+  const forms = formsOf(tabs.known(here.id, 'found') ?? tabs.known(here.id, here.form), hasServer);
+  if (forms.length < 2) return null;
+  return html`<div class="tabs" role="group" aria-label="Form of the trace">${forms.map(({ id, name }) => html`<span class=${classes('tab', id === here.form && 'on')} key=${id}>
+    <button type="button" aria-pressed=${String(id === here.form)} onClick=${() => id !== here.form && show({ ...here, form: id })}>${name}</button></span>`)}</div>`;
+}

@@ -1,0 +1,5 @@
+//! The files and programs of released versions keep working.
+
+mod exported_regression_tests;
+mod released;
+mod released_paths;

@@ -1,0 +1,8 @@
+//! The command `record`, on simulated and on real clusters.
+
+mod record;
+mod record_own_systems;
+mod record_real_bugs;
+mod record_running_clusters;
+mod record_with_credentials;
+mod recordings_end;

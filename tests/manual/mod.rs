@@ -1,0 +1,5 @@
+//! The documents and the examples do what they say.
+
+mod documents;
+mod examples;
+pub mod first_protocol_page;

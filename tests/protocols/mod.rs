@@ -1,0 +1,8 @@
+//! The commands that search, simulate and measure the models of protocols.
+
+mod bench;
+mod check_scope_all;
+mod large_searches;
+mod list;
+mod measure;
+mod simulate;

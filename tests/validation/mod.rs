@@ -1,0 +1,13 @@
+//! The command `validate`, on histories, transactions and the logs of servers.
+
+mod external_recordings;
+mod first_sentences;
+mod guarantees;
+mod isolation;
+mod recordings;
+mod recordings_of_other_tools;
+mod server_logs;
+mod server_procedures;
+mod transactions;
+mod unchecked;
+mod validate;

@@ -1,0 +1,38 @@
+//! Evidence against a cluster that needs no model: lines that break an invariant by themselves.
+
+use crate::lines::spool::Place;
+
+pub(crate) const ONE_VOTE: &str = "one vote per term";
+pub(crate) const TERM_NEVER_DECREASES: &str = "term never decreases";
+pub(crate) const ENTRIES_ARE_KEPT: &str = "acknowledged entries are kept";
+
+/// A line that no missing, repeated or rearranged lines could explain.
+#[derive(Clone, Debug)]
+pub(crate) struct Contradiction {
+    pub place: Place,
+    /// The line that it contradicts.
+    pub earlier: Option<Place>,
+    pub server: String,
+    pub invariant: &'static str,
+    pub label: String,
+    pub reason: String,
+}
+
+/// Lines that break an invariant unless they are of different runs, or were ascribed to the wrong server.
+pub(crate) struct Suspicion {
+    pub found: Contradiction,
+    /// Whether only missing lines could explain them.
+    pub needs_gap: bool,
+}
+
+/// What logs may lack, so that the model finds no step although the servers are correct.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Gaps {
+    None,
+    /// What the text says, without which no quorum can be counted. A broken invariant still counts.
+    Quorums(&'static str),
+    /// Any lines or files.
+    Lines,
+    /// The files may be of different runs, so that not even a contradiction counts.
+    Origin,
+}

@@ -1,0 +1,6 @@
+//! Lines that have been read: where they are kept, and what they show without a model.
+
+pub(crate) mod evidence;
+pub(crate) mod location;
+pub(crate) mod observation;
+pub(crate) mod spool;
