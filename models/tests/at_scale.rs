@@ -4,7 +4,7 @@
 use checker::search::scale::ScaleReport;
 use checker::{Limits, Options, Watch};
 use models::registry::CheckReport;
-use testing::at_scale::{Place, WAYS, Way, search_in};
+use testing::at_scale::{Place, WAYS, Way, of_build, search_in};
 use testing::slow_test_sample;
 
 use crate::common::golden_counts::{Golden, Key};
@@ -50,6 +50,8 @@ fn compare(
     let expected =
         instance(protocol, scope, bug, &[]).check(options, &Watch::new()).expect("a report");
     let found = search_in(way, directory.path(), |scale| {
+        // A search with another limit counts as another build, and so verifies the levels that it restores.
+        let scale = &of_build(scale, &format!("{:?}", options.limits.depth));
         let checked =
             instance(protocol, scope, bug, &[]).check_at_scale(options, scale, &Watch::new());
         checked.unwrap_or_else(|error| panic!("{what}: {error}"))

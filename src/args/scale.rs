@@ -14,8 +14,8 @@ pub(crate) struct ScaleArgs {
     /// --checkpoint names another one
     #[arg(long, value_name = "DIR", group = "saved")]
     pub(crate) disk: Option<PathBuf>,
-    /// Continue a checkpoint that another version of the program has written. Saved states are not checked again, so
-    /// the protocol and its properties must be unchanged
+    /// Do not verify the states that another build of the program has saved. This is faster, but the protocol and its
+    /// properties must be unchanged
     #[arg(long, requires = "saved")]
     pub(crate) trust_checkpoint: bool,
     /// Divide the states among this many processes on this machine. They share --memory-limit, and each has --threads

@@ -231,11 +231,7 @@ fn a_checkpoint_of_another_search_is_refused_and_left_as_it_is() {
         &format!("cp \"$(command -v quorate)\" other && echo >> other && ./other {saved}"),
         path,
     );
-    assert!(
-        other.status.code() == Some(2) && other.stderr.contains("the version of the program is"),
-        "{}",
-        other.stderr
-    );
+    assert_eq!(other.status.code(), Some(3), "another build is no other search: {}", other.stderr);
     assert!(contents() == before);
 }
 

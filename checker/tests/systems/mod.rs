@@ -1,5 +1,6 @@
 //! Quorate's actor systems: their events, networks and runs.
 
+mod changed_systems;
 mod connections;
 mod events_and_effects;
 mod ignored_parts;

@@ -41,13 +41,13 @@ enum Trigger {
 /// Actor whose reactions are in a table, by trigger and phase. When the actor starts, its phase is the
 /// stored one.
 #[derive(Clone, Debug)]
-struct Scripted(BTreeMap<(Trigger, u8), Entry>);
+pub struct Scripted(BTreeMap<(Trigger, u8), Entry>);
 
 /// Number of messages after which an actor sends no more, so that the system stays small.
 const MOST_SENT: u8 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize)]
-struct Memory {
+pub struct Memory {
     phase: u8,
     sent: u8,
 }
@@ -146,7 +146,7 @@ impl Actor for Scripted {
 }
 
 #[derive(Clone, Debug)]
-struct Scenario {
+pub struct Scenario {
     actors: Vec<Scripted>,
     environment: Environment,
     last_phase: u8,
@@ -157,6 +157,10 @@ struct Scenario {
     /// Pairs of a message and a phase. The protocol says that the message can no longer have an effect if its
     /// receiver is in this phase.
     obsolete: BTreeSet<(u8, u8)>,
+    /// Phase in which no two actors may be.
+    exclusive_phase: u8,
+    /// What the history notes about a crash.
+    crash_mark: u8,
 }
 
 impl Scenario {
@@ -164,7 +168,7 @@ impl Scenario {
         self.environment.network == NetworkKind::Ordered
     }
 
-    fn random(seed: u64) -> Scenario {
+    pub fn random(seed: u64) -> Scenario {
         let mut random = Random::new(seed);
         let actors = 1 + random.below(3);
         let mut up_to = |most: usize| random.below(most + 1) as u8;
@@ -184,7 +188,40 @@ impl Scenario {
         let closing = (random.below(2) == 0).then_some(0);
         let most_apart = random.once_in(3).then_some(1);
         let obsolete = BTreeSet::new();
-        Scenario { actors, environment, last_phase, most_apart, closing, obsolete }
+        Scenario {
+            actors,
+            environment,
+            last_phase,
+            most_apart,
+            closing,
+            obsolete,
+            exclusive_phase: 2,
+            crash_mark: 1,
+        }
+    }
+
+    /// Returns the scenario after one random edit of a handler, a bound, a property or the history.
+    pub fn changed(&self, seed: u64) -> Scenario {
+        let mut random = Random::new(!seed);
+        let mut new = self.clone();
+        let table = &mut new.actors[random.below(self.actors.len())].0;
+        let trigger = *table.keys().nth(random.below(table.len())).expect("an entry");
+        let entry = Entry::random(&mut random, 3, self.actors.len());
+        match random.below(12) {
+            0 => drop(table.remove(&trigger)),
+            1 => table.entry(trigger).or_default().sends = entry.sends,
+            2 => table.entry(trigger).or_default().becomes = entry.becomes,
+            3 | 4 => {
+                drop(table.insert((Trigger::Message(random.below(2) as u8), trigger.1), entry))
+            }
+            5 => new.environment.losses ^= 1,
+            6 => new.environment.commands += 1,
+            7 => new.environment.crashes ^= 1,
+            8 => new.last_phase -= 1,
+            9 => new.crash_mark ^= 1 + 2 * random.below(2) as u8,
+            _ => new.exclusive_phase = random.below(2) as u8,
+        }
+        new
     }
 
     /// Creates a scenario whose protocol says that some messages can no longer have an effect. Most of them are
@@ -228,8 +265,8 @@ impl Protocol for Scenario {
             Property::always(
                 "no two at two",
                 "No two actors are in phase 2.",
-                Condition::Pair(|_, one: (Id, &Memory), other: (Id, &Memory)| {
-                    one.1.phase != 2 || other.1.phase != 2
+                Condition::Pair(|scenario: &Scenario, one: (Id, &Memory), other: (Id, &Memory)| {
+                    [one.1.phase, other.1.phase] != [scenario.exclusive_phase; 2]
                 }),
             ),
             Property::always(
@@ -274,7 +311,7 @@ impl Protocol for Scenario {
     fn record(&self, aux: &mut std::borrow::Cow<'_, (u8, u8)>, step: &Step<'_, Scenario>) {
         match step.cause {
             Cause::Restart => aux.to_mut().0 += 1,
-            Cause::Crash => aux.to_mut().1 = 1,
+            Cause::Crash => aux.to_mut().1 = self.crash_mark,
             _ => {}
         }
     }

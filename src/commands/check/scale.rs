@@ -36,6 +36,7 @@ pub(super) fn check(
 ) -> Result<(CheckReport, Option<Scaled>), Failure> {
     let mut scale = Scale::default();
     scale.identity = identity(plan.context, instance)?;
+    scale.build.push(PROGRAM.to_owned());
     // A bound that is 0 switches its part off, as it was before the bound existed.
     let unused =
         instance.bounds().into_iter().filter(|(name, value)| value.number == 0 && *name != "purge");
@@ -161,12 +162,6 @@ fn failure(error: ScaleError) -> Failure {
     let message = error.to_string();
     match error {
         ScaleError::Search(error) => error.into(),
-        ScaleError::OtherCheckpoint { difference, .. } if difference.starts_with(PROGRAM) => {
-            Failure::new(Kind::File, message).hint(
-                "the checkpoint is unchanged; if the protocol and its properties are the same in both versions, \
-                 continue with --trust-checkpoint, and otherwise choose another directory",
-            )
-        }
         ScaleError::OtherCheckpoint { .. } => Failure::new(Kind::File, message)
             .hint("the checkpoint is unchanged; choose another directory, or delete this one to begin again"),
         ScaleError::OtherProcess { .. } => {

@@ -79,3 +79,11 @@ pub fn search_in<T: Send>(
             .collect()
     })
 }
+
+/// Returns the settings with which the build of this name would search.
+pub fn of_build<'a>(scale: &Scale<'a>, name: &str) -> Scale<'a> {
+    let mut scale = scale.clone();
+    scale.identity.push(("the build".to_owned(), name.to_owned()));
+    scale.build.push("the build".to_owned());
+    scale
+}

@@ -4,8 +4,10 @@
 //! components that were met since the previous record. If the files of a level are damaged, the level is explored again
 //! from the one before, and its new record replaces the old one. Later levels stay valid, because the states of a level
 //! are the same in every run, and components keep their numbers.
+//!
+//! Several builds can add to one journal, so each record names its own. Those of versions before 0.1.4 name none.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -15,7 +17,7 @@ use super::exchange::encoded;
 use super::halt::Halt;
 use super::identity::Identity;
 use super::journal::{COPIES, Journal, Writer};
-use super::settings::{Scale, ScaleError};
+use super::settings::Scale;
 use super::storage::{Context, Explored};
 use crate::search::spaces::Shown;
 use crate::search::spaces::interned::{Definitions, EventCounts, Exported, Translation};
@@ -44,6 +46,12 @@ pub(super) struct Checkpoint {
     first: Option<Vec<u8>>,
     /// Levels of earlier runs that have not been restored yet.
     saved: BTreeMap<u32, SavedLevel>,
+    /// Levels whose predecessor was not explored again since. Another run may choose other rows for symmetric states.
+    pub(super) has_saved_parents: BTreeSet<u32>,
+    /// Number of levels up to the last one that has to be verified, because another build has saved it.
+    pub(super) unverified_levels: u32,
+    /// Encoded identity of this build, with which each of its records ends.
+    build: Vec<u8>,
     exported: Exported,
     /// For each property, whether the checkpoint has it.
     pub(super) is_judged: Vec<bool>,
@@ -60,27 +68,23 @@ impl Checkpoint {
         directory: &Path,
         (identity, properties): (&Identity, &[&str]),
         scale: &Scale<'_>,
-    ) -> Result<Result<Checkpoint, ScaleError>, Halt> {
-        let other =
-            |difference| ScaleError::OtherCheckpoint { directory: directory.into(), difference };
-        let unreadable = || other("another version of the program has written it".to_owned());
+    ) -> Result<Checkpoint, Halt> {
         let mut journal = Journal::open(directory)?;
         let first = journal.read()?;
         let mut is_judged = vec![true; properties.len()];
         if let Some(first) = &first {
-            let Ok(there) = postcard::from_bytes::<Identity>(first) else {
-                return Ok(Err(unreadable()));
-            };
+            let there: Identity = postcard::from_bytes(first).map_err(unreadable)?;
             let (here, are_old) = identity.clone().without_additions(&there, scale, properties);
-            if let Some(difference) =
-                here.without(&scale.trusted).difference(&there.without(&scale.trusted))
-            {
-                return Ok(Err(other(difference)));
+            if let Some(difference) = here.of_search(scale).difference(&there.of_search(scale)) {
+                return Err(Halt::OtherModel(difference));
             }
             is_judged = are_old;
         }
-        let (mut numbers, mut saved) =
-            (Translation::new(&context.space.exported()), BTreeMap::new());
+        let build = encoded(&identity.of_build(scale));
+        let mut numbers = Translation::new(&context.space.exported());
+        let mut saved = BTreeMap::new();
+        let mut has_saved_parents = BTreeSet::new();
+        let mut unverified_levels = 0;
         let mut journal_bytes = 0;
         while let Some(record) = journal.read()? {
             journal_bytes += COPIES.len() as u64 * record.len() as u64;
@@ -88,31 +92,36 @@ impl Checkpoint {
             if context.watch.stopped().is_some() {
                 continue;
             }
-            let Ok((level, definitions)) =
-                postcard::from_bytes::<(SavedLevel, Definitions)>(&record)
-            else {
-                return Ok(Err(unreadable()));
-            };
-            let imported =
-                context.with_worker(|worker| worker.import(&definitions, &mut numbers))?;
-            if imported.is_none() || !numbers.changes_nothing() {
-                return Ok(Err(other(
-                    "a handler of the protocol had another result there".to_owned(),
-                )));
+            let ((level, definitions), writer): ((SavedLevel, Definitions), _) =
+                postcard::take_from_bytes(&record).map_err(unreadable)?;
+            // No record has the results of a property that is newer than the first record.
+            let is_known = writer == build && !is_judged.contains(&false);
+            let is_trusted = is_known || !scale.trusted.is_empty();
+            import(context, &definitions, &mut numbers, is_trusted)?;
+            if !is_trusted {
+                unverified_levels = unverified_levels.max(level.level + 1);
             }
+            has_saved_parents.insert(level.level);
+            has_saved_parents.remove(&(level.level + 1));
             saved.insert(level.level, level);
         }
-        let damaged = std::mem::take(&mut journal.damaged);
-        let (writer, first) = (journal.into_writer()?, first.is_none().then(|| encoded(identity)));
-        Ok(Ok(Checkpoint {
-            writer,
-            first,
+        Ok(Checkpoint {
+            damaged: std::mem::take(&mut journal.damaged),
+            writer: journal.into_writer()?,
+            first: first.is_none().then(|| encoded(identity)),
+            build,
             saved,
+            has_saved_parents,
+            unverified_levels,
             exported: context.space.exported(),
             is_judged,
-            damaged,
             journal_bytes,
-        }))
+        })
+    }
+
+    /// Returns the number of generated states of a level that is saved, and not restored yet.
+    pub(super) fn generated(&self, level: u32) -> Option<u64> {
+        self.saved.get(&level).map(|saved| saved.explored.generated)
     }
 
     /// Returns a saved level with its files, after reading all of them. Returns `None` if the level was not saved,
@@ -158,7 +167,9 @@ impl Checkpoint {
         let definitions = context.space.export(&mut self.exported, &workers, true);
         let mut is_judged = self.is_judged.iter();
         level.shown.retain(|_| is_judged.next() == Some(&true));
-        let record = encoded(&(&*level, definitions));
+        let mut record = encoded(&(&*level, definitions));
+        record.extend(&self.build);
+        self.has_saved_parents.remove(&(level.level + 1));
         self.journal_bytes += COPIES.len() as u64 * record.len() as u64;
         self.first.take().map_or(Ok(()), |first| self.writer.append(first, Vec::new()))?;
         self.writer.append(record, files)
@@ -168,4 +179,28 @@ impl Checkpoint {
     pub(super) fn finish(&mut self) -> Result<(), Halt> {
         self.writer.finish()
     }
+}
+
+/// Stores the components that a record defines. Unless it `is_trusted`, also compares all results of its transitions.
+fn import(
+    context: &Context<'_>,
+    definitions: &Definitions,
+    numbers: &mut Translation,
+    is_trusted: bool,
+) -> Result<(), Halt> {
+    let is_alike = context.with_worker(|worker| {
+        worker.import(definitions, numbers).is_some()
+            && numbers.changes_nothing()
+            && (is_trusted || context.space.behaves_like(definitions))
+    });
+    match is_alike.map_err(Halt::of_other_build)? {
+        true => Ok(()),
+        false => {
+            Err(Halt::OtherModel("a handler of the protocol had another result there".to_owned()))
+        }
+    }
+}
+
+fn unreadable(_: postcard::Error) -> Halt {
+    Halt::OtherModel("another version of the program has written it".to_owned())
 }

@@ -69,6 +69,9 @@ impl Levels<'_> {
                 }
             }
             Err(Halt::Panicked(message)) => return Err(SearchError::Panicked { message }.into()),
+            Err(Halt::OtherModel(difference)) => {
+                return Err(self.context.other_checkpoint(difference));
+            }
             Err(Halt::Refused(reason)) => return Err(ScaleError::NotBegun(reason)),
         }
         Ok(None)

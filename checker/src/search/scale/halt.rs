@@ -20,6 +20,8 @@ pub(super) enum Halt {
     Panicked(String),
     /// The search cannot begin, for this reason.
     Refused(String),
+    /// The model differs in this way from the one that has saved the checkpoint.
+    OtherModel(String),
 }
 
 impl Halt {
@@ -38,6 +40,16 @@ impl Halt {
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Accident::DiskFull(path),
             _ => Accident::File(format!("{path}: {error}")),
         })
+    }
+
+    /// Excuses a panic in a state that another build has saved, because this model may never reach that state.
+    pub(super) fn of_other_build(self) -> Halt {
+        match self {
+            Halt::Panicked(message) => {
+                Halt::OtherModel(format!("the protocol panics in a saved state: {message}"))
+            }
+            other => other,
+        }
     }
 
     pub(super) fn of_process(reason: String) -> Halt {

@@ -19,13 +19,18 @@ impl Identity {
         self
     }
 
-    /// Removes the trusted values, and with them the version of this crate.
-    pub(super) fn without(mut self, trusted: &[String]) -> Identity {
-        self.0.retain(|(name, _)| trusted.iter().all(|one| name != one && name != VERSION));
+    /// Returns the values that identify the build.
+    pub(super) fn of_build(&self, scale: &Scale<'_>) -> Identity {
+        Identity(self.0.iter().filter(|(name, _)| is_of_build(name, scale)).cloned().collect())
+    }
+
+    /// Removes the values that may differ in a checkpoint: the trusted ones, and those of the build.
+    pub(super) fn of_search(mut self, scale: &Scale<'_>) -> Identity {
+        self.0.retain(|(name, _)| !is_of_build(name, scale) && !scale.trusted.contains(name));
         self
     }
 
-    /// Removes what is newer than the search `there`: optional values and, if that search is trusted, properties.
+    /// Removes what is newer than the search `there`: optional values and properties.
     /// Also returns for each of the `properties` whether it stays.
     pub(super) fn without_additions(
         mut self,
@@ -34,8 +39,7 @@ impl Identity {
         properties: &[&str],
     ) -> (Identity, Vec<bool>) {
         let list = format!(", {}, ", there.get(PROPERTIES).unwrap_or_default());
-        let is_old =
-            |name: &&str| scale.trusted.is_empty() || list.contains(&format!(", {name}, "));
+        let is_old = |name: &&str| list.contains(&format!(", {name}, "));
         let old: Vec<_> = properties.iter().copied().filter(is_old).collect();
         self.0.retain(|(name, _)| {
             name != PROPERTIES && (there.get(name).is_some() || !scale.optional.contains(name))
@@ -54,4 +58,8 @@ impl Identity {
             (here != there).then(|| format!("{name} is {there} there, and {here} here"))
         })
     }
+}
+
+fn is_of_build(name: &String, scale: &Scale<'_>) -> bool {
+    name == VERSION || scale.build.contains(name)
 }

@@ -2,6 +2,8 @@
 
 use stateright::Expectation;
 
+use super::audit::Audit;
+use super::block_file::BlockFile;
 use super::checkpoint::{Checkpoint, SavedLevel};
 use super::halt::Halt;
 use super::settings::ScaleReport;
@@ -14,6 +16,8 @@ use crate::search::strategies::breadth_first::lock;
 /// A search, with what its complete levels have shown.
 pub(super) struct Levels<'a> {
     pub(super) context: &'a Context<'a>,
+    pub(super) properties: &'a [&'static str],
+    pub(super) audit: Audit<'a>,
     pub(super) storage: Box<dyn Storage + 'a>,
     pub(super) checkpoint: Option<Checkpoint>,
     /// Random number of this run, which is the same in all processes.
@@ -65,12 +69,33 @@ impl Levels<'_> {
         else {
             return Ok(None);
         };
+        if self.audit.covers(level) {
+            self.audit.compare_events(level, checkpoint)?;
+        }
         let taken = checkpoint.take(context, level, self.storage.paths(level));
         let run = taken.as_ref().map(|taken| taken.as_ref().map(|(saved, _)| saved.run));
         let runs = context.exchange.gather(run.map_err(Halt::clone))?;
-        let Some((saved, files)) = taken?.filter(|_| runs.iter().all(|run| *run == runs[0])) else {
+        let Some((mut saved, files)) = taken?.filter(|_| runs.iter().all(|run| *run == runs[0]))
+        else {
             return Ok(None);
         };
+        if self.audit.covers(level) {
+            let has_saved_parents = checkpoint.has_saved_parents.contains(&level);
+            let before = self.shown.clone();
+            let shown =
+                self.audit.verify((level, &saved.explored), &files, has_saved_parents, before)?;
+            let differs = |index: &usize| {
+                checkpoint.is_judged[*index]
+                    && shown[*index].is_some() != saved.shown[*index].is_some()
+            };
+            if let Some(index) = (0..shown.len()).find(differs) {
+                let name = self.properties[index];
+                return Err(Halt::OtherModel(format!(
+                    "the property `{name}` had another result there"
+                )));
+            }
+            saved.shown = shown;
+        }
         self.storage.restore(level, &saved.explored, files)?;
         context.watch.add(saved.explored.distinct, saved.explored.generated);
         saved.bounds.iter().for_each(|bound| context.space.note_bound(bound));
@@ -94,6 +119,16 @@ impl Levels<'_> {
         let (shown, bounds) = (self.shown.clone(), context.space.noted_bounds());
         let mut saved = SavedLevel { level, run: self.run, explored, shown, bounds, events };
         context.exchange.gather(checkpoint.add(context, &mut saved, self.storage.paths(level)))?;
+        if self.audit.covers(level + 1) {
+            self.survey_again(level, &saved.explored)?;
+        }
         Ok(saved.explored)
+    }
+
+    /// Passes a level that has replaced a damaged one to the audit, which compares the next level with it.
+    fn survey_again(&mut self, level: u32, explored: &Explored) -> Result<(), Halt> {
+        let paths = self.storage.paths(level).into_iter();
+        let files: Vec<_> = paths.map(|path| BlockFile::new(Some(path))).collect();
+        self.audit.verify((level, explored), &files, false, self.shown.clone()).map(drop)
     }
 }

@@ -20,7 +20,7 @@
 //!
 //! Files are only appended to. A level becomes valid when its record is in the journal, which a second thread appends
 //! after it has synchronised the level's files. The rows of old levels are kept only so that a damaged level can be
-//! explored again from the one before. The format is released: later versions read it with `--trust-checkpoint`.
+//! explored again from the one before. The format is released: later versions read and verify it (`audit.rs`).
 //!
 //! # Processes
 //!
@@ -39,6 +39,7 @@
 //! 120,000 states. `checker/tests/systems/random_systems.rs` compares with the oracle. `tests/protocols/large_searches.rs` kills
 //! processes, damages files and fills a disk.
 
+mod audit;
 mod block_file;
 mod candidate_files;
 mod checkpoint;
@@ -60,6 +61,7 @@ use std::sync::Arc;
 
 pub use self::settings::{Accident, Peers, Scale, ScaleError, ScaleReport};
 
+use self::audit::Audit;
 use self::checkpoint::Checkpoint;
 use self::exchange::Exchange;
 use self::halt::Halt;
@@ -147,6 +149,7 @@ fn explore(
     (plan, watch): (&Plan, &Watch),
     scale: &Scale<'_>,
 ) -> Result<(Findings<Part>, ScaleReport), ScaleError> {
+    let properties: Vec<_> = machine.shape().properties.iter().map(|(name, _)| *name).collect();
     let space = guarded(|| Interned::new(machine, plan))?.ok_or_else(too_large)?;
     let space = match is_in_runs(scale) {
         true => space.exporting().without_visited_table(plan.limits.memory),
@@ -171,15 +174,17 @@ fn explore(
         true => Box::new(InRuns::new(&context)),
         false => Box::new(InMemory::new(&context, &search)),
     };
-    let properties: Vec<_> = machine.shape().properties.iter().map(|(name, _)| *name).collect();
     let identity = identity(&context, &properties, scale);
     let run = agree(&context, &identity)?;
     let checkpoint = open(&context, (&identity, &properties), scale)?;
     let is_judged = properties.iter().zip(checkpoint.iter().flat_map(|one| &one.is_judged));
-    let unjudged = is_judged.filter(|(_, is)| !**is).map(|(name, _)| *name).collect();
+    let unjudged = is_judged.filter(|(_, is)| !**is && !scale.trusted.is_empty());
+    let unjudged = unjudged.map(|(name, _)| *name).collect();
     let levels = Levels {
         context: &context,
+        properties: &properties,
         storage,
+        audit: Audit::new(&context, checkpoint.as_ref().map_or(0, |one| one.unverified_levels)),
         checkpoint,
         run,
         shown: vec![None; plan.expectations.len()],
@@ -214,7 +219,8 @@ fn agree(context: &Context<'_>, identity: &Identity) -> Result<u64, ScaleError> 
         .with("the limit on depth", number(context.plan.limits.depth.map(u64::from)))
         .with("the limit on states", number(context.plan.limits.states))
         .with("the end of the search", format!("{:?}", context.plan.finish));
-    let all = context.exchange.gather(Ok((own.clone(), fastrand::u64(..)))).map_err(not_begun)?;
+    let all = context.exchange.gather(Ok((own.clone(), fastrand::u64(..))));
+    let all = all.map_err(|halt| not_begun(context, halt))?;
     for (process, (there, _)) in (1..).zip(&all) {
         if let Some(difference) = own.difference(there) {
             return Err(ScaleError::OtherProcess { process, difference });
@@ -234,18 +240,20 @@ fn open(
     let opened = made
         .and_then(|()| ownership::verify(directory, disk))
         .and_then(|()| Checkpoint::open(context, directory, identity, scale));
-    let opened = opened.unwrap_or_else(|halt| Err(not_begun(halt)));
-    let opened = opened
-        .and_then(|opened| ownership::tie(directory, disk).map(|()| opened).map_err(not_begun));
-    let own = opened.as_ref().map(drop).map_err(|error| Halt::Refused(error.to_string()));
-    let agreed = context.exchange.gather(own);
-    let opened = opened?;
-    agreed.map(|_| Some(opened)).map_err(not_begun)
+    let opened = opened.and_then(|opened| ownership::tie(directory, disk).map(|()| opened));
+    let opened = opened.map_err(|halt| not_begun(context, halt));
+    let own = opened.as_ref().map_err(|error| Halt::Refused(error.to_string()));
+    let agreed = context.exchange.gather(own.map(|opened| opened.unverified_levels));
+    let mut opened = opened?;
+    let agreed = agreed.map_err(|halt| not_begun(context, halt))?;
+    opened.unverified_levels = agreed.into_iter().max().unwrap_or(0);
+    Ok(Some(opened))
 }
 
-fn not_begun(halt: Halt) -> ScaleError {
+fn not_begun(context: &Context<'_>, halt: Halt) -> ScaleError {
     match halt {
         Halt::Panicked(message) => SearchError::Panicked { message }.into(),
+        Halt::OtherModel(difference) => context.other_checkpoint(difference),
         Halt::Accident(accident) => ScaleError::NotBegun(accident.to_string()),
         Halt::Refused(reason) => ScaleError::NotBegun(reason),
         Halt::Cut(_) => ScaleError::NotBegun("the search was stopped before it began".to_owned()),

@@ -7,7 +7,7 @@
 
 use super::block_file::{Block, BlockFile};
 use super::halt::Halt;
-use crate::search::visited::{Candidate, Key};
+use crate::search::visited::{Candidate, Key, tag};
 
 pub(super) const PARTS: usize = 256;
 
@@ -73,7 +73,7 @@ pub(super) struct Run {
 }
 
 impl Run {
-    /// Returns the states whose keys have this [`tag`](crate::search::visited::tag), each with the tag of its parent.
+    /// Returns the states whose keys have this [`tag`], each with the tag of its parent.
     pub(super) fn with_tag(&self, tag: u32) -> Result<Vec<(Key, u32)>, Halt> {
         let (part, mut heads, mut tails) =
             ((tag >> 24) as usize, Vec::<u64>::new(), Vec::<Tail>::new());
@@ -86,6 +86,15 @@ impl Run {
         });
         Ok(found.collect())
     }
+}
+
+/// Returns the wrapping sum of the tags of all keys in a file of heads, which has a block for each part.
+pub(super) fn sum_of_tags(heads: &BlockFile, parts: &[Block]) -> Result<u32, Halt> {
+    let mut buffer = Vec::<u64>::new();
+    parts.iter().enumerate().try_fold(0, |sum, (part, block)| {
+        let heads = heads.read(*block, &mut buffer)?.iter();
+        Ok(heads.map(|head| tag(joined(part, *head, 0))).fold(sum, u32::wrapping_add))
+    })
 }
 
 /// Stored in place of a candidate's index if its state is in an earlier level.
@@ -217,7 +226,7 @@ mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
     use super::*;
-    use crate::search::visited::{Candidates, tag};
+    use crate::search::visited::Candidates;
 
     /// Uses keys of which many have the same head and different tails, as real keys hardly ever do.
     #[test]

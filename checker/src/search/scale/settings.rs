@@ -20,8 +20,11 @@ pub struct Scale<'a> {
     /// Names and values that identify the system and the program, such as `("the scope", "small")`. The
     /// search refuses a checkpoint or a process with other values.
     pub identity: Vec<(String, String)>,
+    /// Names in `identity` that identify the build of the program. If one of their values or the version of this crate
+    /// differs in a checkpoint, the search verifies that the system behaves alike on the saved states.
+    pub build: Vec<String>,
     /// Names in `identity` whose values may differ in a checkpoint, because the caller knows that the system is the same.
-    /// With any such name, the version of this crate may differ too.
+    /// With any such name, the saved states of another build are not verified.
     pub trusted: Vec<String>,
     /// Names in `identity` that a checkpoint may lack, because it can be older than they are.
     pub optional: Vec<String>,

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::block_file::{Block, BlockFile};
 use super::exchange::Exchange;
 use super::halt::Halt;
+use super::settings::ScaleError;
 use crate::search::common::error::guarded;
 use crate::search::common::finish_condition::Plan;
 use crate::search::common::path::Trail;
@@ -77,6 +78,11 @@ pub(super) fn level_file(directory: Option<&Path>, level: u32, kind: &str) -> Op
 }
 
 impl Context<'_> {
+    pub(super) fn other_checkpoint(&self, difference: String) -> ScaleError {
+        let directory = self.checkpoint.map(Path::to_owned).unwrap_or_default();
+        ScaleError::OtherCheckpoint { directory, difference }
+    }
+
     /// Whether the states of this level lie beyond the limit on depth, and are therefore not stored.
     pub(super) fn is_beyond_depth(&self, level: u32) -> bool {
         level > 0 && self.plan.limits.depth == Some(level - 1)

@@ -82,10 +82,10 @@ impl Worker<'_> {
         self.space.together.item(known).1
     }
 
-    /// Evaluates all properties in an initial state. For later states, [`Worker::judge`] evaluates only the
+    /// Evaluates all properties in an initial or a saved state. For others, [`Worker::judge`] evaluates only the
     /// properties that read something that has changed.
     pub(super) fn judge_all(&mut self, row: &[Number]) -> Set {
-        let locals: Vec<Number> =
+        let locals: SmallVec<[Number; 8]> =
             (0..self.slots).map(|slot| self.facts(slot, row[slot]) as Number).collect();
         self.judge(row, &locals, (1 << self.slots) - 1, true)
     }

@@ -75,6 +75,7 @@ pub(crate) use self::export::definitions::{Definitions, Exported, Translation};
 pub(crate) use self::export::event_counts::EventCounts;
 pub(crate) use self::export::local_states::{Collector, LocalStates};
 pub(crate) use self::export::question_edges::{Ask, GraphBuilder};
+pub(crate) use self::export::survey::Survey;
 pub(crate) use self::machines::actor_system_interface::Machine;
 pub(crate) use self::machines::quorate_actor_system::SystemMachine;
 pub use self::machines::stateright_actor_system::SharedActor;

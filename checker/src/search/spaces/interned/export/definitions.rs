@@ -216,6 +216,28 @@ impl Interned<'_> {
         HistoryStep { before, event: transition.map(|one| (one.before, one.input)), after }
     }
 
+    /// Whether this build sends the same messages, records the same histories and removes the same messages as the
+    /// exporter. An import assumes this. It must have happened, and have changed no number.
+    pub(crate) fn behaves_like(&self, all: &Definitions) -> bool {
+        let sends_alike = |one: &Transition| {
+            self.defined(self.outcome(one.before, one.input)).messages == one.messages
+        };
+        let records_alike = |step: &HistoryStep| {
+            let before = self.history(step.before);
+            let after = match step.event {
+                Some((local, input)) => self.history_after(&before, self.outcome(local, input)),
+                None => self.machine.begin_event(&before),
+            };
+            *after.as_ref().unwrap_or(&before) == *self.history(step.after)
+        };
+        let is_obsolete = |&(message, receiver): &(Number, Number)| {
+            self.fate(message, receiver) == Some(Fate::Obsolete)
+        };
+        all.transitions.iter().all(sends_alike)
+            && all.histories.iter().all(records_alike)
+            && all.obsolete.iter().all(is_obsolete)
+    }
+
     /// Computes and stores the local states and messages of an export.
     fn import_transitions(&self, all: &Definitions, numbers: &mut Translation) -> Option<()> {
         let tables = &self.tables;

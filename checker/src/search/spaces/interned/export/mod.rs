@@ -5,3 +5,4 @@ pub(crate) mod event_counts;
 pub(crate) mod local_states;
 pub(crate) mod question_edges;
 pub(crate) mod saved_rows;
+pub(crate) mod survey;
