@@ -11,10 +11,11 @@ use explorer::{Form, Subject, TraceRequest, export, trace};
 
 /// Tests that earlier versions have generated. Users have such tests in their code, so they must still
 /// compile.
-const RELEASED: [&str; 3] = [
+const RELEASED: [&str; 4] = [
     include_str!("../released/1aa4676/exported.rs"),
     include_str!("../released/12c8fef/exported.rs"),
     include_str!("../released/35d1bf45/exported.rs"),
+    include_str!("../released/1ad2dccc/exported.rs"),
 ];
 
 /// Returns the compiled libraries of `quorate`, the latest first. Cargo keeps one for each set of options

@@ -74,10 +74,14 @@ fn recordings_get_the_same_verdict_as_in_released_versions() {
             for field in ["verdict", "operations", "pending", "keys", "faults", "weaker"] {
                 assert_eq!(now[field], then[field], "{version}: {command}: {field}");
             }
+            if let Some(guarantees) = then.get("guarantees") {
+                assert_eq!(&now["guarantees"], guarantees, "{version}: {command}");
+            }
             let (mut levels, added) =
                 (now["levels"].clone(), ["monotonic-atomic-view", "read-atomic", "causal"]);
             if let Some(levels) = levels.as_object_mut() {
-                levels.retain(|level, _| !added.iter().any(|name| level.ends_with(name)));
+                let is_added = |level: &str| added.iter().any(|name| level.ends_with(name));
+                levels.retain(|level, _| then["levels"].get(level).is_some() || !is_added(level));
             }
             assert_eq!(levels, then["levels"], "{version}: {command}");
         }
@@ -106,32 +110,52 @@ fn later_versions() -> Vec<(String, tempfile::TempDir)> {
 }
 
 #[test]
-fn searches_of_released_versions_continue_if_they_are_trusted() {
-    for (version, directory) in later_versions() {
-        for place in ["checkpoint", "disk"] {
-            let command =
-                format!("quorate check raft --scope small --{place} {place} --format json");
-            let (code, refused) = report(&command, directory.path());
-            assert!(
-                code == Some(2) && refused.to_string().contains("--trust-checkpoint"),
-                "{refused}"
-            );
-            let trusted = format!("{command} --trust-checkpoint");
-            let (code, other) = report(&format!("{trusted} --set terms=1"), directory.path());
-            assert!(code == Some(2) && other.to_string().contains("the bound `terms`"), "{other}");
-            let (code, now) = report(&trusted, directory.path());
-            assert_eq!(code, Some(0), "{version}: {now}");
-            assert_eq!(now["distinct_states"], 48_594, "{version}: {now}");
-            assert_eq!(now["scale"]["restored_levels"], 7, "{version}: {now}");
+fn searches_of_released_versions_continue() {
+    for flag in ["", "--trust-checkpoint"] {
+        for (version, directory) in later_versions() {
+            for place in ["checkpoint", "disk"] {
+                let command = format!(
+                    "quorate check raft --scope small --{place} {place} {flag} --format json"
+                );
+                let (code, other) = report(&format!("{command} --set terms=1"), directory.path());
+                assert!(
+                    code == Some(2) && other.to_string().contains("the bound `terms`"),
+                    "{other}"
+                );
+                let (code, now) = report(&command, directory.path());
+                assert_eq!(code, Some(0), "{version}: {now}");
+                assert_eq!(now["distinct_states"], 48_594, "{version}: {now}");
+                assert_eq!(now["scale"]["restored_levels"], 7, "{version}: {now}");
+            }
         }
     }
 }
 
 #[test]
+fn a_damaged_level_of_a_released_version_is_explored_again() {
+    let directory = files_of("1ad2dccc");
+    for place in ["checkpoint", "disk"] {
+        std::fs::write(directory.path().join(place).join("level-0004.rows"), "").expect("a file");
+        for levels in [6, 19] {
+            let command =
+                format!("quorate check raft --scope small --{place} {place} --format json");
+            let (code, now) = report(&command, directory.path());
+            assert!(code == Some(0) && now["distinct_states"] == 48_594, "{now}");
+            assert_eq!(now["scale"]["restored_levels"], levels);
+        }
+    }
+}
+
+/// Returns a copy of the files of one version.
+fn files_of(commit: &str) -> tempfile::TempDir {
+    versions().into_iter().find(|(version, _)| version == commit).expect("a released version").1
+}
+
+#[test]
 fn a_checkpoint_continues_although_its_protocol_has_gained_a_bound_and_a_property() {
-    for (_, directory) in versions().into_iter().filter(|(version, _)| version == "35d1bf45") {
-        let command =
-            "quorate check zab --scope small --checkpoint zab-checkpoint --trust-checkpoint";
+    for (flag, is_judged) in [("", true), ("--trust-checkpoint", false)] {
+        let directory = files_of("35d1bf45");
+        let command = format!("quorate check zab --scope small --checkpoint zab-checkpoint {flag}");
         let (code, other) =
             report(&format!("{command} --set sync=zxid --format json"), directory.path());
         assert!(code == Some(2) && other.to_string().contains("the bound `sync`"), "{other}");
@@ -143,9 +167,28 @@ fn a_checkpoint_continues_although_its_protocol_has_gained_a_bound_and_a_propert
             let warning =
                 std::fs::read_to_string(directory.path().join("warning")).expect("a file");
             let new = "what is delivered is committed";
-            assert!(warning.contains(new) && !now.to_string().contains(new), "{warning}");
+            assert_eq!(now.to_string().contains(new), is_judged, "{now}");
+            assert_eq!(warning.contains(new), !is_judged, "{warning}");
         }
     }
+}
+
+#[test]
+fn the_released_adapter_confirms_its_counterexample() {
+    let directory = files_of("1ad2dccc");
+    for (bug, expected) in [("votes-twice", 1), ("", 0)] {
+        let adapter = format!("python3 small_raft_adapter.py {bug}");
+        let command = format!("quorate replay real-code.json --format json -- {adapter}");
+        let (code, now) = report(&command, directory.path());
+        assert_eq!(code, Some(expected), "{now}");
+    }
+}
+
+#[test]
+fn the_sample_logs_are_still_where_the_released_manual_has_them() {
+    let command = "quorate validate --protocol zab conformance/data/zookeeper-gap --format json";
+    let (code, now) = report(command, Path::new(env!("CARGO_MANIFEST_DIR")));
+    assert_eq!(code, Some(1), "{now}");
 }
 
 #[test]

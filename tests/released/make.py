@@ -50,6 +50,9 @@ REPORTS = {
     "drive": "drive raft --bug votes-twice",
     "validate-server-logs": "validate --protocol raft recording/servers.jsonl.gz",
     "validate-transactions": "validate transactions.jsonl",
+    "check-real-code": "check -- python3 -B small_raft_adapter.py votes-twice",
+    "simulate": "simulate raft --bug votes-twice",
+    "validate-watches": "validate watched",
     "error": "check rafd",
 }
 
@@ -67,6 +70,12 @@ def wait_for(path):
 def save_recordings():
     short = "--rate 20 --clients 3 --seconds 10 --seed 1"
     quorate(f"record raft-rs --demo stale-reads {short} --out recording")
+    quorate("record etcd --watch steady --faults none --rate 20 --seconds 2 --out watched")
+    # The files of the servers are large, and not in a format of ours.
+    for node in pathlib.Path("watched").glob("*/"):
+        shutil.rmtree(node)
+    run = pathlib.Path("watched/run.json")
+    run.write_text(run.read_text().replace(os.getcwd() + "/", ""))
     # Also saves the files of a recorder that was killed, because they differ from those of one that has finished.
     endless = "record raft-rs --seconds 86400 --rate 5 --clients 2 --faults none --out killed"
     process = subprocess.Popen(["quorate", *endless.split()], stdout=subprocess.DEVNULL)
@@ -82,6 +91,12 @@ def save_searches():
     quorate("check raft --bug no-heartbeats --save loop.json")
     adapter = "python3 -B ../../../examples/small_raft_adapter.py counts-old-votes"
     quorate(f"drive raft --scope small --save difference.json -- {adapter}")
+
+
+def save_real_code():
+    for name in ("small_raft.py", "small_raft_adapter.py"):
+        shutil.copy(f"../../../examples/{name}", name)
+    quorate("check --save real-code.json -- python3 -B small_raft_adapter.py votes-twice")
 
 
 def save_exported(saved, name):
@@ -112,7 +127,8 @@ def save_page(command, name):
 def save_reports():
     os.mkdir("reports")
     for name, arguments in REPORTS.items():
-        command = f"quorate {arguments} --format json"
+        own, dashes, adapter = arguments.partition(" -- ")
+        command = f"quorate {own} --format json{dashes}{adapter}"
         printed = subprocess.run(command, shell=True, stdout=subprocess.PIPE, text=True).stdout
         pathlib.Path("reports", name + ".txt").write_text(f"$ {command}\n{printed}")
     shutil.rmtree("run")
@@ -128,6 +144,7 @@ def main():
     quorate(f"check raft {example}")
     save_recordings()
     save_searches()
+    save_real_code()
     quorate("generate --object rw-register --operations 200 --keys 5 --level snapshot-isolation --save transactions.jsonl")
     save_exported("multi-paxos.json", "exported.rs")
     save_page("replay multi-paxos.json", "page-of-counterexample.json")
