@@ -9,6 +9,7 @@ mod common;
 mod contract;
 mod damaged_counterexamples;
 mod experiments;
+mod first_levels;
 mod liveness;
 mod long;
 mod message_behind_gap;

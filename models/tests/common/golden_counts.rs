@@ -34,9 +34,12 @@ impl Key {
     }
 }
 
-/// Shares of the searches that a test run performs, each with the largest number of distinct states to which it applies:
-/// all searches with up to 20,000 states, one in eight with up to [`FAST`] states, and one in 48 of the long ones.
-const SHARES: [(u64, u64); 3] = [(20_000, 1), (FAST, 8), (u64::MAX, 48)];
+/// Shares of the searches that are in a sample, each with the largest number of distinct states to which it applies:
+/// all searches with up to [`TINY`] states, one in eight with up to [`FAST`] states, and one in 48 of the long ones.
+const SHARES: [(u64, u64); 3] = [(TINY, 1), (FAST, 8), (u64::MAX, 48)];
+
+/// Largest number of distinct states of a search that is in every sample.
+const TINY: u64 = 20_000;
 
 /// Cells of a line, without the two cells of its key.
 type Cells = Vec<String>;
@@ -77,11 +80,29 @@ impl Golden {
     /// Whether the tests of a selection perform the search with this key. With `UPDATE=1`, they try every
     /// search, up to the limit of the selection, because a long search may have become fast.
     pub fn selects(&self, key: &Key, selection: Selection) -> bool {
+        let is_long = self.distinct(key) > FAST;
+        let is_of_selection = is_long == (selection == Selection::Long);
+        is_updating() || is_of_selection && (self.always_runs(key) || self.is_in_sample(key))
+    }
+
+    /// Whether this search runs whole, whatever the sample. `first_levels.rs` covers all others.
+    pub fn always_runs(&self, key: &Key) -> bool {
+        let is_large = key.name.starts_with(LARGE);
+        key.kind == "bug" || key.name == "default" || self.distinct(key) <= TINY && !is_large
+    }
+
+    /// Whether this search is in the sample, which tests also repeat in other ways.
+    pub fn is_in_sample(&self, key: &Key) -> bool {
         let distinct = self.distinct(key);
         let (_, share) = SHARES.into_iter().find(|(most, _)| distinct <= *most).expect("a share");
-        let is_long = distinct > FAST;
-        let is_of_selection = is_long == (selection == Selection::Long);
-        is_updating() || is_of_selection && slow_test_sample::selects(&(&self.protocol, key), share)
+        slow_test_sample::selects(&(&self.protocol, key), share)
+    }
+
+    /// Whether the line of a scope has the bounds that the scope has now.
+    pub fn has_bounds_of(&self, scope: &ScopeInfo) -> bool {
+        self.lines
+            .get(&Key::scope(scope.name))
+            .is_some_and(|cells| cells.contains(&bounds_cell(scope)))
     }
 
     /// Returns the number of distinct states that the golden counts have for a search, or 0 if they do not contain
@@ -163,9 +184,12 @@ fn grouped(number: u64) -> String {
     text
 }
 
-fn scope_cells(scope: &ScopeInfo, found: &CheckReport) -> Cells {
+fn bounds_cell(scope: &ScopeInfo) -> String {
     let bounds = scope.bounds.iter().filter(|(_, value)| value.number > 0);
-    let bounds = bounds.map(|(name, value)| format!("{name}={value}"));
+    bounds.map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ")
+}
+
+fn scope_cells(scope: &ScopeInfo, found: &CheckReport) -> Cells {
     let properties = found.report.properties.iter();
     let sometimes = properties
         .filter(|property| property.expectation == Expectation::Sometimes)
@@ -178,7 +202,7 @@ fn scope_cells(scope: &ScopeInfo, found: &CheckReport) -> Cells {
         grouped(found.report.distinct),
         grouped(found.report.generated),
         found.report.depth.to_string(),
-        bounds.collect::<Vec<_>>().join(" "),
+        bounds_cell(scope),
         reached.collect::<Vec<_>>().join(", "),
     ]
 }

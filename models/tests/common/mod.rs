@@ -43,8 +43,8 @@ pub type Protocol = &'static dyn Listed;
 /// Verdict on one property, with a path that shows it.
 pub type Judged = PropertyReport<StateView, EventView>;
 
-/// Selects the fast or the long searches for a test. Only a sample of the long searches is performed, unless
-/// [`sample`] selects everything.
+/// Selects the fast or the long searches for a test. Every seeded bug and every default scope is in one of the two.
+/// Of the other large scopes, only a sample is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selection {
     /// Searches with at most [`FAST`] distinct states.

@@ -12,6 +12,7 @@ use rayon::prelude::*;
 use stateright::Expectation;
 use testing::slow_test_sample;
 
+use super::golden_counts::{Golden, Key};
 use super::reductions::smaller;
 use super::{Judged, LARGE, Protocol, SMALL, Selection, check, explored, instance, steps};
 
@@ -162,7 +163,10 @@ pub fn repeated_searches(
     let scopes = selection.scopes().into_iter().map(|(p, scope)| (p, scope.name, None));
     let bugs = selection.bugs().into_iter().map(|(p, bug)| (p, bug.scope, Some(bug.name)));
     let share = if selection == Selection::Fast { SHARE } else { 1 };
-    let suitable = scopes.chain(bugs).filter(is_suitable);
+    let is_in_sample = |(protocol, scope, bug): &RepeatedSearch| {
+        Golden::read(protocol.name()).is_in_sample(&bug.map_or(Key::scope(scope), Key::bug))
+    };
+    let suitable = scopes.chain(bugs).filter(is_in_sample).filter(is_suitable);
     let searches = slow_test_sample::part(suitable, share, |(protocol, scope, bug)| {
         (test.to_owned(), protocol.name(), *scope, *bug)
     });
