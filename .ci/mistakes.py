@@ -19,7 +19,6 @@ import collections
 import json
 import pathlib
 import re
-import signal
 import subprocess
 import sys
 
@@ -137,12 +136,11 @@ def build(root, crate_root, target, mistakes, arguments):
     """Compiles the program `target` with all mistakes that compile. Returns its path and the mistakes by their numbers.
     `crate_root` is the first file of the crate that has the mistakes, and `arguments` let cargo build the program.
 
-    Changes the source files in place, so that the libraries of earlier builds can be used, and restores them.
+    Changes the source files below `root`, and restores them for the next build.
     """
     numbered = dict(enumerate(mistakes, 1))
     names = {mistake["file"] for mistake in mistakes} | {crate_root}
     files = {name: (root / name).read_text() for name in names}
-    before = signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     try:
         program = None
         while program is None:
@@ -154,4 +152,3 @@ def build(root, crate_root, target, mistakes, arguments):
     finally:
         for name, text in files.items():
             (root / name).write_text(text)
-        signal.signal(signal.SIGTERM, before)
