@@ -3,10 +3,11 @@
 
 #![cfg(target_os = "linux")]
 
-use std::net::TcpListener;
+use std::cell::OnceCell;
+use std::io::{ErrorKind, Read};
+use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use crate::common::record_command::{
     at_once, begin, lines_of, record, recorded, require, run_of, until,
@@ -57,7 +58,7 @@ fn documented_deletion() -> String {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn redis_in_cluster_mode_is_recorded_and_cleaned() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -126,7 +127,7 @@ fn redis_in_cluster_mode_is_recorded_and_cleaned() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn valkey_alone_is_enough_and_has_its_own_name_and_version() {
     require("valkey");
     let directory = tempfile::tempdir().expect("a directory");
@@ -147,7 +148,7 @@ fn valkey_alone_is_enough_and_has_its_own_name_and_version() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn nodes_are_reached_by_name_and_by_ipv6() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -162,24 +163,43 @@ fn nodes_are_reached_by_name_and_by_ipv6() {
     });
 }
 
+/// Whether the other side still waits for an answer, and has not closed the connection.
+fn is_waiting(mut connection: &TcpStream) -> bool {
+    connection.set_nonblocking(true).expect("a socket");
+    connection
+        .read_to_end(&mut Vec::new())
+        .is_err_and(|error| error.kind() == ErrorKind::WouldBlock)
+}
+
+/// Watches the connections instead of the clock, because a busy machine starts and ends programs late.
 #[test]
-#[ignore = "depends on the clock"]
-fn nodes_that_never_answer_are_reported_within_five_seconds() {
-    let silent = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
-    let all = silent
-        .each_ref()
-        .map(|socket| socket.local_addr().expect("an address").to_string())
-        .join(",");
+#[ignore = "slow"]
+fn nodes_that_never_answer_are_reported_after_one_shared_time_out() {
     at_once(&["etcd", "redis", "zookeeper"], |system| {
-        // Tries again, because a busy machine can be late once.
-        let is_in_time = |_| {
-            let began = Instant::now();
-            let (code, report, _) = record(&[system, "--endpoints", &all]);
-            let message = report["error"]["message"].as_str().unwrap_or_default();
-            assert!(code == 2 && message.contains("no answer"), "{report}");
-            began.elapsed() < Duration::from_secs(5)
-        };
-        assert!((0..3).any(is_in_time), "{system}");
+        let silent =
+            [(); 3].map(|()| TcpListener::bind(("127.0.0.1", free_port())).expect("a port"));
+        let addresses =
+            silent.each_ref().map(|node| node.local_addr().expect("an address").to_string());
+        let recorder =
+            std::thread::spawn(move || record(&[system, "--endpoints", &addresses.join(",")]));
+        let connections = silent.each_ref().map(|node| {
+            node.set_nonblocking(true).expect("a socket");
+            let accepted = OnceCell::new();
+            until("the recorder connects", || {
+                node.accept().is_ok_and(|(one, _)| accepted.set(one).is_ok())
+            });
+            accepted.into_inner().expect("a connection")
+        });
+        assert!(connections.iter().all(is_waiting), "{system}: the time-outs add up");
+        let (code, report, _) = recorder.join().expect("a report");
+        let message = report["error"]["message"].as_str().unwrap_or_default();
+        assert!(code == 2 && message.contains("no answer"), "{report}");
+        // Only this client names the time-out, which all systems share. A second attempt would have milliseconds.
+        if system == "zookeeper" {
+            let (_, rest) = message.split_once("no answer within ").expect("a time-out");
+            let seconds = rest.split('s').next().and_then(|number| number.parse::<f64>().ok());
+            assert!(seconds.is_some_and(|seconds| seconds <= 4.0), "{message}");
+        }
     });
 }
 
@@ -210,7 +230,7 @@ fn addresses_of_other_systems_are_refused_before_any_connection() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn a_gateway_of_etcd_that_is_off_is_named_with_its_option() {
     require("etcd");
     let directory = tempfile::tempdir().expect("a directory");

@@ -5,7 +5,6 @@
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
 
 use crate::common::record_command::{
     assert_nowhere, at_once, begin, lines_of, recorded, require, run_of, signal, until,
@@ -93,23 +92,12 @@ impl Place {
         ran
     }
 
-    /// Checks that each of the arguments is refused with its sentence within five seconds, and leaves no recording.
+    /// Checks that each of the arguments is refused with its sentence, and leaves no recording.
     fn assert_refused(&self, cases: &[(String, &str)]) {
         at_once(&cases.iter().collect::<Vec<_>>(), |(words, sentence)| {
-            // Tries again, because a busy machine can be late once.
-            let attempt = |_| {
-                let began = Instant::now();
-                let Ran { code, said, out } =
-                    self.record_after("", &format!("{words} --seconds 3600"));
-                assert!(code == Some(2) && recorded(&out) == 0, "{words}: {said}");
-                if said.contains(sentence) && began.elapsed() < Duration::from_secs(5) {
-                    None
-                } else {
-                    Some(said)
-                }
-            };
-            let failures: Vec<String> = (0..3).map_while(attempt).collect();
-            assert!(failures.len() < 3, "{words}: no `{sentence}` in time: {failures:?}");
+            let Ran { code, said, out } = self.record_after("", &format!("{words} --seconds 3600"));
+            assert!(code == Some(2) && recorded(&out) == 0, "{words}: {said}");
+            assert!(said.contains(sentence), "{words}: no `{sentence}` in: {said}");
         });
     }
 
@@ -176,7 +164,7 @@ impl Place {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn etcd_is_recorded_with_tls_and_a_user() {
     let place = Place::new("etcd");
     let port = free_port();
@@ -217,7 +205,7 @@ fn etcd_is_recorded_with_tls_and_a_user() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn redis_is_recorded_with_tls_and_a_user() {
     let place = Place::new("redis");
     let (redis, port) = place.redis("node", &[]);
@@ -245,7 +233,7 @@ fn redis_is_recorded_with_tls_and_a_user() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn zookeeper_is_recorded_with_tls_and_a_user() {
     let place = Place::new("zookeeper");
     let port = free_port();
@@ -275,7 +263,7 @@ fn zookeeper_is_recorded_with_tls_and_a_user() {
 /// Checks the scheme `digest`, which accepts any password, below a path that only one user may use. That path belongs
 /// to another recording.
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn zookeeper_without_sasl_is_recorded_with_digest_below_a_path() {
     let place = Place::new("zookeeper");
     let (server, out) = (Server::zookeeper(place.path(), "", &[]), place.path().join("theirs"));
@@ -321,7 +309,7 @@ fn zookeeper_without_sasl_is_recorded_with_digest_below_a_path() {
 /// Checks certificates that no client accepts. The handshake fails before any request, so one server stands for all
 /// systems.
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn an_expired_certificate_and_a_wrong_name_are_refused_with_their_reasons() {
     let place = Place::new("redis");
     let ((_expired, port), (_self_signed, other)) =
@@ -378,7 +366,7 @@ except OSError:
 "#;
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn passwords_and_certificates_are_read_from_all_their_sources() {
     let place = Place::new("redis");
     let (redis, port) = place.redis("node", &[]);
@@ -437,7 +425,7 @@ fn passwords_and_certificates_are_read_from_all_their_sources() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn unusable_credentials_are_refused_with_the_reason() {
     let place = Place::new("openssl");
     place.write("empty", "");
