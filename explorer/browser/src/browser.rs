@@ -38,19 +38,18 @@ pub struct Browser {
     downloads: TempDir,
 }
 
+/// Chromium without its user interface, which would take longer to start than many tests take to run.
+const CHROMIUM: &str = "chromium-headless-shell";
+
+/// Finds a program on the `PATH`.
+fn installed(name: &str) -> Option<PathBuf> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path).map(|folder| folder.join(name)).find(|file| file.is_file())
+}
+
 /// Names the program that is not installed, if one is missing.
 pub(crate) fn missing() -> Option<&'static str> {
-    let has = |name: &str| {
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        std::env::split_paths(&path).any(|folder| folder.join(name).is_file())
-    };
-    if !has("chromedriver") {
-        Some("chromedriver is not installed")
-    } else if !has("chromium") {
-        Some("chromium is not installed")
-    } else {
-        None
-    }
+    ["chromedriver", CHROMIUM].into_iter().find(|name| installed(name).is_none())
 }
 
 struct Driver(Child);
@@ -88,16 +87,13 @@ impl Browser {
     pub(crate) async fn start() -> Browser {
         let downloads = tempfile::tempdir().expect("a folder");
         let (driver, port) = start_driver().await;
-        let mut arguments = vec!["--headless=new", "--disable-gpu", "--hide-scrollbars"];
+        let mut arguments = vec!["--disable-gpu", "--hide-scrollbars"];
         // Chromium's sandbox does not work for the user root, and containers run everything as root.
         arguments.extend(["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb"]);
         let options = json!({
             "goog:chromeOptions": {
+                "binary": installed(CHROMIUM),
                 "args": arguments,
-                "prefs": {
-                    "download.default_directory": downloads.path(),
-                    "download.prompt_for_download": false,
-                },
             },
             "timeouts": { "script": 300_000, "pageLoad": 300_000 },
             "goog:loggingPrefs": { "browser": "ALL", "performance": "ALL" },
@@ -106,6 +102,8 @@ impl Browser {
         builder.capabilities(options.as_object().expect("an object").clone());
         let client = builder.connect(&format!("http://127.0.0.1:{port}")).await.expect("a session");
         let browser = Browser { client, driver, downloads };
+        let saving = json!({"behavior": "allow", "downloadPath": browser.downloads()});
+        browser.devtools("Browser.setDownloadBehavior", saving).await;
         browser.size(1440, 900).await;
         browser.theme("light").await;
         browser

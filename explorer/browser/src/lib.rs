@@ -14,7 +14,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 /// Runs a test with a new browser. Panics if none is installed.
 pub fn with_browser(test: impl AsyncFnOnce(&Browser)) {
     if let Some(missing) = browser::missing() {
-        panic!("{missing}; on Debian: apt-get install chromium chromium-driver");
+        panic!("{missing} is not installed; `.ci/install browser` installs it");
     }
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");

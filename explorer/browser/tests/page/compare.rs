@@ -4,7 +4,7 @@ use fantoccini::key::Key;
 use quorate_browser::{Browser, Explorer, with_browser};
 
 use crate::readability::assert_readable;
-use crate::{SCREENS, VERDICT, assert_no_errors, count, in_looks, looks, on_trace, set_look};
+use crate::{VERDICT, assert_no_errors, count, in_looks, looks, on_trace, screens, set_look};
 
 /// Selects another trace to be shown beside the current one.
 async fn compare(browser: &Browser, with: &str) {
@@ -21,7 +21,7 @@ async fn compare(browser: &Browser, with: &str) {
 
 #[test]
 fn a_trace_is_compared_with_the_same_path_without_the_bug() {
-    in_looks(&SCREENS, &crate::SEEDED, async |browser| {
+    in_looks(&screens(), &crate::SEEDED, async |browser| {
         compare(browser, "0 right").await;
         // With the bug, the vote is not saved, so the states differ after the first step.
         let parting = browser.text(".pair.parting").await;

@@ -3,7 +3,7 @@
 use quorate_browser::{Browser, Explorer, with_browser};
 
 use crate::readability::assert_readable;
-use crate::{SCREENS, assert_no_errors, choose, is_in_view, set_look, texts};
+use crate::{assert_no_errors, choose, is_in_view, screens, set_look, texts};
 
 /// Counts the rows in which the elements that a CSS selector finds begin.
 async fn rows(browser: &Browser, selector: &str) -> u64 {
@@ -15,7 +15,7 @@ async fn rows(browser: &Browser, selector: &str) -> u64 {
 fn start_is_on_the_first_screen_and_the_new_check_comes_into_view() {
     with_browser(async |browser| {
         let explorer = Explorer::start(&[]);
-        for (number, look) in (1..).zip(SCREENS) {
+        for (number, look) in (1..).zip(screens()) {
             set_look(browser, look).await;
             browser.goto(&explorer.page("")).await;
             choose(browser, "protocol", "raft").await;
@@ -77,7 +77,7 @@ fn scopes_are_compared_and_each_path_can_be_opened() {
         browser.click("button[type=submit]").await;
         let is_done = "/\\d$/.test(document.querySelector('.scopes tbody:last-child td:last-child')?.textContent)";
         browser.until(is_done).await;
-        for look in SCREENS {
+        for look in screens() {
             set_look(browser, look).await;
             browser.client().refresh().await.expect("it loads again");
             browser.until(is_done).await;

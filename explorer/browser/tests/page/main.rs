@@ -56,6 +56,14 @@ const SCREENS: [(u32, u32, &str); 6] = [
     (390, 844, "dark"),
 ];
 
+/// Returns the [`SCREENS`] that this run tests. A sample has each size once, and both themes.
+fn screens() -> Vec<(u32, u32, &'static str)> {
+    match slow_test_sample::is_everything() {
+        true => SCREENS.to_vec(),
+        false => vec![SCREENS[0], SCREENS[3], SCREENS[4]],
+    }
+}
+
 /// Sets the size and theme of the browser window.
 async fn set_look(browser: &Browser, (width, height, theme): (u32, u32, &str)) {
     browser.size(width, height).await;

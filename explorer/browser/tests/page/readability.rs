@@ -130,7 +130,9 @@ fn axe_finds_no_accessibility_problem_in_either_theme() {
 async fn assert_accessible(browser: &Browser, axe: &str, what: &str) {
     // The driver inserts the script, because the content security policy would forbid the page to load
     // it.
-    browser.client().execute(axe, Vec::new()).await.expect("axe loads");
+    if browser.js("'axe' in window").await == false {
+        browser.client().execute(axe, Vec::new()).await.expect("axe loads");
+    }
     let found = browser
         .js("axe.run(document, {resultTypes: ['violations']}).then((result) => ({passes: result.passes.length, violations: result.violations.map((one) => [one.id, one.help, one.nodes.slice(0, 3).map((node) => node.html)])}))")
         .await;

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::readability::assert_readable;
 use crate::report::{open, report};
-use crate::{SCREENS, assert_no_errors, count, is_in_view, set_look, texts};
+use crate::{assert_no_errors, count, is_in_view, screens, set_look, texts};
 
 const REASON: &str = "Up to line 247 there is an order; with line 248 there is none: read = 0 (line 247) needs the \
                       value 0, but write 9 (line 245) had returned before, and all 60 operations that wrote 0 had \
@@ -74,7 +74,7 @@ fn a_long_core_opens_on_its_end_with_the_reason_in_the_first_line() {
     with_browser(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
         let explorer = Explorer::start(&[write_recording(folder.path()).to_str().expect("a name")]);
-        for look in SCREENS {
+        for look in screens() {
             set_look(browser, look).await;
             browser.goto(&explorer.page("")).await;
             assert_opens_on_the_contradiction(browser).await;

@@ -2,11 +2,11 @@
 //! crash has lost.
 
 use crate::readability::assert_readable;
-use crate::{SCREENS, VERDICT, count, in_all_looks, in_looks, step};
+use crate::{VERDICT, count, in_all_looks, in_looks, screens, step};
 
 #[test]
 fn the_headline_names_the_responsible_steps_and_links_to_them() {
-    in_looks(&SCREENS, &crate::SEEDED, async |browser| {
+    in_looks(&screens(), &crate::SEEDED, async |browser| {
         assert_eq!(browser.text("h1").await, VERDICT);
         let statement = browser.text(".verdict .statement").await;
         assert!(statement.starts_with("election safety is broken after step 8."), "{statement}");
