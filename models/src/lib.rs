@@ -26,10 +26,10 @@ pub use registry::{self, bounds, register_histories, seeded_bugs};
 #[doc(hidden)]
 pub use consistency_levels as levels;
 
-use registry::Listed;
-
 /// The protocols that Quorate comes with, in the order in which users see them.
-pub static PROTOCOLS: &[&dyn Listed] = &[
+// The list generates most of the code of this crate, and no unit test uses it.
+#[cfg(not(test))]
+pub static PROTOCOLS: &[&dyn registry::Listed] = &[
     &protocols::raft::Raft,
     &protocols::basic_paxos::BasicPaxos,
     &protocols::multi_paxos::MultiPaxos,

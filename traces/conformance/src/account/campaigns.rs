@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
@@ -163,7 +164,7 @@ pub(super) fn find(cluster: &Cluster) -> Vec<Campaign<'_>> {
         }
     }
     let mut all: Vec<_> = by_candidate.into_values().flatten().collect();
-    all.sort_by_key(|campaign| (campaign.begin.time, campaign.term));
+    all.sort_cold_by_key(|campaign| (campaign.begin.time, campaign.term));
     let winners: FxHashMap<_, _> =
         cluster.lines().filter_map(|line| line.term.zip(line.leader())).collect();
     for campaign in all.iter_mut().filter(|campaign| campaign.outcome != Outcome::Won) {
@@ -342,6 +343,6 @@ fn join(mut all: Vec<Campaign<'_>>) -> Vec<Campaign<'_>> {
     }
     let mut is_merged = is_merged.into_iter();
     all.retain(|_| is_merged.next() == Some(false));
-    all.sort_by_key(|campaign| campaign.begin.time);
+    all.sort_cold_by_key(|campaign| campaign.begin.time);
     all
 }

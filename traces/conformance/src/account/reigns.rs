@@ -1,5 +1,6 @@
 //! Finds the time during which each leader was in office, and how it ended.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 
 use super::Cause;
@@ -71,7 +72,7 @@ impl<'a> Course<'a> {
         for close in reigns.chunk_by_mut(|one, next| {
             one.term.and(next.term).is_some() && next.begin.time - one.begin.time < 2 * SECOND
         }) {
-            close.sort_by_key(|reign| reign.term);
+            close.sort_cold_by_key(|reign| reign.term);
         }
         for index in 0..reigns.len() {
             let next = reigns.get(index + 1).map(|next| next.begin);

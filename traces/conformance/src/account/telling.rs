@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use base::sort::SharedSort;
+
 use super::campaigns::{self, Campaign};
 use super::reigns::{Course, Reign};
 use super::words::{Words, duration};
@@ -57,7 +59,7 @@ pub(crate) fn tell(
     let skipped = [spans.len().saturating_sub(2 * MOST), elections.len().saturating_sub(MOST)];
     let mut lanes: Vec<_> =
         cluster.logs.iter().map(|(server, lines)| teller.lane(*server, lines)).collect();
-    lanes.sort_by(|one, other| one.label.cmp(&other.label));
+    lanes.sort_cold_by_key(|one| one.label.clone());
     Some(Account {
         summary,
         clock: match (has_times, cluster.glossary.has_zones) {
@@ -103,7 +105,7 @@ fn set_times(cluster: &mut Cluster, has_times: bool) {
             ranked.extend((!has_times).then_some((rank, line)));
         }
     }
-    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.sort_cold_by_key(|(rank, _)| *rank);
     (1..).zip(ranked).for_each(|(position, (_, line))| line.time = position * SECOND / 10 + 1);
 }
 
@@ -288,7 +290,7 @@ impl<'a> Teller<'a> {
             found
                 .extend((matches!(line.kind, Kind::Warns(_)) && matters && is_new).then_some(line));
         }
-        found.sort_by_key(|line| line.kind == lost);
+        found.sort_cold_by_key(|line| line.kind == lost);
         found.truncate(MOST_WARNINGS);
         found
     }
@@ -302,7 +304,7 @@ impl<'a> Teller<'a> {
                 campaign.refusals.iter().copied().filter(|_| campaign.outcome != Outcome::Won),
             ),
         );
-        lines.sort_by_key(|line| line.time);
+        lines.sort_cold_by_key(|line| line.time);
         let clue = |line: &Observation| Clue {
             moment: self.moment(line),
             is_warning: matches!(line.kind, Kind::Warns(_)),

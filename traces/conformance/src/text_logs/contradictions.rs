@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::eras::{self, Fall};
@@ -133,7 +134,7 @@ impl Inquiry<'_> {
     /// Returns whether two names are of different servers. A file that is cut within a line leaves part of a long ID.
     fn differ(&self, one: Id, other: Id) -> bool {
         let mut names = [one, other].map(|id| self.cluster.glossary.name(id));
-        names.sort_by_key(|name| name.len());
+        names.sort_cold_by_key(|name| name.len());
         let [short, long] = names;
         let is_id = long.len() >= 14 && long.bytes().all(|byte| byte.is_ascii_hexdigit());
         one != other

@@ -334,7 +334,7 @@ impl<'a, P: Protocol> Case<'a, P> {
             }
         };
         let mut servers: Vec<_> = self.logs.names.all().iter().map(report).collect();
-        servers.sort_by(|one, other| one.name.cmp(&other.name));
+        servers.sort_cold_by_key(|one| one.name.clone());
         servers
     }
 
