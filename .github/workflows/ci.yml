@@ -17,9 +17,11 @@ jobs:
     container:
       # The scripts install Debian's packages.
       image: rust:1.95-bookworm
-      # One test mounts a tmpfs, others wait until killed servers are reaped, and Chromium needs shared memory.
+      # Tests mount a tmpfs, attach strace to servers, and wait until killed servers are reaped. Chromium needs shared
+      # memory. All steps run as root.
       options: --privileged --init --shm-size 2g
     steps:
+      # The image has gcc, git, procps and dpkg-dev, and the minimal profile of Rust.
       - name: Install what the scripts expect
         run: |
           apt-get update -qq
@@ -33,8 +35,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      # The fault `slow-disk` attaches strace to running servers.
-      - run: sudo sysctl kernel.yama.ptrace_scope=0
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'

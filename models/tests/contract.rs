@@ -143,11 +143,13 @@ fn every_declared_event_has_an_effect_in_some_scope() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_bug_first_breaks_the_property_that_it_names() {
     protocol_contract::bugs_are_found(Fast);
 }
 
 #[test]
+#[ignore = "slow"]
 fn saved_counterexamples_replay_only_with_their_bug() {
     protocol_contract::counterexamples_replay_only_with_their_bug(Fast);
 }

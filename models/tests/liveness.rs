@@ -32,12 +32,7 @@ fn judged(instance: &dyn Instance, network: Network) -> Vec<GoalView> {
 #[test]
 #[ignore = "slow"]
 fn verdicts_are_the_expected_ones() {
-    // Samples the protocols, because the test of `docs/liveness.md` judges all of them.
-    let chosen =
-        slow_test_sample::part(with_goals(), if is_updating() { 1 } else { 3 }, |protocol| {
-            protocol.name()
-        });
-    for protocol in chosen {
+    for protocol in with_goals() {
         let found = table(protocol, MAX_DISTANCE, &Watch::new());
         if is_updating() {
             std::fs::write(path(protocol), &found).expect("the verdicts can be written");

@@ -33,7 +33,7 @@ pub fn require(system: &str) {
         "openssl" => runs("openssl"),
         _ => runs("etcd"),
     };
-    assert!(present, "{system} is not installed; `.ci/servers` installs it");
+    assert!(present, "{system} is not installed; `.ci/install` installs it");
 }
 
 fn runs(program: &str) -> bool {

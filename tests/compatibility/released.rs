@@ -11,6 +11,8 @@ use testing::slow_test_sample;
 
 use crate::common::shell::{Printed, shell};
 
+const LAST_RELEASE: &str = "1ad2dccc";
+
 /// Copies the files of each version to a temporary directory, where commands can write. Returns the
 /// directories with the names of the versions.
 fn versions() -> Vec<(String, tempfile::TempDir)> {
@@ -219,7 +221,9 @@ fn page_content(command: &str, directory: &Path) -> Value {
 #[ignore = "slow"]
 fn reports_still_have_every_field_of_released_versions() {
     let mut wrong = Vec::new();
-    for (version, directory) in versions() {
+    // Each release has passed this test, so the last one has the fields of all others.
+    let is_tested = |version: &str| version == LAST_RELEASE || slow_test_sample::is_everything();
+    for (version, directory) in versions().into_iter().filter(|(version, _)| is_tested(version)) {
         let directory = directory.path();
         let mut compare = |command: &str, then: &Value, now: &Value| {
             for field in ["schema", "verdict"] {

@@ -251,7 +251,7 @@ fn assert_demonstration(system: &str, (demo, seconds, verdict): (&str, &str, &st
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn demonstrations_of_etcd_have_their_verdicts() {
     let demonstrations = [
         ("linearizable-reads", "4", "linearizable"),
@@ -263,7 +263,7 @@ fn demonstrations_of_etcd_have_their_verdicts() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn demonstrations_of_zookeeper_have_their_verdicts() {
     let demonstrations =
         [("sync-reads", "5", "linearizable"), ("cut-off-follower", "7", "not-linearizable")];
@@ -271,7 +271,7 @@ fn demonstrations_of_zookeeper_have_their_verdicts() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn demonstrations_of_redis_have_their_verdicts() {
     let demonstrations =
         [("primary-reads", "4", "linearizable"), ("delayed-replica", "5", "not-linearizable")];
@@ -279,7 +279,7 @@ fn demonstrations_of_redis_have_their_verdicts() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn an_operation_that_times_out_stays_pending_and_ends_its_process() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -311,7 +311,7 @@ fn an_operation_that_times_out_stays_pending_and_ends_its_process() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn faults_in_an_existing_cluster_are_caused_by_commands() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -356,7 +356,7 @@ fn faults_in_an_existing_cluster_are_caused_by_commands() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn refused_writes_are_recorded_as_failed_with_their_error() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -384,7 +384,7 @@ fn refused_writes_are_recorded_as_failed_with_their_error() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn refused_connections_are_recorded_as_failed() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -437,7 +437,7 @@ fn record_with_lost_data(system: &str, target: &str) -> Vec<Value> {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn an_etcd_member_that_has_lost_its_data_is_replaced() {
     require("etcd");
     let expected = [
@@ -452,7 +452,7 @@ fn an_etcd_member_that_has_lost_its_data_is_replaced() {
 
 /// Checks that the second of two wipes in a row waits until the first node is back, so that a quorum remains.
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn a_fault_waits_for_the_return_of_a_wiped_node() {
     at_once(&["raft-rs", "etcd"], |system| {
         if system == "etcd" {
@@ -521,7 +521,7 @@ fn a_raft_rs_node_that_has_lost_its_data_is_replaced() {
 const SHORT_SESSIONS: &str = "maxSessionTimeout=1000";
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn zookeeper_sessions_stay_open_if_clients_call_rarely() {
     require("zookeeper");
     let directory = tempfile::tempdir().expect("a directory");
@@ -545,7 +545,7 @@ fn zookeeper_sessions_stay_open_if_clients_call_rarely() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn an_expired_zookeeper_session_is_reported_and_replaced() {
     require("zookeeper");
     let directory = tempfile::tempdir().expect("a directory");
@@ -590,7 +590,7 @@ fn the_cost_of_recording_is_reported() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn record_shows_the_log_of_a_node_that_cannot_start() {
     require("etcd");
     // This script replaces the program `etcd`: a server that prints a reason and fails to start.
@@ -622,7 +622,7 @@ fn record_shows_the_log_of_a_node_that_cannot_start() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn record_names_the_port_that_is_already_in_use() {
     require("redis");
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -138,7 +138,7 @@ fn a_slow_disk_says_what_it_lacks() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn correct_clusters_survive_the_faults_of_disks_and_links() {
     at_once(&["etcd --watch steady,reconnecting", "zookeeper", "redis"], |system| {
         require(system.split(' ').next().expect("a name"));
@@ -165,10 +165,10 @@ fn correct_clusters_survive_the_faults_of_disks_and_links() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn bugs_of_an_old_etcd_are_rediscovered() {
     let old = Path::new("/usr/local/lib/quorate/etcd-3.4.16");
-    assert!(old.join("etcd").exists(), "etcd 3.4.16 is not installed; `.ci/servers` installs it");
+    assert!(old.join("etcd").exists(), "etcd 3.4.16 is not installed; `.ci/install` installs it");
     let path = format!("{}:{}", old.display(), std::env::var("PATH").expect("a path"));
     let bugs = [
         ("lost-write", "unique-revisions"),
@@ -197,7 +197,7 @@ fn bugs_of_an_old_etcd_are_rediscovered() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn a_node_that_ends_by_itself_is_reported() {
     require("redis");
     let folder = tempfile::tempdir().expect("a folder");
@@ -219,7 +219,7 @@ fn a_node_that_ends_by_itself_is_reported() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn a_disk_stays_slow_after_a_restart_and_secret_settings_are_masked() {
     require("redis");
     let schedule = tempfile::NamedTempFile::new().expect("a file");

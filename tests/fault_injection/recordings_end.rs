@@ -43,7 +43,7 @@ fn a_killed_recording_of_raft_rs_shows_no_false_violation() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn all_servers_end_after_the_recorder_is_killed() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -69,7 +69,7 @@ fn all_servers_end_after_the_recorder_is_killed() {
 /// slow follower, other clients read a written value long before the write returns. The recorder can be
 /// killed between such a read and the return of the write.
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn a_killed_recording_of_etcd_shows_no_false_violation() {
     require("etcd");
     let directory = tempfile::tempdir().expect("a directory");
@@ -92,7 +92,7 @@ fn a_killed_recording_of_etcd_shows_no_false_violation() {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn a_recording_without_a_completed_operation_is_an_error() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -139,7 +139,7 @@ fn outlives_its_terminal() -> bool {
 }
 
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn signals_end_recordings_with_complete_files_and_no_running_server() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
@@ -216,7 +216,7 @@ fn keys(system: &str, endpoint: &str) -> u64 {
 /// Checks that a recording removes its keys from a cluster that it has not started. In this test, that
 /// cluster belongs to another recording, which makes hardly any calls.
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn an_existing_cluster_is_left_unchanged() {
     at_once(&["redis", "etcd", "zookeeper"], |system| {
         require(system);

@@ -101,7 +101,7 @@ fn bench_has_lines_for_isolation() {
 
 /// The expected levels are the column "Actual isolation level" in the README of Hermitage.
 #[test]
-#[ignore = "needs the servers of `.ci/servers`"]
+#[ignore = "needs the servers of `.ci/install`"]
 fn postgresql_has_the_levels_that_hermitage_lists() {
     let folder = tempfile::tempdir().expect("a folder");
     let client = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/postgres.py");
@@ -112,7 +112,7 @@ fn postgresql_has_the_levels_that_hermitage_lists() {
     let recorded = shell(&format!("pg_virtualenv -t sh -ec '{record}'"), folder.path());
     assert!(
         recorded.status.success(),
-        "`.ci/servers` installs PostgreSQL: {}{}",
+        "`.ci/install` installs PostgreSQL: {}{}",
         recorded.stdout,
         recorded.stderr
     );
