@@ -2,10 +2,11 @@
 
 use std::fs::File;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
+
+pub use testing::ports::free_port;
 
 use super::record_command::until;
 
@@ -14,18 +15,6 @@ pub struct Server {
     pub child: Child,
     /// Address without TLS.
     pub endpoint: String,
-}
-
-/// Returns a free port that this process returns only once. The port is below those that the recorder chooses, and
-/// those of outgoing connections.
-pub fn free_port() -> u16 {
-    static TAKEN: AtomicU32 = AtomicU32::new(0);
-    let next = || {
-        (3000 + (std::process::id() * 101 + TAKEN.fetch_add(1, Ordering::Relaxed)) % 7000) as u16
-    };
-    std::iter::repeat_with(next)
-        .find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok())
-        .expect("a port")
 }
 
 impl Server {

@@ -1,5 +1,6 @@
 //! Controls a Chromium browser through its driver.
 
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -56,7 +57,8 @@ struct Driver(Child);
 
 impl Drop for Driver {
     fn drop(&mut self) {
-        let _ = self.0.kill();
+        // Ends the whole group. The driver ends only the script that has started the browser.
+        let _ = Command::new("kill").args(["-KILL", "--", &format!("-{}", self.0.id())]).status();
         let _ = self.0.wait();
     }
 }
@@ -299,7 +301,9 @@ impl Browser {
 async fn start_driver() -> (Driver, u16) {
     use std::io::{BufRead, BufReader};
     let mut command = Command::new("chromedriver");
-    command.arg("--port=0").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
+    // With port 0, the driver chooses a port that is free for IPv6, and exits if IPv4 has it in use.
+    command.arg(format!("--port={}", testing::ports::free_port())).process_group(0);
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().expect("chromedriver runs");
     let mut lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
     let driver = Driver(child);

@@ -23,8 +23,7 @@ pub fn with_browser(test: impl AsyncFnOnce(&Browser)) {
     if outcome.is_err() {
         runtime.block_on(browser.leave_picture());
     }
-    // Closes the session even after a failure. If only the driver were killed, its browser would keep
-    // running.
+    // Closes the session even after a failure, so that the driver deletes the browser's profile.
     runtime.block_on(browser.close());
     if let Err(panic) = outcome {
         resume_unwind(panic);

@@ -5,4 +5,5 @@
 #[cfg(feature = "at-scale")]
 pub mod at_scale;
 pub mod http;
+pub mod ports;
 pub mod slow_test_sample;
