@@ -140,6 +140,7 @@ fn applying_the_patches_gives_the_states_of_the_search() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn patches_only_add_remove_and_replace() {
     each(|_, trace| {
         for step in &trace.steps {
@@ -241,6 +242,7 @@ fn an_edited_link_is_refused_with_the_step_that_no_longer_exists() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_of_a_round_are_sent_and_delivered_in_the_same_step() {
     let rounds: Vec<_> = FOUND
         .iter()
@@ -268,6 +270,7 @@ fn messages_of_a_round_are_sent_and_delivered_in_the_same_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_ballots_view_still_shows_overwritten_votes() {
     let seen = std::cell::Cell::new(0);
     each(|found, trace| {

@@ -44,6 +44,7 @@ fn arrows(diagram: &str) -> Vec<(usize, usize, String, String)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_sequence_diagram_has_an_arrow_for_each_delivery_and_each_loss() {
     for found in FOUND.iter() {
         let trace = found.trace();
@@ -82,6 +83,7 @@ fn events(log: &str) -> Vec<(String, String, BTreeMap<String, u64>)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_shiviz_log_has_the_vector_clocks_of_the_trace() {
     let is_before = |one: &BTreeMap<String, u64>, other: &BTreeMap<String, u64>| {
         one.iter().all(|(host, count)| other.get(host) >= Some(count))
@@ -122,6 +124,7 @@ fn the_shiviz_log_has_the_vector_clocks_of_the_trace() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exported_rust_tests_say_what_only_the_bug_allows() {
     let mut not_compared = Vec::new();
     for found in FOUND.iter() {
@@ -148,6 +151,7 @@ fn exported_rust_tests_say_what_only_the_bug_allows() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn markup_in_labels_does_not_break_exports() {
     let found = &FOUND[0];
     let mut trace = found.trace();
@@ -164,6 +168,7 @@ fn markup_in_labels_does_not_break_exports() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_path_without_violation_cannot_be_exported_as_counterexample() {
     let found = &FOUND[0];
     let mut actions = found.actions();

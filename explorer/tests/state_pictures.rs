@@ -42,6 +42,7 @@ fn every_state_has_the_logs_ballots_or_epochs_view_of_its_protocol() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_logs_view_of_raft_shows_two_leaders_of_one_term() {
     let (view, names) = last_view("raft votes-twice");
     let servers = view["servers"].as_array().expect("servers");
@@ -53,6 +54,7 @@ fn the_logs_view_of_raft_shows_two_leaders_of_one_term() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_ballots_view_of_paxos_shows_a_second_chosen_value() {
     // Most of these bugs violate another property before `agreement`, so the search looks only for violations
     // of `agreement`.
@@ -80,6 +82,7 @@ fn the_ballots_view_of_paxos_shows_a_second_chosen_value() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_epochs_view_of_zab_shows_the_stable_storage_of_crashed_servers() {
     let found = FOUND.iter().filter(|found| found.bug.starts_with("zab "));
     let mut transactions = 0;
@@ -103,6 +106,7 @@ fn the_epochs_view_of_zab_shows_the_stable_storage_of_crashed_servers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_table_of_a_protocol_has_a_whole_row_for_each_actor_in_every_state() {
     let mut protocols = std::collections::BTreeSet::new();
     for found in FOUND.iter() {

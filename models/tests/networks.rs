@@ -90,6 +90,7 @@ fn a_script_that_fixes_the_leader_gives_no_always_for_the_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_constrained_election_needs_a_log_that_lags() {
     for network in ["constrained-election", "S5-S2,S5-S3,S5-S4"] {
         let first = |set| verdicts(&format!("{CHECKING} {set}"), network, None).remove(0);

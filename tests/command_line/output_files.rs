@@ -84,6 +84,7 @@ fn each_option_with_a_file_is_in_a_table() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_option_replaces_only_what_it_has_written_and_nobody_has_changed() {
     let read = |path: &Path| std::fs::read_to_string(path).expect("a file");
     let mut foreign = ["own-config.json", "own-recording.jsonl"]

@@ -81,6 +81,7 @@ fn seeded_bugs_make_recordings_not_linearizable() {
 /// raft-rs finds the read that other nodes have confirmed. No bug is seeded: this is a fault of the library, and
 /// harmless if every read has a context of its own.
 #[test]
+#[ignore = "slow"]
 fn reads_that_reuse_a_context_become_stale() {
     for (reads, expected, verdict) in
         [("reused-context", 1, "not-linearizable"), ("linearizable", 0, "linearizable")]

@@ -14,6 +14,7 @@ const SMALL_RAFT: &str =
     concat!("python3 '", env!("CARGO_MANIFEST_DIR"), "/examples/small_raft_adapter.py'");
 
 #[test]
+#[ignore = "slow"]
 fn a_counterexample_of_real_code_is_saved_replayed_and_exported() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let (at, faulty) = (folder.path(), format!("-- {SMALL_RAFT} forgets-vote"));

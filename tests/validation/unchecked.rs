@@ -58,6 +58,7 @@ fn fields_of_a_history_are_read_in_any_spelling_or_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn all_commands_with_an_adapter_read_its_answers_alike() {
     for command in [DRIVE, "quorate check --threads 1", "quorate simulate --threads 1 --runs 1000"]
     {

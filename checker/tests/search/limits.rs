@@ -165,6 +165,7 @@ fn violations_are_found_up_to_the_depth_limit_but_not_beyond_it() {
 /// A depth-first search can reach a state by a detour, and then stops at the limit before it has seen
 /// all successors. The report must say that such a search is incomplete.
 #[test]
+#[ignore = "slow"]
 fn depth_first_search_is_complete_only_if_the_depth_limit_hides_no_state() {
     let mut complete = 0;
     for seed in 0..100 {

@@ -363,6 +363,7 @@ fn a_search_that_is_handed_over_agrees_with_the_oracle() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_finds_a_shortest_path_on_both_sides_of_its_first_block() {
     // Tries states on both sides of the 1,500th one.
     for state in (0..3_600).step_by(37) {

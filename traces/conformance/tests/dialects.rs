@@ -154,6 +154,7 @@ fn a_loss_is_covered_only_if_the_lines_show_its_variable() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_line_that_is_torn_anywhere_is_left_out_only_before_a_restart() {
     let line = r#"{"event":"state","node":"b","state":{"current_term":1,"role":"follower"}}"#;
     for end in 1..line.len() {

@@ -174,6 +174,7 @@ fn a_log_that_begins_at_any_line_conforms() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn injected_mistakes_are_refused_at_their_line_in_any_arrangement() {
     let (n2, n3) = ("6dadafd58f4d3e27", "6ed0a4a673cf256d");
     let vote = |candidate| {

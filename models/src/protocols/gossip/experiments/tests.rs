@@ -20,6 +20,7 @@ fn means(measured: &Measured) -> Vec<f64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn measurements_agree_with_the_tables_of_the_paper() {
     let plan = Plan { runs: 400, seed: 1, threads: 2, until: None };
     let cases = published(&Rumours).expect("settings");

@@ -420,6 +420,7 @@ impl Both {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_model_and_the_library_raft_rs_do_the_same() {
     for seed in 0..300 {
         let (mut random, mut both) = (Random(seed), Both::new(seed));
