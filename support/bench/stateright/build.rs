@@ -1,11 +1,16 @@
 //! Generates a module from each of stateright's examples, so that `bench` can explore them with Quorate. The
 //! code is changed as a user of Quorate would change it: it calls `.quorate()` instead of `.checker()`.
 
+#[path = "src/cargo_home.rs"]
+mod cargo_home;
+
 use std::env::var;
 use std::error::Error;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+use cargo_home::fetched;
 
 /// Examples that `bench` measures, each with the expression that creates its model. Everything from `main` on
 /// is cut off, because the generated function `explore` replaces it.
@@ -93,14 +98,4 @@ fn examples() -> Result<PathBuf, Box<dyn Error>> {
     found.ok_or_else(|| {
         "cannot find the examples of stateright; run `cargo fetch` to download them".into()
     })
-}
-
-/// Returns the folders in which Cargo may have unpacked stateright's examples. The build searches them if
-/// `cargo metadata` fails. This happens offline if Cargo has not fetched every package that the command would
-/// list. Returns `None` if Cargo's own folder cannot be read.
-fn fetched() -> Option<Vec<PathBuf>> {
-    let home = var("CARGO_HOME").map(PathBuf::from).ok();
-    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")))?;
-    let sources = fs::read_dir(home.join("checker/registry/src")).ok()?.flatten();
-    Some(sources.map(|source| source.path().join("stateright-0.31.0/examples")).collect())
 }

@@ -1,6 +1,8 @@
 //! Explores stateright's own examples, and a plain model of ours. For the engines of Quorate, one call in them is
 //! changed: `.quorate()` instead of `.checker()`. The engines of stateright explore them with the original call.
 
+#[cfg(test)]
+mod cargo_home;
 mod replicas;
 
 use std::time::{Duration, Instant};
