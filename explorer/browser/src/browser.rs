@@ -53,12 +53,15 @@ pub(crate) fn missing() -> Option<&'static str> {
     ["chromedriver", CHROMIUM].into_iter().find(|name| installed(name).is_none())
 }
 
+/// Runs the driver until standard input closes, which also happens if the tests are killed. Then ends its whole
+/// process group, because the driver ends only the script that has started the browser.
+const SUPERVISOR: &str = r#"chromedriver "$@" & exec >&-; read -r _; kill -KILL 0"#;
+
 struct Driver(Child);
 
 impl Drop for Driver {
     fn drop(&mut self) {
-        // Ends the whole group. The driver ends only the script that has started the browser.
-        let _ = Command::new("kill").args(["-KILL", "--", &format!("-{}", self.0.id())]).status();
+        drop(self.0.stdin.take());
         let _ = self.0.wait();
     }
 }
@@ -300,10 +303,11 @@ impl Browser {
 // Starts the driver. The driver chooses a free port itself and prints the number.
 async fn start_driver() -> (Driver, u16) {
     use std::io::{BufRead, BufReader};
-    let mut command = Command::new("chromedriver");
+    let mut command = Command::new("sh");
+    command.args(["-c", SUPERVISOR, "sh"]).process_group(0);
     // With port 0, the driver chooses a port that is free for IPv6, and exits if IPv4 has it in use.
-    command.arg(format!("--port={}", testing::ports::free_port())).process_group(0);
-    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
+    command.arg(format!("--port={}", testing::ports::free_port()));
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().expect("chromedriver runs");
     let mut lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
     let driver = Driver(child);
