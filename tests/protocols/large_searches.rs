@@ -3,12 +3,12 @@
 
 #![cfg(target_os = "linux")]
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
+use testing::ports::free_port;
 use testing::slow_test_sample;
 
 use crate::common;
@@ -359,8 +359,7 @@ fn a_level_of_several_batches_has_the_right_counts_and_at_most_24_bytes_for_a_st
 
 /// Writes the file `hosts` with two free ports of this machine, as Windows saves a text.
 fn write_hosts(directory: &Path) {
-    let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a free port"));
-    let [first, second] = listeners.map(|listener| listener.local_addr().expect("an address"));
+    let [first, second] = [(); 2].map(|()| format!("127.0.0.1:{}", free_port()));
     let text = format!("\u{feff}# two processes\r\n{first}\r\n\r\n  {second}  # the second\r\n");
     std::fs::write(directory.join("hosts"), text).expect("a file");
 }
