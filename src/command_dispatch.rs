@@ -28,6 +28,9 @@ use crate::{args, output};
 
 /// Runs the command line with the protocols in `registry`: reads the arguments of the process, prints the
 /// result, and returns the exit code.
+///
+/// Call it first in your `main`: `--processes` starts the program again, and so does a limit on the address space
+/// (`ulimit -v`), unless `MALLOC_ARENA_MAX` is set.
 pub fn main(registry: &'static [&'static dyn Listed]) -> ExitCode {
     main_with_suite(registry, &Suite::NONE)
 }
@@ -66,6 +69,8 @@ fn run_main(
     systems: Systems,
     suite: &'static Suite,
 ) -> ExitCode {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    crate::runtime::memory::arenas::fit_into_address_space();
     let command = std::env::args_os().collect();
     let context = Context { registry, objects, systems, suite, began: Instant::now(), command };
     panics::remember();

@@ -22,9 +22,9 @@ const SLACK: Duration = Duration::from_secs(5);
 
 /// Runs a program with little address space, and returns its exit code and its report. Panics if there is no
 /// report: a program that needs more memory aborts without one.
-fn confined(program: &Path, arguments: &[&str], folder: &Path) -> (i32, Value) {
+fn confined(limit: &str, program: &Path, arguments: &[&str], folder: &Path) -> (i32, Value) {
     let output = Command::new("sh")
-        .args(["-c", "ulimit -v \"$0\" && exec \"$@\"", FEW])
+        .args(["-c", "ulimit -v \"$0\" && exec \"$@\"", limit])
         .arg(program)
         .args(arguments)
         .args(JSON)
@@ -44,7 +44,7 @@ fn validate_ends_within_the_available_memory() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     write_hard_recording(&folder.path().join("hard.jsonl"));
     let validate = ["validate", "hard.jsonl", "--time-limit", "60s"];
-    let (code, report) = confined(&common::quorate(), &validate, folder.path());
+    let (code, report) = confined(FEW, &common::quorate(), &validate, folder.path());
     assert_eq!((code, &report["reason"]), (3, &"memory".into()), "{report}");
     assert!(report["memory_limit_bytes"].as_u64() < Some(600_000 * 1024), "{report}");
 }
@@ -53,10 +53,20 @@ fn validate_ends_within_the_available_memory() {
 #[ignore = "slow"]
 fn check_ends_within_the_available_memory() {
     let folder = tempfile::tempdir().expect("a temporary directory");
-    let check = [&LONG_CHECK[..], &["--time-limit", "60s"]].concat();
-    let (code, report) = confined(&common::example("own_registry"), &check, folder.path());
+    // Each thread takes addresses, so the result must not depend on the cores of this machine.
+    let check = [&LONG_CHECK[..], &["--time-limit", "60s", "--threads", "16"]].concat();
+    let (code, report) = confined(FEW, &common::example("own_registry"), &check, folder.path());
     assert_eq!((code, &report["limit_reached"]), (3, &"memory-limit".into()), "{report}");
     assert!(report["memory_limit_bytes"].as_u64() < Some(600_000 * 1024), "{report}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_search_on_disk_reserves_no_addresses_that_it_lacks() {
+    let folder = tempfile::tempdir().expect("a temporary directory");
+    let check = ["check", "raft", "--scope", "large", "--disk", "saved", "--threads", "16"];
+    let (code, report) = confined("300000", &common::quorate(), &check, folder.path());
+    assert_eq!((code, &report["limit_reached"]), (3, &"memory-limit".into()), "{report}");
 }
 
 #[test]

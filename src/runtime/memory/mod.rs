@@ -1,5 +1,7 @@
 //! Memory of this process: its current use, its peak, and its limit.
 
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+pub(crate) mod arenas;
 #[cfg(target_os = "linux")]
 mod available;
 

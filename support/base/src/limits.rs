@@ -17,6 +17,15 @@ pub fn resident_and_virtual_bytes() -> Option<(u64, u64)> {
     memory_stats::memory_stats().map(|stats| (stats.physical_mem as u64, stats.virtual_mem as u64))
 }
 
+/// Whether memory counts against a limit even if it is only reserved, as with `ulimit -v` and `ulimit -d` on Linux.
+pub fn limits_reserved_memory() -> bool {
+    let limits = std::fs::read_to_string("/proc/self/limits").unwrap_or_default();
+    ["Max address space", "Max data size"]
+        .iter()
+        .filter_map(|name| limits.split_once(name))
+        .any(|(_, values)| !values.trim_start().starts_with("unlimited"))
+}
+
 /// A resource that is used up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resource {

@@ -77,9 +77,9 @@ fn leap(_: usize) -> Option<Box<[AtomicU64]>> {
 
 impl GrowingList {
     /// Makes the list take address space instead of memory. A list that doubles takes about three times the memory of
-    /// its words, because its old copies stay allocated.
+    /// its words, because its old copies stay allocated. Has no effect if addresses are limited.
     pub(crate) fn save_memory(&mut self) {
-        self.leaps = true;
+        self.leaps = !base::limits::limits_reserved_memory();
     }
 
     pub(crate) fn view(&self) -> ListView<'_> {
