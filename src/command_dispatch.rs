@@ -69,8 +69,8 @@ fn run_main(
     systems: Systems,
     suite: &'static Suite,
 ) -> ExitCode {
-    #[cfg(all(target_os = "linux", target_env = "gnu"))]
-    crate::runtime::memory::arenas::fit_into_address_space();
+    #[cfg(unix)]
+    crate::runtime::memory::address_space::limit_arenas();
     let command = std::env::args_os().collect();
     let context = Context { registry, objects, systems, suite, began: Instant::now(), command };
     panics::remember();

@@ -57,7 +57,11 @@ pub(crate) struct ThreadsArg {
 
 impl ThreadsArg {
     pub(crate) fn or_all_cores(self) -> usize {
-        self.count.unwrap_or(Options::default().threads)
+        self.or(Options::default().threads)
+    }
+
+    pub(crate) fn or(self, default: usize) -> usize {
+        memory::address_space::fitting_threads(self.count.unwrap_or(default))
     }
 }
 

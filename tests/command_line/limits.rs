@@ -64,8 +64,9 @@ fn check_ends_within_the_available_memory() {
 #[ignore = "slow"]
 fn a_search_on_disk_reserves_no_addresses_that_it_lacks() {
     let folder = tempfile::tempdir().expect("a temporary directory");
-    let check = ["check", "raft", "--scope", "large", "--disk", "saved", "--threads", "16"];
+    let check = ["check", "raft", "--scope", "large", "--disk", "saved", "--threads", "64"];
     let (code, report) = confined("300000", &common::quorate(), &check, folder.path());
+    assert_eq!(report["threads"], 9, "{report}");
     assert_eq!((code, &report["limit_reached"]), (3, &"memory-limit".into()), "{report}");
 }
 

@@ -163,7 +163,7 @@ fn options(args: &CheckArgs) -> Result<Options, Failure> {
         return Err(failure);
     }
     let (default, processes) = (Options::default(), args.scale.local_processes());
-    let threads = args.threads.count.unwrap_or((default.threads / processes).max(1));
+    let threads = args.threads.or((default.threads / processes).max(1));
     Ok(Options {
         engine,
         threads: if engine.is_sequential() { 1 } else { threads },

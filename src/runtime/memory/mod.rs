@@ -1,7 +1,6 @@
 //! Memory of this process: its current use, its peak, and its limit.
 
-#[cfg(all(target_os = "linux", target_env = "gnu"))]
-pub(crate) mod arenas;
+pub(crate) mod address_space;
 #[cfg(target_os = "linux")]
 mod available;
 
