@@ -63,11 +63,15 @@ fn check_ends_within_the_available_memory() {
 #[test]
 #[ignore = "slow"]
 fn a_search_on_disk_reserves_no_addresses_that_it_lacks() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
     let check = ["check", "raft", "--scope", "large", "--disk", "saved", "--threads", "64"];
-    let (code, report) = confined("300000", &common::quorate(), &check, folder.path());
-    assert_eq!(report["threads"], 9, "{report}");
-    assert_eq!((code, &report["limit_reached"]), (3, &"memory-limit".into()), "{report}");
+    // A reservation of 64 MiB does harm only if it nearly fills the limit, so the limits span that range.
+    for (limit, threads) in (270_000..).step_by(10_000).zip([8, 8, 8, 9, 9, 9, 10]) {
+        let folder = tempfile::tempdir().expect("a temporary directory");
+        let (code, report) =
+            confined(&limit.to_string(), &common::quorate(), &check, folder.path());
+        assert_eq!(report["threads"], threads, "{report}");
+        assert_eq!((code, &report["limit_reached"]), (3, &"memory-limit".into()), "{report}");
+    }
 }
 
 #[test]
