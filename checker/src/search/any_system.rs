@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::common::error::SearchError;
+use super::common::error::{SearchError, guarded};
 use super::common::options::{Engine, Options};
 use super::common::report::Report;
 use super::common::untyped_values::Complete;
@@ -10,13 +10,13 @@ use super::common::watch::Watch;
 use super::models::erased::Erased;
 use super::models::typed::Typed;
 use super::run::run;
-use super::spaces::interned::{Machine, SystemMachine};
+use super::spaces::interned::{Machine, SystemMachine, decoupled};
 use super::spaces::whole_states::WholeStates;
 use super::stateright_compatibility::stateright_checkers;
 use super::stateright_compatibility::whole_state_search::explore_steady;
 use super::strategies::{explore, explore_rows};
 use crate::fingerprint::{Quick, fingerprint};
-use crate::system::{Event, Protocol, System};
+use crate::system::{Event, Protocol, System, UnboundedFaults};
 
 /// Interface to an actor system that hides the system's types.
 pub(super) trait AnySystem {
@@ -24,6 +24,8 @@ pub(super) trait AnySystem {
     /// search gives each distinct component a number, and represents a state as a row of these numbers. `None` if
     /// the system's environment allows events that the engine for such rows does not support.
     fn machine(&self) -> Option<Box<dyn Machine + '_>>;
+    /// Returns the system for a decoupled search; `None` if its faults are bounded.
+    fn unbounded(&self) -> Option<(Box<dyn Machine + '_>, &UnboundedFaults)>;
     /// Whether the system removes messages from the network when the protocol calls them obsolete.
     fn drops_obsolete(&self) -> bool;
     /// Returns the system as a model with whole states.
@@ -35,8 +37,12 @@ impl<P: Protocol> AnySystem for Arc<System<P>> {
         Some(Box::new(SystemMachine::new(self)?))
     }
 
+    fn unbounded(&self) -> Option<(Box<dyn Machine + '_>, &UnboundedFaults)> {
+        Some((Box::new(SystemMachine::decoupled(self)), self.unbounded_faults()?))
+    }
+
     fn drops_obsolete(&self) -> bool {
-        self.environment().purge && !self.is_ordered()
+        self.environment().purge && !self.is_ordered() && self.unbounded_faults().is_none()
     }
 
     fn model(&self) -> Result<Erased, SearchError> {
@@ -58,6 +64,14 @@ pub(super) fn search(
     watch: &Watch,
 ) -> Result<Report<Complete, Complete>, SearchError> {
     let model = Arc::new(system.model()?);
+    let allows_sets =
+        options.engine == Engine::Quorate && !options.coverage && options.limits.depth.is_none();
+    if let Some((machine, unbounded)) = system.unbounded().filter(|_| allows_sets) {
+        let report = run(&*model, options, None, watch, &mut |plan| {
+            guarded(|| decoupled::explore(&*machine, unbounded, plan, watch).erased())
+        })?;
+        return Ok(report.undecided(&unbounded.undeclared));
+    }
     let report = run(&*model, options, None, watch, &mut |plan| {
         if !plan.engine.is_ours() {
             return stateright_checkers::explore(&model, plan, watch);

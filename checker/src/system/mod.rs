@@ -41,6 +41,7 @@ pub use model::event_message_observer::Sent;
 pub use model::events_before_search::Cue;
 pub use model::ignored_parts::Ignored;
 pub use model::messages_in_event::Transition;
+pub use model::unbounded_faults::{NeedsBounds, UnboundedFaults};
 pub use model::{Run, System, SystemError};
 pub use network::clients::{SendToClient, client_id};
 pub use network::links::{Links, MOST_LINKED};
@@ -179,9 +180,9 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// explores only one of several states that differ only in the names of these actors
     /// ([`Options::symmetry`](crate::Options::symmetry)).
     ///
-    /// The search relies on this answer. If a property gives two verdicts for components that
-    /// differ only in names, the search ends with an error, which reveals most mistakes but not
-    /// all. Protocols therefore need a test that compares, in small scopes, the state counts of
+    /// The search runs every local transition again with renamed actors, and ends with an error if the result is not
+    /// the renamed one. It also does if a property gives two verdicts for components that differ only in names. It
+    /// does not verify [`Protocol::record`], so protocols need a test that compares, in small scopes, the state counts of
     /// searches with and without symmetry reduction. With rounds, or with more than six such actors, the search
     /// explores all states.
     fn interchangeable(&self) -> Vec<usize> {
@@ -212,6 +213,27 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     fn may_crash(&self, actor: Id) -> bool {
         let _ = actor;
         true
+    }
+
+    /// Whether a search [with unbounded faults](System::with_unbounded_faults) may lift this limit: `crashes`,
+    /// `duplicates`, or one of [`Environment::timers`]. Return false for events that safety assumes to be rare, and
+    /// for those that lead to a new local state each time.
+    fn tolerates_any_number_of(&self, limit: &str) -> bool {
+        matches!(limit, "crashes" | "duplicates" | "heartbeats" | "retries")
+    }
+
+    /// Whether the [`Condition::System`] of this property reads the messages in flight or the counters of faults. A
+    /// search [with unbounded faults](System::with_unbounded_faults) has neither, so it leaves such a property out and
+    /// says so. With `None`, it can find a path for the property, but its verdict is otherwise inconclusive.
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        let _ = property;
+        None
+    }
+
+    /// Called before the limits on faults are lifted, for bounds and forms of conditions that are needed only then.
+    #[doc(hidden)]
+    fn expect_unbounded_faults(&mut self, environment: &mut Environment) {
+        let _ = environment;
     }
 
     /// Whether a call of a handler is slow. A search then does not run handlers for events beyond a bound that it has

@@ -1,6 +1,5 @@
-//! Mistakes in how a protocol serializes its states for symmetry reduction. A search reports a field
-//! that is not serialized. An index that is not marked as an actor only shows in a comparison with a
-//! search without symmetry reduction.
+//! Mistakes in protocols that call actors interchangeable. Both the bounded search and that with unbounded faults report
+//! them.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -24,6 +23,10 @@ enum Mistake {
     /// The local state has the index of an actor as a plain number, which a renaming of actors does not
     /// change.
     PlainIndex,
+    /// Only the actor whose index is the number of the view reacts, as a primary does.
+    PrimaryByIndex,
+    /// Only the first actor may crash.
+    OneCrashes,
     /// No mistake: the local state has the index of an actor as an `Id`.
     None,
 }
@@ -57,6 +60,9 @@ impl Actor for Greeter {
         match self.mistake {
             Mistake::Skips => state.to_mut().greeted += 1,
             Mistake::PlainIndex if !told => state.to_mut().number = usize::from(src) + 1,
+            Mistake::PrimaryByIndex if usize::from(id) == state.number % GREETERS => {
+                state.to_mut().number += 1
+            }
             Mistake::None if !told => state.to_mut().greeter = Some(src),
             _ => {}
         }
@@ -72,7 +78,8 @@ impl Protocol for Greeter {
     }
 
     fn environment(&self) -> Environment {
-        Environment { commands: 2, ..Environment::default() }
+        let crashes = u8::from(self.mistake == Mistake::OneCrashes);
+        Environment { commands: 2, crashes, ..Environment::default() }
     }
 
     fn properties(&self) -> Vec<Property<Greeter>> {
@@ -83,6 +90,10 @@ impl Protocol for Greeter {
 
     fn command(&self, _: u8) -> Option<bool> {
         Some(true)
+    }
+
+    fn may_crash(&self, actor: Id) -> bool {
+        self.mistake != Mistake::OneCrashes || usize::from(actor) == 0
     }
 
     fn interchangeable(&self) -> Vec<usize> {
@@ -117,7 +128,21 @@ fn a_field_that_is_not_serialized_is_an_error() {
 }
 
 #[test]
-fn an_actor_index_that_is_not_marked_changes_the_number_of_states() {
-    let (found, truth) = explored(Mistake::PlainIndex);
-    assert_ne!(found.expect("a report").distinct, truth.distinct);
+fn actors_that_differ_are_an_error_in_both_searches() {
+    for mistake in [Mistake::PlainIndex, Mistake::PrimaryByIndex, Mistake::OneCrashes] {
+        let unbounded = System::new(Greeter { mistake }).expect("a system").with_unbounded_faults();
+        let options = limited(Engine::Quorate, Limits::default());
+        let with_sets = search_system(
+            &Arc::new(unbounded.expect("an unordered network")),
+            &options,
+            &Watch::new(),
+        );
+        for found in [explored(mistake).0, with_sets] {
+            let error = found.expect_err("no verdict").to_string();
+            assert!(
+                error.contains("`interchangeable` returns behave differently"),
+                "{mistake:?}: {error}"
+            );
+        }
+    }
 }

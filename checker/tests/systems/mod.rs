@@ -7,3 +7,4 @@ mod ignored_parts;
 mod random_systems;
 mod runs_without_faults;
 mod timed_simulation;
+mod unbounded_faults;

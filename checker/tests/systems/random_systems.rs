@@ -17,6 +17,7 @@ use stateright::Model;
 use stateright::actor::{Actor, Id, Out, model_timeout};
 use testing::at_scale::{Place, WAYS, search_in};
 use testing::slow_test_sample;
+use testing::unbounded_faults::{assert_contains, assert_exact};
 
 /// Reaction of an actor to an event: its next phase (`becomes`), the messages that it sends, the timers that it
 /// sets or cancels, the value that it saves, and its random choice.
@@ -24,6 +25,8 @@ use testing::slow_test_sample;
 struct Entry {
     becomes: Option<u8>,
     sends: Vec<(usize, u8)>,
+    /// Whether the messages do not count against [`MOST_SENT`].
+    repeats: bool,
     sets: Option<u8>,
     cancels: Option<u8>,
     saves: Option<u8>,
@@ -81,7 +84,9 @@ impl Scripted {
             state.to_mut().phase = phase;
         }
         for &(to, message) in &entry.sends {
-            if state.sent < MOST_SENT {
+            if entry.repeats {
+                o.send(Id::from(to), message);
+            } else if state.sent < MOST_SENT {
                 state.to_mut().sent += 1;
                 o.send(Id::from(to), message);
             }
@@ -110,6 +115,7 @@ impl Entry {
         Entry {
             becomes: (!random.once_in(3)).then(|| phase(random)),
             sends: (0..random.below(3)).map(|_| message(random)).collect(),
+            repeats: false,
             sets: random.once_in(3).then(|| timer(random)),
             cancels: random.once_in(6).then(|| timer(random)),
             saves: random.once_in(3).then(|| phase(random)),
@@ -161,6 +167,8 @@ pub struct Scenario {
     exclusive_phase: u8,
     /// What the history notes about a crash.
     crash_mark: u8,
+    /// A message whose delivery after the first restart counts as a second one.
+    noted: Option<u8>,
 }
 
 impl Scenario {
@@ -197,6 +205,7 @@ impl Scenario {
             obsolete,
             exclusive_phase: 2,
             crash_mark: 1,
+            noted: None,
         }
     }
 
@@ -247,7 +256,7 @@ impl Scenario {
 
 impl Protocol for Scenario {
     type Actor = Scripted;
-    /// Number of restarts so far, and 1 if the latest event was a crash, otherwise 0.
+    /// Number of restarts so far, up to two, and 1 if the latest event was a crash, otherwise 0.
     type Aux = (u8, u8);
 
     fn actors(&self) -> Vec<Scripted> {
@@ -310,7 +319,10 @@ impl Protocol for Scenario {
 
     fn record(&self, aux: &mut std::borrow::Cow<'_, (u8, u8)>, step: &Step<'_, Scenario>) {
         match step.cause {
-            Cause::Restart => aux.to_mut().0 += 1,
+            Cause::Restart if aux.0 < 2 => aux.to_mut().0 += 1,
+            Cause::Message { message, .. } if aux.0 == 1 && Some(*message) == self.noted => {
+                aux.to_mut().0 = 2
+            }
             Cause::Crash => aux.to_mut().1 = self.crash_mark,
             _ => {}
         }
@@ -326,6 +338,10 @@ impl Protocol for Scenario {
 
     fn timer_bound(&self, _: &u8) -> Option<usize> {
         Some(0)
+    }
+
+    fn tolerates_any_number_of(&self, limit: &str) -> bool {
+        limit != "ticks" || self.last_phase != 3
     }
 
     fn beyond(&self, memory: &Memory) -> Option<&'static str> {
@@ -547,4 +563,55 @@ fn a_transition_accounts_for_every_message_in_flight() {
     let losing: Vec<_> = met.keys().copied().collect();
     let expected = ["client", "crash", "deliver", "drop", "random", "restart"];
     assert_eq!(losing, expected, "{met:?}");
+}
+
+#[test]
+fn unbounded_faults_agree_with_both_oracles_whatever_is_called_obsolete() {
+    let seeds = slow_test_sample::seeds("unbounded faults in random systems", 6_000, 40);
+    let mut compared = 0;
+    for seed in seeds.clone() {
+        let (mut random, case) = (Random::new(seed + 2), format!("seed {seed}"));
+        let mut scenario = Scenario::with_random_words(seed);
+        scenario.most_apart = random.once_in(6).then_some(1);
+        scenario.noted = random.once_in(2).then_some(0);
+        for entry in scenario.actors.iter_mut().flat_map(|actor| actor.0.values_mut()) {
+            if random.once_in(3) {
+                *entry = Entry { sends: entry.sends.clone(), ..Entry::default() };
+            }
+            entry.repeats = !random.once_in(4);
+        }
+        let system = |scenario: &Scenario| System::new(scenario.clone()).expect("a system");
+        let unbounded = || system(&scenario).with_unbounded_faults().expect("an unordered network");
+        let Some(all) = assert_exact(&unbounded, 1_000, &case) else { continue };
+        let environment = &mut scenario.environment;
+        environment.purge = false;
+        environment.duplicates = random.below(4) as u8;
+        if environment.crashes == 1 && environment.restarts == 1 {
+            [environment.crashes, environment.restarts] = [0; 2].map(|_| random.below(4) as u8);
+        }
+        assert_contains(&all, &|| system(&scenario), 500, &case);
+        compared += 1;
+    }
+    assert!(2 * compared > seeds.count(), "{compared} systems are small enough");
+}
+
+#[test]
+fn a_path_leads_through_a_message_that_is_obsolete_only_until_a_silent_step() {
+    let actor = |timeout: Entry| {
+        let start = Entry { sets: Some(0), ..Entry::default() };
+        Scripted([((Trigger::Start, 0), start), ((Trigger::Timer(0), 0), timeout)].into())
+    };
+    let scenario = Scenario {
+        actors: vec![
+            actor(Entry { sends: vec![(1, 0), (1, 1)], ..Entry::default() }),
+            actor(Entry { becomes: Some(1), ..Entry::default() }),
+        ],
+        environment: Environment { timers: vec![("ticks", 0)], ..Environment::default() },
+        obsolete: [(0, 0)].into(),
+        last_phase: 2,
+        ..Scenario::with_random_words(0)
+    };
+    let system = || System::new(scenario.clone()).expect("a system");
+    let unbounded = || system().with_unbounded_faults().expect("an unordered network");
+    assert_eq!(assert_exact(&unbounded, 100, "two timers").map(|all| all.len()), Some(4));
 }

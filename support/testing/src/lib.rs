@@ -7,3 +7,5 @@ pub mod at_scale;
 pub mod http;
 pub mod ports;
 pub mod slow_test_sample;
+#[cfg(feature = "at-scale")]
+pub mod unbounded_faults;

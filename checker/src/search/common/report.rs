@@ -165,6 +165,17 @@ impl<S, A> Report<S, A> {
         Report { verdict: Verdict::Inconclusive, complete: false, cut, ..self }
     }
 
+    /// Turns the verdicts on these properties into "inconclusive", unless they have a path.
+    pub(crate) fn undecided(mut self, names: &[&str]) -> Self {
+        for property in self.properties.iter_mut().filter(|one| names.contains(&one.name)) {
+            property.verdict = judge(&property.expectation, property.path.is_some(), false);
+        }
+        Report {
+            verdict: overall(self.properties.iter().map(|one| one.verdict), self.complete),
+            ..self
+        }
+    }
+
     /// Returns the first violated property that has a counterexample, in the model's order.
     pub fn counterexample(&self) -> Option<(&'static str, &Path<S, A>)> {
         self.properties

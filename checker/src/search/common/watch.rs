@@ -127,8 +127,9 @@ impl Watch {
 
     /// Resets the counters for a search that begins again. If the old search was stopped by the limit on
     /// depth or on states, this reason to stop is deleted, because the new search reaches the limit by
-    /// itself. Any other reason to stop remains. Returns the old values for [`Watch::go_back`].
-    pub(crate) fn restart(&self) -> (u64, u64, u8) {
+    /// itself. Any other reason to stop remains. Returns the old values for `go_back`.
+    #[doc(hidden)]
+    pub fn restart(&self) -> (u64, u64, u8) {
         let cut = self.cut.load(Relaxed);
         if matches!(self.stopped(), Some(Cut::Depth | Cut::States)) {
             self.cut.store(0, Relaxed);

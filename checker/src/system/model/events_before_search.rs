@@ -80,7 +80,7 @@ pub(crate) fn play<P: Protocol>(
             reason: reason.to_owned(),
         };
         let state = played.last();
-        let event = event_of(state, cue).map_err(failed)?;
+        let event = event_of(&system.as_if_bounded(state), cue).map_err(failed)?;
         let next = system.execute_scripted(state, &event, observer);
         let next = next.ok_or_else(|| failed("the event has no effect, or it exceeds a bound"))?;
         played.steps.push((event, next));

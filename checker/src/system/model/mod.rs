@@ -10,6 +10,7 @@ pub(crate) mod messages_in_event;
 pub(crate) mod next_state;
 pub(crate) mod possible_events;
 pub(crate) mod reaction;
+pub(crate) mod unbounded_faults;
 
 use stateright::Model;
 use stateright::actor::Actor;
@@ -65,6 +66,7 @@ pub struct System<P: Protocol> {
     /// Messages that were removed from the network while the script was executed, which contains the events before
     /// the search. They could never have an effect, or a bound forbids their delivery.
     pub(super) dropped_in_script: Vec<Envelope<<P::Actor as Actor>::Msg>>,
+    unbounded: Option<unbounded_faults::UnboundedFaults>,
 }
 
 impl<P: Protocol> System<P> {
@@ -89,6 +91,7 @@ impl<P: Protocol> System<P> {
             seen: SeenInSteps::default(),
             prefix: None,
             dropped_in_script: Vec::new(),
+            unbounded: None,
             protocol,
         })
     }
@@ -100,10 +103,19 @@ impl<P: Protocol> System<P> {
     /// Properties and questions together are more than [`MOST_PROPERTIES`].
     pub fn with_questions(mut self) -> Result<System<P>, SystemError> {
         self.properties.extend(self.protocol.questions());
+        self.leave_out_network_properties();
         match self.properties.len() {
             count if count > MOST_PROPERTIES => Err(SystemError::TooManyProperties(count)),
             _ => Ok(self),
         }
+    }
+
+    /// Adds a property through which a test sees the states of a search.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_property(mut self, property: Property<P>) -> System<P> {
+        self.properties.push(property);
+        self
     }
 
     /// Switches [`Environment::purge`] off. Call this method before [`System::behind`].

@@ -195,8 +195,11 @@ impl<P: Protocol> System<P> {
     }
 
     /// Removes two kinds of messages from an unordered network: messages that can never have an effect, and
-    /// messages whose delivery a bound forbids.
+    /// messages whose delivery a bound forbids. With unbounded faults, all messages stay.
     pub(crate) fn purge(&self, state: &mut SystemState<P>, observer: &mut Observer<P>) {
+        if self.unbounded.is_some() {
+            return;
+        }
         let mut network =
             std::mem::replace(&mut state.network, Network::new(NetworkKind::Unordered));
         network.purge(|envelope, copies| {
@@ -259,7 +262,9 @@ impl<P: Protocol> System<P> {
         }
         let is_obsolete = self.environment.purge && self.protocol.is_obsolete(&pending);
         let fate = if is_obsolete { Fate::Obsolete } else { Fate::Lives };
-        (!pending.is_asked_for_more()).then_some(fate)
+        // With unbounded faults, a message is dropped only because of its receiver.
+        let undecided = self.unbounded.as_ref().map(|_| Fate::Lives);
+        (!pending.is_asked_for_more()).then_some(fate).or(undecided)
     }
 
     /// Returns the state after the network has lost one copy of this message.
@@ -403,6 +408,9 @@ impl<P: Protocol> System<P> {
         observer: &mut Observer<P>,
     ) -> Option<SystemState<P>> {
         state.locals.get(usize::from(envelope.to))?.running.as_ref()?;
+        if self.unbounded.is_some() && self.fate(state, envelope) == Fate::Withheld {
+            return None;
+        }
         let input = Input::Message(envelope.from, &envelope.message);
         let reaction = self.react(state, envelope.to, &input);
         let ordered = matches!(state.network, Network::Ordered(_));

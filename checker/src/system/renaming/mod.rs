@@ -95,7 +95,8 @@ pub(crate) const MOST_INTERCHANGEABLE: usize = 6;
 
 /// Returns all permutations of some actors, each as a list of the new indices of all `slots` actors. The
 /// first one changes nothing.
-pub(crate) fn renamings(actors: &[usize], slots: usize) -> Vec<Vec<usize>> {
+#[doc(hidden)]
+pub fn renamings(actors: &[usize], slots: usize) -> Vec<Vec<usize>> {
     let mut orders: Vec<Vec<usize>> = vec![Vec::new()];
     for _ in actors {
         let longer = |order: &Vec<usize>| {
@@ -119,7 +120,8 @@ pub(crate) fn renamings(actors: &[usize], slots: usize) -> Vec<Vec<usize>> {
 ///
 /// Panics if the value cannot be serialized, for example because a field is serialized by [`unordered`] or
 /// [`by_actor`], but is not a list.
-pub(crate) fn renamed<T: Serialize + ?Sized>(value: &T, by: &[usize]) -> Vec<u8> {
+#[doc(hidden)]
+pub fn renamed<T: Serialize + ?Sized>(value: &T, by: &[usize]) -> Vec<u8> {
     bytes(value, by)
         .unwrap_or_else(|unfit| panic!("symmetry reduction cannot rename actors: {unfit}"))
 }

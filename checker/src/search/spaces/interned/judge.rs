@@ -28,7 +28,7 @@ const ONE_END_OF: u64 = 32;
 impl Worker<'_> {
     /// Evaluates the properties in `among`, and returns those that are shown: an `always` that is violated,
     /// or a `sometimes` that is satisfied.
-    fn shown(&self, among: Set, evidence: &Evidence<'_>) -> Set {
+    pub(super) fn shown(&self, among: Set, evidence: &Evidence<'_>) -> Set {
         let shown = members(among).filter(|property| self.machine.shows(*property, evidence));
         shown.fold(0, |set, property| set | 1 << property)
     }
@@ -43,7 +43,7 @@ impl Worker<'_> {
 
     /// Returns the properties that the local states of two actors show together (an `always` violated, a
     /// `sometimes` satisfied). `first` belongs to the actor with the lower index.
-    fn shown_by_pair(&mut self, first: Number, second: Number) -> Set {
+    pub(super) fn shown_by_pair(&mut self, first: Number, second: Number) -> Set {
         if let Some(known) = self.pairs.get(first, second) {
             return self.space.set(known);
         }

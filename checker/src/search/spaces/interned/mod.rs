@@ -32,6 +32,7 @@
 //! part is hashed together with its role, so that equal local states of two actors have different hashes. For
 //! collections, the length is hashed, too.
 
+pub(crate) mod decoupled;
 mod export;
 mod history_lookahead;
 mod judge;
@@ -62,6 +63,7 @@ use self::tables::local_state_and_inbox::{IS_BEYOND, Inbox};
 use self::tables::local_transitions::NONE;
 use self::tables::shared_tables::Tables;
 use self::verification::obsolete_message_check;
+use self::verification::renamed_transitions::Mirror;
 use self::worker::{Kind, Move};
 use super::{Chunk, Sink, Space};
 use crate::search::common::finish_condition::Plan;
@@ -421,7 +423,10 @@ impl Space for Interned<'_> {
         workers: &[Worker<'_>],
         goes_on: &(dyn Fn() -> bool + Sync),
     ) -> Option<String> {
-        obsolete_message_check::find_wrongly_dropped(workers, goes_on)
+        // The first verification adds pairs of a local state and an input that no run has.
+        let reached = self.tables.outcomes.pairs();
+        let dropped = obsolete_message_check::find_wrongly_dropped(workers, goes_on);
+        Mirror::of(self).and_then(|mut mirror| mirror.verify(reached, goes_on).err()).or(dropped)
     }
 
     fn renamings(&self) -> usize {

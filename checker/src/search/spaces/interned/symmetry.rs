@@ -39,6 +39,13 @@ pub(crate) struct Symmetry {
     shown: Mutex<FxHashMap<Fingerprint, Set>>,
 }
 
+/// A few renamings of which all others are composed.
+pub(super) struct Generators {
+    pub(super) renamings: Vec<usize>,
+    /// For each renaming, the indices of the generators that it consists of.
+    pub(super) words: Vec<Vec<usize>>,
+}
+
 impl Symmetry {
     /// Finds the renamings of interchangeable actors that leave the initial states unchanged. Returns `None`
     /// if there are none, if there are too many such actors, or if the scope has rounds (events that include
@@ -72,6 +79,43 @@ impl Symmetry {
     /// Number of renamings, including the one that changes nothing.
     pub(super) fn order(&self) -> usize {
         self.renamings.len()
+    }
+
+    /// Returns the renaming that undoes this one.
+    pub(super) fn inverse(&self, renaming: usize) -> usize {
+        let row = &self.products[renaming * self.order()..];
+        row.iter().position(|both| *both == 0).expect("the renamings are a group")
+    }
+
+    /// Chooses generators, each time the one with which most renamings can be composed.
+    pub(super) fn generators(&self) -> Generators {
+        let mut renamings = Vec::new();
+        while self.composed_of(&renamings).len() + 1 < self.order() {
+            let gain = |one: &usize| self.composed_of(&[&renamings[..], &[*one]].concat()).len();
+            renamings.extend((1..self.order()).max_by_key(gain));
+        }
+        let mut words = vec![Vec::new(); self.order()];
+        for (both, first, generator) in self.composed_of(&renamings) {
+            words[both] = [&words[first][..], &[generator]].concat();
+        }
+        Generators { renamings, words }
+    }
+
+    /// Returns the renamings other than 0 that generators yield, each as the product of an earlier one and a generator.
+    fn composed_of(&self, generators: &[usize]) -> Vec<(usize, usize, usize)> {
+        let mut is_found = vec![false; self.order()];
+        let mut found = vec![(0, 0, 0)];
+        let mut done = 0;
+        while let Some(&(first, ..)) = found.get(done) {
+            done += 1;
+            for (index, second) in generators.iter().enumerate() {
+                let both = usize::from(self.products[first * self.order() + second]);
+                if both != 0 && !std::mem::replace(&mut is_found[both], true) {
+                    found.push((both, first, index));
+                }
+            }
+        }
+        found.split_off(1)
     }
 
     /// Panics if another component (a part of a state, such as a message) has the same serialized form, because a

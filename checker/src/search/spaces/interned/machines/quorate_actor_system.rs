@@ -36,7 +36,13 @@ impl<'s, P: Protocol> SystemMachine<'s, P> {
     /// Prepares a system for the search that stores states as rows of numbers. Returns `None` if the system's
     /// environment allows events that this search does not support.
     pub(crate) fn new(system: &'s System<P>) -> Option<Self> {
-        system.environment().fits_rows().then_some(SystemMachine { system, has_history: true })
+        let fits = system.environment().fits_rows() && system.unbounded_faults().is_none();
+        fits.then(|| SystemMachine::decoupled(system))
+    }
+
+    /// Prepares a system for the decoupled search, which is the only one on rows that supports unbounded faults.
+    pub(crate) fn decoupled(system: &'s System<P>) -> Self {
+        SystemMachine { system, has_history: true }
     }
 
     /// Creates a machine without properties, whose history never changes. Handlers cannot read the history, so the
@@ -281,6 +287,9 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
     ) -> Vec<OwnEvent> {
         let (environment, spent) = (self.system.environment(), counters.get::<Spent>());
         let within = |count: fn(&mut Spent) -> &mut u8, limit: u8, bound: &'static str| {
+            if self.system.is_lifted(bound) {
+                return Ok(None);
+            }
             let mut after = spent.clone();
             let count = count(&mut after);
             if *count >= limit {
@@ -302,6 +311,7 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
         for (index, timer) in (0..).zip(&running.timers) {
             let spent = match self.system.timer_limit(timer) {
                 None => Ok(None),
+                Some((_, bound, _)) if self.system.is_lifted(bound) => Ok(None),
                 Some((of, bound, limit)) => {
                     let mut after = spent.clone();
                     let is_spent = after.timers[of] >= limit;

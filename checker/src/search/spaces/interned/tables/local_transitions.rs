@@ -103,6 +103,17 @@ impl Outcomes {
         self.known.iter()
     }
 
+    /// Number of cached pairs of a local state and an input.
+    pub(crate) fn pairs(&self) -> Number {
+        self.known.len() as Number
+    }
+
+    /// Returns the local state, the input and the outcome of the cached pair with this index.
+    pub(crate) fn pair(&self, index: Number) -> (Number, Input<Number>, u32) {
+        let (&(local, input), outcome) = self.known.item(index);
+        (local, input, outcome)
+    }
+
     #[inline]
     pub(crate) fn transition(&self, outcome: u32) -> &Arc<LocalTransition> {
         &self.transitions[outcome as usize]
@@ -138,8 +149,13 @@ impl Interned<'_> {
     /// Returns the index of the outcome of an input (its effect on the actor), or [`NONE`] if the input has no effect.
     /// The handler runs only on the first call.
     pub(crate) fn react(&self, slot: usize, local: Number, input: Input<Number>) -> u32 {
+        self.tables.outcomes.pair(self.pair_of(slot, local, input)).2
+    }
+
+    /// Does the work of [`Interned::react`], and returns the index for [`Outcomes::pair`].
+    pub(crate) fn pair_of(&self, slot: usize, local: Number, input: Input<Number>) -> Number {
         let outcomes = &self.tables.outcomes;
-        if let Some(known) = outcomes.known(local, input) {
+        if let Some(known) = outcomes.known.find(&(local, input)) {
             return known;
         }
         // Runs the handler without a lock. If another thread computes the same outcome at the same time, only
@@ -153,7 +169,7 @@ impl Interned<'_> {
             _ => Vec::new(),
         };
         let outcome = transition.map_or(NONE, |transition| outcomes.add(transition, &sends));
-        outcomes.known.item(outcomes.known.number((local, input), |_| outcome)).1
+        outcomes.known.number((local, input), |_| outcome)
     }
 
     /// Encodes each bundle (the messages of one event to one receiver) as a word, with the index of the receiver in the
@@ -250,9 +266,25 @@ impl Interned<'_> {
         counters: Number,
         has_to_restart: bool,
     ) -> Number {
+        let events = self.own_outcomes(slot, local, counters, has_to_restart);
+        let mut words = vec![events.len() as u64];
+        words.extend(
+            events.iter().map(|(outcome, after)| u64::from(*outcome) << 32 | u64::from(*after)),
+        );
+        self.own.add(&words).begin() as Number
+    }
+
+    /// Returns the outcomes of the possible events at an actor besides deliveries, each with the counters after it.
+    pub(crate) fn own_outcomes(
+        &self,
+        slot: usize,
+        local: Number,
+        counters: Number,
+        has_to_restart: bool,
+    ) -> Vec<(u32, Number)> {
         let tables = &self.tables;
         let (placed, before) = (tables.locals.item(local).0, tables.counters.item(counters).0);
-        let mut moves = vec![0];
+        let mut moves = Vec::new();
         for event in self.machine.own_events(slot, &placed.1, before, has_to_restart) {
             let outcome = self.react(slot, local, event.input);
             // Skips an input without effect, because it is no event. If a bound forbids this input, the bound does not
@@ -271,11 +303,10 @@ impl Interned<'_> {
                     // This call panics if the event cannot be encoded. Otherwise the panic would come much
                     // later, when a path with this event is reported.
                     event_code(slot, Event::Own(event.input));
-                    moves.push(u64::from(outcome) << 32 | u64::from(counters));
+                    moves.push((outcome, counters));
                 }
             }
         }
-        moves[0] = moves.len() as u64 - 1;
-        self.own.add(&moves).begin() as Number
+        moves
     }
 }
