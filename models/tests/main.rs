@@ -22,4 +22,5 @@ mod random_bounds;
 mod random_choices_in_saved_counterexamples;
 mod reductions;
 mod specifications;
+mod unbounded_faults;
 mod violation_explanations;

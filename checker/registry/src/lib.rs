@@ -20,10 +20,11 @@ pub mod register_histories;
 mod request;
 mod systems;
 mod view;
+mod within_bounds;
 
 #[doc(hidden)]
 pub use bounds::BoundSetting as Setting;
-pub use bounds::added_bounds::AddedBounds;
+pub use bounds::added_bounds::{AddedBounds, UNBOUNDED_FAULTS};
 pub use bounds::{BoundSet, BoundSetting, BoundSpec, BoundValue, NamedValue};
 pub use instance::judgement::Judgement;
 #[doc(hidden)]
@@ -56,3 +57,4 @@ pub use view::{
     ActorView, EventView, MessageView, PlaceView, SentView, StateView, Vanished, WitnessView,
     compact, step_number,
 };
+pub use within_bounds::{WithinBounds, within_bounds};

@@ -59,6 +59,11 @@ pub trait Listed: Send + Sync {
     fn simulation_hints(&self) -> SimulationHints {
         SimulationHints::default()
     }
+    /// Whether a check without a scope or bounds, and one of all scopes, also search with unbounded faults.
+    #[doc(hidden)]
+    fn adds_unbounded_faults(&self) -> bool {
+        false
+    }
     /// Returns the aliases of the protocol and its bounds, and the order of its scopes.
     #[doc(hidden)]
     fn naming(&self) -> Naming {
@@ -187,6 +192,10 @@ impl<D: Describe> Listed for D {
 
     fn naming(&self) -> Naming {
         self.naming_for_users()
+    }
+
+    fn adds_unbounded_faults(&self) -> bool {
+        self.wants_unbounded_faults()
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {

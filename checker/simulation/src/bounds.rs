@@ -108,12 +108,10 @@ impl Ranges {
             Err(error) => return Err(error),
         };
         for (name, value) in &asked.set {
-            let index = self
-                .protocol
-                .naming()
-                .bound(self.specs, name)
-                .expect("the protocol has accepted the name");
-            self.defaults[index] = self.specs[index].value_of(value).expect("and the value");
+            // Every protocol accepts `purge` and `unbounded-faults`, which random runs do not need.
+            let Some(index) = self.protocol.naming().bound(self.specs, name) else { continue };
+            self.defaults[index] =
+                self.specs[index].value_of(value).expect("the protocol has accepted the value");
             self.roles[index] = Role::Pinned;
         }
         for allows_wrong in [false, true] {

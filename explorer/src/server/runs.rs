@@ -192,7 +192,10 @@ impl Run {
         // A panic of the model is an error of the search. Any other panic must be caught as well, or
         // the check would appear to run forever.
         let checked = checker::search::guarded(|| {
-            let checked = self.instance.check(&self.options, &self.watch)?;
+            // The page counts single states and calls its paths shortest. With coverage, no sets of states are explored.
+            let coverage = self.instance.unbounded_faults().is_some();
+            let checked =
+                self.instance.check(&Options { coverage, ..self.options.clone() }, &self.watch)?;
             if let Some(network) = &self.network
                 && self.instance.judge(&checked).verdict == Verdict::Holds
             {

@@ -45,6 +45,10 @@ impl AddedBounds {
 /// The bound that users can set to 0 in every protocol, to keep obsolete messages.
 pub(crate) const PURGE: &str = "purge";
 
+/// The bound that users can set to 1 in every protocol, for a system
+/// [with unbounded faults](checker::system::System::with_unbounded_faults).
+pub const UNBOUNDED_FAULTS: &str = "unbounded-faults";
+
 /// All bounds of an instance. Indices count those of the released struct first.
 #[derive(Clone)]
 pub(crate) struct AllBounds<B> {
@@ -52,11 +56,13 @@ pub(crate) struct AllBounds<B> {
     pub(crate) added: AddedBounds,
     /// Whether [`PURGE`] is 0, in a protocol that has no such bound.
     pub(crate) keeps_obsolete: bool,
+    /// Whether [`UNBOUNDED_FAULTS`] is 1.
+    pub(crate) is_unbounded: bool,
 }
 
 impl<B: BoundSet> AllBounds<B> {
     pub(crate) fn new(released: B, added: AddedBounds) -> Self {
-        AllBounds { released, added, keeps_obsolete: false }
+        AllBounds { released, added, keeps_obsolete: false, is_unbounded: false }
     }
 
     pub(crate) fn specs(&self) -> &'static [BoundSpec] {
@@ -75,6 +81,9 @@ impl<B: BoundSet> AllBounds<B> {
         let mut all =
             named(self.specs(), [&self.released.values()[..], &self.added.values].concat());
         all.extend(self.keeps_obsolete.then_some((PURGE, BoundSetting { number: 0, name: None })));
+        all.extend(
+            self.is_unbounded.then_some((UNBOUNDED_FAULTS, BoundSetting { number: 1, name: None })),
+        );
         all
     }
 }

@@ -44,7 +44,10 @@ impl Judgement {
                 false => violated.push(property.name),
             }
         }
+        let is_open =
+            report.properties.iter().any(|one| one.verdict == PropertyVerdict::Inconclusive);
         let verdict = match report.verdict {
+            Verdict::Violated if violated.is_empty() && is_open => Verdict::Inconclusive,
             // Holds, because only a complete search shows that a property is never reached.
             Verdict::Violated if violated.is_empty() => Verdict::Holds,
             verdict => verdict,

@@ -10,8 +10,8 @@ use std::time::Duration;
 use checker::search::liveness::{GoalInfo, LivenessQuestion};
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::search::{Path, Report};
-use checker::system::{Environment, Ignored};
-use checker::{Options, SearchError, Watch};
+use checker::system::{Environment, Ignored, UnboundedFaults};
+use checker::{Options, SearchError, Verdict, Watch};
 
 use self::judgement::Judgement;
 use self::simulated::Simulated;
@@ -19,7 +19,7 @@ use super::bounds::BoundSetting;
 use super::liveness::{GoalView, LassoView};
 use super::protocol_description::{Bug, Excerpt, PropertyInfo};
 use super::view::{EventView, StateView, WitnessView};
-use crate::bounds::added_bounds::PURGE;
+use crate::bounds::added_bounds::{PURGE, UNBOUNDED_FAULTS};
 use crate::bounds::bounds_behind_limits::BoundsBehindLimits;
 use crate::paths::lasso;
 use crate::paths::replay::{ReplayError, Replayed, compare_script, replay};
@@ -80,7 +80,7 @@ pub trait Instance: Send + Sync {
     }
     /// Returns the verdict on this instance after a check. With changed bounds, only `always` properties count, unless
     /// there is a seeded bug or a [known violation](Instance::known_violation). The protocol's
-    /// [questions](Instance::questions) never count.
+    /// [questions](Instance::questions) never count. A bug whose property is left out makes a pass inconclusive.
     fn judge(&self, checked: &CheckReport) -> Judgement {
         // If the protocol names a known violation, the bounds select a wrong variant on purpose, and nothing is
         // excused.
@@ -88,7 +88,15 @@ pub trait Instance: Send + Sync {
             && self.known_violation().is_none()
             && self.changed_bounds().iter().any(|(name, _)| *name != PURGE);
         let is_question = |name| self.questions().contains(&name);
-        Judgement::of(&checked.report, is_excused, is_question)
+        let mut judgement = Judgement::of(&checked.report, is_excused, is_question);
+        let hides_bug = self
+            .bug()
+            .zip(self.unbounded_faults())
+            .is_some_and(|(bug, unbounded)| unbounded.left_out.contains(&bug.breaks));
+        if hides_bug && judgement.verdict == Verdict::Holds {
+            judgement.verdict = Verdict::Inconclusive;
+        }
+        judgement
     }
     /// Whether a check found a [violation](Instance::judge) that is not the [known
     /// one](Instance::known_violation).
@@ -112,6 +120,10 @@ pub trait Instance: Send + Sync {
     /// finds some of them.
     fn ignored(&self) -> Vec<Ignored> {
         Vec::new()
+    }
+    /// Returns what is unbounded and what is left out, if the bound [`UNBOUNDED_FAULTS`] is set.
+    fn unbounded_faults(&self) -> Option<&UnboundedFaults> {
+        None
     }
     /// Whether messages travel over connections, where a message is lost only when its connection breaks.
     fn has_connections(&self) -> bool;
@@ -257,15 +269,26 @@ impl Request {
     /// Returns the request for an instance. It sets only the bounds that differ from those of the scope.
     pub fn of(instance: &dyn Instance) -> Request {
         let changed = instance.changed_bounds();
-        let set = instance
-            .bounds()
-            .into_iter()
-            .filter(|(name, _)| changed.iter().any(|one| one.0 == *name));
+        let set = instance.bounds().into_iter().filter(|(name, _)| {
+            *name == UNBOUNDED_FAULTS || changed.iter().any(|one| one.0 == *name)
+        });
         Request {
             scope: Some(instance.scope().to_owned()),
             set: set.map(|(name, value)| (name.to_owned(), value.to_string())).collect(),
             bug: instance.bug().map(|bug| bug.name.to_owned()),
         }
+    }
+
+    /// Whether the request sets [`UNBOUNDED_FAULTS`].
+    pub fn has_unbounded_faults(&self) -> bool {
+        self.set.iter().any(|(name, value)| name == UNBOUNDED_FAULTS && value == "1")
+    }
+
+    /// Gives a bound the value of the scope again.
+    #[must_use]
+    pub fn without(mut self, bound: &str) -> Request {
+        self.set.retain(|(name, _)| name != bound);
+        self
     }
 
     /// Sets a bound, and replaces its earlier value.
@@ -366,6 +389,10 @@ impl Instance for AnyInstance {
 
     fn ignored(&self) -> Vec<Ignored> {
         self.system.ignored()
+    }
+
+    fn unbounded_faults(&self) -> Option<&UnboundedFaults> {
+        self.system.unbounded_faults()
     }
 
     fn has_connections(&self) -> bool {

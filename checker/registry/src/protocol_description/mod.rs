@@ -166,6 +166,12 @@ pub trait Describe: Send + Sync + 'static {
         SimulationHints::default()
     }
 
+    /// Whether a check without a scope or bounds, and one of all scopes, also search with unbounded faults.
+    #[doc(hidden)]
+    fn wants_unbounded_faults(&self) -> bool {
+        false
+    }
+
     /// Returns the aliases of the protocol and its bounds, and the order of its scopes.
     #[doc(hidden)]
     fn naming_for_users(&self) -> Naming {

@@ -3,9 +3,9 @@
 pub(crate) mod system_from_request;
 
 use base::nearest_name::has_word;
-use checker::system::CONTRADICTS_ITSELF;
+use checker::system::{CONTRADICTS_ITSELF, NeedsBounds};
 
-use super::bounds::added_bounds::{AllBounds, PURGE};
+use super::bounds::added_bounds::{AllBounds, PURGE, UNBOUNDED_FAULTS};
 use super::bounds::{BoundSet, BoundSpec};
 use super::protocol_description::naming::{Naming, SHORT_LIST};
 use super::protocol_description::{Bug, Describe, Scope};
@@ -98,6 +98,12 @@ impl RequestError {
                 let others = known.filter(|known| known != nearest && has_word(known, name));
                 let names: Vec<_> = [nearest.as_str()].into_iter().chain(others).collect();
                 Some(format!("did you mean {}?", alternatives(&names)))
+            }
+            RequestError::Impossible { reason } if *reason == NeedsBounds::Rounds.to_string() => {
+                Some(
+                    "choose another scope, or switch rounds off, usually with `--set rounds=0`"
+                        .to_owned(),
+                )
             }
             RequestError::NoSuchValue { nearest: Some(nearest), .. } => {
                 Some(format!("did you mean `{nearest}`?"))
@@ -195,6 +201,10 @@ pub(super) fn resolve<D: Describe>(
         if (&**name, &**value) == (PURGE, "0") && naming.bound(scope.bounds.specs(), name).is_none()
         {
             scope.bounds.keeps_obsolete = true;
+            continue;
+        }
+        if (&**name, &**value) == (UNBOUNDED_FAULTS, "1") {
+            scope.bounds.is_unbounded = true;
             continue;
         }
         let index = set_bound(&mut scope.bounds, naming, name, value)?;

@@ -26,9 +26,17 @@ pub(crate) fn build<D: Describe>(
     scope: &FullScope<D>,
     bug: Option<Bug>,
 ) -> Result<System<D::Protocol>, RequestError> {
-    let protocol = protocol(description, &scope.bounds, bug);
-    System::new(protocol.map_err(|reason| RequestError::Impossible { reason })?)
-        .map(|system| if scope.bounds.keeps_obsolete { system.without_purge() } else { system })
-        .and_then(|system| system.behind(&scope.script))
-        .map_err(|error| RequestError::Impossible { reason: error.to_string() })
+    let protocol = protocol(description, &scope.bounds, bug).map_err(impossible)?;
+    let mut system = System::new(protocol).map_err(impossible)?;
+    if scope.bounds.keeps_obsolete {
+        system = system.without_purge();
+    }
+    if scope.bounds.is_unbounded {
+        system = system.with_unbounded_faults().map_err(impossible)?;
+    }
+    system.behind(&scope.script).map_err(impossible)
+}
+
+fn impossible(reason: impl ToString) -> RequestError {
+    RequestError::Impossible { reason: reason.to_string() }
 }

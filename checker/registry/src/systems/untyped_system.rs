@@ -9,7 +9,7 @@ use checker::search::liveness::{AtRest, FinalNetwork, Lasting, LivenessQuestion,
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
 use checker::search::stepping::Steppable;
 use checker::search::{Path, Report};
-use checker::system::{Environment, Ignored};
+use checker::system::{Environment, Ignored, UnboundedFaults};
 use checker::{Options, SearchError, Watch};
 
 use super::coverage::{Covered, Declared};
@@ -47,6 +47,8 @@ pub(crate) trait UntypedSystem: Send + Sync {
     fn environment(&self) -> &Environment;
     /// Whether messages travel over connections, where a message is lost only when its connection breaks.
     fn has_connections(&self) -> bool;
+    /// Returns what is unbounded and what is left out; `None` if faults are bounded.
+    fn unbounded_faults(&self) -> Option<&UnboundedFaults>;
     /// Returns the properties. Other methods identify a property by its index in this list.
     fn properties(&self) -> Vec<PropertyInfo>;
     /// Returns the path of the scope's script, starting in the initial state.

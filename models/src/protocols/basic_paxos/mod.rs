@@ -139,6 +139,10 @@ impl Protocol for Parliament {
         properties::properties(&self.bounds)
     }
 
+    fn reads_network(&self, _: &str) -> Option<bool> {
+        Some(false)
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Parliament>) -> Option<Witness> {
         violation_explanations::witness(property, course)
     }
@@ -190,6 +194,10 @@ impl Describe for BasicPaxos {
         "Lamport, Paxos Made Simple, ACM SIGACT News 32(4), 2001 (section 2)";
     const SUMMARY: &'static str =
         "single-decree consensus: acceptors, proposers and learners choose one value";
+
+    fn wants_unbounded_faults(&self) -> bool {
+        true
+    }
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()

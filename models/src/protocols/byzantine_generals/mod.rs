@@ -74,6 +74,15 @@ impl Protocol for Army {
         properties::properties(&self.actor.bounds)
     }
 
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        match property {
+            "every loyal lieutenant decides" => Some(true),
+            // With signed messages, lieutenants decide when none is in flight. A pass without agreement would say nothing.
+            _ if self.actor.bounds.messages == scopes::Messages::Signed => None,
+            _ => Some(property == "a traitor keeps an order to itself"),
+        }
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Army>) -> Option<Witness> {
         violation_explanations::witness(property, course)
     }

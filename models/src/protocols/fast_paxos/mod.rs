@@ -192,6 +192,10 @@ impl Protocol for Agents {
         properties::properties(&self.bounds)
     }
 
+    fn reads_network(&self, _: &str) -> Option<bool> {
+        Some(true)
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Agents>) -> Option<Witness> {
         violation_explanations::witness(property, course)
     }

@@ -116,6 +116,17 @@ impl Protocol for Cluster {
         properties::properties(&self.site.bounds)
     }
 
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        let of_actors = [
+            "two that have compared are equal",
+            "a ring converges in time and not before",
+            "an update has reached everybody",
+            "a deletion has reached everybody",
+            "a rumour dies before all have heard it",
+        ];
+        Some(!of_actors.contains(&property))
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
         violation_explanations::witness(property, course)
             .or_else(|| example_explanations::witness(property, course))

@@ -150,6 +150,10 @@ impl Protocol for Cluster {
         properties::properties(&self.bounds)
     }
 
+    fn reads_network(&self, _: &str) -> Option<bool> {
+        Some(false)
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
         violation_explanations::witness(property, course)
     }
@@ -191,6 +195,10 @@ impl Describe for MultiPaxos {
         "Lamport, Paxos Made Simple, ACM SIGACT News 32(4), 2001 (section 3)";
     const SUMMARY: &'static str =
         "a log of Paxos instances under one leader, and takeovers by another";
+
+    fn wants_unbounded_faults(&self) -> bool {
+        true
+    }
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         scopes::scopes()

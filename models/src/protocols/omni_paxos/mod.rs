@@ -61,6 +61,10 @@ impl Protocol for Cluster {
         properties::properties(&self.bounds)
     }
 
+    fn reads_network(&self, _: &str) -> Option<bool> {
+        Some(false)
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
         properties::witness(property, course)
     }

@@ -118,6 +118,10 @@ impl Protocol for Register {
         properties::properties(&self.node.bounds)
     }
 
+    fn reads_network(&self, _: &str) -> Option<bool> {
+        Some(true)
+    }
+
     fn questions(&self) -> Vec<Property<Register>> {
         properties::questions(&self.node.bounds)
     }

@@ -130,9 +130,14 @@ pub struct Raft;
 pub struct Cluster {
     bounds: Bounds,
     bug: Option<SeededBug>,
+    has_unbounded_faults: bool,
 }
 
 impl Cluster {
+    fn new(bounds: Bounds, bug: Option<SeededBug>) -> Cluster {
+        Cluster { bounds, bug, has_unbounded_faults: false }
+    }
+
     /// Returns the settings that all servers of the cluster share.
     fn server(&self) -> Server {
         let parts = Parts::of(&self.bounds);
@@ -169,6 +174,19 @@ impl Protocol for Cluster {
 
     fn properties(&self) -> Vec<Property<Cluster>> {
         properties::properties(&self.bounds)
+    }
+
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        let of_actors = [
+            "a committed entry is on most disks",
+            "members have what is committed",
+            "a crash erases no promise",
+            "a lease ends before the promises",
+            "a change is written before it is noted",
+            "a snapshot is written with its entries",
+            "a term is written before its entries",
+        ];
+        Some(!of_actors.contains(&property))
     }
 
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
@@ -258,14 +276,36 @@ impl Protocol for Cluster {
         }
     }
 
+    /// A cut link holds back every heartbeat and retry, so each of them leads to a new state.
+    fn tolerates_any_number_of(&self, limit: &str) -> bool {
+        match limit {
+            "heartbeats" | "retries" => self.bounds.cuts == 0,
+            _ => matches!(limit, "crashes" | "duplicates"),
+        }
+    }
+
+    fn expect_unbounded_faults(&mut self, _: &mut Environment) {
+        self.has_unbounded_faults = true;
+    }
+
     fn beyond(&self, state: &State) -> Option<&'static str> {
         let is_late = lease::now(state) > self.bounds.ticks;
         let is_beyond = state.persistent.current_term > self.bounds.terms;
-        is_beyond.then_some("terms").or(is_late.then_some("ticks"))
+        // Each copy of a follower's question starts a new confirmation, so these copies stay bounded with unbounded faults.
+        let Bounds { reads, resends, duplicates, .. } = self.bounds;
+        let confirmations = state.parts.get().map_or(0, |parts| parts.reads.context);
+        let is_repeated =
+            self.has_unbounded_faults && confirmations > reads + resends + duplicates.max(1);
+        is_beyond
+            .then_some("terms")
+            .or(is_late.then_some("ticks"))
+            .or(is_repeated.then_some("confirmations of reads"))
     }
 
     fn beyond_together(&self) -> Option<Together<Cluster>> {
-        self.bounds.has_clocks().then_some(lease::exceeded_drift)
+        // Clocks that never tick cannot drift, and such a bound makes a search with unbounded faults slow.
+        let stand_still = self.has_unbounded_faults && self.bounds.ticks == 0;
+        (self.bounds.has_clocks() && !stand_still).then_some(lease::exceeded_drift)
     }
 
     /// Returns the servers that can exchange their names without any effect. A search explores only one of the
@@ -305,6 +345,10 @@ impl Describe for Raft {
     const PAPER: &'static str = "Ongaro and Ousterhout, In Search of an Understandable Consensus \
                                  Algorithm, USENIX ATC 2014 (Figure 2, section 5)";
     const SUMMARY: &'static str = "leader election and log replication with crashes and restarts";
+
+    fn wants_unbounded_faults(&self) -> bool {
+        true
+    }
 
     fn scopes(&self) -> Vec<Scope<Bounds>> {
         let core = [scopes::scopes(), leader_crash_scopes::scopes()].concat();
@@ -404,7 +448,7 @@ impl Describe for Raft {
     }
 
     fn protocol(&self, bounds: &Bounds, bug: Option<&'static str>) -> Cluster {
-        Cluster { bounds: bounds.clone(), bug: bug.and_then(SeededBug::named) }
+        Cluster::new(bounds.clone(), bug.and_then(SeededBug::named))
     }
 
     fn message_kinds(&self) -> &'static [&'static str] {

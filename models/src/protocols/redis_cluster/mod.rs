@@ -136,6 +136,16 @@ impl Protocol for Cluster {
         properties::properties(self.bounds())
     }
 
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        let of_actors = [
+            "everybody knows the new node",
+            "the old master becomes a replica of the new one",
+            "an acknowledged write is lost",
+            "two nodes serve the same slots",
+        ];
+        Some(!of_actors.contains(&property))
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Cluster>) -> Option<Witness> {
         violation_explanations::witness(property, course)
     }

@@ -115,6 +115,15 @@ impl Protocol for Group {
         properties::properties(&self.actor.bounds)
     }
 
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        let of_actors = [
+            "the highest ring number is saved",
+            "safe messages reach every member",
+            "everybody has delivered everything",
+        ];
+        Some(!of_actors.contains(&property))
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Group>) -> Option<Witness> {
         violation_explanations::witness(property, course)
             .or_else(|| example_explanations::witness(property, course))

@@ -113,6 +113,10 @@ impl Protocol for Transaction {
         properties::properties(&self.bounds)
     }
 
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        Some(property != "a transaction is committed without the coordinator")
+    }
+
     fn witness(&self, property: &str, course: &Course<'_, Transaction>) -> Option<Witness> {
         violation_explanations::witness(property, course)
     }

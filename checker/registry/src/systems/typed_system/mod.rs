@@ -14,7 +14,7 @@ use checker::search::scale::{Scale, ScaleError, ScaleReport, search_system_at_sc
 use checker::search::{Path, Report};
 use checker::system::{
     Course, Envelope, Environment, Event, Ignored, Names, Place, Property, Protocol, QuestionKeys,
-    Sent, Subject, System, SystemState, Transition, Witness,
+    Sent, Subject, System, SystemState, Transition, UnboundedFaults, Witness,
 };
 use checker::{Options, SearchError, Watch};
 use stateright::Model;
@@ -275,6 +275,10 @@ fn any_path<D: Describe>(path: Path<StateOf<D>, EventOf<D>>) -> AnyPath {
 impl<D: Describe> UntypedSystem for TypedSystem<D> {
     fn environment(&self) -> &Environment {
         self.system.environment()
+    }
+
+    fn unbounded_faults(&self) -> Option<&UnboundedFaults> {
+        self.system.unbounded_faults()
     }
 
     fn has_connections(&self) -> bool {

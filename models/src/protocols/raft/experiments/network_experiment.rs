@@ -117,7 +117,7 @@ impl Experiment for PartialNetworks {
             rounds: 1,
             ..Bounds::default()
         };
-        let (protocol, first) = (Cluster { bounds, bug: None }, Id::from(usize::from(servers) - 1));
+        let (protocol, first) = (Cluster::new(bounds, None), Id::from(usize::from(servers) - 1));
         let (links, mut has_begun) = (Cell::new(before), false);
         let delay = |wait: Wait<'_, Server>| match wait {
             Wait::Message { from, to, .. } => links

@@ -24,7 +24,7 @@ fn shown(bounds: Bounds, state: State) -> (String, Vec<String>) {
         aux: Arc::new(History::default()),
         spent: Spent::default(),
     };
-    let Picture::Logs { servers } = picture(&Cluster { bounds, bug: None }, &state) else {
+    let Picture::Logs { servers } = picture(&Cluster::new(bounds, None), &state) else {
         panic!("logs");
     };
     let server = &servers[0];

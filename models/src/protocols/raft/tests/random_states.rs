@@ -237,7 +237,7 @@ impl Random {
 }
 
 fn cluster(bug: Option<SeededBug>) -> Cluster {
-    Cluster { bounds: Bounds { commands: 2, ..Bounds::default() }, bug }
+    Cluster::new(Bounds { commands: 2, ..Bounds::default() }, bug)
 }
 
 /// Properties that random states do not test: the first one runs the handlers of the servers, which rely on states
@@ -274,7 +274,7 @@ fn clusters() -> Vec<Cluster> {
     // Without this bug, no state violates the property "each command is applied once", and the test needs
     // states that do.
     let bug = Some(SeededBug::NoDeduplication);
-    parts.into_iter().map(|bounds| Cluster { bounds, bug }).collect()
+    parts.into_iter().map(|bounds| Cluster::new(bounds, bug)).collect()
 }
 
 #[test]

@@ -1,0 +1,98 @@
+//! Finds ordinary bounds for a path of a search with unbounded faults.
+
+use checker::search::{Path, guarded};
+use checker::system::{Environment, Kind};
+
+use crate::bounds::added_bounds::{PURGE, UNBOUNDED_FAULTS};
+use crate::instance::Instance;
+use crate::listed_protocol::{Listed, instance_with_property};
+use crate::request::Request;
+use crate::systems::untyped_system::{AnyPath, view};
+use crate::view::{EventView, StateView};
+
+/// Settings that switch a reduction off, for a path that it would leave out.
+const WITHOUT_REDUCTIONS: [(&str, u8); 3] = [(PURGE, 0), ("stale", 1), ("downtime", 1)];
+
+/// A path, and an instance with bounded faults that allows it.
+#[non_exhaustive]
+pub struct WithinBounds {
+    /// The instance.
+    pub instance: Box<dyn Instance>,
+    /// The path, with the scope's script.
+    pub path: Path<StateView, EventView>,
+    /// Number of steps of the script.
+    pub prefix_steps: usize,
+}
+
+/// Executes a path of an instance with unbounded faults again, with its bounds raised as far as the path needs. Returns
+/// `None` if the protocol has no such bounds. The path can then be saved and replayed with its own instance.
+pub fn within_bounds(
+    protocol: &'static dyn Listed,
+    unbounded: &dyn Instance,
+    property: &str,
+    path: &Path<StateView, EventView>,
+) -> Option<WithinBounds> {
+    let lifted = &unbounded.unbounded_faults()?.lifted;
+    let mut request = Request::of(unbounded).without(UNBOUNDED_FAULTS);
+    let plain = protocol.instance(&request).ok()?;
+    let bounds = plain.bounds();
+    let value =
+        |bound: &str| bounds.iter().find(|(name, _)| *name == bound).map(|(_, value)| value.number);
+    // Goes backwards, so that `crashes` decides if the same bound sets the restarts.
+    for limit in lifted.iter().rev() {
+        let excess = excess(plain.environment(), path.last(), limit)?;
+        if excess > 0 {
+            let bound = [*limit]
+                .into_iter()
+                .chain(plain.bounds_behind(limit))
+                .find(|one| value(one).is_some())?;
+            request = request.with(bound, u64::from(value(bound)?) + excess);
+        }
+    }
+    let mut requests = vec![request];
+    for (bound, off) in WITHOUT_REDUCTIONS
+        .into_iter()
+        .filter(|(bound, _)| *bound == PURGE || value(bound).is_some())
+    {
+        requests.extend(requests.clone().into_iter().map(|request| request.with(bound, off)));
+    }
+    let steps = &path.steps[unbounded.simulated()?.0.script().len()..];
+    requests.iter().find_map(|request| {
+        let instance = instance_with_property(protocol, request, Some(property)).ok()?;
+        let path = guarded(|| execute(&*instance, property, steps)).ok()??;
+        Some(WithinBounds { prefix_steps: path.len() - steps.len(), instance, path })
+    })
+}
+
+/// Returns by how many events a state exceeds a limit.
+fn excess(environment: &Environment, state: &StateView, limit: &str) -> Option<u64> {
+    let (spent, allowed) = match limit {
+        "crashes" => (&state.spent[limit], environment.crashes),
+        "restarts" => (&state.spent[limit], environment.restarts),
+        "duplicates" => (&state.spent[limit], environment.duplicates),
+        timer => {
+            let index = environment.timers.iter().position(|(name, _)| *name == timer)?;
+            (&state.spent["timers"][index], environment.timers[index].1)
+        }
+    };
+    Some(spent.as_u64()?.saturating_sub(allowed.into()))
+}
+
+/// Returns the path of these steps if all are possible, and show the property.
+fn execute(
+    instance: &dyn Instance,
+    property: &str,
+    steps: &[(EventView, StateView)],
+) -> Option<Path<StateView, EventView>> {
+    let system = instance.simulated()?.0;
+    let mut path = AnyPath { initial: system.script().last().clone(), steps: Vec::new() };
+    for (wanted, _) in steps {
+        let event = system.find(path.last(), wanted)?;
+        let next = system.next(path.last(), &event)?;
+        path.steps.push((event, next));
+    }
+    let (index, found) =
+        system.properties().into_iter().enumerate().find(|(_, one)| one.name == property)?;
+    (system.satisfies(path.last(), index) == (found.kind == Kind::Sometimes))
+        .then(|| view(system, &path))
+}
