@@ -17,6 +17,17 @@ MODELS = {
     "small-commit": "two-phase commit",
     "small-abd": "a replicated register",
 }
+# Checks with unbounded faults, by the bounded search that they are measured beside.
+UNBOUNDED = {
+    **{protocol: [protocol] for protocol in ["raft", "basic-paxos", "multi-paxos"]},
+    "raft --scope large": [
+        "raft --scope large",
+        "raft --set terms=4",
+        "raft --scope default --set terms=4 --bug commits-earlier-term",
+        "raft --scope large-5",
+        f"--set commands=2 {ADAPTER}",
+    ],
+}
 HISTORIES = [
     *["kv", "kv-appends", "register", "register-small", "cas-violated", "cas-20", "cas-long", "cas-pending"],
     *["set-growing", "queue", "stack"],
@@ -128,6 +139,21 @@ def five_servers(runner: Runner) -> str:
         time, peak = duration(median(reports, "seconds")), memory(median(reports, "peak_memory_bytes"))
         rows.append([protocol, reports[0]["verdict"], reports[0]["distinct_states"], time, peak])
     return table("protocol | verdict | states | time | memory", rows)
+
+
+def unbounded_faults(runner: Runner) -> str:
+    rows = []
+    for beside, checks in UNBOUNDED.items():
+        options = " ".join(f"--unbounded-faults '{check}'" for check in checks)
+        for check in runner.report(f"bench --protocol {beside} {options}")["checks"][1:]:
+            runs, first = check["runs"], check["runs"][0]
+            threads = statistics.median(run["seconds_on_two_threads"] / run["seconds"] for run in runs)
+            time, peak = duration(median(runs, "seconds")), memory(median(runs, "peak_memory_bytes"))
+            ratio = f"{rounded(check['ratio']['median'])} of `{beside}`"
+            result = [f"`{check['check']}`", first["verdict"], first["set_states"]]
+            rows.append([*result, time, peak, ratio, rounded(threads)])
+    head = "`check --unbounded-faults` | verdict | set-states | time | memory | beside a bounded search | two threads"
+    return f"{machine(runner)}\n\n{table(head, rows)}"
 
 
 def scale(runner: Runner) -> str:
@@ -254,6 +280,7 @@ SECTIONS = [
     histories,
     real_code,
     five_servers,
+    unbounded_faults,
     scale,
     headline,
     raft,

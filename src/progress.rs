@@ -7,8 +7,9 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 use checker::linearize::Attention;
-use checker::{Limits, Watch};
+use checker::{Limits, Options, SearchError, Watch};
 use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
+use models::registry::{CheckReport, Instance};
 
 use crate::output::formatting::{bytes, rounded};
 use crate::runtime::memory;
@@ -26,6 +27,26 @@ pub(crate) fn beside(print: impl FnOnce()) {
 
 /// Runs a search, and shows its counters meanwhile.
 pub(crate) fn searching<T>(watch: &Watch, limits: &Limits, search: impl FnOnce() -> T) -> T {
+    counting("distinct states", watch, limits, search)
+}
+
+/// Checks an instance, and shows the counters meanwhile.
+pub(crate) fn checking(
+    instance: &dyn Instance,
+    options: &Options,
+    watch: &Watch,
+) -> Result<CheckReport, SearchError> {
+    let unit = if instance.unbounded_faults().is_some() { "set-states" } else { "distinct states" };
+    counting(unit, watch, &options.limits, || instance.check(options, watch))
+}
+
+/// Runs a search, and shows its counters meanwhile. `unit` says what it counts.
+pub(crate) fn counting<T>(
+    unit: &str,
+    watch: &Watch,
+    limits: &Limits,
+    search: impl FnOnce() -> T,
+) -> T {
     if !std::io::stderr().is_terminal() {
         return search();
     }
@@ -35,7 +56,7 @@ pub(crate) fn searching<T>(watch: &Watch, limits: &Limits, search: impl FnOnce()
             let bar = SEARCH_BARS.add(bar(limits));
             let began = Instant::now();
             while finished.recv_timeout(REFRESH) == Err(RecvTimeoutError::Timeout) {
-                update(&bar, watch, limits, began.elapsed());
+                update(&bar, unit, watch, limits, began.elapsed());
             }
             bar.finish_and_clear();
         });
@@ -63,7 +84,7 @@ fn end(limits: &Limits) -> Option<u64> {
     limits.states.or_else(|| limits.time.map(|time| time.as_millis() as u64))
 }
 
-fn update(bar: &ProgressBar, watch: &Watch, limits: &Limits, elapsed: Duration) {
+fn update(bar: &ProgressBar, unit: &str, watch: &Watch, limits: &Limits, elapsed: Duration) {
     let progress = watch.progress();
     if end(limits).is_some() {
         let position =
@@ -79,7 +100,7 @@ fn update(bar: &ProgressBar, watch: &Watch, limits: &Limits, elapsed: Duration) 
     };
     // Each of the two lines fits into 80 columns, including the bar.
     bar.set_message(format!(
-        "{} distinct states, {} generated, {}/s\n  depth {}, frontier {}{table}, {} in use",
+        "{} {unit}, {} generated, {}/s\n  depth {}, frontier {}{table}, {} in use",
         rounded(progress.distinct),
         rounded(progress.generated),
         rounded(rate as u64),

@@ -50,6 +50,17 @@ pub(crate) struct BenchArgs {
     #[arg(long, conflicts_with_all = ["only", "histories", "protocol", "scope", "threads", "simulation"])]
     #[arg(conflicts_with_all = ["time_limit", "memory_limit"])]
     pub(crate) isolation: bool,
+    /// Measure `check --unbounded-faults` with these arguments, which spaces separate, beside the bounded search of
+    /// --protocol; can be repeated
+    #[arg(
+        long,
+        value_name = "ARGUMENTS",
+        allow_hyphen_values = true,
+        requires = "protocol",
+        group = "single"
+    )]
+    #[arg(conflicts_with_all = ["threads", "set", "time_limit", "memory_limit"])]
+    pub(crate) unbounded_faults: Vec<String>,
     /// With --simulation, let only `simulate` look for the bugs, which takes minutes instead of hours
     #[arg(long, requires = "simulation")]
     pub(crate) alone: bool,

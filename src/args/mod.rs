@@ -144,6 +144,9 @@ pub(crate) struct CheckArgs {
     pub(crate) protocol: Option<String>,
     #[command(flatten)]
     pub(crate) instance: InstanceArgs,
+    /// Allow any number of crashes, duplicates, heartbeats and retries; servers, terms and commands stay bounded
+    #[arg(long)]
+    pub(crate) unbounded_faults: bool,
     #[arg(long, value_name = "ENGINE", default_value = Engine::Quorate.name(), help = engine_help())]
     pub(crate) engine: String,
     #[command(flatten)]
@@ -463,6 +466,9 @@ fn object_kinds() -> clap::builder::PossibleValuesParser {
 
 fn parse_bound(text: &str) -> Result<(String, String), String> {
     match text.split_once('=') {
+        Some((models::registry::UNBOUNDED_FAULTS, _)) => {
+            Err("only `check --unbounded-faults` sets this bound".to_owned())
+        }
         Some((name, value)) if !name.is_empty() => Ok((name.to_owned(), value.to_owned())),
         _ => Err("expected a name and a value, as in `servers=3`".to_owned()),
     }

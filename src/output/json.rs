@@ -15,6 +15,7 @@ use serde::Serialize;
 use super::check::result_data::{CheckRun, ImpossibleScope};
 use super::check::scale as check_scale;
 use super::check::scale::ScaleJson;
+use super::check::unbounded_faults::{self, UnboundedJson};
 pub(crate) use super::json_text::{Pairs, text};
 use super::list::entries::{Entry, Section};
 use super::liveness::json::{Liveness, liveness};
@@ -37,17 +38,18 @@ struct Check<'a> {
     /// Names of the `sometimes` properties that were never reached, but do not count as violated.
     not_reached: &'a [&'a str],
     properties: Vec<Property<'a>>,
-    distinct_states: u64,
+    /// Null with unbounded faults, like the other figures about single states.
+    distinct_states: Option<u64>,
     /// Number of states that the search has really explored. Less than `distinct_states` if the search
     /// skipped states that differ from an explored one only in the names of interchangeable actors.
-    explored_states: u64,
-    generated_states: u64,
-    depth: u32,
+    explored_states: Option<u64>,
+    generated_states: Option<u64>,
+    depth: Option<u32>,
     complete: bool,
     limit_reached: Option<&'a str>,
     seconds: f64,
     total_seconds: f64,
-    states_per_second: u64,
+    states_per_second: Option<u64>,
     peak_memory_bytes: u64,
     memory_limit_bytes: Option<u64>,
     collision_probability: f64,
@@ -70,6 +72,9 @@ struct Check<'a> {
     /// Absent for a model.
     #[serde(skip_serializing_if = "Option::is_none")]
     implementation: Option<&'a implementation::Facts>,
+    /// Absent without a search with unbounded faults.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unbounded_faults: Option<UnboundedJson<'a>>,
 }
 
 #[derive(Serialize)]
@@ -132,13 +137,14 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         steps: property.path.as_ref().map(|path| path.len() - run.checked.prefix_steps),
     };
     let set = run.asked.request.set.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let explained = run.saved.map(|saved| instance.explained(saved));
+    let has_states = instance.unbounded_faults().is_none();
+    let explained = run.saved.map(|saved| run.shown_in().0.explained(saved));
     let is_counterexample = report.counterexample().is_some() || run.liveness.is_some();
     Check {
         schema: SCHEMA,
         protocol: instance.protocol(),
         scope: instance.scope(),
-        bounds: Pairs(instance.bounds()),
+        bounds: Pairs(unbounded_faults::bounds(instance)),
         set: Pairs(set.collect()),
         bug: instance.bug().map(|bug| bug.name),
         engine: report.engine.name(),
@@ -147,15 +153,15 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         verdict: run.verdict().name(),
         not_reached: &run.judgement.not_reached,
         properties: report.properties.iter().map(property).collect(),
-        distinct_states: report.distinct,
-        explored_states: report.explored,
-        generated_states: report.generated,
-        depth: report.depth,
+        distinct_states: has_states.then_some(report.distinct),
+        explored_states: has_states.then_some(report.explored),
+        generated_states: has_states.then_some(report.generated),
+        depth: has_states.then_some(report.depth),
         complete: report.complete,
         limit_reached: report.cut.map(|cut| cut.name()),
         seconds: report.elapsed.as_secs_f64(),
         total_seconds: run.total_seconds,
-        states_per_second: run.states_per_second(),
+        states_per_second: has_states.then_some(run.states_per_second()),
         peak_memory_bytes: run.peak_memory,
         memory_limit_bytes: memory::limit(run.asked.memory_limit),
         collision_probability: report.collision_probability,
@@ -164,6 +170,7 @@ fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         bounds_reached: &run.checked.bounds_reached,
         ignored: super::check::ignored(instance),
         implementation: run.real.as_ref(),
+        unbounded_faults: unbounded_faults::json(run),
         coverage: run.asked.coverage.then_some(&*run.checked.coverage),
         counterexample: explained.clone().filter(|_| is_counterexample),
         example: explained.filter(|_| !is_counterexample),

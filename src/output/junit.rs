@@ -58,6 +58,12 @@ fn suite(run: &CheckRun<'_>) -> TestSuite {
         case.set_classname(class.as_str());
         suite.add_test_case(case);
     }
+    for name in run.instance.unbounded_faults().iter().flat_map(|unbounded| &unbounded.left_out) {
+        let mut case = TestCase::new(*name, TestCaseStatus::skipped());
+        case.status.set_message("not checked with unbounded faults, because it reads the network");
+        case.set_classname(class.as_str());
+        suite.add_test_case(case);
+    }
     suite.add_test_cases(run.liveness.into_iter().flat_map(|judged| goals(judged, &class)));
     suite
 }

@@ -62,6 +62,8 @@ printed! {
     tour_prints_what_it_shows: "docs/tour.md",
     invariants_prints_what_it_shows: "docs/invariants.md",
     #[ignore = "slow"]
+    unbounded_faults_prints_what_it_shows: "docs/unbounded-faults.md",
+    #[ignore = "slow"]
     simulation_prints_what_it_shows: "docs/simulation.md",
     #[ignore = "slow"]
     liveness_prints_what_it_shows: "docs/liveness.md",

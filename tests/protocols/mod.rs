@@ -6,3 +6,4 @@ mod large_searches;
 mod list;
 mod measure;
 mod simulate;
+mod unbounded_faults;

@@ -75,6 +75,11 @@ impl Check {
         self
     }
 
+    /// Allows any number of crashes, duplicates and timeouts, like `--unbounded-faults`.
+    pub fn unbounded_faults(self) -> Check {
+        self.set(registry::UNBOUNDED_FAULTS, 1)
+    }
+
     /// Switches an invariant off, to see the violations behind it.
     pub fn skip(mut self, invariant: &str) -> Check {
         self.settings.skipped.push(invariant.to_owned());
@@ -169,7 +174,11 @@ impl fmt::Display for Outcome {
     fn fmt(&self, text: &mut fmt::Formatter<'_>) -> fmt::Result {
         let report = &self.checked.report;
         let Some((name, path)) = report.counterexample() else {
-            write!(text, "{} in {} states", self.verdict.name(), report.distinct)?;
+            let unit = if report.distinct < report.explored { "set-states" } else { "states" };
+            write!(text, "{} in {} {unit}", self.verdict.name(), report.explored)?;
+            if let Some(name) = self.facts.violated_by_duplicates {
+                write!(text, " with bounded faults; a duplicate would violate `{name}`")?;
+            }
             self.not_reached
                 .iter()
                 .try_for_each(|name| write!(text, "; `{name}` is never reached"))?;

@@ -55,6 +55,10 @@ pub struct Facts {
     pub paths_sampled: Option<usize>,
     /// The field with the most values, if a limit has ended the search.
     pub largest_field: Option<LargestField>,
+    /// An invariant that is violated with unbounded faults, on a path with a duplicate that the adapter has not asked for.
+    /// The check then has bounded faults.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub violated_by_duplicates: Option<&'static str>,
 }
 
 impl Implementation {
@@ -127,8 +131,9 @@ impl Implementation {
                 description,
                 command,
                 sampled: Mutex::default(),
+                violated_by_duplicates: Mutex::default(),
                 fitting_time: Mutex::default(),
-                interrupted: Mutex::default(),
+                last_probe: Mutex::default(),
             })),
         })
     }
@@ -157,11 +162,14 @@ impl Implementation {
     pub fn facts(&self, instance: &dyn Instance, checked: &CheckReport) -> Facts {
         let servers = self.code.servers_of(instance);
         let (server_states, steps_asked) = servers.sizes();
-        let is_cut = checked.report.cut.is_some() && checked.report.counterexample().is_none();
+        let is_endless = instance.unbounded_faults().is_some() && !checked.report.complete;
+        let is_cut = (checked.report.cut.is_some() || is_endless)
+            && checked.report.counterexample().is_none();
         Facts {
             unchecked: self.unchecked().to_vec(),
             server_states,
             steps_asked,
+            violated_by_duplicates: *lock(&self.code.violated_by_duplicates),
             paths_sampled: *lock(&self.code.sampled),
             largest_field: is_cut.then(|| servers.largest_field()).flatten(),
         }

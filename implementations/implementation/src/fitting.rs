@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 
 use checker::search::{Cut, PropertyVerdict};
 use checker::{Engine, Limits, Options, Watch};
-use registry::{CheckReport, Request};
+use registry::{CheckReport, Request, UNBOUNDED_FAULTS};
 
 use crate::connect::Implementation;
 use crate::error::Error;
-use crate::model::bounds::{ELECTIONS, HEARTBEATS};
+use crate::model::bounds::{ELECTIONS, HEARTBEATS, TERMS};
 use crate::servers::lock;
 use crate::servers::session::polling;
 
@@ -17,6 +17,7 @@ use crate::servers::session::polling;
 const DEFAULT_TIME: Duration = Duration::from_secs(180);
 /// Number of states up to which a search can afford another heartbeat.
 const SMALL: u64 = 150_000;
+const DEFAULT_TERMS: u8 = 2;
 const MOST_HEARTBEATS: u8 = 8;
 /// Number of states that are explored with three elections.
 const GLANCE: u64 = 30_000;
@@ -42,8 +43,12 @@ impl Implementation {
         watch: &Watch,
     ) -> Result<Request, Error> {
         let Limits { time, states, .. } = &mut options.limits;
-        if request.set.is_empty() && states.is_none() && !options.engine.is_random() {
+        let is_default = request.set.iter().all(|(name, _)| name == UNBOUNDED_FAULTS);
+        if is_default && states.is_none() && !options.engine.is_random() {
             time.get_or_insert(DEFAULT_TIME);
+        }
+        if request.has_unbounded_faults() {
+            return self.fit_unbounded(request, options, watch);
         }
         let declared = &self.code.servers_of(&*self.listed().instance(request)?).declaration.bounds;
         let is_free = |bound| {
@@ -63,10 +68,50 @@ impl Implementation {
                 fitted = elections;
             }
         }
-        let spent = probes.began.elapsed();
-        *lock(&self.code.fitting_time) = spent;
+        self.spend(probes.began.elapsed(), options);
+        Ok(lock(&self.code.last_probe).as_ref().map_or(fitted, |(request, _)| request.clone()))
+    }
+
+    /// Bounds the terms, and searches. Goes back to bounded faults if a violation needs a duplicate that nobody has asked
+    /// for.
+    fn fit_unbounded(
+        &self,
+        request: &Request,
+        options: &mut Options,
+        watch: &Watch,
+    ) -> Result<Request, Error> {
+        let bounds = self.listed().instance(request)?.bounds();
+        let is_set = |bound| bounds.iter().any(|(name, value)| *name == bound && value.number > 0);
+        let is_chosen = is_set(TERMS) || request.set.iter().any(|(name, _)| name == TERMS);
+        let fitted = match self.code.description.first.shown.term {
+            Some(_) if !is_chosen => with(request, &[(TERMS, DEFAULT_TERMS)]),
+            _ => request.clone(),
+        };
+        if is_set("duplicates") {
+            return Ok(fitted);
+        }
+        let checked = self
+            .code
+            .guarded(&fitted)?
+            .search(options, watch)
+            .map_err(|error| self.cause_of(error))?;
+        self.spend(checked.report.elapsed, options);
+        match checked.report.counterexample() {
+            Some((name, path)) if path.steps.iter().any(|(event, _)| event.kind == "duplicate") => {
+                *lock(&self.code.violated_by_duplicates) = Some(name);
+                watch.restart();
+                self.fit(&request.clone().without(UNBOUNDED_FAULTS), options, watch)
+            }
+            _ => {
+                *lock(&self.code.last_probe) = Some((fitted.clone(), checked));
+                Ok(fitted)
+            }
+        }
+    }
+
+    fn spend(&self, spent: Duration, options: &mut Options) {
+        *lock(&self.code.fitting_time) += spent;
         options.limits.time = options.limits.time.map(|time| time.saturating_sub(spent));
-        Ok(lock(&self.code.interrupted).as_ref().map_or(fitted, |(request, _)| request.clone()))
     }
 }
 
@@ -111,7 +156,7 @@ impl Probes<'_> {
         let checked = polling(&pass_on, || instance.search(&options, &own));
         let checked = checked.map_err(|error| self.code.cause_of(error))?;
         if checked.report.cut == Some(Cut::Interrupt) {
-            lock(&self.code.code.interrupted).get_or_insert((request.clone(), checked.clone()));
+            lock(&self.code.code.last_probe).get_or_insert((request.clone(), checked.clone()));
         }
         Ok(checked)
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use checker::search::{Cut, Path, PropertyVerdict, guarded};
-use checker::system::Environment;
+use checker::system::{Environment, UnboundedFaults};
 use checker::{Options, SearchError, Verdict, Watch};
 use registry::{
     BoundSetting, BoundSpec, Bug, CheckReport, EventView, Instance, Judgement, Listed, Minimised,
@@ -33,8 +33,11 @@ pub(crate) struct Code {
     pub(crate) sampled: Mutex<Option<usize>>,
     /// Time in which the bounds were chosen. The next check counts it, because it profits from those answers.
     pub(crate) fitting_time: Mutex<Duration>,
-    /// The search during which the choice of the bounds was interrupted. The next check reports it.
-    pub(crate) interrupted: Mutex<Option<(Request, CheckReport)>>,
+    /// An invariant that only duplicates have violated, so that bounded faults were chosen.
+    pub(crate) violated_by_duplicates: Mutex<Option<&'static str>>,
+    /// The search with which the choice of the bounds has ended, if it was interrupted or had unbounded faults. The next
+    /// check reports it.
+    pub(crate) last_probe: Mutex<Option<(Request, CheckReport)>>,
 }
 
 impl Code {
@@ -189,9 +192,9 @@ fn leave_open(checked: &mut CheckReport) {
 impl Instance for Guarded {
     fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError> {
         let began = Instant::now();
-        let interrupted = lock(&self.code.interrupted).take();
+        let last_probe = lock(&self.code.last_probe).take();
         let mut checked =
-            interrupted.map_or_else(|| self.search(options, watch), |(_, checked)| Ok(checked))?;
+            last_probe.map_or_else(|| self.search(options, watch), |(_, checked)| Ok(checked))?;
         let is_late = || options.limits.time.is_some_and(|time| began.elapsed() > time);
         let looked = self.look_again(&mut checked, options.threads.max(1), &|| {
             watch.stopped().is_some() || is_late()
@@ -246,6 +249,10 @@ impl Instance for Guarded {
 
     fn bounds(&self) -> Vec<(&'static str, BoundSetting)> {
         self.inner.bounds()
+    }
+
+    fn unbounded_faults(&self) -> Option<&UnboundedFaults> {
+        self.inner.unbounded_faults()
     }
 
     fn bug(&self) -> Option<Bug> {

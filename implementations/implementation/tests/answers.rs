@@ -148,7 +148,7 @@ fn a_first_run_says_what_is_missing() {
         (plain().declare("clients", "queue"), "`clients` is not \"register\""),
         (plain().declare("events", json!(["snapshot"])), "`events` is not an object"),
         (plain().declare("events", json!({"crashes": 1})), "the name of another bound"),
-        (plain().declare("bounds", json!({"terms": 1})), "`terms`, which does not exist"),
+        (plain().declare("bounds", json!({"views": 1})), "`views`, which does not exist"),
         (plain().declare("bounds", json!({"servers": 0})), "the impossible value 0"),
         (
             plain().declare("network", "ordered").set("network", "unordered"),

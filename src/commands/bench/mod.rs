@@ -6,7 +6,7 @@
 //! hidden verbs: `workload_process.rs` explores a model, and `judge_process.rs` judges histories. `statistics.rs`
 //! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one
 //! check, `real_code.rs` the check of real code with that of a model, and `simulation.rs` the kinds of random runs.
-//! `isolation.rs` measures the judge of transactions.
+//! `isolation.rs` measures the judge of transactions, and `unbounded_faults.rs` the decoupled search.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `support/bench/comparisons/`, which does not
@@ -21,6 +21,7 @@ mod scale;
 mod simulation;
 mod statistics;
 mod tasks;
+mod unbounded_faults;
 pub(crate) mod workload_process;
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -60,6 +61,9 @@ pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> 
     }
     if let (false, Some(protocol)) = (args.command.is_empty(), &args.protocol) {
         return real_code::run(context, args, protocol);
+    }
+    if let (false, Some(protocol)) = (args.unbounded_faults.is_empty(), &args.protocol) {
+        return unbounded_faults::run(context, args, protocol);
     }
     let tasks = tasks::tasks(context, args)?;
     if !bench::IS_OPTIMISED {

@@ -9,6 +9,7 @@ mod processes;
 mod random_runs;
 mod scale;
 mod scope_all;
+mod unbounded_faults;
 mod without_purge;
 
 pub(crate) use self::plan::ALL_SCOPES;
@@ -25,7 +26,7 @@ use checker::system::Kind as PropertyKind;
 use checker::{Limits, Options, Verdict, Watch};
 use models::registry::{
     CheckReport, EventView, Instance, Listed, Network, PropertyInfo, Request, RequestError,
-    SavedCounterexample, StateView, instance_with_property, nearest,
+    SavedCounterexample, StateView, instance_with_property, nearest, within_bounds,
 };
 
 use self::plan::{Plan, Task};
@@ -33,7 +34,7 @@ use super::real_code::RealCode;
 use crate::args::CheckArgs;
 use crate::files::ResultFile;
 use crate::files::{html_report, junit};
-use crate::output::check::result_data::{CheckRun, NetworkRun};
+use crate::output::check::result_data::{Added, CheckRun, NetworkRun};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::SavedPath;
 use crate::runtime::command_context::{Context, Registry};
@@ -56,8 +57,13 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
     let real = RealCode::connect(context, adapter, &args.instance.request(), interrupt::watch()?)?;
     let result = Plan::new(&real.context, args, Some(&real)).and_then(|mut plan| {
         plan.options.limits.time = real.time_left(plan.options.limits.time);
+        let limits = plan.options.limits.clone();
         let fit = || real.code.fit(&plan.asked.request, &mut plan.options, &real.watch);
-        let (code, request) = (real.code.listed(), progress::fitting(fit)?);
+        let request = match plan.asked.request.has_unbounded_faults() {
+            true => progress::counting("set-states", &real.watch, &limits, fit)?,
+            false => progress::fitting(fit)?,
+        };
+        let code = real.code.listed();
         check_one(&plan, code, (&*code.instance(&request)?, None))
     });
     real.finish(result)
@@ -102,7 +108,7 @@ fn check_one(
     note_endless_walks(plan, &options);
 
     let began = Instant::now();
-    let Searched { checked, scaled, watch, other } =
+    let Searched { checked, scaled, watch, other, added } =
         search((plan, &options), (protocol, instance))?;
     let instance = other.as_deref().unwrap_or(instance);
     let judgement = instance.judge(&checked);
@@ -127,15 +133,9 @@ fn check_one(
     let violation = lasso.or(checked.report.counterexample());
     let example = example.filter(|_| options.keep_going || violation.is_none());
     let shown = example.and_then(|example| path_to_example(&checked, example)).or(violation);
-    let saved = shown.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
-    let stored =
-        save_counterexample(plan.save.as_deref(), saved.as_ref().map(|saved| (instance, saved)));
-    let reported = write_page(plan.report.as_deref(), plan.context.registry, saved.as_ref());
-    let is_violation =
-        |saved: &&SavedCounterexample| judgement.violated.contains(&&*saved.property);
-    let exported = plan.real.and_then(|real| {
-        real.export(saved.as_ref().filter(is_violation).map(|saved| (instance, saved)))
-    });
+    let within = shown.and_then(|(name, path)| within_bounds(protocol, instance, name, path));
+    let shown =
+        shown.map(|(name, path)| (name, within.as_ref().map_or(path, |within| &within.path)));
     let run = CheckRun {
         instance,
         real: plan.real.map(|real| real.code.facts(instance, &checked)),
@@ -149,9 +149,26 @@ fn check_one(
         peak_memory: memory::peak() + scaled.as_ref().map_or(0, |scaled| scaled.peak_of_others),
         scale: scaled.as_ref().map(|scaled| &scaled.facts),
         shown,
-        saved: saved.as_ref(),
-        replay: Some(saved_path(plan, stored.is_ok())),
+        saved: None,
+        replay: None,
+        remarks: &watch.remarks(),
+        added: added.as_ref(),
+        within: within.as_ref(),
     };
+    publish(plan, run)
+}
+
+/// Saves the shown path, prints the report, and writes the other result files.
+fn publish(plan: &Plan<'_>, run: CheckRun<'_>) -> Result<Exit, Failure> {
+    let (instance, prefix_steps) = run.shown_in();
+    let saved = run.shown.map(|(name, path)| instance.save(name, prefix_steps, path));
+    let found = saved.as_ref().map(|saved| (instance, saved));
+    let stored = save_counterexample(plan.save.as_deref(), found);
+    let reported = write_page(plan.report.as_deref(), plan.context.registry, saved.as_ref());
+    let violation = found.filter(|(_, saved)| run.judgement.violated.contains(&&*saved.property));
+    let exported = plan.real.and_then(|real| real.export(violation));
+    let run =
+        CheckRun { saved: saved.as_ref(), replay: Some(saved_path(plan, stored.is_ok())), ..run };
     print(plan, &run)?;
     let told = plan.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
     Ok(exit(run.verdict(), [Some(stored), Some(reported), exported, told]))
@@ -162,8 +179,16 @@ struct Searched {
     checked: CheckReport,
     scaled: Option<scale::Scaled>,
     watch: Arc<Watch>,
-    /// The instance without purge, if that had to be searched instead.
+    /// The instance without purge, if that had to be searched instead, or that with unbounded faults, if only it is
+    /// violated.
     other: Option<Box<dyn Instance>>,
+    added: Option<Added>,
+}
+
+impl Searched {
+    fn of(checked: CheckReport, watch: Arc<Watch>) -> Searched {
+        Searched { checked, scaled: None, watch, other: None, added: None }
+    }
 }
 
 fn search(
@@ -171,22 +196,30 @@ fn search(
     (protocol, instance): (&'static dyn Listed, &dyn Instance),
 ) -> Result<Searched, Failure> {
     let check = |instance: &dyn Instance, options: &Options, watch: &Watch| {
-        let search =
-            || progress::searching(watch, &options.limits, || instance.check(options, watch));
+        let search = || progress::checking(instance, options, watch);
         forecast::during(plan, (protocol, instance), watch, search)
     };
     if let Some(RealCode { watch, .. }) = plan.real {
         let checked = check(instance, options, watch)?;
-        return Ok(Searched { checked, scaled: None, watch: watch.clone(), other: None });
+        return Ok(Searched::of(checked, watch.clone()));
     }
     let (watches, began) = (interrupt::Watches::new()?, Instant::now());
     let watch = watches.next();
     if plan.asked.scale.given_option().is_some() {
         let (checked, scaled) = scale::check((plan, options), instance, &watch)?;
-        return Ok(Searched { checked, scaled, watch, other: None });
+        return Ok(Searched { scaled, ..Searched::of(checked, watch) });
     }
     let other = match check(instance, options, &watch) {
-        Ok(checked) => return Ok(Searched { checked, scaled: None, watch, other: None }),
+        Ok(checked) => {
+            let added =
+                unbounded_faults::after((plan, options), (protocol, instance, &checked), &watches)?;
+            return Ok(match added {
+                Some(added) if added.is_violated() => {
+                    Searched { other: Some(added.instance), ..Searched::of(added.checked, watch) }
+                }
+                added => Searched { added, ..Searched::of(checked, watch) },
+            });
+        }
         Err(error) if watch.stopped() == Some(Cut::Time) => return Err(error.into()),
         Err(error) => {
             without_purge::instead(plan, (protocol, instance), (&error, &watch)).ok_or(error)?
@@ -194,12 +227,8 @@ fn search(
     };
     let (watch, mut options) = (watches.next(), options.clone());
     options.limits.time = options.limits.time.map(|time| time.saturating_sub(began.elapsed()));
-    Ok(Searched {
-        checked: check(&*other, &options, &watch)?,
-        scaled: None,
-        watch,
-        other: Some(other),
-    })
+    let checked = check(&*other, &options, &watch)?;
+    Ok(Searched { other: Some(other), ..Searched::of(checked, watch) })
 }
 
 fn print(plan: &Plan<'_>, run: &CheckRun<'_>) -> Result<(), Failure> {

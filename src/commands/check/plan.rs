@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 
 use checker::{Engine, Limits, Options};
-use models::registry::{Listed, NETWORKS, RequestError, find, nearest, network_of_bug};
+use models::registry::{
+    Listed, NETWORKS, Request, RequestError, UNBOUNDED_FAULTS, find, nearest, network_of_bug,
+};
 
 use crate::args::{CheckArgs, Format};
 use crate::commands::real_code::{self, RealCode};
@@ -58,9 +60,8 @@ impl<'a> Plan<'a> {
                 Some(real) => Task::Scope(real.code.listed()),
                 None => task(context, args, options.engine)?,
             },
-            options,
             asked: Asked {
-                request: args.instance.request(),
+                request: request(args, options.engine)?,
                 example: args.example.clone(),
                 coverage: args.coverage,
                 has_page: args.report.is_some(),
@@ -68,11 +69,40 @@ impl<'a> Plan<'a> {
                 scale: args.scale.clone(),
                 liveness: args.liveness.clone(),
             },
+            options,
             format: args.output.format,
             save: args.save.clone(),
             report: args.report.clone(),
             junit: args.junit.clone(),
         })
+    }
+
+    pub(super) fn is_for_all_scopes(&self) -> bool {
+        matches!(self.task, Task::AllScopes(_))
+    }
+}
+
+/// Returns the instance that the user asks for. Fails if unbounded faults are not possible with the other options.
+fn request(args: &CheckArgs, engine: Engine) -> Result<Request, Failure> {
+    let request = args.instance.request();
+    if !args.unbounded_faults {
+        return Ok(request);
+    }
+    let others = [
+        ("--engine", engine != Engine::Quorate),
+        ("--max-depth", args.max_depth.is_some()),
+        ("--coverage", args.coverage),
+        ("--network", args.liveness.network.is_some()),
+    ];
+    let given = others.into_iter().find_map(|(option, is_given)| is_given.then_some(option));
+    match given.or(args.scale.given_option()) {
+        Some(option) => {
+            let message = format!(
+                "{option} is not possible with --unbounded-faults, which explores sets of states"
+            );
+            Err(Failure::new(Kind::Usage, message).hint("leave one of them out"))
+        }
+        None => Ok(request.with(UNBOUNDED_FAULTS, 1)),
     }
 }
 
@@ -256,6 +286,10 @@ fn network_name<'a>(
         (None, Some(option)) => {
             refuse(format!("{option} is of no use without a network"), "name one with --network")
         }
+        (Some(_), _) if args.unbounded_faults => refuse(
+            "liveness in a --network is not judged with --unbounded-faults".to_owned(),
+            "leave --unbounded-faults out",
+        ),
         (Some(_), _) if args.example.is_some() => refuse(
             "--example is not possible in a network, where the loop is shown".to_owned(),
             "leave one of them out",

@@ -11,9 +11,12 @@ use models::registry::{
 
 use super::plan::Plan;
 use super::random_runs::RandomRuns;
-use super::{check_output_files, exit, save_counterexample, saved_path, without_purge, write_page};
+use super::{
+    check_output_files, exit, save_counterexample, saved_path, unbounded_faults, without_purge,
+    write_page,
+};
 use crate::files::junit;
-use crate::output::check::result_data::{CheckRun, ImpossibleScope};
+use crate::output::check::result_data::{Added, CheckRun, ImpossibleScope};
 use crate::output::next_steps::simulate_command;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::interrupt::{self, Watches};
@@ -27,6 +30,8 @@ pub(crate) const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
 struct Explored {
     instance: Box<dyn Instance>,
     checked: CheckReport,
+    remarks: Vec<String>,
+    added: Option<Added>,
     saved: Option<SavedCounterexample>,
     total_seconds: f64,
     peak_memory: u64,
@@ -37,7 +42,9 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
     let options = &plan.options;
     let time = options.limits.time.or(Some(DEFAULT_TIME_LIMIT));
     let limits = Limits { time, ..options.limits.clone() };
-    let options = Options { limits, coverage: options.engine.is_ours(), ..options.clone() };
+    let is_bounded = !plan.asked.request.has_unbounded_faults();
+    let options =
+        Options { limits, coverage: options.engine.is_ours() && is_bounded, ..options.clone() };
     let (instances, impossible) = instances(plan, protocol)?;
     let names = protocol.scopes().iter().map(|scope| scope.name.len()).max().unwrap_or(0);
     let watches = Watches::new()?;
@@ -49,8 +56,7 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
     let mut waiting: VecDeque<_> = instances.into_iter().map(|instance| (0, instance)).collect();
     while let Some((_, instance)) = waiting.pop_front() {
         let watch = watches.next();
-        let check = || instance.check(&options, &watch);
-        let checked = progress::searching(&watch, &options.limits, check);
+        let checked = progress::checking(&*instance, &options, &watch);
         if let Err(error) = &checked
             && let Some(other) =
                 without_purge::instead(plan, (protocol, &*instance), (error, &watch))
@@ -60,11 +66,26 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
             continue;
         }
         let checked = checked.map_err(|error| in_scope(instance.scope(), error.into()))?;
+        let added =
+            unbounded_faults::after((plan, &options), (protocol, &*instance, &checked), &watches);
+        let (instance, checked, added) =
+            match added.map_err(|error| in_scope(instance.scope(), error))? {
+                Some(added) if added.is_violated() => (added.instance, added.checked, None),
+                added => (instance, checked, added),
+            };
         let saved = checked.report.counterexample();
         let saved = saved.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
         let total_seconds = plan.context.began.elapsed().as_secs_f64();
         let peak_memory = memory::peak();
-        let one = Explored { instance, checked, saved, total_seconds, peak_memory };
+        let one = Explored {
+            instance,
+            checked,
+            remarks: watch.remarks(),
+            added,
+            saved,
+            total_seconds,
+            peak_memory,
+        };
         if is_for_people {
             output::print_report(
                 &output::check::scope_all::line(&one.run(plan, &options, scopes), names),
@@ -87,6 +108,7 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
         }
     }
     let goes_on = !explored.iter().any(Explored::is_wrong)
+        && is_bounded
         && !interrupt::is_requested()
         && options.limits.states.is_none()
         && options.limits.depth.is_none();
@@ -133,8 +155,11 @@ fn in_scope(scope: &str, failure: Failure) -> Failure {
 /// Returns the kinds of events that had no effect in any scope. Empty if some of the `scopes` were not explored, and if
 /// the user has changed bounds or switched on a bug, because both can make events impossible.
 fn never_fired(explored: &[Explored], scopes: usize) -> Vec<Covered> {
-    let is_as_defined =
-        |one: &Explored| one.instance.bug().is_none() && one.instance.changed_bounds().is_empty();
+    let is_as_defined = |one: &Explored| {
+        one.instance.bug().is_none()
+            && one.instance.unbounded_faults().is_none()
+            && one.instance.changed_bounds().is_empty()
+    };
     if explored.len() < scopes || !explored.iter().all(is_as_defined) {
         return Vec::new();
     }
@@ -211,7 +236,8 @@ fn finish(
 
 /// Returns the verdict on all scopes together. `never_fired` has the kinds of events that had no effect in any scope.
 fn verdict(explored: &[Explored], scopes: usize, never_fired: &[Covered]) -> Verdict {
-    let is_open = |one: &Explored| one.checked.report.verdict == Verdict::Inconclusive;
+    let is_open =
+        |one: &Explored| one.instance.judge(&one.checked).verdict == Verdict::Inconclusive;
     match () {
         () if explored.iter().any(Explored::is_wrong) => Verdict::Violated,
         () if explored.len() < scopes || explored.iter().any(is_open) => Verdict::Inconclusive,
@@ -237,6 +263,9 @@ impl Explored {
             asked: &plan.asked,
             options,
             checked: &self.checked,
+            remarks: &self.remarks,
+            added: self.added.as_ref(),
+            within: None,
             liveness: None,
             judgement: self.instance.judge(&self.checked),
             total_seconds: self.total_seconds,

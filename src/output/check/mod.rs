@@ -4,11 +4,14 @@ pub(crate) mod real_code;
 pub(crate) mod result_data;
 pub(crate) mod scale;
 pub(crate) mod scope_all;
+pub(crate) mod unbounded_faults;
 
 use checker::search::{Cut, PropertyReport, PropertyVerdict};
 use checker::system::{Ignored, Kind, NetworkKind};
 use checker::{Engine, Verdict};
-use models::registry::{BoundSetting, Bug, EventView, Instance, Replayed, StateView};
+use models::registry::{
+    BoundSetting, Bug, EventView, Instance, Replayed, StateView, UNBOUNDED_FAULTS,
+};
 
 use self::result_data::CheckRun;
 use self::scale as check_scale;
@@ -23,7 +26,7 @@ use crate::runtime::memory;
 type Report = PropertyReport<StateView, EventView>;
 
 pub(crate) fn report(run: &CheckRun<'_>) -> String {
-    let mut text = first_line(run);
+    let mut text = first_line(run) + &unbounded_faults::second_line(run);
     text += "\n";
     text += &scope(run);
     text += "\n";
@@ -31,21 +34,22 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
     text += "\n";
     text +=
         &run.real.as_ref().map(|facts| real_code::unchecked(&facts.unchecked)).unwrap_or_default();
+    text += &unbounded_faults::unchecked(run.instance);
     if run.asked.coverage {
         text += &coverage(run);
         text += "\n";
     }
     text += &cost(run);
     text += "\n";
-    for sentence in meaning(run) {
+    for sentence in meaning(run).into_iter().chain(unbounded_faults::about_path(run)) {
         text += &paragraph("  ", &sentence, width());
     }
     if let Some((name, path)) = run.shown {
         let properties = run.instance.properties();
         if let Some(property) = properties.into_iter().find(|property| property.name == name) {
-            let prefix_steps = run.checked.prefix_steps;
+            let (instance, prefix_steps) = run.shown_in();
             text += "\n";
-            let shown = ShownPath::new(run.instance, property, prefix_steps, path);
+            let shown = ShownPath::new(instance, property, prefix_steps, path);
             text += &counterexample::show(&shown, width());
         }
     }
@@ -60,8 +64,9 @@ pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     }
     if run.judgement.verdict == Verdict::Inconclusive && !run.checked.report.complete {
         let protocol = run.real.is_none().then(|| run.instance.protocol());
-        let command = next_steps::simulate_command(&path.program, protocol, &run.asked.request)
-            + &path.adapter;
+        let request = run.asked.request.clone().without(UNBOUNDED_FAULTS);
+        let command =
+            next_steps::simulate_command(&path.program, protocol, &request) + &path.adapter;
         return next_steps::commands("To look for deeper violations by random runs", &[command]);
     }
     let mut properties = run.checked.report.properties.iter();
@@ -106,23 +111,29 @@ pub(super) fn bounds(bounds: &[(&str, BoundSetting)]) -> String {
 
 /// Returns the first line of the report, with the verdict.
 fn first_line(run: &CheckRun<'_>) -> String {
-    let states = thousands(run.checked.report.distinct);
+    let states = match run.instance.unbounded_faults() {
+        Some(_) => unbounded_faults::size(run.instance, run.checked),
+        None => format!("{} states", thousands(run.checked.report.distinct)),
+    };
+    let extent = unbounded_faults::any_number(run.instance)
+        .map_or_else(|| format!("in all {}", reachable(run)), |faults| format!("with {faults}"));
+    let every =
+        if unbounded_faults::left_out(run.instance).is_empty() { "every" } else { "every checked" };
     let (style, verdict) = match (run.judgement.verdict, &*run.judgement.not_reached) {
-        (Verdict::Holds, []) => (GOOD, format!("every property holds in all {}", reachable(run))),
+        (Verdict::Holds, []) => (GOOD, format!("{every} property holds {extent}")),
         (Verdict::Holds, not_reached) => {
-            let states = reachable(run);
             let but = match not_reached {
                 [one] => format!("`{one}` was not reached"),
                 several => format!("{} `sometimes` properties were not reached", several.len()),
             };
-            (GOOD, format!("every `always` property holds in all {states}, but {but}"))
+            (GOOD, format!("{every} `always` property holds {extent}, but {but}"))
         }
         (Verdict::Violated, _) => (BAD, violated(run)),
         (Verdict::Inconclusive, [first, ..]) => {
             (OPEN, format!("inconclusive, `{first}` is reached in none of the {}", reachable(run)))
         }
         (Verdict::Inconclusive, []) => {
-            (OPEN, format!("inconclusive, {} after {states} states", end_reason(run)))
+            (OPEN, format!("inconclusive, {} after {states}", end_reason(run)))
         }
     };
     format!("{style}{}: {verdict}{style:#}\n", subject(run.instance))
@@ -130,8 +141,10 @@ fn first_line(run: &CheckRun<'_>) -> String {
 
 /// Returns the number of reachable states, for a search that has explored all of them.
 fn reachable(run: &CheckRun<'_>) -> String {
-    let report = &run.checked.report;
-    format!("{} reachable states", thousands(report.distinct))
+    match run.instance.unbounded_faults() {
+        Some(_) => "reachable states".to_owned(),
+        None => format!("{} reachable states", thousands(run.checked.report.distinct)),
+    }
 }
 
 /// Says which property is violated, and how many other properties are violated, too.
@@ -180,9 +193,9 @@ pub(super) fn scope(run: &CheckRun<'_>) -> String {
     let listed = if run.real.is_some() {
         real_code::bounds(run.instance)
     } else {
-        bounds(&run.instance.bounds())
+        bounds(&unbounded_faults::bounds(run.instance))
     };
-    let mut text = paragraph("  bounds  ", &listed, width());
+    let mut text = paragraph("  bounds  ", &listed, width()) + &unbounded_faults::scope(run);
     if let Some(bug) = run.instance.bug() {
         text += &paragraph("  bug     ", bug.summary, width());
     }
@@ -269,6 +282,10 @@ fn coverage(run: &CheckRun<'_>) -> String {
 /// Returns the numbers of the search: states, time, memory, and the probability that a fingerprint collision
 /// hid a state.
 fn cost(run: &CheckRun<'_>) -> String {
+    let of_adapter = run.real.as_ref().map(real_code::cost).unwrap_or_default();
+    if run.instance.unbounded_faults().is_some() {
+        return unbounded_faults::cost(run) + &of_adapter;
+    }
     let report = &run.checked.report;
     let threads = counted(report.threads as u64, "thread");
     let limit = memory::limit(run.asked.memory_limit);
@@ -310,7 +327,8 @@ fn cost(run: &CheckRun<'_>) -> String {
             ),
         },
         check_scale::cost(run),
-        run.real.as_ref().map(real_code::cost).unwrap_or_default(),
+        run.added.map(unbounded_faults::added_cost).unwrap_or_default(),
+        of_adapter,
     ]
     .concat()
 }
@@ -334,7 +352,7 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
         Verdict::Violated => vec![format!(
             "The search stopped at this violation{}. With `--keep-going`, it would also judge the \
              other properties.",
-            if report.engine.finds_shortest() {
+            if report.engine.finds_shortest() && run.instance.unbounded_faults().is_none() {
                 ", and no shorter path leads to a violation"
             } else {
                 ""
@@ -356,8 +374,10 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
 fn bounds_reached(run: &CheckRun<'_>) -> String {
     let bounds = run.instance.bounds();
     let is_bound = |reached: &&str| bounds.iter().any(|(name, _)| name == reached);
+    let widest =
+        run.added.filter(|added| added.holds()).map_or(run.checked, |added| &added.checked);
     let (bounds, mut limits): (Vec<&str>, Vec<&str>) =
-        run.checked.bounds_reached.iter().copied().partition(is_bound);
+        widest.bounds_reached.iter().copied().partition(is_bound);
     limits.retain(|limit| run.instance.bounds_behind(limit).is_empty());
     let mut text = match bounds.as_slice() {
         [] => "No bound prevented an event.".to_owned(),
@@ -459,6 +479,11 @@ fn network_assumptions(instance: &dyn Instance) -> String {
 /// Explains what is known after a search that ended early, and what the user can do.
 fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
     let report = &run.checked.report;
+    let is_unbounded = run.instance.unbounded_faults().is_some();
+    if is_unbounded && report.cut.is_none() {
+        let field = run.real.as_ref().and_then(real_code::largest_field);
+        return unbounded_faults::obstacles(run).into_iter().chain(field).collect();
+    }
     let mut sentences = Vec::new();
     // The breadth-first engine completes each depth before it begins the next one, so only the last depth can
     // be incomplete. A limit on depth ends the search between two depths, and then all of them are complete.
@@ -466,7 +491,7 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
         Some(Cut::Depth) => report.depth,
         _ => report.depth.saturating_sub(1),
     };
-    if report.engine == Engine::Quorate {
+    if report.engine == Engine::Quorate && !is_unbounded {
         sentences.push(format!(
             "No path of at most {} leads to a violation. Longer paths may lead to one.",
             counted(judged.into(), "step")
@@ -510,7 +535,9 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
         sentences.extend(real_code::largest_field(facts));
         return sentences;
     }
-    sentences.extend(check_scale::about_memory(run));
-    sentences.extend(check_scale::continuation(run));
+    if !is_unbounded {
+        sentences.extend(check_scale::about_memory(run));
+        sentences.extend(check_scale::continuation(run));
+    }
     sentences
 }

@@ -41,7 +41,7 @@ pub(super) fn cost(facts: &Facts) -> String {
 /// Explains a complete search in which the servers have not made enough progress for "holds".
 pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
     let names: Vec<_> = run.judgement.not_reached.iter().map(|name| format!("`{name}`")).collect();
-    let advice = match run.checked.report.distinct {
+    let advice = match run.checked.report.explored {
         ..20 => {
             "Hardly anything happens. List the `timers` that are set in every answer, fire them in `timeout`, and \
              return the messages as `sent`."
@@ -84,9 +84,15 @@ pub(super) fn largest_field(facts: &Facts) -> Option<String> {
 /// Says what "holds" leaves open for real code.
 pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
     let checks = |name| run.checked.report.property(name).is_some();
+    let is_unbounded = run.instance.unbounded_faults().is_some();
+    let has_lost = run.checked.bounds_reached.contains(&"stale");
     let all = [
         (
-            run.checked.bounds_reached.contains(&"stale"),
+            has_lost && is_unbounded,
+            "A server that refuses a message of an old term does not answer it. With `--set stale=1`, it does.",
+        ),
+        (
+            has_lost && !is_unbounded,
             "A message was lost as soon as its receiver would have ignored it, or refused its old term. With `--set \
              stale=1`, it can still arrive later.",
         ),
@@ -110,7 +116,11 @@ pub(crate) fn bounds(instance: &dyn Instance) -> String {
         NetworkKind::Ordered => &["duplicates", "stale"],
         NetworkKind::Unordered => &["disconnects"],
     };
-    let all = instance.bounds().into_iter().filter(|(name, _)| !foreign.contains(name));
+    let all = super::unbounded_faults::bounds(instance)
+        .into_iter()
+        .filter(|(name, _)| !foreign.contains(name));
+    // `terms 0` means no limit, but would seem to allow no election.
+    let all = all.filter(|(name, value)| *name != "terms" || value.number > 0);
     all.map(|(name, value)| format!("{name}{UNBROKEN}{value}")).collect::<Vec<_>>().join(", ")
 }
 

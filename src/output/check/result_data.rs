@@ -6,7 +6,7 @@ use checker::search::{Path, PropertyReport, PropertyVerdict};
 use checker::{Options, Verdict};
 use models::registry::{
     BoundSetting, CheckReport, EventView, GoalView, Instance, Judgement, LassoView, Network,
-    Request, SavedCounterexample, StateView,
+    Request, SavedCounterexample, StateView, WithinBounds,
 };
 
 use crate::args::{LivenessArgs, ScaleArgs};
@@ -29,6 +29,23 @@ pub(crate) struct Asked {
 /// Name of a scope that cannot be explored with the given bounds or bug, and the reason.
 pub(crate) type ImpossibleScope = (&'static str, String);
 
+/// A search with unbounded faults that has followed a bounded one.
+pub(crate) struct Added {
+    pub(crate) instance: Box<dyn Instance>,
+    pub(crate) checked: CheckReport,
+    pub(crate) remarks: Vec<String>,
+}
+
+impl Added {
+    pub(crate) fn holds(&self) -> bool {
+        self.instance.judge(&self.checked).verdict == Verdict::Holds
+    }
+
+    pub(crate) fn is_violated(&self) -> bool {
+        self.checked.report.counterexample().is_some()
+    }
+}
+
 /// A completed check, as the modules for text, JSON and JUnit print it.
 pub(crate) struct CheckRun<'a> {
     pub(crate) instance: &'a dyn Instance,
@@ -39,6 +56,11 @@ pub(crate) struct CheckRun<'a> {
     pub(crate) asked: &'a Asked,
     pub(crate) options: &'a Options,
     pub(crate) checked: &'a CheckReport,
+    /// Why the search has given up, if its faults are unbounded.
+    pub(crate) remarks: &'a [String],
+    pub(crate) added: Option<&'a Added>,
+    /// The path in `shown` with its bounds, if the search had unbounded faults.
+    pub(crate) within: Option<&'a WithinBounds>,
     /// Verdict on the protocol, which `checked` alone does not decide.
     pub(crate) judgement: Judgement,
     /// Verdicts on liveness; `None` without a network, and unless `judgement` says that the scope is safe.
@@ -57,6 +79,13 @@ pub(crate) struct CheckRun<'a> {
 }
 
 impl CheckRun<'_> {
+    /// Returns the instance to which `shown` and `saved` belong, and the length of its script.
+    pub(crate) fn shown_in(&self) -> (&dyn Instance, usize) {
+        self.within.map_or((self.instance, self.checked.prefix_steps), |within| {
+            (&*within.instance, within.prefix_steps)
+        })
+    }
+
     /// Returns the verdict on safety and liveness together.
     pub(crate) fn verdict(&self) -> Verdict {
         self.liveness.map_or(self.judgement.verdict, NetworkRun::verdict)

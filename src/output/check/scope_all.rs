@@ -5,9 +5,10 @@ use checker::Verdict;
 use models::registry::{Covered, Listed};
 
 use super::result_data::CheckRun;
+use super::unbounded_faults;
 use crate::output::check;
 use crate::output::formatting::{
-    BAD, GOOD, OPEN, UNBROKEN, counted, padded, paragraph, seconds, thousands, width,
+    BAD, GOOD, OPEN, UNBROKEN, padded, paragraph, seconds, thousands, width,
 };
 
 /// Returns the line about one scope. `names` is the length of the longest name of a scope, for alignment.
@@ -19,15 +20,22 @@ pub(crate) fn line(run: &CheckRun<'_>, names: usize) -> String {
         Verdict::Violated => (GOOD, "violated, as expected"),
         Verdict::Inconclusive => (OPEN, "inconclusive"),
     };
+    let added = run.added.filter(|added| added.holds()).map(|added| &*added.instance);
+    let mut unbounded = added
+        .and_then(unbounded_faults::any_number)
+        .map_or_else(String::new, |faults| format!("\n  {}  and with {faults}", padded("", names)));
+    if let left_out @ 1.. = unbounded_faults::left_out(added.unwrap_or(run.instance)).len() {
+        unbounded += &format!(", except {left_out} of the properties");
+    }
     let not_reached = match run.judgement.not_reached.len() {
         0 => String::new(),
         1 => ", 1 property not reached".to_owned(),
         several => format!(", {several} properties not reached"),
     };
     format!(
-        "  {}  {style}{verdict}{style:#}{not_reached}, {} in {}\n",
+        "  {}  {style}{verdict}{style:#}{not_reached}, {} in {}{unbounded}\n",
         padded(run.instance.scope(), names),
-        counted(report.distinct, "state"),
+        unbounded_faults::size(run.instance, run.checked),
         seconds(report.elapsed.as_secs_f64()),
     ) + &check::warnings("    ignored ", run.instance)
 }
@@ -52,14 +60,22 @@ pub(crate) fn summary(
     if let Some(run) = wrong.and_then(|index| runs.get(index)) {
         return format!("\n{}", check::report(run));
     }
-    let states: u64 = runs.iter().map(|run| run.checked.report.distinct).sum();
+    let sum = |count: fn(&CheckRun<'_>) -> u64| thousands(runs.iter().map(count).sum());
+    let states = match runs.iter().any(|run| run.instance.unbounded_faults().is_some()) {
+        true => {
+            format!("With unbounded faults, {} set-states", sum(|run| run.checked.report.explored))
+        }
+        false => format!("{} states", sum(|run| run.checked.report.distinct)),
+    };
+    let is_all_checked = runs.iter().all(|run| unbounded_faults::left_out(run.instance).is_empty());
+    let every = if is_all_checked { "every" } else { "every checked" };
     let (scopes, complete) = (protocol.scopes().len(), complete(runs));
     let is_all_reached = runs.iter().all(|run| run.judgement.not_reached.is_empty());
     let (style, text) = match verdict {
         Verdict::Holds if is_all_reached => {
-            (GOOD, format!("every property holds in all {scopes} scopes"))
+            (GOOD, format!("{every} property holds in all {scopes} scopes"))
         }
-        Verdict::Holds => (GOOD, format!("every `always` property holds in all {scopes} scopes")),
+        Verdict::Holds => (GOOD, format!("{every} `always` property holds in all {scopes} scopes")),
         _ if complete == scopes => {
             (OPEN, "inconclusive, a part of the protocol does nothing".to_owned())
         }
@@ -83,9 +99,8 @@ pub(crate) fn summary(
         summary += &paragraph("  ", sentence, width());
     }
     let sentence = format!(
-        "{} states were explored. Each listed value of a bound occurs in at least one scope, but \
+        "{states} were explored. Each listed value of a bound occurs in at least one scope, but \
          not every combination of these values was explored. `{program} list {} --scopes` shows the scopes.",
-        thousands(states),
         protocol.name()
     );
     summary + &paragraph("  ", &sentence, width())
@@ -112,11 +127,15 @@ fn covered(runs: &[CheckRun<'_>]) -> String {
     let explored: Vec<_> = runs
         .iter()
         .filter(|run| run.judgement.verdict != Verdict::Inconclusive)
-        .map(|run| run.instance.bounds())
+        .map(|run| unbounded_faults::bounds(run.instance))
         .collect();
-    let bounds = explored.first().into_iter().flatten().enumerate().map(|(index, (name, _))| {
-        let mut values: Vec<_> =
-            explored.iter().filter_map(|bounds| Some(bounds.get(index)?.1)).collect();
+    let bounds = explored.first().into_iter().flatten().map(|(name, _)| {
+        let mut values: Vec<_> = explored
+            .iter()
+            .flatten()
+            .filter(|(one, _)| one == name)
+            .map(|(_, value)| *value)
+            .collect();
         values.sort_by_key(|value| value.number);
         values.dedup_by_key(|value| value.number);
         let values: Vec<String> = values.iter().map(ToString::to_string).collect();

@@ -10,6 +10,10 @@ pub(crate) const DEFAULT_SERVERS: u8 = 3;
 pub(crate) const ELECTIONS: &str = "elections";
 pub(crate) const HEARTBEATS: &str = "heartbeats";
 pub(crate) const STALE: &str = "stale";
+pub(crate) const TERMS: &str = "terms";
+
+const TERM_BOUND: BoundSpec =
+    count(TERMS, "terms after the first `current_term`; 0: no limit", 0, 99);
 
 const NETWORKS: &[NamedValue] = &[
     NamedValue { name: "unordered", summary: "messages arrive in any order, or never" },
@@ -89,6 +93,9 @@ impl Bounds {
             }
             all.push((count(name, "such events of the adapter in a run", 0, u8::MAX), *bound));
         }
+        if all.iter().all(|(spec, _)| spec.name != TERMS) {
+            all.push((TERM_BOUND, 0));
+        }
         for (name, value) in &declaration.bounds {
             let (spec, default) = (all.iter_mut().find(|(spec, _)| spec.name == name))
                 .ok_or_else(|| wrong(format!("sets the bound `{name}`, which does not exist")))?;
@@ -125,6 +132,7 @@ impl Bounds {
         let is_declared = |name| declaration.bounds.iter().any(|(declared, _)| declared == name);
         let is_fixed = |name: &&'static str| match *name {
             STALE => true,
+            TERMS => self.specs.contains(&TERM_BOUND),
             "servers" | "network" => is_declared(*name),
             "duplicates" => self.get(name) == 0,
             "disconnects" if !declaration.reconnects => self.get(name) == 0,
@@ -137,6 +145,13 @@ impl Bounds {
     /// Returns the value of a bound, or 0 if this adapter has no such bound.
     pub(crate) fn get(&self, name: &str) -> u8 {
         self.specs.iter().position(|spec| spec.name == name).map_or(0, |index| self.values[index])
+    }
+
+    /// Returns the bound on terms, unless it is 0, or an event of the adapter has its name.
+    pub(crate) fn terms(&self) -> Option<u64> {
+        (self.specs.last() == Some(&TERM_BOUND))
+            .then(|| self.get(TERMS).into())
+            .filter(|terms| *terms > 0)
     }
 
     pub(crate) fn is_ordered(&self) -> bool {

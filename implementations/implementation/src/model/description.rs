@@ -77,6 +77,13 @@ impl Description {
         };
         RealCode {
             server,
+            last_term: self
+                .first
+                .shown
+                .term
+                .zip(bounds.terms())
+                .map(|(first, more)| first.saturating_add(more)),
+            has_unbounded_faults: false,
             bounds,
             invariants: Arc::clone(&self.invariants),
             first: self.first.clone(),
@@ -111,6 +118,9 @@ impl Describe for Description {
 
     fn apply_added_bounds(&self, code: &mut RealCode, added: &AddedBounds) -> Result<(), String> {
         *code = self.code(self.defaults.with(added)?);
+        if code.bounds.terms().is_some() && code.last_term.is_none() {
+            return Err("`terms` needs servers that show `current_term`".to_owned());
+        }
         Ok(())
     }
 

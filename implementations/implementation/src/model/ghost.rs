@@ -59,6 +59,9 @@ pub(crate) struct Observer<'a, 'g> {
     pub(crate) invariants: &'a Invariants,
     pub(crate) server: usize,
     pub(crate) servers: usize,
+    /// Whether the ghost ignores crashes and the end of leaderships, which keeps these steps silent in a search with
+    /// unbounded faults. Leader completeness then needs [`Ghost::is_complete_leader`].
+    pub(crate) is_quiet: bool,
 }
 
 impl Observer<'_, '_> {
@@ -71,7 +74,7 @@ impl Observer<'_, '_> {
     }
 
     pub(crate) fn crashes(&mut self) {
-        if self.ghost.logs.contains_key(&self.server) {
+        if !self.is_quiet && self.ghost.logs.contains_key(&self.server) {
             self.ghost.to_mut().logs.remove(&self.server);
         }
     }
@@ -92,7 +95,8 @@ impl Observer<'_, '_> {
         }
         if let Some(log) = &after.log {
             let has_committed = self.commit(before, after, log);
-            self.hold(Held { leads: after.leads(), log: Arc::clone(log) }, has_committed);
+            let leads = after.leads().filter(|_| !self.is_quiet);
+            self.hold(Held { leads, log: Arc::clone(log) }, has_committed);
         }
         self.apply(after);
         self.claim(after);
@@ -295,13 +299,25 @@ impl Ghost {
         })
     }
 
+    /// Finds an entry that was committed before this term, and is not in this log.
+    fn missing_entry(&self, term: u64, log: &Log) -> Option<(&u64, &Arc<Committed>)> {
+        let mut earlier = self.committed.iter().filter(|(_, committed)| committed.term < term);
+        earlier.find(|(index, committed)| !log.has(**index, &committed.entry))
+    }
+
+    /// Whether a server has all entries that were committed in earlier terms, or does not lead.
+    pub(crate) fn is_complete_leader(&self, shown: &Shown) -> bool {
+        shown
+            .leads()
+            .zip(shown.log.as_ref())
+            .is_none_or(|(term, log)| self.missing_entry(term, log).is_none())
+    }
+
     /// Finds a leader that lacks an entry which was committed in an earlier term. `actor` has made the step.
     fn incomplete_leader(&self, actor: usize) -> Option<String> {
         self.logs.iter().find_map(|(leader, held)| {
             let term = held.leads?;
-            let mut earlier = self.committed.iter().filter(|(_, committed)| committed.term < term);
-            let (index, committed) =
-                earlier.find(|(index, committed)| !held.log.has(**index, &committed.entry))?;
+            let (index, committed) = self.missing_entry(term, &held.log)?;
             Some(match *leader == actor {
                 true => format!(
                     "leads term {term} without the entry {index}, which was committed in term {}",

@@ -10,9 +10,9 @@ use checker::system::{
 use registry::register_histories::Register;
 
 use super::actor::{Message, RealServer, Timer};
-use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, STALE};
+use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, STALE, TERMS};
 use super::ghost::{Ghost, Observer};
-use super::invariants::{self, Invariants, LINEARIZABILITY, NO_ERROR};
+use super::invariants::{self, Invariants, LEADER_COMPLETENESS, LINEARIZABILITY, NO_ERROR};
 use super::recovery;
 use crate::adapter::input::Operation;
 use crate::adapter::shown::{Field, Shown};
@@ -29,6 +29,9 @@ pub(crate) struct RealCode {
     pub(crate) invariants: Arc<Invariants>,
     /// The state of the first server after `start`.
     pub(crate) first: Node,
+    /// The highest `current_term` that a server may reach.
+    pub(crate) last_term: Option<u64>,
+    pub(crate) has_unbounded_faults: bool,
 }
 
 impl RealCode {
@@ -153,8 +156,17 @@ impl Protocol for RealCode {
 
     fn properties(&self) -> Vec<Property<Self>> {
         let invariants = self.invariants.checked.iter().zip(CONDITIONS);
-        let invariants = invariants
-            .map(|((name, says), holds)| Property::always(name, says, Condition::Aux(holds)));
+        let invariants = invariants.map(|((name, says), holds)| {
+            let condition = match *name {
+                LEADER_COMPLETENESS if self.has_unbounded_faults => {
+                    Condition::ActorAndAux(|_, _, node: &Node, ghost: &Ghost| {
+                        node.status != Status::Running || ghost.is_complete_leader(&node.shown)
+                    })
+                }
+                _ => Condition::Aux(holds),
+            };
+            Property::always(name, says, condition)
+        });
         invariants.chain(self.goals()).collect()
     }
 
@@ -170,8 +182,13 @@ impl Protocol for RealCode {
 
     fn record(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
         let servers = self.server.servers.count;
-        let mut observer =
-            Observer { ghost, invariants: &self.invariants, server: step.actor.into(), servers };
+        let mut observer = Observer {
+            ghost,
+            invariants: &self.invariants,
+            server: step.actor.into(),
+            servers,
+            is_quiet: self.has_unbounded_faults,
+        };
         if let Cause::Message { message: Message::Command(operation), .. } = step.cause {
             observer.calls(*operation);
         }
@@ -224,7 +241,27 @@ impl Protocol for RealCode {
     }
 
     fn beyond(&self, node: &Node) -> Option<&'static str> {
-        (node.status == Status::Unknown).then_some(UNANSWERED)
+        let is_late = node.status == Status::Running
+            && self.last_term.is_some()
+            && node.shown.term > self.last_term;
+        (node.status == Status::Unknown).then_some(UNANSWERED).or(is_late.then_some(TERMS))
+    }
+
+    /// With a bound on terms, no timer is counted, whatever its name.
+    fn tolerates_any_number_of(&self, limit: &str) -> bool {
+        matches!(limit, "crashes" | "duplicates" | HEARTBEATS)
+            || limit == ELECTIONS && self.last_term.is_some()
+    }
+
+    fn expect_unbounded_faults(&mut self, environment: &mut Environment) {
+        environment.purge = true;
+        self.has_unbounded_faults = true;
+    }
+
+    /// Only a guess, for unbounded faults: that search drops such a message if it has no effect, and verifies this.
+    fn is_obsolete(&self, pending: &Pending<'_, Self>) -> bool {
+        let Message::Sent(sent) = &pending.envelope.message else { return false };
+        sent.term.is_some() && sent.term <= pending.receiver.shown.term
     }
 
     /// Loses stale messages, which would otherwise stay in flight in all combinations. This is a bound, and no sound
@@ -232,12 +269,14 @@ impl Protocol for RealCode {
     fn never_delivered(&self, pending: &Pending<'_, Self>) -> Option<&'static str> {
         let (receiver, envelope) = (pending.receiver, pending.envelope);
         let Message::Sent(sent) = &envelope.message else { return None };
-        if !self.server.loses_stale || receiver.status != Status::Running {
+        let is_old = sent.term.is_some() && sent.term < receiver.shown.term;
+        let may_lose = self.server.loses_stale && (is_old || !self.has_unbounded_faults);
+        if !may_lose || receiver.status != Status::Running {
             return None;
         }
         let outcome =
             self.server.next(receiver, &self.server.input_of(envelope.from, &envelope.message)?);
-        let is_old = sent.term.is_some() && sent.term < receiver.shown.term;
+
         let clients = self.server.servers.count;
         let is_refused = is_old && outcome.sent.iter().all(|(to, _)| *to != clients);
         (outcome.node == *receiver && (outcome.sent.is_empty() || is_refused)).then_some(STALE)
