@@ -9,7 +9,7 @@ use stateright::actor::{Actor, Id};
 use super::Protocol;
 use super::environment::Spent;
 use super::network::Network;
-use super::renaming::Unordered;
+use super::renaming::{Alternatives, Unordered};
 
 /// State of one actor: its memory if it is running, and its storage.
 #[derive_where(Clone, Debug; A::State, A::Timer, A::Random, A::Storage)]
@@ -77,7 +77,10 @@ where
         fields.serialize_field("crashed", &running.is_none())?;
         fields.serialize_field("state", &running.map(|running| &running.state))?;
         fields.serialize_field("timers", &running.map(|running| Unordered(&running.timers)))?;
-        fields.serialize_field("choices", &running.map(|running| &running.choices))?;
+        let choices = running.map(|running| {
+            Vec::from_iter(running.choices.iter().map(|(key, values)| (key, Alternatives(values))))
+        });
+        fields.serialize_field("choices", &choices)?;
         fields.serialize_field("storage", &self.storage)?;
         fields.end()
     }

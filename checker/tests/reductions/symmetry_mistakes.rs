@@ -29,6 +29,8 @@ enum Mistake {
     OneCrashes,
     /// No mistake: the local state has the index of an actor as an `Id`.
     None,
+    /// No mistake: an actor greets one of the others at random.
+    NoneWithChoice,
 }
 
 const GREETERS: usize = 3;
@@ -46,16 +48,23 @@ impl Actor for Greeter {
     type Timer = ();
     type State = Memory;
     type Storage = ();
-    type Random = ();
+    type Random = Id;
 
     fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) -> Memory {
         Memory::default()
     }
 
+    fn on_random(&self, _: Id, _: &mut Cow<Memory>, peer: &Id, o: &mut Out<Self>) {
+        o.send(*peer, false);
+    }
+
     fn on_msg(&self, id: Id, state: &mut Cow<Memory>, src: Id, told: bool, o: &mut Out<Self>) {
         if told {
             let others = (0..GREETERS).map(Id::from).filter(|other| *other != id);
-            others.for_each(|other| o.send(other, false));
+            match self.mistake {
+                Mistake::NoneWithChoice => o.choose_random("peer", others.collect()),
+                _ => others.for_each(|other| o.send(other, false)),
+            }
         }
         match self.mistake {
             Mistake::Skips => state.to_mut().greeted += 1,
@@ -63,7 +72,7 @@ impl Actor for Greeter {
             Mistake::PrimaryByIndex if usize::from(id) == state.number % GREETERS => {
                 state.to_mut().number += 1
             }
-            Mistake::None if !told => state.to_mut().greeter = Some(src),
+            Mistake::None | Mistake::NoneWithChoice if !told => state.to_mut().greeter = Some(src),
             _ => {}
         }
     }
@@ -112,10 +121,12 @@ fn explored(mistake: Mistake) -> (Found, Exploration) {
 
 #[test]
 fn symmetry_reduction_counts_all_states_of_a_correct_protocol() {
-    let (found, truth) = explored(Mistake::None);
-    let report = found.expect("a report");
-    assert_eq!(report.distinct, truth.distinct);
-    assert!(report.explored * 4 < truth.distinct);
+    for correct in [Mistake::None, Mistake::NoneWithChoice] {
+        let (found, truth) = explored(correct);
+        let report = found.expect("a report");
+        assert_eq!(report.distinct, truth.distinct);
+        assert!(report.explored * 4 < truth.distinct);
+    }
 }
 
 #[test]

@@ -17,12 +17,10 @@
 //!
 //! In formats for people, such as JSON, the three functions write plain values.
 //!
-//! A forgotten mark causes one of two mistakes. An index that is not marked keeps its old value, so different
-//! states are treated as one. A sorted list that is not marked keeps its old order, so the search explores
-//! some states that it could leave out, and reports too many states. One test, which every protocol needs,
-//! reveals both mistakes: searches with and without symmetry reduction must report the same number of
-//! distinct states. If two different components have the same bytes, for example because a field is skipped,
-//! the search ends with an error.
+//! After a forgotten mark, a renamed local transition does not have the renamed result, and the search ends with an
+//! error. That does not cover the history, so every protocol needs a test: searches with and without symmetry reduction
+//! must report the same number of distinct states. If two different components have the same bytes, for example because
+//! a field is skipped, the search also ends with an error.
 
 use std::fmt::{self, Display};
 
@@ -87,6 +85,21 @@ pub(super) struct Unordered<'a, T: ?Sized>(pub(super) &'a T);
 impl<T: Serialize + ?Sized> Serialize for Unordered<'_, T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         unordered(self.0, serializer)
+    }
+}
+
+/// The values of a random choice, whose order has no meaning. They are marked so only if they name an actor, because
+/// the keys in released checkpoints depend on the order of other values.
+pub(super) struct Alternatives<'a, T>(pub(super) &'a [T]);
+
+impl<T: Serialize> Serialize for Alternatives<'_, T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let shifted_by =
+            |offset| bytes(self.0, &std::array::from_fn::<_, 64, _>(|actor| actor + offset)).ok();
+        match serializer.is_human_readable() || shifted_by(0) == shifted_by(1) {
+            true => self.0.serialize(serializer),
+            false => unordered(self.0, serializer),
+        }
     }
 }
 

@@ -262,8 +262,8 @@ impl<'s> Mirror<'s> {
         self.mistake.get_or_insert_with(|| {
             format!(
                 "{CONTRADICTS_ITSELF}: actors that `interchangeable` returns behave differently:\n  {difference}\n\
-                 Correct the handler or `interchangeable`, or search without symmetry. Every reference to an actor has \
-                 to be serialized in a form that `renaming` recognises"
+                 Correct the handler or `interchangeable`, or search without symmetry. Indices of actors, and sets of \
+                 them, have to be serialized with the marks of `renaming`"
             )
         });
     }
