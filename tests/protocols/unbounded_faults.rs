@@ -7,6 +7,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::common::shell::shell;
+use crate::implementations::real_code::run;
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples");
 
@@ -24,18 +25,8 @@ for line in sys.stdin:
     print(json.dumps({} if do == "begin" else answer), flush=True)
 "#;
 
-fn run(command: &str, folder: &Path) -> (i32, Value) {
-    let (verb, arguments) = command.split_once(' ').expect("a verb");
-    let printed = shell(&format!("quorate {verb} --format json {arguments}"), folder);
-    let report = serde_json::from_str(&printed.stdout);
-    (
-        printed.status.code().expect("an exit code"),
-        report.unwrap_or_else(|_| panic!("{command}: {}", printed.stderr)),
-    )
-}
-
 fn check(arguments: &str, folder: &Path) -> (i32, Value) {
-    run(&format!("check --unbounded-faults {arguments}"), folder)
+    run("check", &format!("--unbounded-faults {arguments}"), folder)
 }
 
 #[test]
@@ -51,7 +42,7 @@ fn the_report_says_what_is_unbounded_and_has_no_distinct_states() {
         json!(["crashes", "restarts", "duplicates", "heartbeats", "retries"])
     );
     assert_eq!((&facts["bounded"]["terms"], facts["bounded"].get("crashes")), (&json!(2), None));
-    assert_eq!(run("check raft --scope small", Path::new(".")).1.get("unbounded_faults"), None);
+    assert_eq!(run("check", "raft --scope small", Path::new(".")).1.get("unbounded_faults"), None);
 }
 
 #[test]
@@ -60,7 +51,7 @@ fn a_violation_is_saved_with_bounds_that_allow_it() {
     let faulty = "raft --bug commit-index-goes-back --scope small --set terms=1 --set crashes=0 --set restarts=0";
     let (code, report) = check(&format!("{faulty} --save c.json --report c.html"), folder.path());
     assert_eq!((code, report["counterexample"]["bounds"].get("unbounded-faults")), (1, None));
-    assert_eq!(run("replay c.json", folder.path()).1["verdict"], "confirmed");
+    assert_eq!(run("replay", "c.json", folder.path()).1["verdict"], "confirmed");
 }
 
 #[test]
@@ -70,7 +61,7 @@ fn a_path_that_is_saved_without_bounds_replays() {
         check("raft --scope all --bug vote-not-persisted --save c.json", folder.path()).0,
         1
     );
-    let (code, report) = run("replay c.json --report c.html", folder.path());
+    let (code, report) = run("replay", "c.json --report c.html", folder.path());
     assert_eq!((code, &report["bounds"]["unbounded-faults"]), (1, &json!(1)));
 }
 
@@ -121,7 +112,7 @@ fn real_code_fails_by_crashes_and_only_on_request_by_duplicates() {
     };
     let (code, report) = counter("--save c.json", "restart 3");
     assert_eq!((code, &report["counterexample"]["bounds"]["crashes"]), (1, &json!(3)));
-    assert_eq!(run("replay c.json -- python3 counter.py restart 3", folder.path()).0, 1);
+    assert_eq!(run("replay", "c.json -- python3 counter.py restart 3", folder.path()).0, 1);
 
     let (code, report) = counter("", "deliver 3");
     assert_eq!((code, &report["implementation"]["violated_by_duplicates"]), (0, &json!("rare")));
@@ -151,8 +142,8 @@ fn terms_bound_the_elections_of_real_code() {
 #[test]
 #[cfg(feature = "bench")]
 fn bench_measures_it_beside_a_bounded_search() {
-    let command = "bench --protocol basic-paxos --scope small --runs 1 --unbounded-faults 'basic-paxos --scope small'";
-    let (code, report) = run(command, Path::new("."));
+    let arguments = "--protocol basic-paxos --scope small --runs 1 --unbounded-faults 'basic-paxos --scope small'";
+    let (code, report) = run("bench", arguments, Path::new("."));
     let set_states = [0, 1].map(|row| report["checks"][row]["runs"][0]["set_states"].as_u64());
     assert_eq!((code, set_states), (0, [None, Some(207)]));
 }
