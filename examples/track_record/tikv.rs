@@ -2,13 +2,14 @@
 //!
 //! ```sh
 //! cargo rustc --release --example tikv -- -C opt-level=2
-//! quorate check -- target/release/examples/tikv [pre-vote] [events] [MISTAKE]
+//! quorate check -- target/release/examples/tikv [pre-vote] [events] [one-entry] [MISTAKE]
 //! ```
 //!
 //! An argument plants a mistake in the code around the library. With `forgets-vote`, it writes no vote to the disk.
 //! With `saves-with-term`, it writes the vote only together with a new term.
 //!
-//! `events` adds snapshots, changes of one voter, and joint changes of two.
+//! `events` adds snapshots, changes of one voter, and joint changes of two. `one-entry` sends at most one entry in a
+//! message.
 
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod tikv {
@@ -227,8 +228,9 @@ mod tikv {
         let pre_vote = arguments.iter().any(|word| word == "pre-vote");
         let has_events = arguments.iter().any(|word| word == "events");
         let applied = if has_events { disk.rl().hard_state().commit } else { 0 };
-        let config =
-            Config { id, pre_vote, applied, max_size_per_msg: u64::MAX, ..Config::default() };
+        let sends_one_entry = arguments.iter().any(|word| word == "one-entry");
+        let max_size_per_msg = if sends_one_entry { 0 } else { u64::MAX };
+        let config = Config { id, pre_vote, applied, max_size_per_msg, ..Config::default() };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         RawNode::new(&config, disk, &logger).expect("a valid configuration")
     }

@@ -1,7 +1,7 @@
 // Lets Quorate check the Raft library of etcd 3.4, from Debian's package golang-etcd-server-dev.
 //
 //	GO111MODULE=off GOPATH=/usr/share/gocode go build -o etcd-adapter ./examples/track_record/etcd
-//	quorate check -- ./etcd-adapter [-events] [-forget-vote]
+//	quorate check -- ./etcd-adapter [-events | -any-member] [-reads] [-one-entry] [-must-sync] [-forget-vote]
 //
 // The two events together have millions of states. `--set snapshot=0` or `--set membership=0` checks one of them.
 package main
@@ -22,6 +22,10 @@ import (
 )
 
 var events = flag.Bool("events", false, "take snapshots, and remove or add the last server")
+var anyMember = flag.Bool("any-member", false, "take snapshots, and remove or add any server, also with crashes")
+var reads = flag.Bool("reads", false, "serve a register, with reads by ReadIndex")
+var oneEntry = flag.Bool("one-entry", false, "send at most one entry in a message")
+var mustSync = flag.Bool("must-sync", false, "sync only if the library asks for it; a crash loses later writes")
 var forgetVote = flag.Bool("forget-vote", false, "a planted mistake: do not write the vote to the disk")
 
 // The library knows a server by its position in names, counted from 1.
@@ -43,6 +47,8 @@ type server struct {
 	disk    *raft.MemoryStorage
 	conf    pb.ConfState
 	applied []json.Number
+	synced  *raft.MemoryStorage // What a crash leaves of the disk.
+	clients clients
 }
 
 func main() {
@@ -68,12 +74,7 @@ func answer(q question) (result object) {
 		for i, name := range names {
 			ids[name] = uint64(i + 1)
 		}
-		// A leader sends its entries at once, so commands need no heartbeats, which multiply the states.
-		if *events {
-			bounds := object{"heartbeats": 0, "elections": 1, "crashes": 0}
-			return object{"bounds": bounds, "events": object{"snapshot": 1, "membership": 1}}
-		}
-		return object{}
+		return declaration()
 	case "start":
 		// The library recommends a first snapshot as the way to name the voters.
 		first := pb.SnapshotMetadata{Index: 1, Term: 1}
@@ -84,9 +85,9 @@ func answer(q question) (result object) {
 		must(disk.ApplySnapshot(pb.Snapshot{Metadata: first, Data: []byte("null")}))
 		servers[q.At] = start(ids[q.At], disk)
 	case "crash":
-		return object{"dump": servers[q.At].dumpDisk()}
+		return object{"dump": dumpDisk(servers[q.At].synced)}
 	case "restart":
-		servers[q.At] = start(ids[q.At], servers[q.At].disk)
+		servers[q.At] = start(ids[q.At], servers[q.At].synced)
 	default:
 		servers[q.At].step(q)
 	}
@@ -97,13 +98,33 @@ func answer(q question) (result object) {
 	return servers[q.At].show(sent)
 }
 
+func declaration() object {
+	result := object{}
+	if *events || *anyMember {
+		result["events"] = object{"snapshot": 1, "membership": 1}
+	}
+	// A leader sends its entries at once, so commands need no heartbeats, which multiply the states.
+	if *events {
+		result["bounds"] = object{"heartbeats": 0, "elections": 1, "crashes": 0}
+	}
+	if *reads {
+		result["clients"] = "register"
+	}
+	return result
+}
+
 func start(id uint64, disk *raft.MemoryStorage) *server {
+	size := uint64(1 << 20)
+	if *oneEntry {
+		size = 0
+	}
 	node, err := raft.NewRawNode(&raft.Config{
 		ID: id, Storage: disk, ElectionTick: 10, HeartbeatTick: 1,
-		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256, DisableProposalForwarding: true,
+		MaxSizePerMsg: size, MaxInflightMsgs: 256, DisableProposalForwarding: true,
 	})
 	must(err)
 	s := &server{node: node, disk: disk}
+	s.sync()
 	snapshot, _ := disk.Snapshot()
 	s.restore(snapshot)
 	return s
@@ -115,11 +136,23 @@ func (s *server) step(q question) {
 	case q.Timer == "Election":
 		s.node.Campaign()
 	case q.Timer == "Heartbeat":
+		// A leader waits for ever for a lost snapshot, unless it hears that the transfer is over.
+		if *anyMember {
+			for _, id := range s.conf.Voters {
+				s.node.ReportSnapshot(id, raft.SnapshotFinish)
+			}
+		}
 		s.node.Tick()
+	case q.Message["ClientRead"] != nil:
+		var client struct{ Read json.Number }
+		must(json.Unmarshal(q.Message["ClientRead"], &client))
+		s.node.ReadIndex([]byte(client.Read))
 	case q.Do == "command":
 		var client struct{ Command json.Number }
 		must(json.Unmarshal(q.Message["ClientCommand"], &client))
-		s.node.Propose([]byte(client.Command))
+		if s.node.Propose([]byte(client.Command)) == nil && *reads {
+			s.clients.Writes = append(s.clients.Writes, client.Command)
+		}
 	case q.Do == "deliver":
 		for _, fields := range q.Message {
 			var message pb.Message
@@ -128,6 +161,8 @@ func (s *server) step(q question) {
 		}
 	case q.Event == "snapshot":
 		s.compact(s.node.BasicStatus().Applied)
+	case q.Event == "membership" && *anyMember:
+		s.changeAnyMember()
 	case q.Event == "membership":
 		change := pb.ConfChange{Type: pb.ConfChangeAddNode, NodeID: uint64(len(names))}
 		if len(s.conf.Voters) == len(names) {
@@ -135,6 +170,21 @@ func (s *server) step(q question) {
 		}
 		s.node.ProposeConfChange(change)
 	}
+}
+
+// changeAnyMember removes or adds another server. The length of the log picks it, so that runs differ.
+func (s *server) changeAnyMember() {
+	if len(names) == 1 {
+		return
+	}
+	last, _ := s.disk.LastIndex()
+	count := uint64(len(names))
+	id := (s.node.BasicStatus().ID+last%(count-1))%count + 1
+	change := pb.ConfChange{Type: pb.ConfChangeAddNode, NodeID: id}
+	if contains(s.conf.Voters, id) {
+		change.Type = pb.ConfChangeRemoveNode
+	}
+	s.node.ProposeConfChange(change)
 }
 
 // handleReady is the loop that the library prescribes: write, send, apply.
@@ -152,6 +202,10 @@ func (s *server) handleReady() (sent []object) {
 			}
 			must(s.disk.SetHardState(hard))
 		}
+		if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
+			s.sync()
+		}
+		s.clients.Reads = append(s.clients.Reads, ready.ReadStates...)
 		for _, message := range ready.Messages {
 			sent = append(sent, object{"to": names[message.To-1], "message": brief(message)})
 		}
@@ -170,7 +224,21 @@ func (s *server) handleReady() (sent []object) {
 		}
 		s.node.Advance(ready)
 	}
-	return sent
+	return append(sent, s.replies()...)
+}
+
+// sync makes all writes so far durable. Without -must-sync, each write is durable at once.
+func (s *server) sync() {
+	if !*mustSync {
+		s.synced = s.disk
+		return
+	}
+	hard, _, _ := s.disk.InitialState()
+	snapshot, _ := s.disk.Snapshot()
+	s.synced = raft.NewMemoryStorage()
+	must(s.synced.ApplySnapshot(snapshot))
+	must(s.synced.Append(entriesOf(s.disk)))
+	must(s.synced.SetHardState(hard))
 }
 
 // brief leaves out the empty fields of a message, which would fill the reports.
@@ -190,6 +258,7 @@ func (s *server) compact(index uint64) {
 	data, _ := json.Marshal(s.applied)
 	if _, err := s.disk.CreateSnapshot(index, &s.conf, data); err != raft.ErrSnapOutOfDate {
 		must(s.disk.Compact(index))
+		s.sync()
 	}
 }
 
@@ -209,7 +278,7 @@ func (s *server) show(sent []object) object {
 		voters = append(voters, names[id-1])
 	}
 	var entries []object
-	for _, entry := range s.entries() {
+	for _, entry := range entriesOf(s.disk) {
 		entries = append(entries, object{"term": entry.Term, "data": string(entry.Data)})
 	}
 	first, _ := s.disk.FirstIndex()
@@ -221,24 +290,39 @@ func (s *server) show(sent []object) object {
 	// Status lacks two fields that influence later steps.
 	private := reflect.ValueOf(s.node).Elem().FieldByName("raft").Elem()
 	dump := object{
-		"disk": s.dumpDisk(), "status": status.BasicStatus, "progress": status.Progress,
+		"disk": dumpDisk(s.disk), "status": status.BasicStatus, "progress": status.Progress,
 		"votes":              fmt.Sprint(private.FieldByName("prs").FieldByName("Votes")),
 		"pending_conf_index": private.FieldByName("pendingConfIndex").Uint(),
+	}
+	if *mustSync {
+		dump["synced"] = dumpDisk(s.synced)
+	}
+	if *reads {
+		dump["clients"], dump["reads"] = s.clients, pendingReads(private)
 	}
 	return object{"sent": sent, "timers": []string{timer}, "state": state, "dump": dump}
 }
 
-func (s *server) dumpDisk() object {
-	hard, _, _ := s.disk.InitialState()
-	snapshot, _ := s.disk.Snapshot()
-	return object{"hard_state": hard, "snapshot": snapshot, "entries": s.entries()}
+func dumpDisk(disk *raft.MemoryStorage) object {
+	hard, _, _ := disk.InitialState()
+	snapshot, _ := disk.Snapshot()
+	return object{"hard_state": hard, "snapshot": snapshot, "entries": entriesOf(disk)}
 }
 
-func (s *server) entries() []pb.Entry {
-	first, _ := s.disk.FirstIndex()
-	last, _ := s.disk.LastIndex()
-	entries, _ := s.disk.Entries(first, last+1, math.MaxUint64)
+func entriesOf(disk *raft.MemoryStorage) []pb.Entry {
+	first, _ := disk.FirstIndex()
+	last, _ := disk.LastIndex()
+	entries, _ := disk.Entries(first, last+1, math.MaxUint64)
 	return entries
+}
+
+func contains[T comparable](list []T, wanted T) bool {
+	for _, item := range list {
+		if item == wanted {
+			return true
+		}
+	}
+	return false
 }
 
 func must(err error) {

@@ -1,0 +1,149 @@
+"""Measures how many requests `quorate simulate` needs to find bugs that we have planted in public libraries.
+
+Needs `quorate` on the PATH or in QUORATE_PROGRAM, and Debian's packages golang-go and golang-etcd-server-dev.
+Fails unless nine bugs of ten, and every bug of Figure 8, are found within 50,000 requests.
+"""
+
+import argparse
+import json
+import math
+import os
+import shlex
+import statistics
+import subprocess
+import sys
+from typing import Any, NamedTuple
+
+from build import adapter
+from corpus import Bug, libraries
+
+BUDGET = 50_000
+SMALL_BUDGET = 10_000
+REQUIRED_PERCENT = 90
+RUNS = 1000
+
+
+class Case(NamedTuple):
+    library: str
+    bug: Bug
+    adapter: list[str]
+
+    def planted(self) -> list[str]:
+        return ["env", f"PLANTED_BUG={self.bug.name}", *self.adapter, *self.bug.arguments.split()]
+
+    def unplanted(self) -> list[str]:
+        return ["env", "-u", "PLANTED_BUG", *self.adapter, *self.bug.arguments.split()]
+
+
+def main() -> bool:
+    options = parse_options()
+    cases = build_cases(options)
+    if not cases:
+        sys.exit(f"no bug of this set matches {' or '.join(options.filters)}")
+    if options.commands:
+        for case in cases:
+            print(case.library, case.bug.name, shlex.join(case.planted()), sep="\t")
+        for case in configurations(cases):
+            print(case.library, "-", shlex.join(case.unplanted()), sep="\t")
+        return True
+    return check_baselines(cases, options.correct) if options.correct else measure(cases, options.seeds)
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("filters", nargs="*", metavar="FILTER", help="a part of LIBRARY/BUG or of a kind")
+    parser.add_argument("--seeds", type=int, default=5, metavar="N", help="seeds for each bug (default: 5)")
+    sets = parser.add_mutually_exclusive_group()
+    sets.add_argument("--held-out", action="store_true", help="use the bugs on which the simulator is not tuned")
+    sets.add_argument("--all", action="store_true", help="use the tuning set and the held-out set")
+    modes = parser.add_mutually_exclusive_group()
+    modes.add_argument("--correct", metavar="TIME", help="simulate each configuration without a bug for this time")
+    modes.add_argument("--commands", action="store_true", help="only build, and print the commands of the adapters")
+    options = parser.parse_intermixed_args()
+    if options.seeds < 1:
+        parser.error("--seeds must be at least 1")
+    return options
+
+
+def build_cases(options: argparse.Namespace) -> list[Case]:
+    words = [word.lower() for word in options.filters] or [""]
+    cases = []
+    for library in libraries():
+        bugs = [bug for bug in library.bugs if any(word in f"{library.name}/{bug.name} {bug.kind}" for word in words)]
+        if bugs and (options.all or library.is_held_out == options.held_out):
+            command = adapter(library)
+            cases += [Case(library.name, bug, command) for bug in bugs]
+    return cases
+
+
+def configurations(cases: list[Case]) -> list[Case]:
+    """Returns one case for each library and arguments of its adapter."""
+    return list({(case.library, case.bug.arguments): case for case in cases}.values())
+
+
+def measure(cases: list[Case], seeds: int) -> bool:
+    print_head("library", "bug", "kind", "violated", "requests")
+    medians = [measure_bug(case, seeds) for case in cases]
+    figure_8 = [median for case, median in zip(cases, medians, strict=True) if case.bug.kind == "figure 8"]
+    print()
+    print_head("bugs", f"within {BUDGET:,}", f"within {SMALL_BUDGET:,}")
+    for name, group in [("all", medians), ("Figure 8", figure_8)]:
+        print_row(name, *(f"{within(budget, group)} of {len(group)}" for budget in (BUDGET, SMALL_BUDGET)))
+    has_enough = 100 * within(BUDGET, medians) >= REQUIRED_PERCENT * len(medians)
+    return has_enough and within(BUDGET, figure_8) == len(figure_8)
+
+
+def measure_bug(case: Case, seeds: int) -> float:
+    """Prints a row with the most frequent property, and returns the median of the requests."""
+    reports = [simulate(case.planted(), f"--seed={seed}", f"--runs={RUNS}") for seed in range(seeds)]
+    found = [report for report in reports if report["verdict"] == "violated"]
+    # Older versions of Quorate count only steps.
+    requests = [float(report.get("requests", report["steps"])) for report in found]
+    median = statistics.median(requests + [math.inf] * (seeds - len(found)))
+    violated = statistics.mode(report["counterexample"]["property"] for report in found) if found else ""
+    cost = "∞" if math.isinf(median) else f"{median:,.0f}"
+    print_row(case.library, f"`{case.bug.name}`", case.bug.kind, violated, cost)
+    return median
+
+
+def within(budget: int, medians: list[float]) -> int:
+    return sum(median <= budget for median in medians)
+
+
+def check_baselines(cases: list[Case], time: str) -> bool:
+    print_head("library", "adapter's arguments", "verdict", "runs")
+    verdicts = set()
+    for case in configurations(cases):
+        report = simulate(case.unplanted(), f"--time-limit={time}")
+        arguments = f"`{case.bug.arguments}`" if case.bug.arguments else ""
+        print_row(case.library, arguments, report["verdict"], f"{report['runs']:,}")
+        verdicts.add(report["verdict"])
+    return verdicts == {"no-violation"}
+
+
+def simulate(command: list[str], *options: str) -> dict[str, Any]:
+    program = os.environ.get("QUORATE_PROGRAM", "quorate")
+    command = [program, "simulate", "--format=json", "--threads=1", *options, "--", *command]
+    output = subprocess.run(command, stdout=subprocess.PIPE).stdout
+    if not output:
+        sys.exit(f"{shlex.join(command)}: no report")
+    report: dict[str, Any] = json.loads(output)
+    if "error" in report:
+        sys.exit(f"{shlex.join(command)}: {report['error']['message']}")
+    return report
+
+
+def print_head(*names: str) -> None:
+    print_row(*names)
+    print("|---" * len(names) + "|")
+
+
+def print_row(*cells: str) -> None:
+    print("|", " | ".join(cells), "|", flush=True)
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(0 if main() else 1)
+    except (FileNotFoundError, subprocess.CalledProcessError) as error:
+        sys.exit(str(error))
