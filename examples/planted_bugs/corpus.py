@@ -2,7 +2,7 @@
 
 A `bug` has a `name`, a `kind`, a `description`, the `arguments` of its adapter, and its edits. An `edit` replaces the
 text `old`, which must occur exactly once in its `file`, by `new`. There, `$old` stands for the old text, and `$bug` for
-the condition that PLANTED_BUG names this bug. A `repair` is an edit that removes a real bug, and always applies.
+the condition that PLANTED_BUG names this bug. A `repair` is an edit that always applies, usually to remove a real bug.
 """
 
 import sys

@@ -1,9 +1,10 @@
 """Lets Quorate check PySyncObj in its default configuration. Only its clock, transport and journal are replaced.
 
-    quorate check -- python3 examples/track_record/pysyncobj_adapter.py [large] [events]
+    quorate check -- python3 examples/track_record/pysyncobj_adapter.py [large] [events] [one-entry]
 
 With `large`, a command has 40 KB, so that three of them do not fit into one batch. `--set flush=1` adds the
 timer that writes the commit index to the disk. `events` adds snapshots and changes of the voters.
+`one-entry` sends at most one entry in a message.
 """
 
 import copy
@@ -121,6 +122,11 @@ class Server(SyncObj):  # type: ignore
     @replicated  # type: ignore
     def put(self, command: int, padding: str) -> None:
         self.applied.append(command)
+
+    if "one-entry" in sys.argv:
+        # A small batch size would not do, because the library splits an entry that fills a batch.
+        def _SyncObj__getEntries(self, first: int, count: int | None = None, batch_size: int | None = None) -> Any:
+            return super()._SyncObj__getEntries(first, 1 if batch_size else count)
 
     def change_voters(self) -> None:
         """Removes or adds the server that the length of the log picks. The library asks for one change at a time."""

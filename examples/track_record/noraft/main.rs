@@ -1,7 +1,8 @@
 //! An adapter for `quorate check` around the Raft library noraft.
 //!
 //! noraft leaves the data of commands to its user, so entries here have only a term and a kind.
-//! The argument `events` adds snapshots and changes of the voters.
+//! The argument `events` adds snapshots and changes of the voters, and `snapshots` only the former.
+//! `one-entry` sends at most one entry in a message.
 
 mod wire;
 
@@ -13,7 +14,8 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
 
-static HAS_EVENTS: LazyLock<bool> = LazyLock::new(|| std::env::args().any(|word| word == "events"));
+static HAS_EVENTS: LazyLock<bool> = LazyLock::new(|| has("events") || has("snapshots"));
+static SENDS_ONE_ENTRY: LazyLock<bool> = LazyLock::new(|| has("one-entry"));
 
 fn main() {
     let mut config = ClusterConfig::new();
@@ -30,6 +32,10 @@ fn main() {
     }
 }
 
+fn has(argument: &str) -> bool {
+    std::env::args().any(|word| word == argument)
+}
+
 fn answer(
     config: &mut ClusterConfig,
     servers: &mut BTreeMap<NodeId, Server>,
@@ -38,6 +44,9 @@ fn answer(
     let event = question["do"].as_str().unwrap();
     if event == "begin" {
         config.voters = question["servers"].as_array().unwrap().iter().map(wire::id).collect();
+        if has("snapshots") {
+            return json!({"events": {"snapshot": 1}});
+        }
         let events = json!({"events": {"snapshot": 1, "membership": 1}});
         return if *HAS_EVENTS { events } else { json!({}) };
     }
@@ -122,7 +131,13 @@ impl Server {
     fn run_actions(&mut self) -> Vec<Value> {
         let Self { node, disk } = self;
         let mut sent = Vec::new();
-        let mut send = |to: NodeId, message: Value| {
+        let mut send = |to: NodeId, mut message: Value| {
+            if *SENDS_ONE_ENTRY
+                && let Some(Value::Array(entries)) =
+                    message.pointer_mut("/AppendEntriesCall/entries")
+            {
+                entries.truncate(1);
+            }
             sent.push(json!({"to": format!("S{}", to.get()), "message": message}))
         };
         while let Some(action) = node.actions_mut().next() {

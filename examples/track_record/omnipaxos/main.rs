@@ -1,6 +1,6 @@
 //! An adapter for `quorate check` around the library omnipaxos: a register whose reads and writes
 //! go through the log. It checks the replication of the log, and not the election of leaders.
-//! The argument `events` adds snapshots.
+//! The argument `events` adds snapshots, and `crashes` adds crashes to the default bounds.
 
 mod disk;
 mod memory;
@@ -46,6 +46,9 @@ fn answer(
             "clients": "register",
             "bounds": {"heartbeats": 0, "crashes": 0},
         });
+        if std::env::args().any(|word| word == "crashes") {
+            answer["bounds"]["crashes"] = json!(1);
+        }
         if History::use_snapshots() {
             answer["events"] = json!({"snapshot": 1});
         }
