@@ -175,7 +175,7 @@ pub(crate) fn driving<T>(work: impl FnOnce() -> T) -> T {
 /// Chooses the bounds for real code with `work`, and shows the elapsed time meanwhile.
 pub(crate) fn fitting<T>(work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {
-        format!("exploring the first states for {} s; Ctrl-C ends it early", elapsed.as_secs())
+        format!("sampling and searching for {} s; Ctrl-C ends it early", elapsed.as_secs())
     })
 }
 

@@ -29,6 +29,8 @@ pub fn saved_trace(
         let message = format!("the `bounds` of the counterexample lack `{bound}`");
         return Err(Problem::Malformed(message));
     }
+    let upgraded = protocol.upgraded(saved);
+    let saved = upgraded.as_ref().unwrap_or(saved);
     let instance = Subject::of_saved(saved).instance_with(registry, Some(&saved.property))?;
     let (expected, found) = (instance.begin().script_steps(), saved.prefix_steps);
     if expected != found || saved.steps.len() < expected {

@@ -48,7 +48,8 @@
 
 #[doc(inline)]
 pub use ::implementation::{
-    Check, Error, Event, Facts, LargestField, Outbox, Outcome, Server, Unchecked,
+    Check, CountedTimer, Error, Event, Facts, LargestField, Outbox, Outcome, Server, Stage,
+    Unchecked,
 };
 #[doc(no_inline)]
 pub use serde_json::{Value, json};

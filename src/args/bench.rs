@@ -17,6 +17,7 @@ use super::{engine_help, parse_bound, parse_positive};
      that is less]"
 )))]
 #[command(mut_arg("threads", |arg| arg.help("Worker threads of each engine [default: one per core]")))]
+#[command(group(clap::ArgGroup::new("peer").args(["protocol", "simulation"]).multiple(true)))]
 pub(crate) struct BenchArgs {
     /// Run only this comparison, which is one of those listed below; can be repeated
     #[arg(long, value_name = "LINE", conflicts_with_all = ["protocol", "scope", "threads"])]
@@ -44,7 +45,7 @@ pub(crate) struct BenchArgs {
     pub(crate) scale: bool,
     /// Let `simulate`, uniform walks and stateright's simulation look for each seeded bug of all protocols, or of
     /// --protocol, with --runs seeds of --time-limit each
-    #[arg(long, conflicts_with_all = ["only", "quick", "histories", "scope", "single"])]
+    #[arg(long, conflicts_with_all = ["only", "quick", "histories", "scope", "scale", "unbounded_faults"])]
     pub(crate) simulation: bool,
     /// Measure the check of isolation levels: without times beside commit order, and weak levels on a large history
     #[arg(long, conflicts_with_all = ["only", "histories", "protocol", "scope", "threads", "simulation"])]
@@ -81,8 +82,8 @@ pub(crate) struct BenchArgs {
     /// With a command, end both searches after this many distinct states [default: 10000000]
     #[arg(long, value_name = "N", value_parser = parse_positive, requires = "command")]
     pub(crate) max_states: Option<u64>,
-    /// An adapter, whose check is compared with that of --protocol
-    #[arg(last = true, value_name = "COMMAND", requires = "protocol", group = "single")]
+    /// An adapter, whose check is compared with that of --protocol, or with --simulation, its simulation with a bare loop
+    #[arg(last = true, value_name = "COMMAND", requires = "peer", group = "single")]
     pub(crate) command: Vec<std::ffi::OsString>,
 }
 

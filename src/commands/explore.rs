@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
 use explorer::{Config, Opened, Recording, Server, Subject};
-use models::registry::{find, instance_in_network};
+use models::registry::{Request, find, instance_in_network};
 
 use super::real_code::{self, RealCode};
 use super::validate;
@@ -43,7 +43,7 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
         None => args.instance.request(),
         Some(saved) if real_code::is_named(context, &saved.protocol) => {
             no_protocol(args, "the command names a file")?;
-            real_code::request_of(&saved)
+            Request::of_saved(&saved)
         }
         Some(_) => {
             return Err(Failure::new(

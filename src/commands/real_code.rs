@@ -123,9 +123,3 @@ pub(crate) fn lacks_command(verb: &str, file: &Path) -> Failure {
     .in_file(file)
     .hint(format!("name the adapter at the end: `{verb} {name} -- python3 adapter.py`"))
 }
-
-/// Returns the request for the instance in which a counterexample was found.
-pub(crate) fn request_of(saved: &SavedCounterexample) -> Request {
-    let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
-    Request { scope: Some(saved.scope.clone()), set: set.collect(), bug: saved.bug.clone() }
-}

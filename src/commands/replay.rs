@@ -3,11 +3,11 @@
 use checker::Verdict;
 use checker::system::Kind;
 use models::registry::{
-    Instance, LassoView, ReplayError, Replayed, SavedCounterexample, find, instance_with_property,
-    missing_bound,
+    Instance, LassoView, ReplayError, Replayed, Request, SavedCounterexample, find,
+    instance_with_property, missing_bound,
 };
 
-use super::real_code::{self, RealCode, request_of};
+use super::real_code::{self, RealCode};
 use super::{check, drive};
 use crate::args::{AdapterArgs, ReplayArgs};
 use crate::files::{ResultFile, Saved};
@@ -85,8 +85,12 @@ fn on_real_code(
         (&args.adapter.export, ResultFile::CodeTest),
         (&args.adapter.transcript, ResultFile::Transcript),
     ])?;
-    let real =
-        RealCode::connect(context, (&args.adapter, &[]), &request_of(saved), interrupt::watch()?)?;
+    let real = RealCode::connect(
+        context,
+        (&args.adapter, &[]),
+        &Request::of_saved(saved),
+        interrupt::watch()?,
+    )?;
     let result = rerun(&real, args, saved);
     real.finish(result)
 }
@@ -97,7 +101,9 @@ fn rerun(
     args: &ReplayArgs,
     saved: &SavedCounterexample,
 ) -> Result<Exit, Failure> {
-    let instance = real.code.listed().instance(&request_of(saved));
+    let upgraded = real.code.listed().upgraded(saved);
+    let saved = upgraded.as_ref().unwrap_or(saved);
+    let instance = real.code.listed().instance(&Request::of_saved(saved));
     let instance = instance.map_err(|error| Failure::from(error).in_file(&args.file))?;
     let rerun = real.code.rerun(&*instance, saved, &real.watch)?;
     let Replayed { property, path, .. } = &rerun.replayed;
@@ -133,7 +139,12 @@ fn rerun(
         output::check::real_code::repaired(&*instance, &rerun)
     };
     output::print_report(&text, args.output.format)?;
-    Ok(check::exit(if is_violated { Verdict::Violated } else { Verdict::Holds }, [exported]))
+    let verdict = match is_violated {
+        true if property.name == implementation::PROMPT_PROGRESS => Verdict::Inconclusive,
+        true => Verdict::Violated,
+        false => Verdict::Holds,
+    };
+    Ok(check::exit(verdict, [exported]))
 }
 
 /// An instance, the executed path, and its loop if the path is about liveness.
@@ -146,7 +157,8 @@ fn execute(context: &Context, saved: &SavedCounterexample) -> Result<Executed, F
         return Err(Failure::new(error::Kind::File, message)
             .hint("expected every bound of the protocol, as `check --save` writes them"));
     }
-    let instance = instance_with_property(protocol, &request_of(saved), Some(&saved.property))?;
+    let instance =
+        instance_with_property(protocol, &Request::of_saved(saved), Some(&saved.property))?;
     let refused = |error| unconfirmed(&*instance, &error);
     let is_goal = instance.goals().iter().any(|goal| goal.name == saved.property);
     let lasso = is_goal.then(|| instance.replay_loop(saved)).transpose().map_err(refused)?;

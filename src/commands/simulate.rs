@@ -1,8 +1,8 @@
 //! `simulate`: looks for violations by random runs of a protocol or of real code.
 
-use checker::Watch;
+use checker::{Verdict, Watch};
 use models::registry::{Listed, Request, find};
-use simulation::{Finding, Settings, Simulation};
+use simulation::{Settings, Simulation};
 
 use super::check::{exit, save_counterexample, write_page};
 use super::real_code::RealCode;
@@ -10,7 +10,7 @@ use crate::args::SimulateArgs;
 use crate::files::{ResultFile, junit};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::{SavedPath, simulate_command};
-use crate::output::simulate::Simulated;
+use crate::output::simulate::{OfAdapter, Simulated};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::{interrupt, memory};
@@ -57,9 +57,10 @@ fn simulate(
     settings.time = real.map_or(settings.time, |real| real.time_left(settings.time));
     let outcome = progress::simulating(watch, || simulation.run(&settings, watch))?;
     let finding = outcome.finding.as_ref();
-    let saved = finding.and_then(Finding::saved);
-    let counterexample = finding.map(|finding| &*finding.instance).zip(saved.as_ref());
-    let stored = save_counterexample(args.save.as_deref(), counterexample);
+    let saved = finding.and_then(|finding| finding.saved().or_else(|| finding.saved_suspicion()));
+    let found = finding.map(|finding| &*finding.instance).zip(saved.as_ref());
+    let counterexample = found.filter(|_| outcome.verdict == Verdict::Violated);
+    let stored = save_counterexample(args.save.as_deref(), found);
     let reported = write_page(args.report.as_deref(), context.registry, saved.as_ref());
     let exported = real.and_then(|real| real.export(counterexample));
 
@@ -82,7 +83,7 @@ fn simulate(
         outcome: &outcome,
         report: simulation.report(&settings, &outcome),
         counterexample: counterexample.map(|(instance, saved)| instance.explained(saved)),
-        unchecked: real.map(|real| real.code.unchecked()),
+        real: real.map(|real| OfAdapter::of(&real.code)),
         peak_memory_bytes: memory::peak(),
     };
     let text = match args.output.format.is_json() {

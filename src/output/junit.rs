@@ -64,6 +64,14 @@ fn suite(run: &CheckRun<'_>) -> TestSuite {
         case.set_classname(class.as_str());
         suite.add_test_case(case);
     }
+    // A suspicion, or a scope that was too small, is no property of the search.
+    if run.real.is_some() && run.verdict() == Verdict::Inconclusive && suite.errors == 0 {
+        let status =
+            of_verdict(run.verdict(), check::first_line(run).trim_end(), &check::report(run));
+        let mut case = TestCase::new("progress and reach", status);
+        case.set_classname(class.as_str());
+        suite.add_test_case(case);
+    }
     suite.add_test_cases(run.liveness.into_iter().flat_map(|judged| goals(judged, &class)));
     suite
 }

@@ -1,7 +1,7 @@
 //! The report of a simulation: a counterexample, or else what the runs have covered and what they have not.
 
 use checker::Verdict;
-use implementation::Unchecked;
+use implementation::{CountedTimer, Implementation, Unchecked};
 use models::registry::{Explained, Listed};
 use serde::Serialize;
 use simulation::{Finding, Outcome, Report, Symptom};
@@ -23,10 +23,27 @@ pub(crate) struct Simulated<'a> {
     #[serde(flatten)]
     pub(crate) report: Report,
     pub(crate) peak_memory_bytes: u64,
-    /// The invariants that real code does not allow to check. Absent for a model.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) unchecked: Option<&'a [Unchecked]>,
+    #[serde(flatten)]
+    pub(crate) real: Option<OfAdapter<'a>>,
     pub(crate) counterexample: Option<Explained<'a>>,
+}
+
+/// What only a report on real code has.
+#[derive(Serialize)]
+pub(crate) struct OfAdapter<'a> {
+    unchecked: &'a [Unchecked],
+    timers: Vec<CountedTimer>,
+    ignored_fields: Vec<String>,
+}
+
+impl OfAdapter<'_> {
+    pub(crate) fn of(code: &Implementation) -> OfAdapter<'_> {
+        OfAdapter {
+            unchecked: code.unchecked(),
+            timers: code.timers(),
+            ignored_fields: code.ignored_fields(),
+        }
+    }
 }
 
 fn line(label: &str, text: &str) -> String {
@@ -73,6 +90,7 @@ impl Simulated<'_> {
             Verdict::Inconclusive => OPEN,
         };
         let mut text = format!("{style}{}: {}{style:#}\n\n", self.subject(), self.headline());
+        text.extend(self.real.iter().map(|real| real_code::ignored_fields(&real.ignored_fields)));
         if verdict != Verdict::Violated {
             text += &format!(
                 "{}{}\n{}",
@@ -102,7 +120,7 @@ impl Simulated<'_> {
     pub(crate) fn advice(&self, path: &SavedPath, has_page: bool) -> String {
         let Some(finding) = &self.outcome.finding else { return String::new() };
         let repeat = |title| commands(title, &[format!("{}{}", path.check, path.adapter)]);
-        match (finding.violated(), finding.is_shrunk) {
+        match (finding.violated().or(finding.suspected), finding.is_shrunk) {
             (None, true) => repeat("To repeat this run"),
             (None, false) => repeat("To shrink these steps further"),
             (Some(_), true) => path.advice(has_page),
@@ -128,10 +146,12 @@ impl Simulated<'_> {
         let (reached, sometimes) =
             (report.reached.len(), report.reached.len() + report.not_reached.len());
         let invariants = counted(report.invariants.len() as u64, "invariant");
-        let unchecked = self.unchecked.map(real_code::unchecked).unwrap_or_default();
+        let unchecked =
+            self.real.as_ref().map(|real| real_code::unchecked(real.unchecked)).unwrap_or_default();
         [
             line("drawn", &drawn.join(", ")),
             line("always", &fixed.join(", ")),
+            line("timers", &real_code::timers(self.real.as_ref().map_or(&[], |real| &real.timers))),
             line(
                 "checked",
                 &format!(
@@ -208,7 +228,7 @@ impl Simulated<'_> {
 
     fn origin(&self, finding: &Finding) -> String {
         let instance = &*finding.instance;
-        let listed = if self.unchecked.is_some() {
+        let listed = if self.real.is_some() {
             real_code::bounds(instance)
         } else {
             bounds(&instance.bounds())
@@ -233,11 +253,13 @@ impl Simulated<'_> {
 
 fn steps(finding: &Finding) -> String {
     let Finding { instance, path, prefix_steps, .. } = finding;
-    let property =
-        instance.properties().into_iter().find(|one| Some(one.name) == finding.violated());
+    let property = instance
+        .properties()
+        .into_iter()
+        .find(|one| Some(one.name) == finding.violated().or(finding.suspected));
     let text = match (&finding.symptom, property) {
         (Symptom::Lasso(lasso), _) => liveness::text::show(lasso, width()),
-        (Symptom::Suspicion(seen), _) => {
+        (Symptom::Suspicion(seen), None) => {
             let sentence = format!(
                 "If all servers run after these steps, all messages arrive and timers are fair, {seen}. This is only a \
                  suspicion: no lasso proves it."

@@ -110,7 +110,7 @@ fn a_violation_is_saved_replayed_and_exported_and_all_pass_after_the_repair() {
 fn a_process_that_ends_or_hangs_in_a_step_is_a_counterexample() {
     let folder = folder();
     for (statement, cause) in [
-        ("1/0", "the adapter ended with exit code 1"),
+        ("1/0", "the adapter ended with exit code 1 (standard error: ZeroDivisionError"),
         (r#"print(json.dumps({"error": "last words"}), flush=True); os._exit(1)"#, "last words"),
         ("os.abort()", "the adapter was ended by signal: 6"),
         ("time.sleep(600)", "the step hangs"),
@@ -156,7 +156,7 @@ fn the_skeleton_runs_and_is_not_green() {
     let (code, report) = run("check", "--junit j.xml -- python3 adapter.py", folder.path());
     assert_eq!((code, &report["not_reached"][0]), (3, &"a leader is elected".into()));
     let junit = std::fs::read_to_string(folder.path().join("j.xml")).expect("a file");
-    assert!(junit.contains("errors=\"2\""), "{junit}");
+    assert!(junit.contains("errors=\"3\""), "{junit}");
 
     let page =
         std::fs::read_to_string(Path::new(EXAMPLES).join("../docs/json.md")).expect("the page");

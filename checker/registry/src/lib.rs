@@ -18,6 +18,7 @@ mod paths;
 mod protocol_description;
 pub mod register_histories;
 mod request;
+mod shrunk;
 mod systems;
 mod view;
 mod within_bounds;
@@ -49,6 +50,8 @@ pub use protocol_description::{
 };
 pub use request::system_from_request::system;
 pub use request::{Request, RequestError, nearest};
+#[doc(hidden)]
+pub use shrunk::{shrink_paths, shrunk};
 pub use systems::coverage::{Covered, never_fired};
 pub use systems::stepper::{SingleEvent, Stepped, SteppedState, Stepper};
 pub use view::picture::{Ballot, BallotCell, EpochEntry, EpochsOf, LogEntry, LogOf, Picture};

@@ -76,6 +76,12 @@ pub trait Listed: Send + Sync {
         scopes.sort_by_key(by_rank(self.naming()));
         scopes
     }
+    /// Returns a counterexample of an earlier version with the bounds that it needs today; `None` if it has them.
+    #[doc(hidden)]
+    fn upgraded(&'static self, saved: &SavedCounterexample) -> Option<SavedCounterexample> {
+        let _ = saved;
+        None
+    }
     /// Runs `work`. Handlers that wait for another process give up once `is_stopped` returns true. Returns whether
     /// one of them had waited so long that it may hang.
     #[doc(hidden)]

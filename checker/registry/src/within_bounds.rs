@@ -1,13 +1,13 @@
 //! Finds ordinary bounds for a path of a search with unbounded faults.
 
 use checker::search::{Path, guarded};
-use checker::system::{Environment, Kind};
+use checker::system::Environment;
 
 use crate::bounds::added_bounds::{PURGE, UNBOUNDED_FAULTS};
 use crate::instance::Instance;
 use crate::listed_protocol::{Listed, instance_with_property};
 use crate::request::Request;
-use crate::systems::untyped_system::{AnyPath, view};
+use crate::shrunk::execute;
 use crate::view::{EventView, StateView};
 
 /// Settings that switch a reduction off, for a path that it would leave out.
@@ -76,23 +76,4 @@ fn excess(environment: &Environment, state: &StateView, limit: &str) -> Option<u
         }
     };
     Some(spent.as_u64()?.saturating_sub(allowed.into()))
-}
-
-/// Returns the path of these steps if all are possible, and show the property.
-fn execute(
-    instance: &dyn Instance,
-    property: &str,
-    steps: &[(EventView, StateView)],
-) -> Option<Path<StateView, EventView>> {
-    let system = instance.simulated()?.0;
-    let mut path = AnyPath { initial: system.script().last().clone(), steps: Vec::new() };
-    for (wanted, _) in steps {
-        let event = system.find(path.last(), wanted)?;
-        let next = system.next(path.last(), &event)?;
-        path.steps.push((event, next));
-    }
-    let (index, found) =
-        system.properties().into_iter().enumerate().find(|(_, one)| one.name == property)?;
-    (system.satisfies(path.last(), index) == (found.kind == Kind::Sometimes))
-        .then(|| view(system, &path))
 }

@@ -14,7 +14,7 @@ use checker::{SearchError, Verdict, Watch};
 use fastrand::Rng;
 use registry::{Covered, SimulationHints};
 use stateright::actor::{
-    Actor, ActorModel, ActorModelAction, ActorModelState, Envelope, LossyNetwork,
+    Actor, ActorModel, ActorModelAction, ActorModelState, Envelope, LossyNetwork, Network,
 };
 use stateright::{Expectation, Model};
 
@@ -158,6 +158,10 @@ impl<A: SharedActor + 'static, C, H: Clone + Debug + Hash> Steppable for Actors<
         self.model.actors.len()
     }
 
+    fn keeps_order(&self) -> bool {
+        matches!(self.initial.network, Network::Ordered(_))
+    }
+
     fn claims(&self) -> Vec<Claim> {
         let properties = self.model.properties.iter();
         properties
@@ -232,6 +236,10 @@ impl<'m, A: SharedActor + 'static, C, H: Clone + Debug + Hash> Run<'m> for Actor
         false
     }
 
+    fn leads(&self, _: u16) -> Option<bool> {
+        None
+    }
+
     fn take(&mut self, offer: usize, act: Act) -> Option<Effect> {
         let action = match (self.actions[offer].clone(), act) {
             (ActorModelAction::Deliver { src, dst, msg }, Act::Drop)
@@ -249,6 +257,7 @@ impl<'m, A: SharedActor + 'static, C, H: Clone + Debug + Hash> Run<'m> for Actor
         let effect = Effect {
             storage: next.actor_storages[actor] != self.state.actor_storages[actor],
             history: short_hash(&next.history) != short_hash(&self.state.history),
+            ..Effect::default()
         };
         (self.state, self.last, self.steps) = (Rc::new(next), Some(action), self.steps + 1);
         self.update();

@@ -142,13 +142,20 @@ impl Ranges {
         (self.allows_wrong || instance.known_violation().is_none()).then_some(instance)
     }
 
+    /// Returns the instance in which a run with these bounds can go on with its faults healed.
+    pub(crate) fn healed(&self, bounds: &[u8]) -> Option<Box<dyn Instance>> {
+        let scope = Some(self.hints.healed_scope?.to_owned());
+        self.protocol.instance(&Request { scope, ..self.request(bounds) }).ok()
+    }
+
     fn try_draw(&self, random: &mut Rng) -> Option<(Bounds, Box<dyn Instance>)> {
-        let (mut bounds, mut share, mut wants_rounds) = (self.defaults.clone(), 0.0, false);
+        let (mut bounds, mut share, mut wants_rounds) = (self.defaults.clone(), [0.0; 2], false);
         (0..ATTEMPTS).find_map(|attempt| {
             // Keeps sizes and switches for some attempts. Otherwise large clusters and few extensions, with which more
             // values are possible, would be drawn more often.
             if attempt % 16 == 0 {
-                share = [0.1, 0.2, 0.3, 0.5][random.usize(..4)];
+                share = [[0.2, 0.3, 0.4, 0.5], [0.0, 0.1, 0.2, 0.5]]
+                    .map(|shares| shares[random.usize(..4)]);
                 wants_rounds = random.u8(..4) == 0;
             }
             for (index, role) in self.roles.iter().enumerate() {
@@ -167,8 +174,8 @@ impl Ranges {
         })
     }
 
-    /// Draws one value. `share` is the probability with which a switch leaves its default.
-    fn value(&self, index: usize, share: f32, random: &mut Rng) -> u8 {
+    /// Draws one value. `share` has the probabilities with which a switch allows further events, and selects a variant.
+    fn value(&self, index: usize, share: [f32; 2], random: &mut Rng) -> u8 {
         let (BoundSpec { min, max, values, .. }, default) =
             (self.specs[index], self.defaults[index]);
         let most = max.min(GENEROUS.max(default.saturating_mul(4)));
@@ -177,14 +184,26 @@ impl Ranges {
             Role::Size => default
                 .saturating_add_signed([-1, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2, 2][random.usize(..12)])
                 .clamp(min, max),
+            // Real code gets few batches, so none may be wasted on tight bounds.
+            Role::Budget if self.hints.is_slow => max,
+            Role::Switch if self.hints.is_slow && values.is_empty() => {
+                if random.u8(..4) == 0 {
+                    default
+                } else {
+                    most
+                }
+            }
+            Role::Switch if self.hints.is_slow && random.u8(..4) > 0 => default,
             Role::Budget => match random.u8(..8) {
                 0 => random.u8(min..=default),
                 1..4 => random.u8(default..=most),
                 _ => most,
             },
-            Role::Within(_) if random.u8(..3) == 0 && max > 1 && values.is_empty() => default,
+            Role::Within(_) if random.bool() && values.is_empty() => default,
             Role::Within(_) => random.u8(min..=most),
-            Role::Switch if random.f32() >= share => default,
+            Role::Switch if random.f32() >= share[usize::from(max == 1 || !values.is_empty())] => {
+                default
+            }
             Role::Switch if values.is_empty() && default == 0 => {
                 random.u8(1..=most).max(random.u8(1..=most))
             }

@@ -2,18 +2,20 @@
 
 use std::fmt;
 
-use checker::search::stepping::Recovery;
+use checker::search::stepping::{Recovery, TypedEvent};
 use checker::search::{Path, guarded};
+use checker::system::Stall;
 use checker::{SearchError, Verdict, Watch};
 use fastrand::Rng;
 use registry::{
     EventView, Instance, LassoView, Listed, Request, RequestError, SavedCounterexample, StateView,
+    shrunk,
 };
 use stateright::Expectation;
 
 use crate::bounds::{Ranges, simulated};
 use crate::family::Family;
-use crate::search::{Found, Search};
+use crate::search::{Found, GRACE, Search};
 use crate::settings::{Settings, Strategy};
 use crate::shrinking::Goal;
 use crate::shrinking::replay::{follow, plan};
@@ -57,6 +59,8 @@ pub struct Finding {
     pub symptom: Symptom,
     /// Another invariant that the path violates earlier, with the number of that step.
     pub warning: Option<(&'static str, usize)>,
+    /// The property with which a suspicion about real code can be [saved](Finding::saved_suspicion).
+    pub suspected: Option<&'static str>,
 }
 
 /// What is wrong at the end of a path.
@@ -118,6 +122,11 @@ impl Finding {
     pub fn saved(&self) -> Option<SavedCounterexample> {
         Some(self.instance.save(self.violated()?, self.prefix_steps, &self.path))
     }
+
+    /// Returns a suspicion about real code as `replay` reads it.
+    pub fn saved_suspicion(&self) -> Option<SavedCounterexample> {
+        Some(self.instance.save(self.suspected?, self.prefix_steps, &self.path))
+    }
 }
 
 impl Simulation {
@@ -147,11 +156,12 @@ impl Simulation {
         let may_hang =
             self.protocol.stoppable(&|| search.is_stopped(), &mut || result = Some(search.run()));
         let (mut summary, found) = result.expect("the search has run")?;
+        let hints = self.protocol.simulation_hints();
         if may_hang {
             summary.objection = Some("a step may hang; a shorter --answer-time shows which");
-        } else if self.protocol.simulation_hints().must_reach_all
+        } else if hints.must_reach_all
             && summary.runs > 0
-            && !summary.never_reached().is_empty()
+            && summary.never_reached().iter().any(|name| !hints.excused.contains(name))
         {
             summary.objection.get_or_insert("a `sometimes` property was not reached");
         }
@@ -195,6 +205,7 @@ impl Simulation {
                     .lasso(&events, *report)
                     .map(|lasso| (lasso.path.clone(), Symptom::Lasso(Box::new(lasso))))?,
                 Recovery::Suspect(seen) => (system.path(&events, None)?, Symptom::Suspicion(seen)),
+                Recovery::Stalls(stall) => return self.stalled(found, &events, stall),
                 Recovery::Recovers | Recovery::KnownLimit(_) | Recovery::Unknown => return None,
             },
         };
@@ -210,6 +221,35 @@ impl Simulation {
             prefix_steps,
             symptom,
             warning,
+            suspected: None,
+        })
+    }
+
+    /// Executes the events of a finding again, followed by those with the faults healed.
+    fn stalled(&self, found: &Found, events: &[TypedEvent], stall: Stall) -> Option<Finding> {
+        let Stall { property, suspicion, endings } = stall;
+        let instance = self.ranges.healed(&found.case.bounds)?;
+        let system = simulated(&*instance);
+        let claims = system.model().claims();
+        let index = claims.iter().position(|claim| claim.name == property)?;
+        let mut path = endings
+            .iter()
+            .find_map(|ending| system.path(&[events, ending].concat(), Some(index)))?;
+        // The loop of a livelock has to stay, but an ordinary invariant needs few of the healed steps.
+        if !claims[index].is_costly && found.is_shrunk {
+            path = shrunk(&*instance, property, &path.steps, GRACE).unwrap_or(path);
+        }
+        Some(Finding {
+            run: found.run,
+            strategy: found.strategy,
+            original_steps: found.original_steps,
+            is_shrunk: found.is_shrunk,
+            instance,
+            path,
+            prefix_steps: 0,
+            suspected: suspicion.is_some().then_some(property),
+            symptom: suspicion.map_or(Symptom::Invariant(property), Symptom::Suspicion),
+            warning: None,
         })
     }
 }

@@ -25,6 +25,8 @@ pub struct Report {
     pub doubt: Option<&'static str>,
     pub runs: u64,
     pub steps: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requests: Option<u64>,
     pub seconds: f64,
     pub limit_reached: Option<&'static str>,
     pub drawn: BTreeMap<&'static str, [BoundSetting; 2]>,
@@ -85,6 +87,7 @@ impl Simulation {
             doubt: summary.doubt().filter(|_| outcome.verdict == Verdict::Inconclusive),
             runs: summary.runs,
             steps: summary.steps,
+            requests: summary.requests,
             seconds: summary.elapsed.as_secs_f64(),
             limit_reached: summary.cut.map(|cut| cut.name()),
             drawn: drawn.collect(),

@@ -1,5 +1,6 @@
 //! Runs batches on all threads, until an invariant is violated or a limit is reached, and then shrinks the finding.
 
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -21,7 +22,7 @@ const SLOW_BATCH: u64 = 8;
 const HEAL_EVERY: u64 = 32;
 
 /// Time that shrinking may take beyond a limit.
-const GRACE: Duration = Duration::from_millis(500);
+pub(crate) const GRACE: Duration = Duration::from_millis(500);
 
 /// A run that has violated an invariant, or has not recovered.
 #[derive(Clone)]
@@ -42,7 +43,7 @@ pub(crate) struct Search<'a> {
     batches: NumberedRuns<'a>,
     size: u64,
     tally: Mutex<Tally>,
-    /// The violation with the lowest number, or else the shortest suspicion.
+    /// The violation with the lowest number, or else the suspicion with the lowest.
     found: Mutex<Option<Found>>,
     stopped_at: OnceLock<Instant>,
 }
@@ -77,13 +78,6 @@ impl<'a> Search<'a> {
             match run {
                 Some(run) => guarded(|| self.batch(run.saturating_sub(1) / self.size, run))??,
                 None => self.batches.on_threads(&mut vec![(); threads.max(1)], |number, ()| {
-                    // Leaves time to shrink a suspicion, which does not end the runs by itself.
-                    if time.is_some_and(|time| began.elapsed() > time / 5 * 4)
-                        && lock(&self.found).is_some()
-                    {
-                        self.batches.end_at(number);
-                        return Ok(());
-                    }
                     self.batch(number, last)
                 })?,
             }
@@ -94,31 +88,39 @@ impl<'a> Search<'a> {
             let summary = Summary {
                 elapsed: began.elapsed(),
                 cut,
+                requests: self.family.hints().requests.as_ref().map(|count| count.load(Relaxed)),
                 objection: cut.and(run).map(|_| "the run has not ended"),
                 ..std::mem::take(&mut *lock(&self.tally)).finish(self.size)
             };
-            if let Some(found) = found.as_mut().filter(|_| self.settings.shrinks) {
-                let (random, is_stopped) = (self.batches.random(found.run), || self.is_stopped());
-                found.case =
-                    Shrinker::new(self.family, random, &is_stopped).shrink(found.case.clone());
-                found.is_shrunk = !self.is_stopped();
-            }
+            found.iter_mut().filter(|_| is_violated).for_each(|found| self.shrink(found));
             Ok((summary, found))
         })
+    }
+
+    fn shrink(&self, found: &mut Found) {
+        if self.settings.shrinks {
+            let (random, is_stopped) = (self.batches.random(found.run), || self.is_stopped());
+            found.case = Shrinker::new(self.family, random, &is_stopped).shrink(found.case.clone());
+            found.is_shrunk = !self.is_stopped();
+        }
     }
 
     /// Takes the runs of a batch whose numbers are at most `last`.
     fn batch(&self, number: u64, last: u64) -> Result<(), SearchError> {
         let mut random = self.batches.random(number);
         let (bounds, member) = self.family.draw(&mut random);
-        let mut batch = Batch::new(member.model(), &self.settings.strategies);
+        let strategies = match &*self.settings.strategies {
+            [] => &Strategy::mix(self.family.hints().is_slow),
+            chosen => chosen,
+        };
+        let mut batch = Batch::new(member.model(), strategies);
         let (before, mut runs) = (number * self.size, 0);
         let is_over = || self.batches.is_over(number);
         for run in before + 1..=before.saturating_add(self.size).min(last) {
             let ended = guarded(|| {
-                let ended = batch.run(&mut random, &is_over);
-                let heals =
-                    ended.violated.is_none() && run % self.size.min(HEAL_EVERY) == 0 && !is_over();
+                let is_due = run % self.size.min(HEAL_EVERY) == 0;
+                let ended = batch.run(is_due && number.is_multiple_of(2), &mut random, &is_over);
+                let heals = is_due && ended.violated.is_none() && !is_over();
                 (if heals { self.heal(&ended) } else { ended.violated.map(Goal::Invariant) }, ended)
             });
             let (goal, Ended { walk, strategy, .. }) =
@@ -148,19 +150,32 @@ impl<'a> Search<'a> {
             Recovery::Unknown => counts.undecided += 1,
             Recovery::Suspect(_) => counts.suspected += 1,
             Recovery::KnownLimit(limit) => *counts.known_limits.entry(limit).or_default() += 1,
+            Recovery::Stalls(ref stall) => counts.suspected += u64::from(stall.suspicion.is_some()),
             Recovery::Never(_) => {}
         }
         Goal::of(&recovery)
     }
 
-    fn note(&self, new: Found) {
+    fn note(&self, mut new: Found) {
         if new.case.goal != Goal::Suspicion {
             self.batches.end_at((new.run - 1) / self.size);
         }
+        // A suspicion does not end the runs, so no time would be left to shrink it after them.
+        if self.keep(&new) && new.case.goal == Goal::Suspicion {
+            self.shrink(&mut new);
+            self.keep(&new);
+        }
+    }
+
+    /// Keeps a finding unless a better one is known, and returns whether it has.
+    fn keep(&self, new: &Found) -> bool {
+        let rank = |one: &Found| (one.case.goal == Goal::Suspicion, one.run);
         let mut found = lock(&self.found);
-        *found = found.take().into_iter().chain([new]).min_by_key(|one| {
-            ((one.case.goal == Goal::Suspicion).then_some(one.original_steps), one.run)
-        });
+        let is_best = found.as_ref().is_none_or(|old| rank(new) <= rank(old));
+        if is_best {
+            *found = Some(new.clone());
+        }
+        is_best
     }
 
     fn in_run(&self, error: SearchError, run: u64) -> SearchError {

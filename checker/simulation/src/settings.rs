@@ -20,7 +20,7 @@ pub struct Settings {
     pub runs: Option<u64>,
     /// Repeats the run with this number, from 1, and the few before it from whose states it may go on.
     pub run: Option<u64>,
-    /// The strategies among which each run draws. Only benchmarks change them.
+    /// The strategies among which each run draws; empty for the usual mix. Only benchmarks change them.
     #[doc(hidden)]
     pub strategies: Vec<Strategy>,
     /// Whether a finding is shrunk. Only benchmarks change this.
@@ -37,7 +37,7 @@ impl Default for Settings {
             memory: None,
             runs: None,
             run: None,
-            strategies: Strategy::MIX.to_vec(),
+            strategies: Vec::new(),
             shrinks: true,
         }
     }
@@ -71,23 +71,29 @@ pub enum Strategy {
     Priorities,
     /// The run goes on from a state in which an earlier run did something rare.
     Restart,
+    /// One server after the other stands for election, and leads some of the others for a few messages.
+    Reigns,
 }
 
 impl Strategy {
-    /// All strategies, each as often as its share of the runs.
-    pub(crate) const MIX: &[Strategy] = &[
-        Self::Uniform,
-        Self::Swarm,
-        Self::Priorities,
-        Self::Partitions,
-        Self::Partitions,
-        Self::Partitions,
-        Self::Restart,
-        Self::Restart,
-        Self::Restart,
-        Self::Restart,
-        Self::Restart,
+    /// The strategies with their shares of the runs, for a model and for real code. In real code, a return to a rare state
+    /// costs as much as the way there.
+    const SHARES: [(Strategy, [usize; 2]); 6] = [
+        (Self::Uniform, [1, 1]),
+        (Self::Swarm, [1, 1]),
+        (Self::Priorities, [1, 1]),
+        (Self::Partitions, [3, 1]),
+        (Self::Restart, [5, 1]),
+        (Self::Reigns, [9, 20]),
     ];
+
+    /// Returns all strategies, each as often as its share.
+    pub(crate) fn mix(is_slow: bool) -> Vec<Strategy> {
+        Self::SHARES
+            .iter()
+            .flat_map(|(strategy, shares)| vec![*strategy; shares[usize::from(is_slow)]])
+            .collect()
+    }
 
     /// Returns the name in reports.
     pub fn name(self) -> &'static str {
@@ -97,6 +103,7 @@ impl Strategy {
             Strategy::Partitions => "partitions",
             Strategy::Priorities => "priorities",
             Strategy::Restart => "rare-states",
+            Strategy::Reigns => "reigns",
         }
     }
 }

@@ -22,8 +22,10 @@ const MOST_BEHAVIOURS: usize = 1 << 18;
 pub struct Summary {
     /// Number of runs that have ended.
     pub runs: u64,
-    /// Number of steps, without those of shrinking and recovery.
+    /// Number of steps that had an effect, without those of shrinking and recovery.
     pub steps: u64,
+    /// For real code, the number of all requests to the adapter before a violation was shrunk.
+    pub requests: Option<u64>,
     /// Time of the runs, without shrinking.
     pub elapsed: Duration,
     /// The limit that has ended the runs; `None` after a violation, or after the number of runs that was asked for.
@@ -91,7 +93,7 @@ impl Summary {
             Some(Cut::Memory) => Some("the memory limit was reached"),
             _ if self.objection.is_some() => self.objection,
             _ if self.runs == 0 => Some("no run has ended"),
-            _ if self.steps == 0 => Some("no event is possible"),
+            _ if self.steps == 0 && self.requests.is_none() => Some("no event is possible"),
             _ if is_vacuous => Some("no `sometimes` property was reached"),
             _ if self.recoveries.suspected > 0 => Some("the cluster may not recover from faults"),
             _ => None,

@@ -16,7 +16,7 @@ use super::stateright_compatibility::stateright_checkers;
 use super::stateright_compatibility::whole_state_search::explore_steady;
 use super::strategies::{explore, explore_rows};
 use crate::fingerprint::{Quick, fingerprint};
-use crate::system::{Event, Protocol, System, UnboundedFaults};
+use crate::system::{Protocol, System, UnboundedFaults};
 
 /// Interface to an actor system that hides the system's types.
 pub(super) trait AnySystem {
@@ -46,7 +46,7 @@ impl<P: Protocol> AnySystem for Arc<System<P>> {
     }
 
     fn model(&self) -> Result<Erased, SearchError> {
-        let model = Typed::new(self)?.with_kinds(Event::<P::Actor>::is_like);
+        let model = Typed::new(self)?.with_kinds(crate::system::is_same_kind::<P>);
         Ok(Erased::new(model, lasting_fingerprint))
     }
 }

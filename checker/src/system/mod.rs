@@ -17,6 +17,7 @@ mod event;
 mod liveness;
 pub(crate) mod model;
 pub(crate) mod network;
+mod opaque_actors;
 mod property;
 pub mod renaming;
 mod runs;
@@ -46,6 +47,8 @@ pub use model::{Run, System, SystemError};
 pub use network::clients::{SendToClient, client_id};
 pub use network::links::{Links, MOST_LINKED};
 pub use network::{Envelope, Network, NetworkKind};
+#[doc(hidden)]
+pub use opaque_actors::{Healing, Purpose, Stall, Standing, TypedEvent, is_same_kind, variant_of};
 pub use property::{Condition, Kind, Property, View};
 pub use runs::question_keys::QuestionKeys;
 pub use runs::run_without_faults::Returning;
@@ -243,18 +246,32 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         false
     }
 
-    /// Names the variant of an event's message or timer, if its Rust type does not tell. A simulation treats the events of
-    /// one variant alike.
+    /// Names the variant of a message, if its Rust type does not tell. Coverage and simulation treat the events of one
+    /// variant alike.
     #[doc(hidden)]
-    fn variant_of(&self, event: &Event<Self::Actor>) -> Option<String> {
-        let _ = event;
+    fn message_variant(message: &<Self::Actor as Actor>::Msg) -> Option<&str> {
+        let _ = message;
         None
     }
 
-    /// Tries whether the actors make progress from this state once the faults are healed, for a protocol without
-    /// [`Protocol::liveness`]. An error says what was seen instead, and `None` that nothing is known.
+    /// Names the variant of a timer, if its Rust type does not tell, and says what it is for.
     #[doc(hidden)]
-    fn recovers(&self, state: &SystemState<Self>) -> Option<Result<(), String>> {
+    fn timer_variant(timer: &<Self::Actor as Actor>::Timer) -> Option<(&str, Purpose)> {
+        let _ = timer;
+        None
+    }
+
+    /// Tells a simulation what it cannot see in the state of an actor.
+    #[doc(hidden)]
+    fn standing(&self, state: &<Self::Actor as Actor>::State) -> Standing {
+        let _ = state;
+        Standing::default()
+    }
+
+    /// Tries whether the actors make progress from this state once the faults are healed, for a protocol without
+    /// [`Protocol::liveness`]. `None` if nothing is known.
+    #[doc(hidden)]
+    fn recovers(&self, state: &SystemState<Self>) -> Option<Healing> {
         let _ = state;
         None
     }

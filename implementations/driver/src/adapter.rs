@@ -63,7 +63,9 @@ impl Fault {
     /// Says how the process has ended, if a panic or a failed assertion of a server can be the reason.
     pub(crate) fn abort(&self) -> Option<&str> {
         match self {
-            Fault::Ended(how) if how.contains("ended") && !how.ends_with("exit code 0") => {
+            Fault::Ended(how)
+                if how.contains("ended") && !how.starts_with("ended with exit code 0") =>
+            {
                 Some(how)
             }
             _ => None,

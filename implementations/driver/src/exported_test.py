@@ -58,6 +58,14 @@ def field(value, path):
 
 
 class ServersFollowTheModel(unittest.TestCase):
+    def ask(self, adapter, question):
+        print(json.dumps(question), file=adapter.stdin, flush=True)
+        line = next(filter(str.strip, adapter.stdout), None)
+        self.assertIsNotNone(line, f"no answer to {question}")
+        answer = json.loads(line.lstrip("\ufeff"))
+        self.assertIn(get(answer, "error"), (None, "", False), question)
+        return answer
+
     def last_answer(self):
         with subprocess.Popen(COMMAND, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8") as adapter:
             watchdog = threading.Timer(SECONDS, adapter.kill)
@@ -70,11 +78,9 @@ class ServersFollowTheModel(unittest.TestCase):
                         sent = messages(answers[step["id"]["answer"]], question["at"], kind(question["message"]))
                         self.assertGreater(len(sent), step["id"]["index"], f"never sent: {question}")
                         question["id"] = get(sent[step["id"]["index"]], "id")
-                    print(json.dumps(question), file=adapter.stdin, flush=True)
-                    line = next(filter(str.strip, adapter.stdout), None)
-                    self.assertIsNotNone(line, f"no answer to {question}")
-                    answers.append(json.loads(line.lstrip("\ufeff")))
-                    self.assertIn(get(answers[-1], "error"), (None, "", False), question)
+                    answers.append(self.ask(adapter, question))
+                    if started := [self.ask(adapter, {"do": "start", "at": name}) for name in step.get("start", [])]:
+                        answers[-1] = {"sent": [one for answer in started for one in get(answer, "sent") or []]}
                 return answers[-1]
             finally:
                 watchdog.cancel()

@@ -16,7 +16,11 @@ pub fn exported_test(failure: &Failure, command: &[String]) -> String {
     let steps = failure.asked.iter().map(|asked| {
         let mut question = asked.question.clone();
         question.as_object_mut().map(|fields| fields.shift_remove("id"));
-        json!({"question": question, "id": asked.origin})
+        let mut step = json!({"question": question, "id": asked.origin});
+        if failure.needs_start && question["do"] == "begin" {
+            step["start"] = question["servers"].clone();
+        }
+        step
     });
     let checks = failure.differences.iter().map(|difference| {
         let to_receiver =

@@ -33,6 +33,7 @@ pub struct Failure {
     pub(crate) key: Option<Fingerprint>,
     /// The questions, from `begin` on.
     pub(crate) asked: Vec<Asked>,
+    pub(crate) needs_start: bool,
     /// Messages that the model sends in the last step.
     pub(crate) expected: Vec<MessageView>,
     /// The end of the adapter's process, if that is the difference.

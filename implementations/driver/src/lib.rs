@@ -46,6 +46,7 @@ mod replaying;
 mod report;
 mod run;
 mod shortening;
+mod starting;
 mod suggestions;
 mod tally;
 

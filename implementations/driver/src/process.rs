@@ -2,7 +2,6 @@
 //! Its standard error is that of this process.
 
 use std::ffi::OsString;
-use std::process::Stdio;
 use std::time::Duration;
 
 use base::line_process::{Line, LineProcess, NoAnswer, excerpt};
@@ -45,10 +44,10 @@ impl<'a> Process<'a> {
             return Ok(());
         }
         let program = self.command.first().cloned().unwrap_or_default();
-        let stderr = if self.has_ended { Stdio::null() } else { Stdio::inherit() };
-        let running = LineProcess::start(self.command, stderr, GRACE).map_err(|error| {
-            Fault::NotStarted(program.to_string_lossy().into_owned(), error.to_string())
-        })?;
+        let running =
+            LineProcess::start_quoted(self.command, self.has_ended, GRACE).map_err(|error| {
+                Fault::NotStarted(program.to_string_lossy().into_owned(), error.to_string())
+            })?;
         self.running = Some(running);
         Ok(())
     }

@@ -30,6 +30,8 @@ pub(crate) struct Session<'a> {
     pub(crate) tally: Tally,
     /// Time spent waiting for the adapter.
     pub(crate) waiting: Duration,
+    /// Whether the servers wait for `start`; `None` before the first event.
+    pub(crate) needs_start: Option<bool>,
 }
 
 /// A message that the model has sent, and that has neither arrived nor got lost.
@@ -84,7 +86,17 @@ impl<'a> Session<'a> {
     ) -> Result<Session<'a>, Error> {
         let stepper = instance.stepper().ok_or(Error::NoActors)?;
         let (names, tally, waiting) = (stepper.names(), Tally::default(), Duration::ZERO);
-        Ok(Session { instance, stepper, adapter, allowed, watch, names, tally, waiting })
+        Ok(Session {
+            instance,
+            stepper,
+            adapter,
+            allowed,
+            watch,
+            names,
+            tally,
+            waiting,
+            needs_start: None,
+        })
     }
 
     /// Starts the model and the servers.
@@ -155,7 +167,7 @@ impl<'a> Session<'a> {
     ) -> Result<(), Error> {
         let began = Instant::now();
         let line = match self.watch.stopped() {
-            None => self.adapter.ask(&asked.question),
+            None => self.exchange(&asked.question),
             Some(_) => Err(Fault::Stopped),
         };
         self.waiting += began.elapsed();
@@ -270,6 +282,7 @@ impl<'a> Session<'a> {
             events: run.steps.iter().map(|(event, _)| event.clone()).collect(),
             key: self.last_question(run),
             asked: run.asked.clone(),
+            needs_start: self.needs_start == Some(true),
             abort: run.abort.clone(),
             expected: run.expected.clone(),
         }

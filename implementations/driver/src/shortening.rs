@@ -106,25 +106,15 @@ impl Session<'_> {
         Ok(())
     }
 
-    /// Leaves out steps of a failure, first several at a time, until no single step can be left out.
+    /// Leaves out all steps before the last one that a failure does not need.
     fn leave_out_steps(&mut self, best: &mut Failure) -> Result<(), Error> {
-        let mut size = best.events.len().div_ceil(4).max(1);
-        loop {
-            let before = best.events.len();
-            let mut first = 0;
-            while first + 1 < best.events.len() {
-                let mut events = best.events.clone();
-                events.drain(first..(first + size).min(best.events.len() - 1));
-                match self.attempt(&events, None)? {
-                    Some(shorter) => *best = shorter,
-                    None => first += size,
-                }
-            }
-            if size == 1 && best.events.len() == before {
-                return Ok(());
-            }
-            size = size.div_ceil(2);
-        }
+        base::shrink::leave_out_steps(best.events.len().saturating_sub(1), |cut| {
+            let mut events = best.events.clone();
+            events.drain(cut);
+            let Some(shorter) = self.attempt(&events, None)? else { return Ok(None) };
+            *best = shorter;
+            Ok(Some(best.events.len().saturating_sub(1)))
+        })
     }
 
     /// Runs events up to the first difference, and skips the impossible ones. Finally delivers a message that asks the

@@ -58,9 +58,10 @@ var names []string
 var servers = map[string]*Server{}
 
 func answer(q question) (result object) {
+	blame := "error"
 	defer func() {
 		if problem := recover(); problem != nil {
-			result = object{"error": fmt.Sprint(problem)}
+			result = object{blame: fmt.Sprint(problem)}
 		}
 	}()
 	switch q.Do {
@@ -82,6 +83,7 @@ func answer(q question) (result object) {
 		must(json.Unmarshal(q.Message, &message))
 		servers[q.At].command(message.ClientCommand.Command)
 	}
+	blame = "adapter_error" // The step is over, so a panic is no longer the server's.
 	s := servers[q.At]
 	result = object{"sent": s.sent, "timers": s.timers(), "state": s.state(), "dump": s.dump()}
 	s.sent = nil

@@ -43,13 +43,7 @@ class Server:
         return {"disk": self.disk}
 
 
-def answer(question: dict[str, Any]) -> dict[str, Any]:
-    do, name = question["do"], question.get("at", "")
-    if do == "begin":
-        names[:] = question["servers"]
-        return {}  # Code that relies on the order of TCP answers {"network": "ordered"}.
-    if do == "crash":
-        return {"dump": servers[name].disk}
+def step(do: str, name: str, question: dict[str, Any]) -> None:
     if do == "start":
         servers[name] = Server(name, names, {})
     elif do == "restart":
@@ -60,6 +54,19 @@ def answer(question: dict[str, Any]) -> dict[str, Any]:
         servers[name].deliver(question["from"], question["message"])
     elif do == "command":
         servers[name].command(question["message"]["ClientCommand"]["command"])
+
+
+def answer(question: dict[str, Any]) -> dict[str, Any]:
+    do, name = question["do"], question.get("at", "")
+    if do == "begin":
+        names[:] = question["servers"]
+        return {}  # Code that relies on the order of TCP answers {"network": "ordered"}.
+    if do == "crash":
+        return {"dump": servers[name].disk}
+    try:
+        step(do, name, question)
+    except Exception:
+        return {"error": traceback.format_exc()}
     server = servers[name]
     sent, server.sent = server.sent, []
     return {"sent": sent, "timers": server.timers(), "state": server.state(), "dump": server.dump()}
@@ -73,5 +80,5 @@ for line in sys.stdin:
     try:
         text = json.dumps(answer(json.loads(line)))
     except Exception:
-        text = json.dumps({"error": traceback.format_exc()})
+        text = json.dumps({"adapter_error": traceback.format_exc()})
     print(text, file=answers, flush=True)

@@ -66,8 +66,10 @@ fn answer(
         servers.insert(name.to_owned(), Server::start(name, names, Value::Null));
     }
     let server = servers.get_mut(name).expect("a server that has started");
-    match event {
-        "crash" => return json!({"dump": server.disk}),
+    if event == "crash" {
+        return json!({"dump": server.disk});
+    }
+    let stepped = caught(|| match event {
         "restart" => *server = Server::start(name, names, server.disk.clone()),
         "timeout" => server.timeout(text("timer")),
         "deliver" => server.deliver(text("from"), message),
@@ -75,20 +77,27 @@ fn answer(
             server.command(message["ClientCommand"]["command"].as_u64().expect("a number"))
         }
         _ => {}
+    });
+    if let Err(panic) = stepped {
+        return json!({"error": panic});
     }
     let sent = std::mem::take(&mut server.sent);
     json!({"sent": sent, "timers": server.timers(), "state": server.state(), "dump": server.dump()})
+}
+
+fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
+        let text = panic.downcast_ref::<String>().map(String::as_str);
+        text.or(panic.downcast_ref::<&str>().copied()).unwrap_or("panic").to_owned()
+    })
 }
 
 fn main() -> std::io::Result<()> {
     let (mut names, mut servers) = (Vec::new(), BTreeMap::new());
     for line in std::io::stdin().lines() {
         let question: Value = serde_json::from_str(&line?)?;
-        let result = catch_unwind(AssertUnwindSafe(|| answer(&question, &mut names, &mut servers)));
-        let answer = result.unwrap_or_else(|panic| {
-            let text = panic.downcast_ref::<String>().map(String::as_str);
-            json!({"error": text.or(panic.downcast_ref::<&str>().copied()).unwrap_or("panic")})
-        });
+        let answer = caught(|| answer(&question, &mut names, &mut servers));
+        let answer = answer.unwrap_or_else(|panic| json!({"adapter_error": panic}));
         println!("{answer}"); // The standard output is flushed at the end of each line.
     }
     Ok(())

@@ -97,7 +97,7 @@ impl Check {
         Check { options, ..self }
     }
 
-    /// Explores all states within the bounds.
+    /// Explores all states within the bounds. If none is [set](Check::set), takes random runs first, and lets them grow.
     ///
     /// # Errors
     /// A bound or an invariant does not exist, the servers are not deterministic, or their dumps are incomplete.
@@ -182,6 +182,11 @@ impl fmt::Display for Outcome {
             self.not_reached
                 .iter()
                 .try_for_each(|name| write!(text, "; `{name}` is never reached"))?;
+            self.facts
+                .suspicion
+                .iter()
+                .try_for_each(|seen| write!(text, "; after faults, {seen}"))?;
+            self.facts.ignored_fields.iter().try_for_each(|remark| write!(text, "; {remark}"))?;
             report.cut.iter().try_for_each(|cut| write!(text, "; ended by {cut}"))?;
             let mut largest = self.facts.largest_field.iter();
             return largest

@@ -13,10 +13,12 @@ use crate::adapter::connection::{self, Launch};
 use crate::error::Error;
 use crate::instance::Code;
 use crate::model::bounds::{Bounds, DEFAULT_SERVERS, SERVERS};
-use crate::model::description::Description;
+use crate::model::description::{Description, HEALED};
 use crate::model::invariants::{Invariants, NO_ERROR, Unchecked};
+use crate::model::timers::{CountedTimer, Timers};
 use crate::servers::session::Launcher;
 use crate::servers::{LargestField, NoOutcome, Servers, lock};
+use crate::stages::Stage;
 
 /// The choices of a user that concern the adapter.
 #[non_exhaustive]
@@ -59,6 +61,14 @@ pub struct Facts {
     /// The check then has bounded faults.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub violated_by_duplicates: Option<&'static str>,
+    /// The simulation and the searches by which the bounds were chosen, in their order.
+    pub stages: Vec<Stage>,
+    /// What random runs have seen in place of progress. The verdict is then at best inconclusive.
+    pub suspicion: Option<String>,
+    /// See [`Implementation::timers`].
+    pub timers: Vec<CountedTimer>,
+    /// See [`Implementation::ignored_fields`].
+    pub ignored_fields: Vec<String>,
 }
 
 impl Implementation {
@@ -88,52 +98,20 @@ impl Implementation {
         watch: &Watch,
     ) -> Result<Implementation, Error> {
         let launcher = Arc::new(Launcher::new(launch, answer_time, transcript));
-        let asked = request
-            .set
-            .iter()
-            .find(|(name, _)| registry::Naming::default().bound(&[SERVERS], name).is_some());
-        let asked = asked.and_then(|(_, value)| SERVERS.value_of(value));
-        let describe = || -> Result<Description, NoOutcome> {
-            let mut servers = Servers::connect(&launcher, asked.unwrap_or(DEFAULT_SERVERS).into())?;
-            let mut defaults = Bounds::of(&servers.declaration)?;
-            let count = asked.unwrap_or(defaults.get(SERVERS.name)).into();
-            if count != servers.count {
-                servers = servers.resized(count);
-            }
-            let first = servers.start(0)?.node;
-            (1..count).try_for_each(|server| servers.start(server).map(drop))?;
-            let invariants =
-                Invariants::of(&first.shown, servers.declaration.has_clients, &skipped)?;
-            if first.shown.applied.is_some()
-                && first.shown.log.is_none()
-                && !servers.declaration.has_clients
-            {
-                defaults = defaults.with_rival_commands(&servers.declaration);
-            }
-            servers.reports_hangs = invariants.has(NO_ERROR);
-            let clusters = Mutex::new([(count, Arc::new(servers))].into());
-            Ok(Description {
-                scope: "default",
-                clusters,
-                defaults,
-                invariants: Arc::new(invariants),
-                first,
-                error: Arc::default(),
-            })
-        };
+        let describe = || describe(&launcher, request, &skipped);
         let description = launcher
             .until(&|| watch.stopped().is_some(), describe)
-            .map_err(NoOutcome::into_error)?;
+            .map_err(|reason| reason.into_error().with_remarks(lock(&launcher.remarks).iter()))?;
+        let simulated = description.simulated();
         // Leaks the description, because the registry has only static ones. `drop` frees what is large in it.
         Ok(Implementation {
             code: Box::leak(Box::new(Code {
-                simulated: description.simulated(),
+                healed: Description { scope: HEALED, ..simulated.clone() },
+                simulated,
                 description,
                 command,
                 sampled: Mutex::default(),
-                violated_by_duplicates: Mutex::default(),
-                fitting_time: Mutex::default(),
-                last_probe: Mutex::default(),
+                fitted: Mutex::default(),
             })),
         })
     }
@@ -158,6 +136,16 @@ impl Implementation {
         &self.code.description.invariants.unchecked
     }
 
+    /// Returns the timers that servers have set so far. One may count against both bounds, in different roles.
+    pub fn timers(&self) -> Vec<CountedTimer> {
+        self.code.description.timers.seen()
+    }
+
+    /// Returns a sentence for each field in the answers so far that looks like a misplaced or misspelt known one.
+    pub fn ignored_fields(&self) -> Vec<String> {
+        lock(&self.code.description.any_cluster().launcher.remarks).iter().cloned().collect()
+    }
+
     /// Returns the facts about the last check, which was that of this instance.
     pub fn facts(&self, instance: &dyn Instance, checked: &CheckReport) -> Facts {
         let servers = self.code.servers_of(instance);
@@ -165,15 +153,61 @@ impl Implementation {
         let is_endless = instance.unbounded_faults().is_some() && !checked.report.complete;
         let is_cut = (checked.report.cut.is_some() || is_endless)
             && checked.report.counterexample().is_none();
+        let fitted = lock(&self.code.fitted);
         Facts {
             unchecked: self.unchecked().to_vec(),
             server_states,
             steps_asked,
-            violated_by_duplicates: *lock(&self.code.violated_by_duplicates),
+            violated_by_duplicates: fitted.violated_by_duplicates,
+            stages: fitted.stages.clone(),
+            suspicion: fitted.suspicion.clone(),
+            timers: self.timers(),
+            ignored_fields: self.ignored_fields(),
             paths_sampled: *lock(&self.code.sampled),
             largest_field: is_cut.then(|| servers.largest_field()).flatten(),
         }
     }
+}
+
+/// Learns from the first answers what can be checked.
+fn describe(
+    launcher: &Arc<Launcher>,
+    request: &Request,
+    skipped: &[String],
+) -> Result<Description, NoOutcome> {
+    let asked = request
+        .set
+        .iter()
+        .find(|(name, _)| registry::Naming::default().bound(&[SERVERS], name).is_some());
+    let asked = asked.and_then(|(_, value)| SERVERS.value_of(value));
+    let mut servers = Servers::connect(launcher, asked.unwrap_or(DEFAULT_SERVERS).into())?;
+    servers.declaration.note_bounds(&request.set);
+    let mut defaults = Bounds::of(&servers.declaration)?;
+    let count = asked.unwrap_or(defaults.get(SERVERS.name)).into();
+    if count != servers.count {
+        servers = servers.resized(count);
+    }
+    let new = (0..count).map(|server| servers.start(server).map(|started| started.node));
+    let new = new.collect::<Result<Vec<_>, _>>()?;
+    let first = new[0].clone();
+    let invariants = Invariants::of(&first.shown, servers.declaration.has_clients, skipped)?;
+    if first.shown.applied.is_some()
+        && first.shown.log.is_none()
+        && !servers.declaration.has_clients
+    {
+        defaults = defaults.with_rival_commands(&servers.declaration);
+    }
+    servers.reports_hangs = invariants.has(NO_ERROR);
+    Ok(Description {
+        scope: "default",
+        timers: Arc::new(Timers::of(&servers, &new)),
+        clusters: Arc::new(Mutex::new([(count, Arc::new(servers))].into())),
+        last_judged: Arc::default(),
+        defaults,
+        invariants: Arc::new(invariants),
+        first,
+        error: Arc::default(),
+    })
 }
 
 impl Drop for Implementation {

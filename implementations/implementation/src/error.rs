@@ -29,6 +29,14 @@ impl Error {
         Error::Adapter { message: message.into(), hint: hint.into() }
     }
 
+    /// Adds lines that may name the cause.
+    pub(crate) fn with_remarks<'a>(mut self, remarks: impl Iterator<Item = &'a String>) -> Error {
+        if let Error::Adapter { message, .. } = &mut self {
+            message.extend(remarks.map(|remark| format!("\n{remark}")));
+        }
+        self
+    }
+
     /// Returns the message, followed by the hint if there is one.
     pub(crate) fn with_hint(&self) -> String {
         match self {

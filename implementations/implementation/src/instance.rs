@@ -11,38 +11,40 @@ use checker::{Options, SearchError, Verdict, Watch};
 use registry::{
     BoundSetting, BoundSpec, Bug, CheckReport, EventView, Instance, Judgement, Listed, Minimised,
     PropertyInfo, ReplayError, Replayed, Request, RequestError, SavedCounterexample, ScopeInfo,
-    Simulated, SimulationHints, StateView, Walk, WalkError, WitnessView,
+    Simulated, SimulationHints, StateView, Walk, WalkError, WitnessView, shrink_paths,
 };
 use stateright::Expectation;
 
 use crate::exported_test::exported_test;
 use crate::model::bounds::SERVERS;
-use crate::model::description::{Description, SIMULATION};
-use crate::model::invariants::HARMS;
+use crate::model::description::{Description, HEALED, SIMULATION};
+use crate::model::invariants::LEADER_CHANGES;
+use crate::model::invariants::{HARMS, PROGRESS, PROMPT_PROGRESS};
 use crate::model::protocol::UNANSWERED;
+use crate::saved_steps::upgraded;
 use crate::servers::{NoOutcome, Servers, lock};
+use crate::stages::Fitted;
 use crate::steps::steps_of;
 
 pub(crate) struct Code {
     pub(crate) description: Description,
     /// The same code in the scope of simulations, which is not listed, because no search of it would end.
     pub(crate) simulated: Description,
+    pub(crate) healed: Description,
     /// The adapter's program with its arguments; empty if it runs in this process.
     pub(crate) command: Vec<String>,
     /// Number of paths by which the last check has tested the dumps; `None` if that test was cut short.
     pub(crate) sampled: Mutex<Option<usize>>,
-    /// Time in which the bounds were chosen. The next check counts it, because it profits from those answers.
-    pub(crate) fitting_time: Mutex<Duration>,
-    /// An invariant that only duplicates have violated, so that bounded faults were chosen.
-    pub(crate) violated_by_duplicates: Mutex<Option<&'static str>>,
-    /// The search with which the choice of the bounds has ended, if it was interrupted or had unbounded faults. The next
-    /// check reports it.
-    pub(crate) last_probe: Mutex<Option<(Request, CheckReport)>>,
+    pub(crate) fitted: Mutex<Fitted>,
 }
 
 impl Code {
     fn in_scope(&self, scope: Option<&str>) -> &Description {
-        if scope == Some(SIMULATION) { &self.simulated } else { &self.description }
+        match scope {
+            Some(SIMULATION) => &self.simulated,
+            Some(HEALED) => &self.healed,
+            _ => &self.description,
+        }
     }
 
     pub(crate) fn guarded(&'static self, request: &Request) -> Result<Guarded, RequestError> {
@@ -90,7 +92,14 @@ impl Listed for Code {
         let mut hints = SimulationHints::new(&[], HARMS);
         hints.fixed = self.simulated.defaults.fixed(&self.simulated.any_cluster().declaration);
         (hints.scope, hints.is_slow, hints.must_reach_all) = (Some(SIMULATION), true, true);
+        hints.excused = self.description.excused();
+        hints.healed_scope = Some(HEALED);
+        hints.requests = Some(Arc::clone(&self.simulated.any_cluster().launcher.requests));
         hints
+    }
+
+    fn upgraded(&'static self, saved: &SavedCounterexample) -> Option<SavedCounterexample> {
+        upgraded(self, saved)
     }
 
     fn stoppable(&self, is_stopped: &(dyn Fn() -> bool + Sync), work: &mut dyn FnMut()) -> bool {
@@ -130,9 +139,20 @@ impl Guarded {
         let mut checked = checked??;
         // The servers have no bound on losses, and restart as often as they crash.
         checked.bounds_reached.retain(|bound| ![UNANSWERED, "losses", "restarts"].contains(bound));
+        let (excused, report) = (self.code.description.excused(), &mut checked.report);
+        report.properties.retain(|property| !excused.contains(&property.name));
+        if report.complete
+            && report
+                .properties
+                .iter()
+                .all(|one| matches!(one.verdict, PropertyVerdict::Holds | PropertyVerdict::Reached))
+        {
+            report.verdict = Verdict::Holds;
+        }
         if has_given_up {
             leave_open(&mut checked);
         }
+        shrink_paths(self, &mut checked, options.limits.time);
         Ok(checked)
     }
 
@@ -166,7 +186,8 @@ impl Guarded {
         if !report.complete {
             return Ok(());
         }
-        match servers.launcher.until(is_stopped, || servers.sample(threads)) {
+        let steps = lock(&self.code.fitted).relied_on.take().unwrap_or_else(|| servers.steps());
+        match servers.launcher.until(is_stopped, || servers.sample(steps, threads)) {
             Ok(paths) => *lock(&self.code.sampled) = Some(paths),
             Err(NoOutcome::Broken(error)) if report.counterexample().is_none() => {
                 return Err(error.into());
@@ -192,9 +213,18 @@ fn leave_open(checked: &mut CheckReport) {
 impl Instance for Guarded {
     fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError> {
         let began = Instant::now();
-        let last_probe = lock(&self.code.last_probe).take();
-        let mut checked =
-            last_probe.map_or_else(|| self.search(options, watch), |(_, checked)| Ok(checked))?;
+        let is_own = |request: &Request| {
+            self.code.guarded(request).is_ok_and(|other| other.bounds() == self.bounds())
+        };
+        let searched =
+            lock(&self.code.fitted).checked.take().filter(|(request, _)| is_own(request));
+        let mut checked = match searched {
+            Some((_, checked)) => checked,
+            None => {
+                *lock(&self.code.fitted) = Fitted::default();
+                self.search(options, watch)?
+            }
+        };
         let is_late = || options.limits.time.is_some_and(|time| began.elapsed() > time);
         let looked = self.look_again(&mut checked, options.threads.max(1), &|| {
             watch.stopped().is_some() || is_late()
@@ -204,7 +234,7 @@ impl Instance for Guarded {
         if !report.complete {
             report.cut = report.cut.or(watch.stopped()).or(is_late().then_some(Cut::Time));
         }
-        report.elapsed = began.elapsed() + std::mem::take(&mut *lock(&self.code.fitting_time));
+        report.elapsed = began.elapsed() + lock(&self.code.fitted).time;
         Ok(checked)
     }
 
@@ -217,7 +247,12 @@ impl Instance for Guarded {
             denied.partition(|property| property.path.is_some());
         judgement.violated = violated.iter().map(|property| property.name).collect();
         judgement.not_reached = not_reached.iter().map(|property| property.name).collect();
-        if violated.is_empty() && !not_reached.is_empty() {
+        let fitted = lock(&self.code.fitted);
+        if fitted.lacks_new_leader && violated.is_empty() && checked.report.complete {
+            judgement.not_reached.push(LEADER_CHANGES);
+        }
+        if violated.is_empty() && (!judgement.not_reached.is_empty() || fitted.suspicion.is_some())
+        {
             judgement.verdict = Verdict::Inconclusive;
         }
         judgement
@@ -232,6 +267,11 @@ impl Instance for Guarded {
     }
 
     fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {
+        if self.scope() == HEALED && [PROGRESS, PROMPT_PROGRESS].contains(&property) {
+            return Some(Err(
+                "a livelock cannot be exported as a test; use --save and `replay`".to_owned()
+            ));
+        }
         let steps =
             steps_of(&self.servers, actions).map_err(|reason| reason.into_error().to_string());
         Some(steps.map(|steps| {

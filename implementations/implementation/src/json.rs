@@ -3,43 +3,62 @@
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use base::line_process::excerpt;
+use base::spelling::is_same;
 use checker::fingerprint::{Fingerprint, fingerprint};
+use rustc_hash::FxHashMap;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
+
+const UNNAMED: &str = "(unnamed)";
 
 /// A JSON value that is identified by its fingerprint.
 #[derive(Clone)]
 pub(crate) struct Json {
     print: Fingerprint,
     /// The value as the adapter wrote it. Parsing and writing it again could round a number.
-    text: Arc<str>,
+    text: Arc<Text>,
+}
+
+struct Text {
+    whole: Box<str>,
+    kind: OnceLock<String>,
 }
 
 impl Json {
     /// Reads a value. An error says what is wrong with it.
-    pub(crate) fn parse(text: &str) -> Result<Json, String> {
-        let value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    fn parse(text: &str) -> Result<Json, String> {
+        let value = text.parse::<Value>().map_err(|error| error.to_string())?;
         // The parser rounds such a number to a float, so that different states would be equal.
         let mut numbers = text.split(|c: char| !c.is_ascii_digit());
         if has_huge_float(&value) && numbers.any(|digits| digits.len() >= 19) {
             return Err("a whole number needs more than 64 bits; write it as a text".to_owned());
         }
-        Ok(Json { print: print_of(&value), text: text.into() })
+        let text = Text { whole: text.into(), kind: kind_of(&value).into() };
+        Ok(Json { print: print_of(&value), text: Arc::new(text) })
+    }
+
+    /// Keeps a value without reading it. It equals only such a value with the same text.
+    pub(crate) fn verbatim(text: &str) -> Json {
+        Json {
+            print: fingerprint(text),
+            text: Arc::new(Text { whole: text.into(), kind: OnceLock::new() }),
+        }
     }
 
     pub(crate) fn of(value: &Value) -> Json {
-        Json { print: print_of(value), text: value.to_string().into() }
+        let text = Text { whole: value.to_string().into(), kind: OnceLock::new() };
+        Json { print: print_of(value), text: Arc::new(text) }
     }
 
     pub(crate) fn text(&self) -> &str {
-        &self.text
+        &self.text.whole
     }
 
     pub(crate) fn value(&self) -> Value {
-        serde_json::from_str(&self.text).expect("the text was parsed before")
+        self.text().parse().unwrap_or_default()
     }
 
     /// Returns the value in few characters.
@@ -47,16 +66,67 @@ impl Json {
         excerpt(&words(&self.value()))
     }
 
-    /// Returns the name of a variant: the value itself, its only key, or a field that names its type.
-    pub(crate) fn kind(&self) -> Option<String> {
-        match self.value() {
-            Value::String(name) => Some(name),
-            Value::Object(fields) if fields.len() == 1 => fields.keys().next().cloned(),
-            value => {
-                let named = ["type", "Type", "kind"].iter().find_map(|name| value.get(name));
-                named.map(registry::compact)
-            }
+    /// Describes a message or a timer, with its kind in front.
+    pub(crate) fn title(&self) -> String {
+        let mut value = self.value();
+        let tag = tag_of(&value).map(|(name, _)| name.clone());
+        let Some((fields, tag)) = value.as_object_mut().zip(tag) else { return self.label() };
+        fields.shift_remove(&tag);
+        match fields.is_empty() {
+            true => self.kind().to_owned(),
+            false => excerpt(&format!("{}({})", self.kind(), words(&value))),
         }
+    }
+
+    /// Returns a name that the messages or timers of one variant share.
+    pub(crate) fn kind(&self) -> &str {
+        self.text.kind.get_or_init(|| kind_of(&self.value()))
+    }
+}
+
+/// Parses values, and remembers the recent ones, because servers repeat themselves.
+#[derive(Default)]
+pub(crate) struct Parser {
+    known: FxHashMap<Box<str>, Json>,
+    bytes: usize,
+}
+
+impl Parser {
+    const MOST_BYTES: usize = 1 << 20;
+
+    pub(crate) fn parse(&mut self, text: &str) -> Result<Json, String> {
+        if let Some(known) = self.known.get(text) {
+            return Ok(known.clone());
+        }
+        if self.bytes > Parser::MOST_BYTES {
+            *self = Parser::default();
+        }
+        self.bytes += text.len();
+        Ok(self.known.entry(text.into()).or_insert(Json::parse(text)?).clone())
+    }
+}
+
+/// Finds the field that names the type of an object.
+fn tag_of(value: &Value) -> Option<(&String, &Value)> {
+    let fields = value.as_object()?;
+    ["type", "kind", "msg_type", "message_type"].iter().find_map(|tag| {
+        fields
+            .iter()
+            .find(|(name, value)| is_same(name, tag) && (value.is_string() || value.is_number()))
+    })
+}
+
+fn kind_of(value: &Value) -> String {
+    match (tag_of(value), value) {
+        (Some((_, Value::String(name))), _) | (None, Value::String(name)) => excerpt(name),
+        (Some((tag, number)), _) => format!("{tag} {number}"),
+        (None, Value::Object(fields)) => {
+            let mut names: Vec<_> = fields.keys().map(String::as_str).collect();
+            names.sort_unstable();
+            excerpt(&names.join("/"))
+        }
+        (None, Value::Array(items)) => items.first().map_or(UNNAMED.to_owned(), kind_of),
+        _ => UNNAMED.to_owned(),
     }
 }
 
@@ -91,9 +161,17 @@ fn has_huge_float(value: &Value) -> bool {
 }
 
 fn print_of(value: &Value) -> Fingerprint {
-    let mut sorted = value.clone();
-    sorted.sort_all_objects();
-    fingerprint(&sorted.to_string())
+    match value {
+        // A sum does not depend on the order of the keys.
+        Value::Object(fields) => fields
+            .iter()
+            .fold(0, |sum, (name, value)| sum.wrapping_add(fingerprint(&(name, print_of(value))))),
+        Value::Array(items) => {
+            items.iter().fold(1, |print, item| fingerprint(&(print, print_of(item))))
+        }
+        // The hash of a number does not tell -1 from 2⁶⁴ - 1, or an integer from a float with the same bits.
+        plain => fingerprint(&(plain.is_u64(), plain.is_f64(), plain)),
+    }
 }
 
 /// Returns the path of the first field in which two values differ, with both of its values.
@@ -158,7 +236,7 @@ impl Hash for Json {
 
 impl fmt::Debug for Json {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.text)
+        formatter.write_str(self.text())
     }
 }
 

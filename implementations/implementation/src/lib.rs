@@ -20,8 +20,10 @@
 //!   answers compared. After a complete search, each state gets a path through all steps that seem to leave it
 //!   unchanged, and a sample of other second ways is followed by known steps (`servers/sample.rs`).
 //!
-//! **Stale messages are a bound, not a reduction.** To verify that a message is obsolete, the engine would deliver it
-//! in every later state of its receiver, which takes many times the calls of the search itself.
+//! `fitting/` chooses the bounds that nobody has set, and `model/progress/` judges the runs whose faults are healed.
+//!
+//! **`stale=0` is a bound, not a reduction.** To verify that a message is obsolete, the engine would deliver it in
+//! every later state of its receiver, which takes as many calls as keeping it.
 //!
 //! **A call cannot fail**, because handlers have no errors. A broken adapter ends the search by a panic, and its error
 //! is kept beside it. If a limit ends a wait, the step leads to a state beyond the bounds, and the search is
@@ -45,7 +47,9 @@ mod instance;
 mod json;
 mod model;
 mod replay;
+mod saved_steps;
 mod servers;
+mod stages;
 mod steps;
 
 pub use adapter::in_process::{Event, Outbox, Server};
@@ -54,9 +58,11 @@ pub use connect::{Facts, Implementation, Settings};
 pub use error::Error;
 pub use exported_test::EXPORTED;
 pub use model::description::NAME;
-pub use model::invariants::Unchecked;
-pub use replay::Rerun;
+pub use model::invariants::{PROMPT_PROGRESS, Unchecked};
+pub use model::timers::CountedTimer;
+pub use saved_steps::Rerun;
 pub use servers::LargestField;
+pub use stages::Stage;
 
 /// Adapters to begin with, by the names of their languages.
 pub const SKELETONS: [(&str, &str); 3] = [

@@ -74,11 +74,11 @@ fn input_of(servers: &Servers, event: &EventView, earlier: &[Step]) -> Option<In
             let read = number("ClientRead", "read").map(|read| Operation::ClientRead { read });
             command.or(read).map(Input::Command)
         }
-        "timeout" => {
+        "timeout" if timer != "quorate-healed" => {
             match (timer["quorate-event"].as_str(), timer["quorate-disconnect"].as_str()) {
                 (Some(event), _) => {
-                    let mut events = servers.declaration.events.iter();
-                    events.find(|(name, _)| *name == event).map(|(name, _)| Input::Own(name))
+                    let declaration = &servers.declaration;
+                    Some(Input::Own(declaration.events[declaration.index_of(event)?].name))
                 }
                 (_, Some(peer)) => reconnect(peer),
                 _ => Some(Input::Timeout(Json::of(timer))),

@@ -78,13 +78,13 @@ fn an_own_event_can_happen_in_any_state() {
 }
 
 #[test]
-fn each_timer_counts_against_its_bound() {
+fn a_timer_counts_by_what_it_does_and_not_by_its_name() {
     let states = |timers: Value| {
         let check = toy(move |memory, question| {
             if let Some(timer) = question["timer"].as_str() {
                 count(memory, timer);
             }
-            json!({"state": {}, "dump": memory, "invariants": {"true": true}, "timers": timers})
+            json!({"state": {"epoch": memory["heartbeat"]}, "dump": memory, "invariants": {"true": true}, "timers": timers})
         });
         verdict(
             check.set("servers", 1).set("elections", 4).declare("bounds", json!({"heartbeats": 2})),
@@ -93,12 +93,12 @@ fn each_timer_counts_against_its_bound() {
     };
     assert_eq!(states(json!(["ElectionTimeout"])), 5);
     assert_eq!(states(json!(["prepare"])), 5);
-    assert_eq!(states(json!(["heartbeat"])), 3);
-    assert_eq!(states(json!(["election", "retry"])), 5 * 3);
+    assert_eq!(states(json!(["heartbeat"])), 5);
+    assert_eq!(states(json!(["heartbeat", "election", "retry"])), 5 * 6);
 }
 
 #[test]
-fn a_message_that_is_ignored_at_first_needs_the_bound_stale() {
+fn a_message_that_is_ignored_at_first_is_lost_only_on_request() {
     let check = || {
         toy(|memory, question| {
             match question["do"].as_str() {
@@ -111,10 +111,10 @@ fn a_message_that_is_ignored_at_first_needs_the_bound_stale() {
         })
         .set("servers", 1)
     };
-    let outcome = check().run().expect("a verdict");
+    let outcome = check().set("stale", 0).run().expect("a verdict");
     assert_eq!(
         (outcome.violated(), outcome.checked.bounds_reached.contains(&"stale")),
         (None, true)
     );
-    assert_eq!(verdict(check().set("stale", 1)), ("unhurt", 2));
+    assert_eq!(verdict(check()), ("unhurt", 2));
 }

@@ -2,8 +2,11 @@
 
 mod answers;
 mod faults;
+mod fitting;
 mod invariants;
+mod mistakes;
 mod oracle;
+mod progress;
 mod random_runs;
 mod second_look;
 mod toy;

@@ -36,7 +36,7 @@ fn id(name: &str) -> Id {
 }
 
 fn timer_name(timer: &impl std::fmt::Debug) -> String {
-    format!("election timer {timer:?}")
+    format!("{timer:?}")
 }
 
 impl<P: Protocol> Server for Wrapped<P> {
@@ -191,8 +191,10 @@ impl<P: Protocol> Protocol for Bare<P> {
         self.0.protocol().command(number)
     }
 
-    fn timer_bound(&self, _: &<P::Actor as Actor>::Timer) -> Option<usize> {
-        Some(0)
+    fn timer_bound(&self, timer: &<P::Actor as Actor>::Timer) -> Option<usize> {
+        let first = stateright::Model::init_states(&*self.0).remove(0);
+        let mut new = first.locals.iter().flat_map(|local| &local.running);
+        Some(usize::from(!new.any(|actor| actor.timers.contains(timer))))
     }
 }
 
@@ -202,7 +204,7 @@ fn assert_equal_counts<D: Describe>(description: &D, all: &[[u8; 5]]) {
     for &[timeouts, commands, crashes, duplicates, ordered] in all {
         let environment = Environment {
             network: [NetworkKind::Unordered, NetworkKind::Ordered][usize::from(ordered)],
-            timers: vec![("timeouts", timeouts)],
+            timers: vec![("elections", timeouts), ("heartbeats", 0)],
             restarts: crashes,
             downtime: ordered == 1,
             crashes,
@@ -215,7 +217,7 @@ fn assert_equal_counts<D: Describe>(description: &D, all: &[[u8; 5]]) {
         let check = behind_an_adapter(system(), false).set("stale", 1).set("network", ordered);
         let check =
             check.set("elections", timeouts).set("commands", commands).set("crashes", crashes);
-        let found = verdict(check.set("duplicates", duplicates));
+        let found = verdict(check.set("duplicates", duplicates).set("heartbeats", 0));
         assert_eq!(
             found,
             ("holds", expected as usize),

@@ -41,7 +41,7 @@ fn messages_are_duplicated_only_if_the_adapter_allows_it() {
         toy(|memory, question| {
             let is_once = question["do"] != "deliver" || count(memory, "heard") == 1;
             let sends = question["do"] == "start" && question["at"] == "S1";
-            json!({"state": {}, "sent": sends.then(|| json!([{"to": "S2", "message": "a"}])), "invariants": {"once": is_once}})
+            json!({"state": {}, "dump": memory, "sent": sends.then(|| json!([{"to": "S2", "message": "a"}])), "invariants": {"once": is_once}})
         })
     };
     let verdict =
@@ -92,7 +92,11 @@ fn a_server_that_commits_nothing_after_a_restart_is_only_suspected() {
     assert!(
         matches!(&finding.symptom, Symptom::Suspicion(seen) if seen.starts_with("nothing new is committed"))
     );
-    assert_eq!((finding.path.len(), finding.saved()), (1, None), "a crash is enough");
+    assert_eq!(
+        (finding.path.len(), finding.saved()),
+        (4, None),
+        "a crash, a restart, a command, and the end"
+    );
 }
 
 /// S1 leads after ten ticks, commits each command at once, and tells S2.

@@ -163,7 +163,7 @@ fn an_error_or_a_hang_that_repeats_is_a_counterexample() {
 #[test]
 fn an_error_that_does_not_repeat_is_no_counterexample() {
     let times = Arc::new(AtomicU64::new(0));
-    let once = move |a, b| match a == 1 && times.fetch_add(1, Relaxed) == 0 {
+    let once = move |a, b| match a == 2 && times.fetch_add(1, Relaxed) == 0 {
         true => json!({"error": "bad luck"}),
         false => json!({"dump": [a, b]}),
     };

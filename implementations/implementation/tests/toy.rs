@@ -6,7 +6,14 @@ use serde_json::{Value, json};
 /// Returns a check of servers whose whole memory is one JSON value, which is `null` after `start`. `step` gets it with
 /// the question, and returns the answer. There are no crashes and commands unless the test sets them.
 pub fn toy(step: impl Fn(&mut Value, &Value) -> Value + Clone + Send + Sync + 'static) -> Check {
-    let check = Check::answering(move |declaration| {
+    unbounded_toy(step).set("crashes", 0).set("commands", 0)
+}
+
+/// Like [`toy`], but sets no bound.
+pub fn unbounded_toy(
+    step: impl Fn(&mut Value, &Value) -> Value + Clone + Send + Sync + 'static,
+) -> Check {
+    Check::answering(move |declaration| {
         let (step, mut servers, mut copies) = (step.clone(), json!({}), json!({}));
         Box::new(move |line| {
             let question: Value = serde_json::from_str(line).expect("JSON");
@@ -25,8 +32,7 @@ pub fn toy(step: impl Fn(&mut Value, &Value) -> Value + Clone + Send + Sync + 's
             }
             "{}".to_owned()
         })
-    });
-    check.set("crashes", 0).set("commands", 0)
+    })
 }
 
 /// Returns the violated invariant and the length of its counterexample, or the verdict and the number of states.

@@ -12,6 +12,7 @@
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `support/bench/comparisons/`, which does not
 //! belong to the library. `small_histories.rs`, which `cargo bench` runs, uses the judges of that suite.
 
+mod bare_loop;
 mod isolation;
 pub(crate) mod judge_process;
 mod output;
@@ -54,7 +55,11 @@ pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> 
         return isolation::run(args);
     }
     if args.simulation {
-        return simulation::run(context, args);
+        return if args.command.is_empty() {
+            simulation::run(context, args)
+        } else {
+            bare_loop::run(args)
+        };
     }
     if let (true, Some(protocol)) = (args.scale, &args.protocol) {
         return scale::run(context, args, protocol);

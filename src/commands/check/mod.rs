@@ -26,7 +26,7 @@ use checker::system::Kind as PropertyKind;
 use checker::{Limits, Options, Verdict, Watch};
 use models::registry::{
     CheckReport, EventView, Instance, Listed, Network, PropertyInfo, Request, RequestError,
-    SavedCounterexample, StateView, instance_with_property, nearest, within_bounds,
+    SavedCounterexample, StateView, instance_with_property, nearest, shrink_paths, within_bounds,
 };
 
 use self::plan::{Plan, Task};
@@ -59,9 +59,10 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
         plan.options.limits.time = real.time_left(plan.options.limits.time);
         let limits = plan.options.limits.clone();
         let fit = || real.code.fit(&plan.asked.request, &mut plan.options, &real.watch);
-        let request = match plan.asked.request.has_unbounded_faults() {
-            true => progress::counting("set-states", &real.watch, &limits, fit)?,
-            false => progress::fitting(fit)?,
+        let unit = if plan.asked.request.has_unbounded_faults() { "set-states" } else { "states" };
+        let request = match plan.asked.request.set.is_empty() {
+            true => progress::fitting(fit)?,
+            false => progress::counting(unit, &real.watch, &limits, fit)?,
         };
         let code = real.code.listed();
         check_one(&plan, code, (&*code.instance(&request)?, None))
@@ -108,9 +109,12 @@ fn check_one(
     note_endless_walks(plan, &options);
 
     let began = Instant::now();
-    let Searched { checked, scaled, watch, other, added } =
+    let Searched { mut checked, scaled, watch, other, added } =
         search((plan, &options), (protocol, instance))?;
     let instance = other.as_deref().unwrap_or(instance);
+    if plan.real.is_none() {
+        shrink_paths(instance, &mut checked, options.limits.time);
+    }
     let judgement = instance.judge(&checked);
     if scaled.as_ref().is_some_and(|scaled| !scaled.is_first) {
         output::note(&format!(

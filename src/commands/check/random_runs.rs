@@ -42,7 +42,7 @@ impl RandomRuns {
             outcome: &self.outcome,
             report: self.simulation.report(&self.settings, &self.outcome),
             counterexample: found.map(|(finding, saved)| finding.instance.explained(saved)),
-            unchecked: None,
+            real: None,
             peak_memory_bytes: memory::peak(),
         }
     }

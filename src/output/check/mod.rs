@@ -39,9 +39,16 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
         text += &coverage(run);
         text += "\n";
     }
-    text += &cost(run);
-    text += "\n";
-    for sentence in meaning(run).into_iter().chain(unbounded_faults::about_path(run)) {
+    text.extend(run.real.iter().map(|facts| real_code::stages(&facts.stages)));
+    if !real_code::is_sampled(run) {
+        text += &cost(run);
+        text += "\n";
+    }
+    for sentence in meaning(run)
+        .into_iter()
+        .chain(real_code::suspicion(run))
+        .chain(unbounded_faults::about_path(run))
+    {
         text += &paragraph("  ", &sentence, width());
     }
     if let Some((name, path)) = run.shown {
@@ -62,7 +69,9 @@ pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     if run.shown.is_some() {
         return path.advice(run.asked.has_page);
     }
-    if run.judgement.verdict == Verdict::Inconclusive && !run.checked.report.complete {
+    if run.judgement.verdict == Verdict::Inconclusive
+        && (!run.checked.report.complete || real_code::suspicion(run).is_some())
+    {
         let protocol = run.real.is_none().then(|| run.instance.protocol());
         let request = run.asked.request.clone().without(UNBOUNDED_FAULTS);
         let command =
@@ -89,7 +98,9 @@ pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> Str
     };
     let subject = subject(instance);
     let name = property.name;
-    let mut text = format!("{BAD}{subject}: confirmed, `{name}` {what} after {steps}{BAD:#}\n\n");
+    let word =
+        if name == implementation::PROMPT_PROGRESS { "still suspected" } else { "confirmed" };
+    let mut text = format!("{BAD}{subject}: {word}, `{name}` {what} after {steps}{BAD:#}\n\n");
     text += &paragraph("  bounds  ", &bounds(&instance.bounds()), width());
     text += "\n";
     let shown = ShownPath::new(instance, property, prefix_steps, &replayed.path);
@@ -110,7 +121,7 @@ pub(super) fn bounds(bounds: &[(&str, BoundSetting)]) -> String {
 }
 
 /// Returns the first line of the report, with the verdict.
-fn first_line(run: &CheckRun<'_>) -> String {
+pub(super) fn first_line(run: &CheckRun<'_>) -> String {
     let states = match run.instance.unbounded_faults() {
         Some(_) => unbounded_faults::size(run.instance, run.checked),
         None => format!("{} states", thousands(run.checked.report.distinct)),
@@ -132,11 +143,18 @@ fn first_line(run: &CheckRun<'_>) -> String {
         (Verdict::Inconclusive, [first, ..]) => {
             (OPEN, format!("inconclusive, `{first}` is reached in none of the {}", reachable(run)))
         }
+        (Verdict::Inconclusive, []) if is_only_suspected(run) => {
+            (OPEN, "inconclusive, the cluster may not recover from faults".to_owned())
+        }
         (Verdict::Inconclusive, []) => {
             (OPEN, format!("inconclusive, {} after {states}", end_reason(run)))
         }
     };
     format!("{style}{}: {verdict}{style:#}\n", subject(run.instance))
+}
+
+fn is_only_suspected(run: &CheckRun<'_>) -> bool {
+    run.checked.report.complete && real_code::suspicion(run).is_some()
 }
 
 /// Returns the number of reachable states, for a search that has explored all of them.
@@ -196,6 +214,10 @@ pub(super) fn scope(run: &CheckRun<'_>) -> String {
         bounds(&unbounded_faults::bounds(run.instance))
     };
     let mut text = paragraph("  bounds  ", &listed, width()) + &unbounded_faults::scope(run);
+    if let Some(facts) = &run.real {
+        text += &paragraph("  timers  ", &real_code::timers(&facts.timers), width());
+        text += &real_code::ignored_fields(&facts.ignored_fields);
+    }
     if let Some(bug) = run.instance.bug() {
         text += &paragraph("  bug     ", bug.summary, width());
     }
@@ -338,6 +360,9 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
     let report = &run.checked.report;
     match run.judgement.verdict {
         Verdict::Holds => holds(run),
+        Verdict::Violated if real_code::is_sampled(run) => {
+            vec!["The path was shrunk, but a shorter one may exist.".to_owned()]
+        }
         Verdict::Violated if report.complete => {
             let explored = "Every state that this scope can reach was explored.".to_owned();
             [explored].into_iter().chain(out_of_reach(run)).chain([bounds_reached(run)]).collect()
@@ -365,6 +390,7 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
             "All states were explored without a violation, but the test of the dumps was not finished. If a dump is \
              incomplete, states are missing.".to_owned(),
         ],
+        Verdict::Inconclusive if is_only_suspected(run) => Vec::new(),
         Verdict::Inconclusive => inconclusive(run),
     }
 }

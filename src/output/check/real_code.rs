@@ -1,12 +1,14 @@
 //! The parts of a report that only a check of real code has.
 
 use checker::system::NetworkKind;
-use implementation::{Facts, Rerun, Unchecked};
+use implementation::{CountedTimer, Facts, Rerun, Stage, Unchecked};
 use models::registry::Instance;
 
 use super::result_data::CheckRun;
 use crate::output::counterexample;
-use crate::output::formatting::{GOOD, UNBROKEN, and, counted, paragraph, thousands, width};
+use crate::output::formatting::{
+    GOOD, OPEN, UNBROKEN, and, counted, paragraph, seconds, thousands, width,
+};
 
 /// Lists the invariants that were not checked, grouped by the first field that they lack.
 pub(crate) fn unchecked(invariants: &[Unchecked]) -> String {
@@ -26,6 +28,66 @@ pub(crate) fn unchecked(invariants: &[Unchecked]) -> String {
     if text.is_empty() { text } else { text + "\n" }
 }
 
+/// Says against which bound each timer has counted.
+pub(crate) fn timers(timers: &[CountedTimer]) -> String {
+    let groups = timers.chunk_by(|one, other| one.bound == other.bound).map(|group| {
+        let names: Vec<_> = group.iter().map(|timer| format!("`{}`", timer.name)).collect();
+        format!("{} counted as {}", names.join(", "), group[0].bound)
+    });
+    groups.collect::<Vec<_>>().join("; ")
+}
+
+pub(crate) fn ignored_fields(remarks: &[String]) -> String {
+    let line = |remark: &String| {
+        format!("{OPEN}{}{OPEN:#}\n", paragraph("  field   ", remark, width()).trim_end())
+    };
+    remarks.iter().map(line).collect()
+}
+
+/// Says what was sampled, and what was exhausted. A scope within a later one is left out.
+pub(super) fn stages(stages: &[Stage]) -> String {
+    let is_within = |stage: &Stage, later: &Stage| {
+        (stage.result, stage.unit) == (later.result, later.unit)
+            && later.bounds.len() <= stage.bounds.len()
+    };
+    let mut text = String::new();
+    for (index, stage) in stages.iter().enumerate() {
+        if stages[index + 1..].iter().any(|later| is_within(stage, later)) {
+            continue;
+        }
+        let mut parts: Vec<_> =
+            stage.bounds.iter().map(|(name, value)| format!("{name}{UNBROKEN}{value}")).collect();
+        parts.extend(
+            (!stage.unbounded.is_empty())
+                .then(|| format!("any number of {}", and(&stage.unbounded))),
+        );
+        let what = if parts.is_empty() {
+            "random runs with many faults".to_owned()
+        } else {
+            parts.join(", ")
+        };
+        let cost = format!("({}, {})", counted(stage.size, stage.unit), seconds(stage.seconds));
+        let sentence = format!("{what} {}", cost.replace(' ', &UNBROKEN.to_string()));
+        text += &paragraph(&format!("  {:13}", stage.result), &sentence, width());
+    }
+    if text.is_empty() { text } else { text + "\n" }
+}
+
+/// Says what random runs have seen in place of progress.
+pub(super) fn suspicion(run: &CheckRun<'_>) -> Option<String> {
+    let seen =
+        run.real.as_ref()?.suspicion.as_ref().filter(|_| run.judgement.violated.is_empty())?;
+    Some(format!(
+        "After the faults of a random run were healed, {seen}. This is only a suspicion. `simulate` shows such a run, and \
+         `--skip progress` checks safety alone."
+    ))
+}
+
+/// Whether random runs have found the reported violation, so that nothing was searched.
+pub(super) fn is_sampled(run: &CheckRun<'_>) -> bool {
+    run.real.as_ref().and_then(|facts| facts.stages.last()).is_some_and(|stage| stage.unit == "run")
+}
+
 pub(super) fn cost(facts: &Facts) -> String {
     let sampled = match facts.paths_sampled {
         None | Some(0) => String::new(),
@@ -41,7 +103,15 @@ pub(super) fn cost(facts: &Facts) -> String {
 /// Explains a complete search in which the servers have not made enough progress for "holds".
 pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
     let names: Vec<_> = run.judgement.not_reached.iter().map(|name| format!("`{name}`")).collect();
+    let is_cut = run
+        .real
+        .iter()
+        .flat_map(|facts| &facts.stages)
+        .any(|stage| (stage.result, stage.unit) == ("unfinished", "state"));
     let advice = match run.checked.report.explored {
+        _ if is_cut => {
+            "The search of a larger scope has not ended. Raise --time-limit, or trade one bound for another with --set."
+        }
         ..20 => {
             "Hardly anything happens. List the `timers` that are set in every answer, fire them in `timeout`, and \
              return the messages as `sent`."

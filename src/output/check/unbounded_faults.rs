@@ -44,7 +44,7 @@ pub(super) fn second_line(run: &CheckRun<'_>) -> String {
     if let Some(name) = run.real.as_ref().and_then(|facts| facts.violated_by_duplicates) {
         let text = format!(
             "This verdict is about bounded faults. With unbounded ones, `{name}` is violated on a path that needs a \
-             duplicate, which the adapter has not asked for. `--set{UNBROKEN}duplicates=1` shows it."
+             duplicate, which the adapter has not asked for. `--unbounded-faults --set{UNBROKEN}duplicates=1` shows it."
         );
         return format!("{OPEN}{}{OPEN:#}\n", paragraph("", &text, width()).trim_end());
     }

@@ -279,6 +279,12 @@ impl Request {
         }
     }
 
+    /// Returns the request for the instance in which a counterexample was found.
+    pub fn of_saved(saved: &SavedCounterexample) -> Request {
+        let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));
+        Request { scope: Some(saved.scope.clone()), set: set.collect(), bug: saved.bug.clone() }
+    }
+
     /// Whether the request sets [`UNBOUNDED_FAULTS`].
     pub fn has_unbounded_faults(&self) -> bool {
         self.set.iter().any(|(name, value)| name == UNBOUNDED_FAULTS && value == "1")

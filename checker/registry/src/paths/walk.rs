@@ -350,34 +350,6 @@ impl PathMinimiser<'_> {
         self.steps.extend(rest);
         true
     }
-
-    /// Tries to remove each group of `size` consecutive steps, starting at the end of the path. Returns whether
-    /// any steps were removed, or `None` if the time ran out.
-    fn pass(&mut self, size: usize, until: Instant) -> Option<bool> {
-        let mut changed = false;
-        let mut end = self.steps.len();
-        while end > 0 {
-            if Instant::now() >= until {
-                return None;
-            }
-            let begin = end.saturating_sub(size);
-            changed |= self.leave_out(begin, end);
-            end = begin;
-        }
-        Some(changed)
-    }
-
-    /// Removes steps in large groups first, which is faster, and then one by one until every remaining step
-    /// is necessary. Returns `None` if the time ran out.
-    fn run(&mut self, until: Instant) -> Option<()> {
-        let mut size = self.steps.len() / 2;
-        while size > 1 {
-            self.pass(size, until)?;
-            size /= 2;
-        }
-        while self.pass(1, until)? {}
-        Some(())
-    }
 }
 
 /// Removes unnecessary steps from a path; see [`Instance::minimise`](crate::Instance::minimise).
@@ -409,7 +381,14 @@ pub(crate) fn minimise(
         return Err(WalkError::NotShown(property.to_owned()));
     }
     let mut minimiser = PathMinimiser { system, property: index, shown, steps };
-    let is_minimal = minimiser.run(Instant::now() + patience).is_some();
+    let began = Instant::now();
+    let shrunk = base::shrink::leave_out_steps(minimiser.steps.len(), |cut| {
+        match began.elapsed() < patience {
+            true => Ok(minimiser.leave_out(cut.start, cut.end).then_some(minimiser.steps.len())),
+            false => Err(()),
+        }
+    });
+    let is_minimal = shrunk.is_ok();
     let kept = minimiser.steps.iter().map(|(place, _, _)| *place).collect();
     Ok(Minimised { kept, is_minimal })
 }

@@ -1,5 +1,8 @@
 //! What a protocol can tell a simulation about its bounds and invariants.
 
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
 /// Facts for `quorate simulate` that the bounds and properties do not show. A protocol needs none of them.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -15,12 +18,21 @@ pub struct SimulationHints {
     /// The scope that has the defaults, if it is not among the listed ones.
     #[doc(hidden)]
     pub scope: Option<&'static str>,
+    /// The scope in which a run can go on beyond its bounds, with its faults healed.
+    #[doc(hidden)]
+    pub healed_scope: Option<&'static str>,
+    /// Counts the requests to an adapter.
+    #[doc(hidden)]
+    pub requests: Option<Arc<AtomicU64>>,
     /// Whether a step takes as long as a question to another process.
     #[doc(hidden)]
     pub is_slow: bool,
     /// Whether a pass needs all `sometimes` properties, because the invariants say nothing without them.
     #[doc(hidden)]
     pub must_reach_all: bool,
+    /// Those of them that the runs so far have shown not to apply.
+    #[doc(hidden)]
+    pub excused: &'static [&'static str],
 }
 
 impl SimulationHints {

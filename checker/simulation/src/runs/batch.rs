@@ -2,21 +2,23 @@
 
 use std::rc::Rc;
 
-use checker::search::stepping::{Act, Claim, Steppable, TypedEvent};
+use checker::search::stepping::{Act, Claim, Effect, Steppable, TypedEvent};
 use fastrand::Rng;
 use rustc_hash::FxHashMap;
 use stateright::Expectation;
 
+use super::cast::Cast;
 use super::pick;
 use super::rare_states::{RareStates, Shapes};
-use super::scheduler::{Cast, Scheduler};
+use super::reigns;
+use super::scheduler::Scheduler;
 use super::walk::{Step, Walk};
 use crate::settings::Strategy;
 
 /// Steps of a run for each actor. Most violations come early or not at all, but some protocols need long to get going.
 const LENGTHS: [usize; 8] = [12, 16, 16, 20, 24, 24, 32, 64];
 
-/// Costly properties are evaluated in the last state of a run, and in one of this many others.
+/// Costly properties are evaluated in the last state of a run, and in one of this many others; in reigns, in fewer.
 const SAMPLE: u8 = 24;
 
 pub(crate) struct Batch<'m> {
@@ -65,15 +67,24 @@ impl<'m> Batch<'m> {
         }
     }
 
-    /// Takes a run from the initial state, or from a rare state of an earlier run.
-    pub(crate) fn run(&mut self, random: &mut Rng, is_over: &dyn Fn() -> bool) -> Ended<'m> {
+    /// Takes a run from the initial state, or from a rare state of an earlier run. One that `is_cut` ends at any
+    /// step, so that it leaves work unfinished.
+    pub(crate) fn run(
+        &mut self,
+        is_cut: bool,
+        random: &mut Rng,
+        is_over: &dyn Fn() -> bool,
+    ) -> Ended<'m> {
         let mut strategy = pick(random, self.strategies);
-        let length = pick(random, &LENGTHS) * self.model.actors().clamp(3, 16);
+        // Reigns end by themselves.
+        let lengths = if strategy == Strategy::Reigns && !is_cut { &[80][..] } else { &LENGTHS };
+        let length = pick(random, lengths) * self.model.actors().clamp(3, 16);
         let restart = (strategy == Strategy::Restart).then(|| self.rare.restart(random)).flatten();
         if restart.is_none() && strategy == Strategy::Restart {
             strategy = Strategy::Partitions;
         }
         let length = if restart.is_some() { length / 3 } else { length };
+        let length = if is_cut { random.usize(1..=length / 3) } else { length };
         let start = restart.unwrap_or_else(|| (Walk::begin(self.model), Shapes::default()));
         self.take_steps(start, (strategy, length), random, is_over)
     }
@@ -97,25 +108,34 @@ impl<'m> Batch<'m> {
         random: &mut Rng,
         is_over: &dyn Fn() -> bool,
     ) -> Ended<'m> {
-        let cast = Rc::clone(&self.cast);
-        let mut scheduler = Scheduler::new(&cast, strategy, &mut walk, random.fork());
-        let healing = (random.u8(..8) == 0).then(|| random.usize(..=length));
+        let (cast, mut choices) = (Rc::clone(&self.cast), random.fork());
         let keeps = self.strategies.contains(&Strategy::Restart);
         let is_first = self.steps == 0;
         let mut violated = self.evaluate(&walk, |claim| is_first || !claim.is_costly);
-        for taken in 0..length {
-            // Many refusals mean that the bounds are used up.
-            if violated.is_some() || scheduler.refusals > length || is_over() {
-                break;
+        if violated.is_none() && !is_over() {
+            let has_reigns = strategy == Strategy::Reigns
+                || strategy == Strategy::Restart && choices.u8(..4) == 0;
+            // Silent steps have a count of their own, so that they neither shorten a run nor make it endless.
+            let mut left = [length; 2];
+            let mut goes_on = |walk: &mut Walk<'m>, effect: Effect| {
+                let step = walk.steps[walk.steps.len() - 1];
+                if !effect.is_idle {
+                    self.count(step, walk);
+                }
+                self.rare.count(walk, (step, effect), &mut shapes, keeps);
+                let is_sampled = random.u8(..self.sample * if has_reigns { 4 } else { 1 }) == 0;
+                violated = self.evaluate(walk, |claim| is_sampled || !claim.is_costly);
+                left[usize::from(effect.is_silent)] -= 1;
+                violated.is_none() && !left.contains(&0) && !is_over()
+            };
+            match has_reigns {
+                true => reigns::run(&cast, &mut walk, choices, &mut goes_on),
+                false => Scheduler::new(&cast, strategy, &mut walk, choices).run(
+                    &mut walk,
+                    length,
+                    &mut goes_on,
+                ),
             }
-            if healing == Some(taken) {
-                scheduler.heal(&mut walk);
-            }
-            let Some((step, effect)) = scheduler.step(&mut walk) else { break };
-            self.count(step, &walk);
-            self.rare.count(&mut walk, (step, effect), &mut shapes, keeps);
-            let is_sampled = random.u8(..self.sample) == 0;
-            violated = self.evaluate(&walk, |claim| is_sampled || !claim.is_costly);
         }
         let violated = violated.or_else(|| self.evaluate(&walk, |claim| claim.is_costly));
         Ended { walk, strategy, violated }

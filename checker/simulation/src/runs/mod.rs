@@ -1,8 +1,10 @@
 //! Random runs of one model.
 
 pub(crate) mod batch;
+mod cast;
 mod phase;
 mod rare_states;
+mod reigns;
 mod scheduler;
 pub(crate) mod walk;
 mod weights;

@@ -3,42 +3,15 @@
 //! Most messages arrive before the next timeout, so that the actors get somewhere. The others are *late*: they stay in
 //! flight, and all of them together are about as likely as one timeout.
 
-use checker::search::stepping::{Act, Effect, Offer, Steppable};
+use checker::search::stepping::{Act, Effect, Offer, Purpose};
 use fastrand::Rng;
 
+use super::cast::Cast;
 use super::phase::Phase;
-use super::walk::{Step, Walk};
+use super::walk::{GoesOn, IDLE, LATE, WEIGHED, Walk};
 use super::weights::{LAST_RESORT, Weights};
 use super::{mix, pick};
 use crate::settings::Strategy;
-
-// The marks of an offer.
-const WEIGHED: u8 = 1;
-const LATE: u8 = 2;
-/// The offer had no effect, and its actor has not changed since.
-const IDLE: u8 = 4;
-
-/// All that a scheduler knows of a model.
-pub(super) struct Cast {
-    pub(super) actors: u16,
-    /// Variants of the timers that are set in the initial state.
-    initial_timers: Vec<u32>,
-}
-
-impl Cast {
-    pub(super) fn of(model: &dyn Steppable) -> Cast {
-        let mut run = model.begin();
-        let timers = run.offers().iter().filter(|offer| offer.act == Act::Timeout);
-        Cast {
-            actors: model.actors().max(1) as u16,
-            initial_timers: timers.map(|offer| offer.variant).collect(),
-        }
-    }
-
-    fn is_initial(&self, offer: &Offer) -> bool {
-        offer.act == Act::Timeout && self.initial_timers.contains(&offer.variant)
-    }
-}
 
 pub(super) struct Scheduler<'c> {
     cast: &'c Cast,
@@ -61,7 +34,7 @@ pub(super) struct Scheduler<'c> {
     /// Whether such an actor has taken a command and sent nothing. Real code cannot refuse one in any other way.
     has_wasted_command: bool,
     /// Number of offers that had no effect.
-    pub(super) refusals: usize,
+    refusals: usize,
 }
 
 fn slot(offer: &Offer) -> usize {
@@ -101,15 +74,29 @@ impl<'c> Scheduler<'c> {
         scheduler
     }
 
+    /// Takes steps, of which about `length` are expected.
+    pub(super) fn run<'m>(mut self, walk: &mut Walk<'m>, length: usize, goes_on: GoesOn<'_, 'm>) {
+        let healing = self.happens(0.125).then(|| walk.steps.len() + self.random.usize(..=length));
+        // Many refusals mean that the bounds are used up.
+        while self.refusals <= length {
+            if healing == Some(walk.steps.len()) {
+                self.heal(walk);
+            }
+            if !self.step(walk).is_some_and(|effect| goes_on(walk, effect)) {
+                return;
+            }
+        }
+    }
+
     /// Lets all messages arrive before anything else happens. Some invariants speak only of quiescent states.
-    pub(super) fn heal(&mut self, walk: &mut Walk<'_>) {
+    fn heal(&mut self, walk: &mut Walk<'_>) {
         self.weights.heal();
         self.phase = Phase::HEALED;
         walk.run.offers().iter_mut().for_each(|offer| offer.marks = 0);
     }
 
     /// Takes one step; `None` if no event is possible.
-    pub(super) fn step(&mut self, walk: &mut Walk<'_>) -> Option<(Step, Effect)> {
+    fn step(&mut self, walk: &mut Walk<'_>) -> Option<Effect> {
         loop {
             let must_restart = walk.run.must_restart();
             let offers = walk.run.offers();
@@ -133,7 +120,7 @@ impl<'c> Scheduler<'c> {
             if let Some(effect) = fault.or_else(|| walk.take(index, act)) {
                 let step = *walk.steps.last()?;
                 self.has_taken(step.offer, effect, walk.run.offers());
-                return Some((step, effect));
+                return Some(effect);
             }
             let offer = &mut walk.run.offers()[index];
             offer.marks |= WEIGHED | IDLE | if act == Act::Deliver { LATE } else { 0 };
@@ -253,6 +240,7 @@ impl<'c> Scheduler<'c> {
         let mut timers = offers
             .iter()
             .filter(|offer| offer.act == Act::Timeout && offer.actor == actor)
+            .filter(|offer| !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect))
             .peekable();
         self.is_plain[usize::from(actor) % 64] =
             timers.peek().is_some() && timers.all(|timer| self.cast.is_initial(timer));

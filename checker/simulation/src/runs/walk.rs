@@ -2,12 +2,21 @@
 
 use checker::search::stepping::{Act, Effect, Offer, Run, Steppable};
 
+// The marks of an offer.
+pub(super) const WEIGHED: u8 = 1;
+pub(super) const LATE: u8 = 2;
+/// The offer had no effect, and its actor has not changed since.
+pub(super) const IDLE: u8 = 4;
+
 /// An offer that was taken. `act` differs from that of the offer if a message was duplicated or lost.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Step {
     pub(crate) offer: Offer,
     pub(crate) act: Act,
 }
+
+/// Looks at a run after each step, and returns whether it goes on.
+pub(super) type GoesOn<'a, 'm> = &'a mut dyn FnMut(&mut Walk<'m>, Effect) -> bool;
 
 pub(crate) struct Walk<'m> {
     pub(crate) run: Box<dyn Run<'m> + 'm>,

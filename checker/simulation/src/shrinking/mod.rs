@@ -5,13 +5,15 @@
 
 pub(crate) mod replay;
 
+use std::convert::Infallible;
+
 use checker::SearchError;
 use checker::search::guarded;
-use checker::search::stepping::{Act, Recovery, Steppable};
+use checker::search::stepping::{Recovery, Steppable};
 use fastrand::Rng;
 use stateright::Expectation;
 
-use self::replay::{Plan, follow, plan, without_actors, without_effects};
+use self::replay::{Plan, follow, plan, plans_without, without_actors};
 use crate::family::{Bounds, Family};
 use crate::runs::batch::Batch;
 use crate::runs::walk::Step;
@@ -25,7 +27,7 @@ const SLOW_EFFORT: u64 = 6_000;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Goal {
     Invariant(&'static str),
-    /// After the path, the liveness property with this name may never be reached.
+    /// With the faults healed after the path, the property with this name fails.
     Lasso(&'static str),
     Suspicion,
 }
@@ -34,7 +36,10 @@ impl Goal {
     pub(crate) fn of(recovery: &Recovery) -> Option<Goal> {
         match recovery {
             Recovery::Never(report) => Some(Goal::Lasso(report.goal.name)),
-            Recovery::Suspect(_) => Some(Goal::Suspicion),
+            Recovery::Stalls(stall) if stall.suspicion.is_none() => {
+                Some(Goal::Lasso(stall.property))
+            }
+            Recovery::Suspect(_) | Recovery::Stalls(_) => Some(Goal::Suspicion),
             Recovery::Recovers | Recovery::KnownLimit(_) | Recovery::Unknown => None,
         }
     }
@@ -139,32 +144,15 @@ impl<'a> Shrinker<'a> {
     /// Leaves out stretches of steps, down to single ones, until none can be left out.
     fn drop_steps(&mut self, case: &mut Case) {
         let Some(member) = self.family.member(&case.bounds) else { return };
-        let mut width = case.steps.len().div_ceil(2);
-        while width > 0 {
-            let before = case.steps.len();
-            for start in (0..before).step_by(width).rev() {
-                let cut = start..(start + width).min(case.steps.len());
-                let Some(&Step { offer, act }) = case.steps.get(start) else { continue };
-                let mut plans = vec![
-                    without_effects(&case.steps, |index, _| cut.contains(&index)),
-                    plan(&case.steps),
-                ];
-                plans[1].drain(cut);
-                plans.dedup_by_key(|plan| plan.len());
-                if width == 1 && act == Act::Duplicate {
-                    plans.push(plan(&case.steps));
-                    plans.last_mut().into_iter().for_each(|plan| plan[start].1.act = offer.act);
-                }
-                if let Some(steps) =
-                    plans.iter().find_map(|plan| self.attempt(member.model(), plan, case.goal))
-                {
-                    case.steps = steps;
-                }
-            }
-            if width > 1 || case.steps.len() == before {
-                width /= 2;
-            }
-        }
+        let Ok(()) = base::shrink::leave_out_steps::<Infallible>(case.steps.len(), |cut| {
+            let mut plans = plans_without(&case.steps, cut).into_iter();
+            let Some(steps) = plans.find_map(|plan| self.attempt(member.model(), &plan, case.goal))
+            else {
+                return Ok(None);
+            };
+            case.steps = steps;
+            Ok(Some(case.steps.len()))
+        });
     }
 
     /// Moves one bound as near to its default as the steps allow.
@@ -224,16 +212,17 @@ impl<'a> Shrinker<'a> {
         end: u64,
     ) -> Option<Case> {
         let member = self.family.member(&from.bounds)?;
-        let mut batch = Batch::new(member.model(), &[Strategy::Swarm, Strategy::Partitions]);
+        let mut batch =
+            Batch::new(member.model(), &[Strategy::Swarm, Strategy::Partitions, Strategy::Reigns]);
         batch.sample = 8;
         batch.watched.retain(|index| invariants.contains(&batch.claims[*index].name));
         let (start, _) =
             guarded(|| follow(member.model(), &plan(&from.steps[..kept]), &mut |_| false)).ok()?;
         while self.spent < end && !(self.is_stopped)() && !batch.watched.is_empty() {
             let ended =
-                guarded(|| batch.go_on(start.fork(), length, &mut self.random, self.is_stopped));
-            self.spent += std::mem::take(&mut batch.steps) + 4;
-            let ended = ended.ok()?;
+                guarded(|| batch.go_on(start.fork(), length, &mut self.random, self.is_stopped))
+                    .ok()?;
+            self.spent += (ended.walk.steps.len() - start.steps.len()) as u64 + 4;
             if let Some(name) = ended.violated {
                 return Some(Case {
                     bounds: from.bounds.clone(),

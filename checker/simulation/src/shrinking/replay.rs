@@ -3,6 +3,8 @@
 //! Without an earlier election, all later messages have other terms. A message is therefore recognised by the step that
 //! has sent it, and not by its content.
 
+use std::ops::Range;
+
 use checker::search::stepping::{Act, Offer, Steppable};
 
 use crate::runs::walk::{Step, Walk};
@@ -47,12 +49,25 @@ fn best_match(offers: &[Offer], wanted: &Offer, numbers: &[u32]) -> Option<usize
     best.map(|(index, _)| index)
 }
 
-/// Leaves out the steps that `is_cut` selects, and the deliveries of all messages that follow from them.
-pub(super) fn without_effects(steps: &[Step], is_cut: impl Fn(usize, &Step) -> bool) -> Plan {
+/// Returns the plans that lack these steps: with and without their effects, or with a delivery for a duplicate.
+pub(super) fn plans_without(steps: &[Step], cut: Range<usize>) -> Vec<Plan> {
+    let mut plans = vec![without_effects(steps, &cut), plan(steps)];
+    plans[1].drain(cut.clone());
+    plans.dedup_by_key(|plan| plan.len());
+    if cut.len() == 1 && steps[cut.start].act == Act::Duplicate {
+        let mut once = plan(steps);
+        once[cut.start].1.act = Act::Deliver;
+        plans.push(once);
+    }
+    plans
+}
+
+/// Leaves out some steps, and the deliveries of all messages that follow from them.
+fn without_effects(steps: &[Step], cut: &Range<usize>) -> Plan {
     let (mut plan, mut gone) = (plan(steps), vec![false]);
     plan.retain(|(number, step)| {
         let is_orphan = step.offer.act == Act::Deliver && gone[step.offer.born as usize];
-        gone.push(is_orphan || is_cut(*number as usize - 1, step));
+        gone.push(is_orphan || cut.contains(&(*number as usize - 1)));
         !gone[*number as usize]
     });
     plan

@@ -138,6 +138,15 @@ impl Watch {
         (self.distinct.swap(0, Relaxed), self.generated.swap(0, Relaxed), cut)
     }
 
+    /// Prepares the watch for a search with other limits. Only an interrupt remains.
+    #[doc(hidden)]
+    pub fn renew(&self) {
+        if self.stopped().is_some_and(|cut| cut != Cut::Interrupt) {
+            self.cut.store(0, Relaxed);
+        }
+        self.restart();
+    }
+
     /// Restores the values that `restart` has returned, so that the counts of the search before the restart
     /// are reported.
     pub(crate) fn go_back(&self, (distinct, generated, cut): (u64, u64, u8)) {

@@ -10,7 +10,7 @@ use super::rest::Cluster;
 use crate::search::common::untyped_values::Part;
 use crate::search::common::watch::Watch;
 use crate::search::spaces::interned::LocalStates;
-use crate::system::{Links, Protocol, System, SystemState};
+use crate::system::{Links, Protocol, Stall, System, SystemState};
 
 /// Limit on the states after the faults, so that one run does not take the time of thousands.
 const MOST_NODES: u64 = 2_000;
@@ -26,6 +26,8 @@ pub enum Recovery {
     KnownLimit(&'static str),
     /// No progress was seen, but nothing proves that there is none. The text says what was seen.
     Suspect(String),
+    /// A run of [`Protocol::recovers`] has gone wrong.
+    Stalls(Stall),
     /// No order of timeouts reaches the goal. The report has the lasso.
     Never(Box<GoalReport<()>>),
 }

@@ -3,9 +3,7 @@
 
 mod system_run;
 
-use std::any::Any;
 use std::hash::{BuildHasher, Hash};
-use std::sync::Arc;
 
 use rustc_hash::FxBuildHasher;
 use stateright::Expectation;
@@ -13,9 +11,7 @@ use stateright::Expectation;
 pub use super::common::time_and_memory::with_limits;
 pub use super::liveness::recovery::Recovery;
 pub use super::strategies::numbered_runs::NumberedRuns;
-
-/// An event with the type that its model gives it.
-pub type TypedEvent = Arc<dyn Any + Send + Sync>;
+pub use crate::system::{Purpose, TypedEvent};
 
 /// Kind of an event. A round has the kind of its trigger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -34,6 +30,7 @@ pub enum Act {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Offer {
     pub act: Act,
+    pub purpose: Purpose,
     pub actor: u16,
     /// Sender of a message; for other events, the actor.
     pub from: u16,
@@ -53,7 +50,17 @@ impl Offer {
     #[inline]
     pub fn new(act: Act, (from, actor): (usize, usize), hashes: (u32, u32), born: u32) -> Offer {
         let (from, actor, (variant, content)) = (from as u16, actor as u16, hashes);
-        Offer { act, actor, from, variant, content, born, weight: 0.0, marks: 0 }
+        Offer {
+            act,
+            purpose: Purpose::Unknown,
+            actor,
+            from,
+            variant,
+            content,
+            born,
+            weight: 0.0,
+            marks: 0,
+        }
     }
 }
 
@@ -67,6 +74,9 @@ pub fn short_hash(value: impl Hash) -> u32 {
 pub struct Effect {
     pub storage: bool,
     pub history: bool,
+    /// This field and the next are those of [`Standing`](crate::system::Standing).
+    pub is_silent: bool,
+    pub is_idle: bool,
 }
 
 /// A property, which runs identify by its index.
@@ -81,6 +91,8 @@ pub struct Claim {
 /// A model of actors whose runs can be stepped.
 pub trait Steppable {
     fn actors(&self) -> usize;
+    /// Whether a message blocks those behind it on its link.
+    fn keeps_order(&self) -> bool;
     fn claims(&self) -> Vec<Claim>;
     /// Begins a run in the initial state.
     fn begin(&self) -> Box<dyn Run<'_> + '_>;
@@ -92,6 +104,8 @@ pub trait Run<'m> {
     fn offers(&mut self) -> &mut [Offer];
     /// Whether nothing but a restart can happen now.
     fn must_restart(&self) -> bool;
+    /// Whether an actor leads; `None` if it is down, or the model does not tell.
+    fn leads(&self, actor: u16) -> Option<bool>;
     /// Takes an offer. `act` is its own, or `Duplicate` or `Drop` for a message. Returns `None`, and changes nothing, if
     /// the event has no effect or exceeds a bound.
     fn take(&mut self, offer: usize, act: Act) -> Option<Effect>;

@@ -13,12 +13,17 @@ use super::{Act, Claim, Effect, Offer, Recovery, Run, Steppable, TypedEvent, sho
 use crate::search::liveness::recovery;
 use crate::system::model::event_message_observer::Observer;
 use crate::system::{
-    Condition, Envelope, Event, Fate, Kind, Network, Protocol, System, SystemState,
+    Condition, Envelope, Event, Fate, Healing, Kind, Network, Protocol, Purpose, Standing, System,
+    SystemState, variant_of,
 };
 
 impl<P: Protocol> Steppable for System<P> {
     fn actors(&self) -> usize {
         System::actors(self)
+    }
+
+    fn keeps_order(&self) -> bool {
+        self.is_ordered()
     }
 
     fn claims(&self) -> Vec<Claim> {
@@ -172,13 +177,14 @@ impl<P: Protocol> SystemRun<'_, P> {
     }
 
     fn offer(&self, event: &Event<P::Actor>) -> Offer {
-        let (protocol, actor) = (self.system.protocol(), event.actor());
+        let (actor, mut purpose) = (event.actor(), Purpose::Unknown);
         let of_message = |message| (short_hash(discriminant(message)), short_hash(message));
         let (act, from, (variant, content)) = match event {
             Event::Deliver(sent) | Event::Duplicate(sent) | Event::Drop(sent) => {
                 (Act::Deliver, sent.from, of_message(&sent.message))
             }
             Event::Timeout { timer, .. } => {
+                purpose = P::timer_variant(timer).map_or(purpose, |(_, purpose)| purpose);
                 (Act::Timeout, actor, (short_hash(discriminant(timer)), short_hash(timer)))
             }
             Event::Random { key, value, .. } => {
@@ -192,8 +198,9 @@ impl<P: Protocol> SystemRun<'_, P> {
                 return Offer { content: short_hash((offer.content, peers)), ..offer };
             }
         };
-        let variant = protocol.variant_of(event).map_or(variant, short_hash);
-        Offer::new(act, (from.into(), actor.into()), (variant, content), self.steps)
+        let variant = variant_of::<P>(event).map_or(variant, short_hash);
+        let offer = Offer::new(act, (from.into(), actor.into()), (variant, content), self.steps);
+        Offer { purpose, ..offer }
     }
 }
 
@@ -217,6 +224,10 @@ impl<'m, P: Protocol> Run<'m> for SystemRun<'m, P> {
         !self.system.environment().downtime && self.system.has_to_restart(&self.state)
     }
 
+    fn leads(&self, actor: u16) -> Option<bool> {
+        self.system.protocol().standing(self.state.state_of(usize::from(actor).into())?).leads
+    }
+
     fn take(&mut self, offer: usize, act: Act) -> Option<Effect> {
         let (offered, keeps_messages) = (&self.events[offer], self.keeps_messages());
         let fault = match (offered, act) {
@@ -238,7 +249,10 @@ impl<'m, P: Protocol> Run<'m> for SystemRun<'m, P> {
         let actor = event.actor();
         let (old, new) = (&self.state.locals[usize::from(actor)], &next.locals[usize::from(actor)]);
         let history = !Arc::ptr_eq(&self.state.aux, &next.aux);
-        let effect = Effect { storage: old.storage != new.storage, history };
+        let standing = next.state_of(actor).map(|state| self.system.protocol().standing(state));
+        let Standing { is_silent, is_idle, .. } = standing.unwrap_or_default();
+        let storage = old.storage != new.storage && !is_silent;
+        let effect = Effect { storage, history, is_silent, is_idle };
         self.offers.swap_remove(offer);
         self.last = Some(fault.unwrap_or(self.events.swap_remove(offer)));
         (self.state, self.has_new_history, self.steps) = (next, history, self.steps + 1);
@@ -283,8 +297,9 @@ impl<'m, P: Protocol> Run<'m> for SystemRun<'m, P> {
 
     fn recovery(&self) -> Recovery {
         match self.system.protocol().recovers(self.whole()) {
-            Some(Ok(())) => Recovery::Recovers,
-            Some(Err(seen)) => Recovery::Suspect(seen),
+            Some(Healing::Progress) => Recovery::Recovers,
+            Some(Healing::Excused(reason)) => Recovery::KnownLimit(reason),
+            Some(Healing::Stall(stall)) => Recovery::Stalls(stall),
             None => recovery::judge(self.system, self.whole()),
         }
     }

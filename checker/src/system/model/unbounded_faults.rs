@@ -66,6 +66,7 @@ impl<P: Protocol> System<P> {
             return Err(obstacle);
         }
         self.protocol.expect_unbounded_faults(&mut self.environment);
+        self.actors = self.protocol.actors();
 
         let adapted = self.protocol.properties();
         self.properties.splice(..adapted.len(), adapted);

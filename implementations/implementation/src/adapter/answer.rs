@@ -3,13 +3,14 @@
 use base::answers::{error_text, is_log_line};
 use base::line_process::{Line, excerpt};
 use base::spelling::{self, Spelled};
+use checker::fingerprint::{Fingerprint, fingerprint};
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
 use super::input::index_of;
 use crate::error::Error;
-use crate::json::Json;
+use crate::json::{Json, Parser};
 
 /// The answer to an event. Missing fields are `null` or empty.
 pub(crate) struct Answer {
@@ -20,6 +21,10 @@ pub(crate) struct Answer {
     pub(crate) state: Json,
     pub(crate) invariants: Json,
     pub(crate) dump: Json,
+    /// Fingerprint of the text of the dump, even if that is not read; `None` without a dump.
+    pub(crate) dump_print: Option<Fingerprint>,
+    /// Fingerprint of the names of the fields that were not read.
+    pub(crate) unknown_print: Fingerprint,
     pub(crate) error: Option<String>,
 }
 
@@ -80,7 +85,12 @@ pub(crate) fn exchange(question: &str, answer: &[u8]) -> String {
 
 impl Answer {
     /// Reads an answer from a cluster of `servers`, with or without its dump. An error says what is wrong with it.
-    pub(crate) fn read(text: &str, servers: usize, reads_dump: bool) -> Result<Answer, String> {
+    pub(crate) fn read(
+        text: &str,
+        servers: usize,
+        reads_dump: bool,
+        parser: &mut Parser,
+    ) -> Result<Answer, String> {
         if !text.starts_with('{') {
             return Err("it is not an object".to_owned());
         }
@@ -93,9 +103,9 @@ impl Answer {
             return Err(LOG_LINE.to_owned());
         }
         if let Some(reason) = fields.adapter_error.filter(|reason| !reason.is_empty()) {
-            return Err(excerpt(&reason));
+            return Err(error_text(&reason.into()).unwrap_or_default());
         }
-        let json = |raw: Option<&RawValue>| Json::parse(raw.map_or("null", RawValue::get));
+        let mut json = |raw: Option<&RawValue>| parser.parse(raw.map_or("null", RawValue::get));
         let timers = list::<&RawValue>(fields.timers).ok_or("`timers` is not a list")?;
         let timers = timers.into_iter().map(|timer| json(Some(timer)));
         let mut timers = timers.collect::<Result<Vec<_>, _>>()?;
@@ -117,9 +127,15 @@ impl Answer {
         Ok(Answer {
             sent,
             timers,
-            state: json(fields.state)?,
+            // Without dumps, no state is identified by its content.
+            state: match fields.state {
+                Some(state) if !reads_dump => Json::verbatim(state.get()),
+                state => json(state)?,
+            },
             invariants: json(fields.invariants)?,
             dump: json(fields.dump.filter(|_| reads_dump))?,
+            dump_print: fields.dump.map(|dump| fingerprint(dump.get())),
+            unknown_print: fingerprint(&unknown),
             error: fields.error.as_ref().and_then(error_text),
         })
     }

@@ -1,7 +1,6 @@
 //! A running adapter, to which questions are written and from which answers are read.
 
 use std::ffi::OsString;
-use std::process::Stdio;
 use std::time::Duration;
 
 use base::line_process::{Line, LineProcess, NoAnswer};
@@ -25,14 +24,13 @@ pub(crate) trait Connection: Send {
     fn describe_end(&mut self) -> String;
 }
 
-/// Starts an adapter. With `true`, its standard error is discarded.
+/// Starts an adapter. With `true`, its standard error is not passed on.
 pub(crate) type Launch = Box<dyn Fn(bool) -> Result<Box<dyn Connection>, Error> + Send + Sync>;
 
 /// Returns the function that starts a program with its arguments.
 pub(crate) fn command(words: Vec<OsString>) -> Launch {
     Box::new(move |is_quiet| {
-        let stderr = if is_quiet { Stdio::null() } else { Stdio::inherit() };
-        let process = LineProcess::start(&words, stderr, GRACE).map_err(|error| {
+        let process = LineProcess::start_quoted(&words, is_quiet, GRACE).map_err(|error| {
             let program = words.first().cloned().unwrap_or_default();
             Error::adapter(
                 format!("the adapter `{}` cannot be started: {error}", program.display()),

@@ -7,7 +7,19 @@ use serde_json::Value;
 use super::answer::LOG_LINE;
 
 /// Highest number of an adapter's own events, because a system has a fixed number of bounds.
-const MOST_EVENTS: usize = 16;
+pub(crate) const MOST_EVENTS: usize = 16;
+
+/// One of the adapter's own events.
+#[derive(Clone, Debug)]
+pub(crate) struct OwnEvent {
+    pub(crate) name: &'static str,
+    /// The default of its bound.
+    pub(crate) bound: u8,
+    /// Name of the `sometimes` property that it has had an effect.
+    pub(crate) goal: &'static str,
+    /// Whether the adapter or the user has set its bound above 0.
+    pub(crate) is_asked_for: bool,
+}
 
 /// The answer to `begin`.
 #[derive(Clone, Debug, Default)]
@@ -16,13 +28,24 @@ pub(crate) struct Declaration {
     pub(crate) reconnects: bool,
     pub(crate) copies: bool,
     pub(crate) has_clients: bool,
-    /// The adapter's own events, each with the default of its bound.
-    pub(crate) events: Vec<(&'static str, u8)>,
+    pub(crate) events: Vec<OwnEvent>,
     /// Other defaults for bounds, as pairs of name and value.
     pub(crate) bounds: Vec<(String, String)>,
 }
 
 impl Declaration {
+    pub(crate) fn index_of(&self, event: &str) -> Option<usize> {
+        self.events.iter().position(|known| known.name == event)
+    }
+
+    /// Notes for which events the adapter's `bounds` ask, or the bounds that a user has `set`.
+    pub(crate) fn note_bounds(&mut self, set: &[(String, String)]) {
+        for (name, value) in self.bounds.iter().chain(set) {
+            let named = self.events.iter_mut().filter(|event| event.name == name);
+            named.for_each(|event| event.is_asked_for = value != "0");
+        }
+    }
+
     /// Reads the answer. An error says what is wrong with it.
     pub(crate) fn read(answer: &Value) -> Result<Declaration, String> {
         if !answer.is_object() {
@@ -46,8 +69,14 @@ impl Declaration {
         let event = |(name, bound): (&String, &Value)| {
             let bound = whole_number(bound).and_then(|bound| u8::try_from(bound).ok());
             let bound = bound.ok_or(format!("the bound of `{name}` is no number from 0 to 255"))?;
-            // Leaks the name, because bounds have static names.
-            Ok::<_, String>((&*name.clone().leak(), bound))
+            // Leaks the names, because those of bounds and properties are static.
+            let goal = format!("{name} has an effect").leak();
+            Ok::<_, String>(OwnEvent {
+                name: name.clone().leak(),
+                bound,
+                goal,
+                is_asked_for: bound > 0,
+            })
         };
         let events = entries("events")?;
         if events.len() > MOST_EVENTS {

@@ -17,7 +17,7 @@ use super::connection::{Connection, Launch};
 /// One server of your implementation, without network, clock and threads.
 ///
 /// The same events must always lead to the same results, and servers must not share anything. A panic in a step is a
-/// violation of the invariant `no error`.
+/// violation of the invariant `no error`, and one in any other method ends the check without a verdict.
 pub trait Server {
     /// The messages between servers.
     type Message: Serialize + DeserializeOwned;
@@ -120,12 +120,16 @@ pub(crate) fn adapters<S: Server + 'static>(
         Box::new(move |line| match guarded(|| answer(line)) {
             Ok(Ok(answer)) => answer.to_string(),
             Ok(Err(error)) => json!({"adapter_error": error.to_string()}).to_string(),
-            Err(SearchError::Panicked { message }) => {
-                json!({"error": format!("panic: {message}")}).to_string()
-            }
-            Err(error) => json!({"error": error.to_string()}).to_string(),
+            Err(error) => json!({"adapter_error": panic_text(error)}).to_string(),
         })
     })
+}
+
+fn panic_text(error: SearchError) -> String {
+    match error {
+        SearchError::Panicked { message } => format!("panic: {message}"),
+        other => other.to_string(),
+    }
 }
 
 fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn std::error::Error>> {
@@ -151,7 +155,9 @@ fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn st
         other => return Err(format!("a `Server` does not support `{other}`").into()),
     };
     let mut outbox = Outbox { messages: Vec::new(), replies: Vec::new() };
-    server.step(event, &mut outbox);
+    if let Err(error) = guarded(|| server.step(event, &mut outbox)) {
+        return Ok(json!({"error": panic_text(error)}));
+    }
     if question["repeated"] == true {
         return Ok(json!({}));
     }

@@ -31,7 +31,8 @@ pub(crate) fn name(server: usize) -> String {
 
 /// Returns the index of the server with this name, in a cluster of `servers`.
 pub(crate) fn index_of(wanted: &str, servers: usize) -> Option<usize> {
-    (0..servers).find(|server| name(*server) == wanted)
+    let [b'S', digit @ b'1'..=b'9'] = wanted.as_bytes() else { return None };
+    Some(usize::from(digit - b'1')).filter(|index| *index < servers)
 }
 
 pub(crate) fn begin(servers: usize) -> String {
@@ -44,20 +45,32 @@ pub(crate) fn question(action: &str, server: usize, rest: &str) -> String {
 }
 
 impl Input {
+    /// Returns the `do` of the question.
+    pub(crate) fn action(&self) -> &'static str {
+        match self {
+            Input::Start => "start",
+            Input::Timeout(_) => "timeout",
+            Input::Deliver(..) => "deliver",
+            Input::Command(_) => "command",
+            Input::Own(_) => "event",
+            Input::Reconnect(_) => "reconnect",
+            Input::Crash => "crash",
+            Input::Restart => "restart",
+        }
+    }
+
     pub(crate) fn question(&self, server: usize) -> String {
-        let (action, rest) = match self {
-            Input::Start => ("start", String::new()),
-            Input::Timeout(timer) => ("timeout", format!(r#","timer":{}"#, timer.text())),
+        let rest = match self {
+            Input::Timeout(timer) => format!(r#","timer":{}"#, timer.text()),
             Input::Deliver(from, message) => {
-                ("deliver", format!(r#","from":"{}","message":{}"#, name(*from), message.text()))
+                format!(r#","from":"{}","message":{}"#, name(*from), message.text())
             }
-            Input::Command(operation) => ("command", format!(r#","message":{}"#, json!(operation))),
-            Input::Own(event) => ("event", format!(r#","event":{}"#, json!(event))),
-            Input::Reconnect(peer) => ("reconnect", format!(r#","peer":"{}""#, name(*peer))),
-            Input::Crash => ("crash", String::new()),
-            Input::Restart => ("restart", String::new()),
+            Input::Command(operation) => format!(r#","message":{}"#, json!(operation)),
+            Input::Own(event) => format!(r#","event":{}"#, json!(event)),
+            Input::Reconnect(peer) => format!(r#","peer":"{}""#, name(*peer)),
+            Input::Start | Input::Crash | Input::Restart => String::new(),
         };
-        question(action, server, &rest)
+        question(self.action(), server, &rest)
     }
 
     /// Returns the question for an event whose answer is known, so that the adapter may leave it out.
@@ -70,8 +83,8 @@ impl Input {
     /// Describes the event in a few words.
     pub(crate) fn label(&self) -> String {
         match self {
-            Input::Timeout(timer) => format!("timeout {}", timer.label()),
-            Input::Deliver(from, message) => format!("{} from {}", message.label(), name(*from)),
+            Input::Timeout(timer) => format!("timeout {}", timer.title()),
+            Input::Deliver(from, message) => format!("{} from {}", message.title(), name(*from)),
             Input::Command(operation) => operation.label(),
             Input::Reconnect(peer) => format!("reconnect to {}", name(*peer)),
             other => other.kind(),
@@ -81,13 +94,9 @@ impl Input {
     /// Returns a word that events of the same kind share.
     pub(crate) fn kind(&self) -> String {
         match self {
-            Input::Start => "start".to_owned(),
-            Input::Timeout(value) | Input::Deliver(_, value) => value.kind().unwrap_or_default(),
-            Input::Command(_) => "command".to_owned(),
+            Input::Timeout(value) | Input::Deliver(_, value) => value.kind().to_owned(),
             Input::Own(event) => (*event).to_owned(),
-            Input::Reconnect(_) => "reconnect".to_owned(),
-            Input::Crash => "crash".to_owned(),
-            Input::Restart => "restart".to_owned(),
+            other => other.action().to_owned(),
         }
     }
 }

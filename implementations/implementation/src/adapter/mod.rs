@@ -5,4 +5,5 @@ pub(crate) mod connection;
 pub(crate) mod declaration;
 pub(crate) mod in_process;
 pub(crate) mod input;
+pub(crate) mod mistakes;
 pub(crate) mod shown;

@@ -91,8 +91,14 @@ impl Field {
 }
 
 impl Shown {
-    /// Reads the fields of an answer from a cluster of `servers`. An error says what is wrong with them.
-    pub(crate) fn read(state: Value, invariants: &Value, servers: usize) -> Result<Shown, String> {
+    /// Reads the fields of an answer from a cluster of `servers`. An error says what is wrong with them. Entries that
+    /// the server has shown `before` are not read again.
+    pub(crate) fn read(
+        state: Value,
+        invariants: &Value,
+        servers: usize,
+        before: &Shown,
+    ) -> Result<Shown, String> {
         if !state.is_object() {
             return Err("it has no `state` that is an object".to_owned());
         }
@@ -102,13 +108,14 @@ impl Shown {
         let log = Field::Log.of(&state).filter(|_| term.is_some());
         // Many libraries call an index `applied`.
         let applied = Field::Applied.of(&state).filter(|value| !value.is_number());
+        let role = Field::Role.of(&state).map(role_name).transpose()?;
         Ok(Shown {
             term,
-            is_leader: Field::Role.of(&state).map(is_leader).transpose()?,
-            log: log.map(|entries| Log::read(entries, &state).map(Arc::new)).transpose()?,
+            is_leader: role.as_ref().map(|role| ["leader", "primary"].contains(&&**role)),
+            log: log.map(|entries| Log::read(entries, &state, before).map(Arc::new)).transpose()?,
             commit_index: number_in(Field::CommitIndex).transpose()?,
             voters: field(&state, "voters").map_or(Ok(Vec::new()), |sets| voters(sets, servers))?,
-            applied: applied.map(Applied::read_all).transpose()?,
+            applied: applied.map(|values| Applied::read_all(values, before)).transpose()?,
             invariants: claims(invariants)?,
             state,
         })
@@ -124,9 +131,33 @@ impl Shown {
         }
     }
 
+    pub(crate) fn is_leading(&self) -> bool {
+        self.is_leader == Some(true)
+    }
+
+    /// Whether the role is one of a protocol with leaders.
+    pub(crate) fn implies_leader(&self) -> bool {
+        let role = Field::Role.of(&self.state).and_then(|role| role_name(role).ok());
+        self.is_leading()
+            || role.is_some_and(|role| {
+                self.term.is_some() || ["follower", "candidate"].contains(&&*role)
+            })
+    }
+
+    /// Returns the number of applied values that are not no-ops, or else the commit index.
+    pub(crate) fn progress(&self) -> Option<u64> {
+        // Counts values of other forms too, because they may be commands that the adapter shows in its own way.
+        let is_no_op = |one: &Applied| {
+            matches!(one.value.text(), "null" | "0" | r#"{"command":0}"# | r#"{"command":null}"#)
+        };
+        let applied =
+            self.applied.as_ref().map(|all| all.iter().filter(|one| !is_no_op(one)).count());
+        applied.map(|count| count as u64).or(self.commit_index)
+    }
+
     /// Returns the term that the server leads.
     pub(crate) fn leads(&self) -> Option<u64> {
-        self.term.filter(|_| self.is_leader == Some(true))
+        self.term.filter(|_| self.is_leading())
     }
 
     /// Says why this cannot follow `first`, the answer to the first `start`, which has decided what is checked.
@@ -142,14 +173,22 @@ impl Shown {
 }
 
 impl Log {
-    fn read(entries: &Value, state: &Value) -> Result<Log, String> {
+    fn read(entries: &Value, state: &Value, before: &Shown) -> Result<Log, String> {
         let entry = |entry: &Value| {
             let term = field(entry, "term").ok_or("an entry of `log` has no `term`")?;
             Ok::<_, String>(Entry { term: number(term, "term")?, content: Json::of(entry) })
         };
         let compacted = field(state, "snapshot_index").filter(|index| !index.is_null());
         let snapshot_index = compacted.map_or(Ok(0), |index| number(index, "snapshot_index"))?;
-        let entries: Vec<_> = list(entries, "log")?.iter().map(entry).collect::<Result<_, _>>()?;
+        let values = list(entries, "log")?;
+        let mut entries = unchanged(
+            values,
+            Field::Log.of(&before.state),
+            before.log.as_ref().map(|log| &log.entries),
+        );
+        for value in &values[entries.len()..] {
+            entries.push(entry(value)?);
+        }
         if snapshot_index.checked_add(entries.len() as u64 + 1).is_none() {
             return Err("`snapshot_index` is too large".to_owned());
         }
@@ -172,14 +211,25 @@ impl Log {
 }
 
 impl Applied {
-    fn read_all(values: &Value) -> Result<Vec<Applied>, String> {
+    fn read_all(values: &Value, before: &Shown) -> Result<Vec<Applied>, String> {
         let read = |value: &Value| {
             let command = field(value, "command").unwrap_or(value).as_u64();
             // 0 is the usual number of a no-op.
             Applied { value: Json::of(value), command: command.filter(|number| *number > 0) }
         };
-        Ok(list(values, "applied")?.iter().map(read).collect())
+        let values = list(values, "applied")?;
+        let mut applied =
+            unchanged(values, Field::Applied.of(&before.state), before.applied.as_ref());
+        applied.extend(values[applied.len()..].iter().map(read));
+        Ok(applied)
     }
+}
+
+/// Returns what was `read` of an `old` list, as far as the new one begins with the same values.
+fn unchanged<T: Clone>(new: &[Value], old: Option<&Value>, read: Option<&Vec<T>>) -> Vec<T> {
+    let pairs = new.iter().zip(old.and_then(Value::as_array).into_iter().flatten());
+    let same = pairs.take_while(|(new, old)| new == old);
+    same.zip(read.into_iter().flatten()).map(|(_, read)| read.clone()).collect()
 }
 
 fn number(value: &Value, name: &str) -> Result<u64, String> {
@@ -198,14 +248,14 @@ fn list<'a>(value: &'a Value, name: &str) -> Result<&'a [Value], String> {
 }
 
 /// Reads a role, which may be written like `leader`, `StateLeader`, `Role.LEADER` or `{"Leader":{…}}`.
-fn is_leader(role: &Value) -> Result<bool, String> {
+fn role_name(role: &Value) -> Result<String, String> {
     let variant = role.as_object().filter(|fields| fields.len() == 1);
     let name =
         role.as_str().or(variant.and_then(|fields| fields.keys().next()).map(String::as_str));
     let name =
         name.ok_or_else(|| format!("`role` is {role}, and not a word such as \"leader\""))?;
     let last = name.rsplit(['.', ':']).next().unwrap_or(name).replace('_', "").to_lowercase();
-    Ok(last.strip_prefix("state").unwrap_or(&last) == "leader")
+    Ok(last.strip_prefix("state").unwrap_or(&last).to_owned())
 }
 
 fn voters(value: &Value, servers: usize) -> Result<Vec<Vec<usize>>, String> {

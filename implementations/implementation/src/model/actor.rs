@@ -8,6 +8,7 @@ use std::time::Duration;
 use serde::Serialize;
 use stateright::actor::{Actor, Id, Out};
 
+use super::timers::Timers;
 use crate::adapter::input::{Input, Operation, index_of, name};
 use crate::error::Error;
 use crate::json::Json;
@@ -20,10 +21,14 @@ pub(crate) struct RealServer {
     pub(crate) servers: Arc<Servers>,
     /// Receives the error of a broken adapter, of which a panic can carry only the text.
     pub(crate) error: Arc<Mutex<Option<Error>>>,
+    pub(crate) timers: Arc<Timers>,
     pub(crate) may_crash: bool,
     pub(crate) may_disconnect: bool,
-    pub(crate) loses_stale: bool,
-    /// The adapter's own events whose bounds are not 0.
+    /// Whether messages carry the terms of their senders, by which stale ones are recognised.
+    pub(crate) notes_terms: bool,
+    /// Whether the scope is [`HEALED`](super::description::HEALED).
+    pub(crate) is_healed: bool,
+    /// The adapter's own events that can happen.
     pub(crate) events: Vec<&'static str>,
 }
 
@@ -43,7 +48,7 @@ pub(crate) enum Message {
 #[serde(transparent)]
 pub(crate) struct Sent {
     pub(crate) content: Json,
-    /// The term of the sender, if it shows one and stale messages are lost.
+    /// The term of the sender, if it shows one and that is [needed](RealServer::notes_terms).
     #[serde(skip)]
     pub(crate) term: Option<u64>,
 }
@@ -56,8 +61,13 @@ pub(crate) enum Timer {
     /// The connection to the server with this name breaks.
     #[serde(rename = "quorate-disconnect")]
     Disconnect(String),
+    /// The faults end. The first server has this timer, and is not told of it.
+    #[serde(rename = "quorate-healed")]
+    Healed,
     #[serde(untagged)]
-    Named(Json),
+    Election(Json),
+    #[serde(untagged)]
+    Heartbeat(Json),
 }
 
 impl RealServer {
@@ -95,7 +105,10 @@ impl RealServer {
             *peer > node.server || *peer < node.server && self.servers.declaration.reconnects
         };
         let peers = (0..self.servers.count).filter(is_peer).filter(|_| self.may_disconnect);
-        let own = node.timers.iter().cloned().map(Timer::Named);
+        let own = node.timers.iter().map(|timer| match self.timers.is_election(node, timer) {
+            true => Timer::Election(timer.clone()),
+            false => Timer::Heartbeat(timer.clone()),
+        });
         own.chain(self.events.iter().copied().map(Timer::Event))
             .chain(peers.map(|peer| Timer::Disconnect(name(peer))))
             .collect()
@@ -106,7 +119,7 @@ impl RealServer {
         let outcome = input.map(|input| self.next(from, &input));
         let Outcome { mut node, sent } =
             outcome.unwrap_or(Outcome { node: from.clone(), sent: Arc::new([]) });
-        let term = node.shown.term.filter(|_| self.loses_stale);
+        let term = node.shown.term.filter(|_| self.notes_terms);
         sent.iter().for_each(|(to, message)| {
             out.send(Id::from(*to), Message::Sent(Sent { content: message.clone(), term }))
         });
@@ -115,6 +128,12 @@ impl RealServer {
                 unknown if unknown.status == Status::Unknown => node = unknown,
                 down => out.save(down),
             }
+        }
+        if node.status == Status::Running
+            && (&node.timers, node.shown.is_leader, node.shown.term)
+                != (&from.timers, from.shown.is_leader, from.shown.term)
+        {
+            self.timers.note(&node);
         }
         self.timers(from).into_iter().for_each(|timer| out.cancel_timer(timer));
         self.timers(&node)
@@ -132,6 +151,9 @@ impl Actor for RealServer {
     type Random = ();
 
     fn on_start(&self, id: Id, down: &Option<Node>, out: &mut Out<Self>) -> Node {
+        if self.is_healed && usize::from(id) == 0 {
+            out.set_timer(Timer::Healed, Duration::ZERO..Duration::ZERO);
+        }
         match down {
             Some(down) => self.take(down, Some(Input::Restart), out),
             None => self.take(&Node::unstarted(id.into()), Some(Input::Start), out),
@@ -153,7 +175,8 @@ impl Actor for RealServer {
 
     fn on_timeout(&self, _: Id, node: &mut Cow<'_, Node>, timer: &Timer, out: &mut Out<Self>) {
         let input = match timer {
-            Timer::Named(timer) => Some(Input::Timeout(timer.clone())),
+            Timer::Healed => None,
+            Timer::Election(timer) | Timer::Heartbeat(timer) => Some(Input::Timeout(timer.clone())),
             Timer::Event(event) => Some(Input::Own(event)),
             Timer::Disconnect(peer) => {
                 let peer = index_of(peer, self.servers.count);

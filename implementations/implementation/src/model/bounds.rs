@@ -2,7 +2,7 @@
 
 use registry::{AddedBounds, BoundSet, BoundSpec, NamedValue};
 
-use crate::adapter::declaration::Declaration;
+use crate::adapter::declaration::{Declaration, OwnEvent};
 use crate::error::Error;
 
 pub(crate) const SERVERS: BoundSpec = count("servers", "servers in the cluster", 1, 9);
@@ -72,7 +72,7 @@ impl Bounds {
                     0,
                     1,
                 ),
-                0,
+                1,
             ));
         }
         if declaration.has_clients {
@@ -84,7 +84,7 @@ impl Bounds {
                 "docs/adapter-format.md describes this answer",
             )
         };
-        for (name, bound) in &declaration.events {
+        for OwnEvent { name, bound, .. } in &declaration.events {
             let reserved = ["reads", "restarts", "losses", "duplicates"];
             if reserved.contains(name) || all.iter().any(|(spec, _)| spec.name == *name) {
                 return Err(wrong(format!(

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use base::line_process::excerpt;
-use base::spelling::field;
+use base::spelling::{field, is_same};
 use registry::{
     AddedBounds, Bug, Cell, Describe, LogEntry, LogOf, Picture, Scope, SystemStateOf, Table,
     compact,
@@ -12,9 +12,10 @@ use registry::{
 use serde_json::Value;
 
 use super::actor::{Message, RealServer, Timer};
-use super::bounds::{Bounds, NoBounds, STALE};
-use super::invariants::Invariants;
-use super::protocol::RealCode;
+use super::bounds::{Bounds, ELECTIONS, NoBounds, STALE};
+use super::invariants::{Invariants, LEADER_CHANGES};
+use super::protocol::{LastJudged, RealCode};
+use super::timers::Timers;
 use crate::adapter::input::name;
 use crate::adapter::shown::{Applied, Entry, Field, Shown};
 use crate::error::Error;
@@ -28,10 +29,16 @@ pub const NAME: &str = "implementation";
 /// The scope of a simulation and of its counterexamples, in which the servers are [live](Servers::live).
 pub(crate) const SIMULATION: &str = "simulation";
 
+/// Like [`SIMULATION`], but a run goes on beyond the bounds, and its progress is judged.
+pub(crate) const HEALED: &str = "healed";
+
+#[derive(Clone)]
 pub(crate) struct Description {
     pub(crate) scope: &'static str,
     /// The clusters so far, by their sizes. There is always one.
-    pub(crate) clusters: Mutex<BTreeMap<usize, Arc<Servers>>>,
+    pub(crate) clusters: Arc<Mutex<BTreeMap<usize, Arc<Servers>>>>,
+    pub(crate) timers: Arc<Timers>,
+    pub(crate) last_judged: LastJudged,
     pub(crate) defaults: Bounds,
     pub(crate) invariants: Arc<Invariants>,
     /// The state of the first server after `start`.
@@ -46,11 +53,9 @@ impl Description {
         let live = |(count, servers): (&usize, &Arc<Servers>)| (*count, Arc::new(servers.live()));
         Description {
             scope: SIMULATION,
-            clusters: Mutex::new(lock(&self.clusters).iter().map(live).collect()),
+            clusters: Arc::new(Mutex::new(lock(&self.clusters).iter().map(live).collect())),
             defaults: self.defaults.simulated(),
-            invariants: Arc::clone(&self.invariants),
-            first: self.first.clone(),
-            error: Arc::clone(&self.error),
+            ..self.clone()
         }
     }
 
@@ -64,30 +69,52 @@ impl Description {
         Arc::clone(clusters.entry(count).or_insert_with(|| Arc::new(any.resized(count))))
     }
 
+    /// Whether a pass with these bounds needs a change of leader.
+    pub(crate) fn needs_new_leader(&self, servers: usize, elections: u64) -> bool {
+        servers > 1
+            && self.timers.elections_for_change().is_some_and(|needed| elections >= needed.into())
+            && self.invariants.unchecked.iter().all(|skipped| skipped.name != LEADER_CHANGES)
+    }
+
+    /// Returns the goals that the states so far have shown not to apply.
+    pub(crate) fn excused(&self) -> &'static [&'static str] {
+        if self.timers.elects_only_once() { &[LEADER_CHANGES] } else { &[] }
+    }
+
     pub(crate) fn code(&self, bounds: Bounds) -> RealCode {
         let servers = self.cluster(bounds.get("servers").into());
-        let events = servers.declaration.events.iter().map(|(name, _)| *name);
+        // A healed run needs the events that the bounds of its faulty part have left out.
+        let events = servers
+            .declaration
+            .events
+            .iter()
+            .filter(|event| bounds.get(event.name) > 0 || servers.is_live && event.bound > 0);
+        let loses_stale = !bounds.is_ordered() && bounds.get(STALE) == 0 && !servers.is_live;
         let server = RealServer {
             error: Arc::clone(&self.error),
+            timers: Arc::clone(&self.timers),
             may_crash: bounds.get("crashes") > 0,
             may_disconnect: bounds.get("disconnects") > 0,
-            loses_stale: !bounds.is_ordered() && bounds.get(STALE) == 0 && !servers.is_live,
-            events: events.filter(|name| bounds.get(name) > 0).collect(),
+            notes_terms: loses_stale,
+            is_healed: false,
+            events: events.map(|event| event.name).collect(),
             servers,
         };
-        RealCode {
+        let elections = bounds.terms().unwrap_or(u64::MAX).min(bounds.get(ELECTIONS).into());
+        let needs_new_leader = self.needs_new_leader(server.servers.count, elections);
+        let terms = self.first.shown.term.zip(bounds.terms());
+        let code = RealCode {
             server,
-            last_term: self
-                .first
-                .shown
-                .term
-                .zip(bounds.terms())
-                .map(|(first, more)| first.saturating_add(more)),
+            last_term: terms.map(|(first, more)| first.saturating_add(more)),
             has_unbounded_faults: false,
+            loses_stale,
+            needs_new_leader,
             bounds,
             invariants: Arc::clone(&self.invariants),
             first: self.first.clone(),
-        }
+            last_judged: Arc::clone(&self.last_judged),
+        };
+        if self.scope == HEALED { code.healed() } else { code }
     }
 }
 
@@ -118,15 +145,22 @@ impl Describe for Description {
 
     fn apply_added_bounds(&self, code: &mut RealCode, added: &AddedBounds) -> Result<(), String> {
         *code = self.code(self.defaults.with(added)?);
-        if code.bounds.terms().is_some() && code.last_term.is_none() {
+        if code.bounds.terms().is_some() && self.first.shown.term.is_none() {
             return Err("`terms` needs servers that show `current_term`".to_owned());
         }
         Ok(())
     }
 
+    fn timers_within(&self, code: &RealCode) -> Vec<Timer> {
+        code.server.events.iter().copied().map(Timer::Event).collect()
+    }
+
     fn timeout_label(&self, server: &str, timer: &Timer) -> String {
         match timer {
-            Timer::Named(timer) => format!("{server}: {} timeout", timer.label()),
+            Timer::Election(timer) | Timer::Heartbeat(timer) => {
+                format!("{server}: {} timeout", timer.title())
+            }
+            Timer::Healed => "no more faults".to_owned(),
             Timer::Event(event) => format!("{server}: {event}"),
             Timer::Disconnect(peer) => format!("the connection between {server} and {peer} breaks"),
         }
@@ -136,24 +170,12 @@ impl Describe for Description {
         match message {
             Message::ConnectionClosed => "the end of the connection".to_owned(),
             Message::Command(operation) => operation.label(),
-            Message::Sent(sent) => sent.content.label(),
+            Message::Sent(sent) => sent.content.title(),
         }
     }
 
     fn fields(&self, node: &Node) -> Vec<(String, String)> {
-        let shown = &node.shown;
-        let text = |value: &Value| match &shown.log {
-            Some(log)
-                if Field::Log.of(&shown.state).is_some_and(|own| std::ptr::eq(own, value)) =>
-            {
-                let entry = |entry: &Entry| format!("{}@{}", entry_label(entry), entry.term);
-                format!("[{}]", log.entries.iter().map(entry).collect::<Vec<_>>().join(", "))
-            }
-            _ => words(value),
-        };
-        let fields = shown.state.as_object().into_iter().flatten();
-        let fields = fields.map(|(name, value)| (excerpt(name), excerpt(&text(value))));
-        fields.chain(node.error().map(|error| ("error".to_owned(), excerpt(error)))).collect()
+        fields(node)
     }
 
     fn view(&self, _: &RealCode, state: &SystemStateOf<Self>) -> Option<Picture> {
@@ -181,6 +203,20 @@ impl Describe for Description {
         }
         Some(table)
     }
+}
+
+pub(super) fn fields(node: &Node) -> Vec<(String, String)> {
+    let shown = &node.shown;
+    let text = |value: &Value| match &shown.log {
+        Some(log) if Field::Log.of(&shown.state).is_some_and(|own| std::ptr::eq(own, value)) => {
+            let entry = |entry: &Entry| format!("{}@{}", entry_label(entry), entry.term);
+            format!("[{}]", log.entries.iter().map(entry).collect::<Vec<_>>().join(", "))
+        }
+        _ => words(value),
+    };
+    let fields = shown.state.as_object().into_iter().flatten();
+    let fields = fields.map(|(name, value)| (excerpt(name), excerpt(&text(value))));
+    fields.chain(node.error().map(|error| ("error".to_owned(), excerpt(error)))).collect()
 }
 
 /// Iterates over the names of all servers, each with what it shows unless it has crashed.
@@ -225,15 +261,17 @@ fn log_of(name: String, shown: Option<&Shown>) -> LogOf {
     }
 }
 
-/// Describes an entry without its term.
+/// Describes an entry without its term. A command alone needs no key.
 fn entry_label(entry: &Entry) -> String {
-    let content = entry.content.value();
-    let others = content
-        .as_object()
-        .into_iter()
-        .flatten()
-        .filter(|(name, _)| !name.eq_ignore_ascii_case("term"));
-    let others: Vec<_> =
-        others.map(|(_, value)| compact(value)).filter(|text| !text.is_empty()).collect();
-    if others.is_empty() { "-".to_owned() } else { excerpt(&others.join(" ")) }
+    let Value::Object(mut fields) = entry.content.value() else { return entry.content.label() };
+    fields.retain(|name, value| !is_same(name, "term") && value != "");
+    match fields.iter().next() {
+        None => "-".to_owned(),
+        Some((name, value))
+            if fields.len() == 1 && is_same(name, "command") && !value.is_object() =>
+        {
+            excerpt(&words(value))
+        }
+        _ => format!("({})", excerpt(&words(&fields.into()))),
+    }
 }

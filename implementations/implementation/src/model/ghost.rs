@@ -32,6 +32,18 @@ pub(crate) struct Ghost {
     /// The facts of the adapter's own invariants, by invariant and key.
     facts: BTreeMap<&'static str, BTreeMap<String, Json>>,
     pub(crate) clients: History<u64>,
+    /// A bit for each server that has led.
+    #[serde(skip)]
+    pub(crate) have_led: u16,
+    /// A bit for each of the adapter's own events that has had an effect.
+    #[serde(skip)]
+    pub(crate) effective_events: u16,
+    /// The highest [progress](Shown::progress) of any live server so far.
+    #[serde(skip)]
+    pub(crate) progress: u64,
+    /// Whether the last event was the end of the faults.
+    #[serde(skip)]
+    pub(crate) is_healed: bool,
     /// The first violation of each invariant, as words that continue the name of the server that committed it.
     pub(crate) violations: BTreeMap<&'static str, String>,
 }
@@ -83,6 +95,9 @@ impl Observer<'_, '_> {
     pub(crate) fn shows(&mut self, before: Option<&Shown>, after: &Shown) {
         if let Some(before) = before {
             self.compare(before, after);
+        }
+        if after.is_leading() && self.ghost.have_led >> self.server & 1 == 0 {
+            self.ghost.to_mut().have_led |= 1 << self.server;
         }
         if let Some(term) = after.leads().filter(|_| self.invariants.has(ELECTION_SAFETY)) {
             match self.ghost.leaders.get(&term).cloned() {

@@ -20,6 +20,12 @@ pub(crate) const AGREEMENT: &str = "agreement";
 pub(crate) const VALIDITY: &str = "validity";
 pub(crate) const STABILITY: &str = "stability";
 pub(crate) const LINEARIZABILITY: &str = "linearizability";
+/// The only `sometimes` property that can be skipped, because some protocols have a leader for ever.
+pub(crate) const LEADER_CHANGES: &str = "the leader changes";
+/// The invariant that a proven livelock violates.
+pub(crate) const PROGRESS: &str = "progress";
+/// The property with which a suspected livelock is saved. Its violation proves nothing.
+pub const PROMPT_PROGRESS: &str = "prompt progress";
 
 /// The invariants whose violation users would notice. The others are early warnings.
 pub(crate) const HARMS: &[&str] = &[
@@ -83,7 +89,10 @@ pub struct Unchecked {
 }
 
 /// The invariants of one adapter.
+#[derive(Clone)]
 pub(crate) struct Invariants {
+    /// Whether healed runs are judged.
+    pub(crate) has_progress: bool,
     /// Names and statements.
     pub(crate) checked: Vec<(&'static str, &'static str)>,
     pub(crate) unchecked: Vec<Unchecked>,
@@ -132,14 +141,25 @@ impl Invariants {
                  or `invariants` of your own",
             ));
         }
-        let names: Vec<_> = checked.iter().map(|(name, _)| *name).collect();
-        for wanted in skipped {
-            let name = find(wanted, &names)?;
-            if let Some(index) = checked.iter().position(|(known, _)| *known == name) {
-                unchecked.push(Unchecked { name: checked.remove(index).0, lacks: Vec::new() });
-            }
+        let has_progress =
+            first.progress().is_some() && checked.iter().all(|(name, _)| *name != PROGRESS);
+        let names: Vec<_> = checked
+            .iter()
+            .map(|(name, _)| *name)
+            .chain(has_progress.then_some(PROGRESS))
+            .chain(first.has(Role).then_some(LEADER_CHANGES))
+            .collect();
+        let all = Invariants { has_progress, checked, unchecked };
+        skipped.iter().try_fold(all, |rest, wanted| Ok(rest.without(find(wanted, &names)?)))
+    }
+
+    pub(crate) fn without(mut self, name: &'static str) -> Invariants {
+        self.checked.retain(|(known, _)| *known != name);
+        self.has_progress &= name != PROGRESS;
+        if self.unchecked.iter().all(|known| known.name != name) {
+            self.unchecked.push(Unchecked { name, lacks: Vec::new() });
         }
-        Ok(Invariants { checked, unchecked })
+        self
     }
 
     pub(crate) fn has(&self, name: &str) -> bool {

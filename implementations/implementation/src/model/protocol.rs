@@ -1,11 +1,12 @@
 //! The servers with their environment and properties, as a search needs them.
 
 use std::borrow::Cow;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
+use checker::fingerprint::Fingerprint;
 use checker::system::{
-    Cause, Condition, Course, Environment, Event, NetworkKind, Pending, Property, Protocol, Step,
-    SystemState, Witness,
+    Cause, Condition, Course, Environment, Healing, NetworkKind, Pending, Property, Protocol,
+    Purpose, Standing, Step, SystemState, Witness,
 };
 use registry::register_histories::Register;
 
@@ -13,16 +14,17 @@ use super::actor::{Message, RealServer, Timer};
 use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, STALE, TERMS};
 use super::ghost::{Ghost, Observer};
 use super::invariants::{self, Invariants, LEADER_COMPLETENESS, LINEARIZABILITY, NO_ERROR};
-use super::recovery;
 use crate::adapter::input::Operation;
-use crate::adapter::shown::{Field, Shown};
-use crate::json::Json;
 use crate::servers::node::{Node, Status};
 
 /// Name under which the search notes the steps whose answers it has not waited for.
 pub(crate) const UNANSWERED: &str = "unanswered";
 
+/// The state that was judged last, with the invariant that it violates and the explanation. A report asks many times.
+pub(crate) type LastJudged = Arc<Mutex<Option<(Fingerprint, Option<(&'static str, String)>)>>>;
+
 /// Real code within bounds.
+#[derive(Clone)]
 pub(crate) struct RealCode {
     pub(crate) server: RealServer,
     pub(crate) bounds: Bounds,
@@ -32,18 +34,18 @@ pub(crate) struct RealCode {
     /// The highest `current_term` that a server may reach.
     pub(crate) last_term: Option<u64>,
     pub(crate) has_unbounded_faults: bool,
+    pub(crate) loses_stale: bool,
+    /// Whether the servers and the bounds allow a change of leader.
+    pub(crate) needs_new_leader: bool,
+    pub(crate) last_judged: LastJudged,
 }
 
 impl RealCode {
-    /// Whether a timer counts against `elections`: if its name says so, or else if a new server sets it and has no
-    /// timer with such a name.
-    fn is_election(&self, timer: &Json) -> bool {
-        let says = |timer: &Json, word| timer.text().to_lowercase().contains(word);
-        let at_start = &self.first.timers;
-        says(timer, "elect")
-            || at_start.contains(timer)
-                && !says(timer, "beat")
-                && !at_start.iter().any(|timer| says(timer, "elect"))
+    /// Lifts the bounds on timers, commands and losses. Clients do not wait for so many commands.
+    pub(super) fn healed(mut self) -> RealCode {
+        (self.server.is_healed, self.last_term) = (true, None);
+        self.invariants = Arc::new(Arc::unwrap_or_clone(self.invariants).without(LINEARIZABILITY));
+        self
     }
 
     fn has_connections(&self) -> bool {
@@ -51,66 +53,24 @@ impl RealCode {
             && (self.server.may_disconnect || self.server.servers.declaration.reconnects)
     }
 
-    /// Returns the properties that a search must reach. Without them, servers that do nothing would be correct.
-    fn goals(&self) -> Vec<Property<Self>> {
-        let shown = &self.first.shown;
-        let leader = Condition::Actor(|_, _, node: &Node| node.shown.is_leader == Some(true));
-        let committed = Condition::Actor(|code: &Self, _, node: &Node| {
-            node.shown.commit_index > code.first.shown.commit_index
-        });
-        let applied = Condition::Actor(|_, _, node: &Node| has_applied_command(&node.shown));
-        let read = Condition::Aux(|_, ghost: &Ghost| {
-            ghost.clients.returned().any(|(_, value)| value.is_some())
-        });
-        let reads = self.invariants.has(LINEARIZABILITY) && self.bounds.get("reads") > 0;
-        let all = [
-            // Many protocols have roles, but no leader. Those with terms have one.
-            (
-                shown.has(Field::Role) && shown.has(Field::Term),
-                "a leader is elected",
-                "Some server becomes leader",
-                leader,
-            ),
-            (
-                shown.has(Field::CommitIndex),
-                "an entry is committed",
-                "The commit index of some server rises",
-                committed,
-            ),
-            (
-                shown.has(Field::Applied),
-                "a command is applied",
-                "Some server applies the command of a client",
-                applied,
-            ),
-            (reads, "a written value is read", "Some read returns the number of a command", read),
-        ];
-        let possible = all.into_iter().filter(|(is_shown, ..)| *is_shown);
-        let mut goals: Vec<_> = possible
-            .map(|(_, name, says, condition)| Property::sometimes(name, says, condition))
-            .collect();
-        if goals.is_empty() {
-            let changed = Condition::Actor(|_, _, node: &Node| node.way().len() > 1);
-            goals.push(Property::sometimes(
-                "a server changes",
-                "Some server leaves its first state",
-                changed,
-            ));
+    /// Records what only the goals and the healed runs need.
+    fn record_reach(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        if ghost.is_healed != matches!(step.cause, Cause::Timeout(Timer::Healed)) {
+            ghost.to_mut().is_healed ^= true;
         }
-        goals
+        let Some(after) = step.after.filter(|after| !after.is_idle) else { return };
+        let servers = &self.server.servers;
+        if let Cause::Timeout(Timer::Event(event)) = step.cause
+            && let Some(index) = servers.declaration.index_of(event)
+        {
+            ghost.to_mut().effective_events |= 1 << index;
+        }
+        if servers.is_live
+            && let Some(progress) = after.shown.progress().filter(|now| *now > ghost.progress)
+        {
+            ghost.to_mut().progress = progress;
+        }
     }
-}
-
-fn has_applied_command(shown: &Shown) -> bool {
-    // Counts values of other forms too, because they may be commands that the adapter shows in its own way.
-    let is_no_op = |value: &Json| {
-        matches!(value.text(), "null" | "0" | r#"{"command":0}"# | r#"{"command":null}"#)
-    };
-    shown
-        .applied
-        .iter()
-        .flatten()
-        .any(|applied| applied.command.is_some() || !is_no_op(&applied.value))
 }
 
 /// Condition of the invariant with this index. A condition is a plain function, so each index needs its own.
@@ -138,9 +98,9 @@ impl Protocol for RealCode {
 
     fn environment(&self) -> Environment {
         let (bounds, is_ordered) = (&self.bounds, self.bounds.is_ordered());
-        let own = self.server.servers.declaration.events.iter().map(|(name, _)| *name);
+        let own = self.server.servers.declaration.events.iter().map(|event| event.name);
         let timers = [ELECTIONS, HEARTBEATS, "disconnects"].into_iter().chain(own);
-        Environment {
+        let bounded = Environment {
             network: if is_ordered { NetworkKind::Ordered } else { NetworkKind::Unordered },
             crashes: bounds.get("crashes"),
             restarts: bounds.get("crashes"),
@@ -151,6 +111,11 @@ impl Protocol for RealCode {
             // No message is called obsolete. The bound `stale` works without this.
             purge: false,
             ..Environment::default()
+        };
+        let losses = if is_ordered { 0 } else { u8::MAX };
+        match self.server.is_healed {
+            true => Environment { commands: u8::MAX, losses, downtime: true, ..bounded },
+            false => bounded,
         }
     }
 
@@ -167,10 +132,16 @@ impl Protocol for RealCode {
             };
             Property::always(name, says, condition)
         });
-        invariants.chain(self.goals()).collect()
+        let progress = RealCode::progress_properties()
+            .into_iter()
+            .filter(|_| self.server.is_healed && self.invariants.has_progress);
+        invariants.chain(progress).chain(self.goals()).collect()
     }
 
     fn witness(&self, property: &str, course: &Course<'_, Self>) -> Option<Witness> {
+        if let Some(explanation) = self.lack_of(property, course.last()) {
+            return Some(Witness::default().say(explanation));
+        }
         let how = course.aux().violations.get(property)?;
         let place = course.made(how.clone(), |state| state.aux.violations.contains_key(property));
         Some(Witness::of(place).say(format!(" {how}")))
@@ -181,6 +152,7 @@ impl Protocol for RealCode {
     }
 
     fn record(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        self.record_reach(ghost, step);
         let servers = self.server.servers.count;
         let mut observer = Observer {
             ghost,
@@ -213,6 +185,9 @@ impl Protocol for RealCode {
     /// Returns the commands first, and then the reads. In a simulation, they alternate.
     fn command(&self, number: u8) -> Option<Message> {
         let (commands, reads) = (self.bounds.get("commands"), self.bounds.get("reads"));
+        if self.server.is_healed && number > commands + reads {
+            return Some(Message::Command(Operation::ClientCommand { command: number - reads }));
+        }
         let pairs = if self.server.servers.is_live { commands.min(reads) } else { 0 };
         let number = match number {
             _ if number > commands + pairs => number,
@@ -231,12 +206,12 @@ impl Protocol for RealCode {
 
     fn timer_bound(&self, timer: &Timer) -> Option<usize> {
         match timer {
-            Timer::Named(timer) => Some(usize::from(!self.is_election(timer))),
             Timer::Disconnect(_) => Some(2),
-            Timer::Event(event) => {
-                let events = &self.server.servers.declaration.events;
-                events.iter().position(|(name, _)| name == event).map(|index| 3 + index)
-            }
+            _ if self.server.is_healed => None,
+            Timer::Healed => None,
+            Timer::Election(_) => Some(0),
+            Timer::Heartbeat(_) => Some(1),
+            Timer::Event(event) => Some(3 + self.server.servers.declaration.index_of(event)?),
         }
     }
 
@@ -255,7 +230,7 @@ impl Protocol for RealCode {
 
     fn expect_unbounded_faults(&mut self, environment: &mut Environment) {
         environment.purge = true;
-        self.has_unbounded_faults = true;
+        (self.has_unbounded_faults, self.server.notes_terms) = (true, true);
     }
 
     /// Only a guess, for unbounded faults: that search drops such a message if it has no effect, and verifies this.
@@ -270,7 +245,7 @@ impl Protocol for RealCode {
         let (receiver, envelope) = (pending.receiver, pending.envelope);
         let Message::Sent(sent) = &envelope.message else { return None };
         let is_old = sent.term.is_some() && sent.term < receiver.shown.term;
-        let may_lose = self.server.loses_stale && (is_old || !self.has_unbounded_faults);
+        let may_lose = self.loses_stale && (is_old || !self.has_unbounded_faults);
         if !may_lose || receiver.status != Status::Running {
             return None;
         }
@@ -286,20 +261,31 @@ impl Protocol for RealCode {
         true
     }
 
-    fn variant_of(&self, event: &Event<RealServer>) -> Option<String> {
-        match event {
-            Event::Deliver(envelope) => {
-                self.server.input_of(envelope.from, &envelope.message).map(|input| input.kind())
-            }
-            Event::Timeout { timer: Timer::Named(timer), .. } => timer.kind(),
-            Event::Timeout { timer: Timer::Event(event), .. } => Some((*event).to_owned()),
-            _ => None,
+    fn message_variant(message: &Message) -> Option<&str> {
+        match message {
+            Message::Sent(sent) => Some(sent.content.kind()),
+            Message::ConnectionClosed => Some("the end of the connection"),
+            Message::Command(_) => None,
         }
     }
 
-    fn recovers(&self, state: &SystemState<Self>) -> Option<Result<(), String>> {
-        recovery::progress(&self.first)?;
-        recovery::recovers(&self.server, &|timer| self.is_election(timer), state)
+    fn timer_variant(timer: &Timer) -> Option<(&str, Purpose)> {
+        match timer {
+            Timer::Election(timer) => Some((timer.kind(), Purpose::Election)),
+            Timer::Heartbeat(timer) => Some((timer.kind(), Purpose::Heartbeat)),
+            Timer::Event(event) => Some((event, Purpose::Own)),
+            Timer::Disconnect(_) => Some(("disconnect", Purpose::Disconnect)),
+            Timer::Healed => None,
+        }
+    }
+
+    fn standing(&self, node: &Node) -> Standing {
+        let leads = node.shown.is_leader.filter(|_| self.server.timers.has_leaders);
+        Standing { leads, is_silent: node.is_silent, is_idle: node.is_idle }
+    }
+
+    fn recovers(&self, state: &SystemState<Self>) -> Option<Healing> {
+        self.lose_and_heal(state)
     }
 
     fn close(&self) -> Option<Message> {

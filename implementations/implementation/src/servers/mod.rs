@@ -11,16 +11,17 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use base::line_process::Line;
+use base::line_process::{Line, excerpt};
 use checker::fingerprint::{Fingerprint, fingerprint};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 pub use self::largest_field::LargestField;
-use self::node::{Content, Node, Origin, Outcome, Status, Step, print_of};
+use self::node::{Node, Origin, Outcome, Status, Step, print_of};
 use self::session::{Launcher, Session, Trouble, died};
 use crate::adapter::answer::{Answer, exchange, malformed, text_of};
 use crate::adapter::declaration::Declaration;
 use crate::adapter::input::{self, Input};
+use crate::adapter::mistakes;
 use crate::adapter::shown::Shown;
 use crate::error::Error;
 use crate::json::Json;
@@ -44,6 +45,8 @@ pub(crate) struct Servers {
     has_hung: AtomicBool,
     /// Set once an answer was not waited for. The search that needed it is then incomplete.
     pub(crate) has_given_up: AtomicBool,
+    /// The progress beyond which even servers without faults do not get, once that has shown.
+    pub(crate) capacity: OnceLock<u64>,
     idle: Mutex<Vec<Session>>,
     known: Mutex<Known>,
 }
@@ -54,6 +57,8 @@ struct Known {
     steps: FxHashMap<(Node, Input), Outcome>,
     /// Parsed pairs of `state` and `invariants`, which many states share.
     shown: FxHashMap<(Json, Json), Arc<Shown>>,
+    /// Fingerprints of the sets of field names that were searched for mistakes.
+    forms: FxHashSet<Fingerprint>,
 }
 
 /// Reason why an event has no outcome.
@@ -96,6 +101,7 @@ impl Servers {
         let declaration = Declaration::read(&answer);
         let declaration =
             declaration.map_err(|reason| malformed(&reason, &question, &line.text))?;
+        lock(&launcher.remarks).extend(mistakes::in_declaration(&answer));
         let servers = Servers::new(Arc::clone(launcher), count, declaration);
         lock(&servers.idle).push(session);
         Ok(servers)
@@ -112,6 +118,7 @@ impl Servers {
             reports_hangs: true,
             has_hung: AtomicBool::new(false),
             has_given_up: AtomicBool::new(false),
+            capacity: OnceLock::new(),
             idle: Mutex::default(),
             known: Mutex::default(),
         }
@@ -147,6 +154,16 @@ impl Servers {
         (known.nodes.len(), known.steps.len())
     }
 
+    /// Returns the steps that the adapter was asked for.
+    pub(crate) fn steps(&self) -> Vec<Step> {
+        let step = |((from, input), outcome): (&(Node, Input), &Outcome)| Step {
+            from: from.clone(),
+            input: input.clone(),
+            outcome: outcome.clone(),
+        };
+        lock(&self.known).steps.iter().map(step).collect()
+    }
+
     pub(crate) fn start(&self, server: usize) -> Result<Outcome, NoOutcome> {
         self.next(&Node::unstarted(server), &Input::Start)
     }
@@ -162,9 +179,25 @@ impl Servers {
         let outcome = self.ask(from, input).inspect_err(|reason| {
             self.has_given_up.fetch_or(matches!(reason, NoOutcome::Stopped), Relaxed);
         })?;
+        if let Some(error) =
+            outcome.node.error().filter(|error| mistakes::is_own_error(error, input.action()))
+        {
+            let message = format!(
+                "the adapter itself has failed: {error}\nthe last question was: {}",
+                excerpt(&input.question(from.server))
+            );
+            return Err(Error::adapter(
+                message,
+                "docs/adapter-format.md describes all requests and answers",
+            )
+            .into());
+        }
         let mut known = lock(&self.known);
         if self.is_live && known.steps.len() >= MOST_LIVE_STEPS {
-            *known = Known::default();
+            known.steps.clear();
+            if known.shown.len() >= MOST_LIVE_STEPS {
+                known.shown.clear();
+            }
         }
         Ok(known.steps.entry((from.clone(), input.clone())).or_insert(outcome).clone())
     }
@@ -188,8 +221,15 @@ impl Servers {
             if is_brief { brief.min(self.launcher.patience) } else { self.launcher.patience };
         let idle = self.idle_session();
         let is_suspect = idle.as_ref().is_some_and(|session| session.has_failed);
+        let had_died = self.launcher.has_died.load(Relaxed);
         let result = match self.ask_in(idle, (from, input), patience) {
             Err(Trouble::Died { .. } | Trouble::Differs(..) | Trouble::Broken(_)) if is_suspect => {
+                self.ask_in(None, (from, input), patience)
+            }
+            // Earlier answers may have died with the process, so each is now waited for.
+            Err(Trouble::Differs(..) | Trouble::Broken(_))
+                if !had_died && self.launcher.has_died.load(Relaxed) =>
+            {
                 self.ask_in(None, (from, input), patience)
             }
             result => result,
@@ -229,7 +269,7 @@ impl Servers {
     ) -> Result<Outcome, Trouble> {
         let mut session = session.map_or_else(|| self.new_session(), Ok)?;
         let line = session.ask((from, input), &self.declaration, patience)?;
-        let answer = session.read(&line, &input.question(from.server))?;
+        let answer = session.read(&line, &|| input.question(from.server))?;
         let outcome = self.outcome((from, input), answer, &line)?;
         session.has_taken(&Step {
             from: from.clone(),
@@ -284,13 +324,16 @@ impl Servers {
         } else {
             print_of(from.server, input, &answer)
         };
-        let (status, shown, sent): (_, _, node::Sent) = match input {
-            Input::Crash => (Status::Down, Arc::default(), Arc::from([])),
+        let (shown, sent): (_, node::Sent) = match input {
+            Input::Crash => (Arc::default(), Arc::from([])),
             _ => {
-                let shown = self
-                    .shown(&answer)
-                    .map_err(|reason| malformed(&reason, &question(), &line.text))?;
-                (Status::Running, shown, Arc::from(&*answer.sent))
+                let shown = self.shown(&answer, &from.shown).and_then(|shown| {
+                    self.look_for_mistakes(from, (&answer, &shown), line).map(|()| shown)
+                });
+                (
+                    shown.map_err(|reason| malformed(&reason, &question(), &line.text))?,
+                    Arc::from(&*answer.sent),
+                )
             }
         };
         if self.declaration.has_clients {
@@ -305,30 +348,55 @@ impl Servers {
         }
         let new = || {
             let (from, input, line) = (from.clone(), input.clone(), fingerprint(&line.text));
-            let (server, Answer { timers, invariants, dump, .. }) = (from.server, answer);
-            let origin = Some(Origin { from, input, sent: Arc::clone(&sent), line });
-            Node(Arc::new(Content {
-                server,
+            Node::answered(
+                Origin { from, input, sent: Arc::clone(&sent), line },
                 print,
-                status,
                 shown,
-                timers,
-                invariants,
-                dump,
-                origin,
-            }))
+                answer,
+            )
         };
-        let node = lock(&self.known).nodes.entry(print).or_insert_with(new).clone();
+        let node = match self.is_live {
+            true => new(),
+            false => lock(&self.known).nodes.entry(print).or_insert_with(new).clone(),
+        };
         Ok(Outcome { node, sent })
     }
 
-    fn shown(&self, answer: &Answer) -> Result<Arc<Shown>, String> {
+    fn look_for_mistakes(
+        &self,
+        from: &Node,
+        (answer, shown): (&Answer, &Shown),
+        line: &Line,
+    ) -> Result<(), String> {
+        if !std::ptr::eq(&*from.shown, shown) && mistakes::hides_compaction(&from.shown, shown) {
+            return Err(
+                "`log` has lost its first entries, and no `snapshot_index` counts them".to_owned()
+            );
+        }
+        let form = fingerprint(&(
+            answer.unknown_print,
+            shown.state.as_object().map(|fields| fields.len()),
+        ));
+        if !lock(&self.known).forms.contains(&form) {
+            let remarks =
+                mistakes::in_answer(&serde_json::from_slice(&line.text).unwrap_or_default())?;
+            lock(&self.launcher.remarks).extend(remarks);
+            lock(&self.known).forms.insert(form);
+        }
+        Ok(())
+    }
+
+    fn shown(&self, answer: &Answer, before: &Shown) -> Result<Arc<Shown>, String> {
         let key = (answer.state.clone(), answer.invariants.clone());
         if let Some(known) = lock(&self.known).shown.get(&key) {
             return Ok(Arc::clone(known));
         }
-        let shown =
-            Arc::new(Shown::read(answer.state.value(), &answer.invariants.value(), self.count)?);
+        let shown = Arc::new(Shown::read(
+            answer.state.value(),
+            &answer.invariants.value(),
+            self.count,
+            before,
+        )?);
         if let Some(reason) = shown.mismatch(self.first.get_or_init(|| Arc::clone(&shown))) {
             return Err(reason);
         }

@@ -3,7 +3,7 @@
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use checker::fingerprint::{Fingerprint, fingerprint};
 use serde::{Serialize, Serializer};
@@ -27,6 +27,12 @@ pub(crate) struct Content {
     pub(crate) timers: Vec<Json>,
     pub(crate) invariants: Json,
     pub(crate) dump: Json,
+    /// Fingerprint of the answer without its messages. Unlike `print`, it does not depend on the past of a live server.
+    pub(crate) look: Fingerprint,
+    pub(crate) has_dump: bool,
+    /// For a live server, this field and the next are those of [`checker::system::Standing`].
+    pub(crate) is_silent: bool,
+    pub(crate) is_idle: bool,
     /// The step that first led here; `None` for a server that has not started.
     pub(super) origin: Option<Origin>,
 }
@@ -84,9 +90,61 @@ impl Node {
     fn bare(server: usize, print: Fingerprint, status: Status, origin: Option<Origin>) -> Node {
         let shown =
             origin.as_ref().map_or_else(Arc::default, |origin| Arc::clone(&origin.from.shown));
-        let (timers, invariants, dump) =
-            (Vec::new(), Json::of(&Value::Null), Json::of(&Value::Null));
-        Node(Arc::new(Content { server, print, status, shown, timers, invariants, dump, origin }))
+        static NULL: LazyLock<Json> = LazyLock::new(|| Json::of(&Value::Null));
+        Node(Arc::new(Content {
+            server,
+            print,
+            status,
+            shown,
+            timers: Vec::new(),
+            invariants: NULL.clone(),
+            dump: NULL.clone(),
+            look: print,
+            has_dump: false,
+            is_silent: false,
+            is_idle: false,
+            origin,
+        }))
+    }
+
+    /// Returns the state that an answer describes.
+    pub(super) fn answered(
+        origin: Origin,
+        print: Fingerprint,
+        shown: Arc<Shown>,
+        answer: Answer,
+    ) -> Node {
+        let (from, Answer { state, timers, invariants, dump, dump_print, .. }) =
+            (&origin.from, answer);
+        let look = fingerprint(&(from.server, state, &timers, &invariants, dump_print));
+        let is_silent = origin.sent.is_empty()
+            && from.status == Status::Running
+            && (&from.timers, &from.invariants) == (&timers, &invariants)
+            && (Arc::ptr_eq(&from.shown, &shown) || from.shown.state == shown.state);
+        Node(Arc::new(Content {
+            server: from.server,
+            print,
+            status: if origin.input == Input::Crash { Status::Down } else { Status::Running },
+            shown,
+            timers,
+            invariants,
+            dump,
+            look,
+            has_dump: dump_print.is_some(),
+            is_silent,
+            is_idle: is_silent && from.look == look,
+            origin: Some(origin),
+        }))
+    }
+
+    /// Returns the messages of the step that first led here.
+    pub(crate) fn sent(&self) -> &[(usize, Json)] {
+        self.origin.as_ref().map_or(&[], |origin| &origin.sent)
+    }
+
+    /// Whether the server differs from a new one.
+    pub(crate) fn has_changed(&self) -> bool {
+        self.way().first().is_some_and(|start| start.outcome.node.look != self.look)
     }
 
     /// Returns the steps by which this state was first reached, beginning with `start`.
@@ -182,6 +240,16 @@ impl Step {
         let second =
             whole(answer.state.value(), &second, &answer.timers, &answer.invariants, &answer.dump);
         difference("", &first, &second)
+    }
+}
+
+/// Drops the past of a state in a loop, because that of a live server can be too long for the stack.
+impl Drop for Content {
+    fn drop(&mut self) {
+        let mut origin = self.origin.take();
+        while let Some(mut earlier) = origin.and_then(|origin| Arc::into_inner(origin.from.0)) {
+            origin = earlier.origin.take();
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use super::node::{Node, Outcome, Status, Step};
+use super::node::{Node, Status, Step};
 use super::sample::{self, Probe};
 use super::session::Trouble;
 use super::{NoOutcome, Servers, lock};
@@ -20,13 +20,7 @@ impl Servers {
 
     /// Leads servers to known states by other ways than the first, and asks known steps from there again. Returns the
     /// number of such paths.
-    pub(crate) fn sample(&self, threads: usize) -> Result<usize, NoOutcome> {
-        let step = |((from, input), outcome): (&(Node, Input), &Outcome)| Step {
-            from: from.clone(),
-            input: input.clone(),
-            outcome: outcome.clone(),
-        };
-        let steps = lock(&self.known).steps.iter().map(step).collect();
+    pub(crate) fn sample(&self, steps: Vec<Step>, threads: usize) -> Result<usize, NoOutcome> {
         let paths = sample::probes(steps);
         let (threads, has_failed) =
             (threads.min(paths.len().div_ceil(100)), AtomicBool::new(false));

@@ -1,5 +1,6 @@
 //! One running adapter: asks it questions, and leads its servers to states that are known.
 
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -18,6 +19,7 @@ use crate::adapter::connection::{Connection, Launch};
 use crate::adapter::declaration::Declaration;
 use crate::adapter::input::{self, Input};
 use crate::error::Error;
+use crate::json::Parser;
 
 /// Number of copies that an adapter has to keep at most. A later copy replaces an earlier one with the same number.
 const MOST_COPIES: u128 = 1 << 16;
@@ -35,12 +37,16 @@ pub(crate) struct Launcher {
     pub(crate) transcript: Option<Mutex<Box<dyn Write + Send>>>,
     /// Set while nobody wants to wait for answers any more.
     pub(crate) is_stopped: AtomicBool,
-    /// Set once a process has died. Later ones would only repeat its last words.
-    pub(crate) is_quiet: AtomicBool,
+    /// Set once a process has died. Later ones would only repeat its last words, and get one question at a time, so
+    /// that no answer is on its way when they die.
+    pub(crate) has_died: AtomicBool,
     /// Longest time that an answer to an event has taken, in microseconds.
     pub(crate) slowest: AtomicU64,
     /// Set if the wait for an answer was stopped after far more time than any other answer has taken.
     pub(crate) may_hang: AtomicBool,
+    pub(crate) requests: Arc<AtomicU64>,
+    /// Sentences about fields that look misplaced or misspelt.
+    pub(crate) remarks: Mutex<BTreeSet<String>>,
 }
 
 impl Launcher {
@@ -49,15 +55,17 @@ impl Launcher {
         patience: Duration,
         transcript: Option<Box<dyn Write + Send>>,
     ) -> Launcher {
-        let (is_stopped, is_quiet, slowest, may_hang) = Default::default();
+        let (is_stopped, has_died, slowest, may_hang) = Default::default();
         Launcher {
             launch,
             patience,
             transcript: transcript.map(Mutex::new),
             is_stopped,
-            is_quiet,
+            has_died,
             slowest,
             may_hang,
+            requests: Arc::default(),
+            remarks: Mutex::default(),
         }
     }
 
@@ -79,7 +87,7 @@ impl Launcher {
 }
 
 /// Runs `work`, and meanwhile calls `poll` every few milliseconds.
-pub(crate) fn polling<T>(poll: &(dyn Fn() + Sync), work: impl FnOnce() -> T) -> T {
+fn polling<T>(poll: &(dyn Fn() + Sync), work: impl FnOnce() -> T) -> T {
     std::thread::scope(|scope| {
         let (_working, ended) = channel::<()>();
         scope.spawn(move || {
@@ -123,6 +131,9 @@ pub(crate) struct Session {
     /// Whether a step has ended in an `error`. The process may have ended or been damaged afterwards.
     pub(crate) has_failed: bool,
     pub(crate) reads_dumps: bool,
+    parser: Parser,
+    /// Whether the questions of this exchange were all sent at its beginning.
+    has_sent_ahead: bool,
     /// The thread that has asked last.
     user: Weak<()>,
 }
@@ -135,16 +146,17 @@ impl Session {
     ) -> Result<(Session, Line), Trouble> {
         let mut session = Session {
             launcher: Arc::clone(launcher),
-            connection: (launcher.launch)(launcher.is_quiet.load(Relaxed))?,
+            connection: (launcher.launch)(launcher.has_died.load(Relaxed))?,
             live: vec![None; servers],
             copies: FxHashMap::default(),
             unwritten: String::new(),
             has_failed: false,
             reads_dumps: true,
+            parser: Parser::default(),
+            has_sent_ahead: false,
             user: THREAD.with(Arc::downgrade),
         };
         let question = input::begin(servers);
-        session.connection.send(&question);
         let line =
             session.receive(&question, launcher.patience).map_err(|trouble| match trouble {
                 Trouble::Died { how, hangs } => died(&how, hangs, &question).into(),
@@ -203,7 +215,7 @@ impl Session {
         let last = input.question(server);
         let lines: Vec<&str> =
             questions.iter().map(|(question, _)| &**question).chain([&*last]).collect();
-        self.connection.send(&lines.join("\n"));
+        self.send_ahead(&lines.join("\n"));
         self.live[server] = None;
         if saves {
             self.copies.insert(copy(from), from.print);
@@ -247,7 +259,7 @@ impl Session {
             false => step.input.question(step.from.server),
         };
         let questions: Vec<_> = steps.iter().enumerate().map(question).collect();
-        self.connection.send(&questions.join("\n"));
+        self.send_ahead(&questions.join("\n"));
         for (index, (step, question)) in steps.iter().zip(&questions).enumerate() {
             match self.expect((index, step), question, declaration) {
                 Err(Trouble::Died { .. }) => break,
@@ -268,6 +280,9 @@ impl Session {
         let node = &step.outcome.node;
         let line =
             self.receive(question, self.launcher.patience).map_err(|trouble| match trouble {
+                Trouble::Died { how, hangs: true } if node.error().is_none() => {
+                    died(&how, true, question).into()
+                }
                 Trouble::Died { how, .. } if node.error().is_none() => {
                     Trouble::Differs(index, format!("only after the second, the adapter {how}"))
                 }
@@ -278,7 +293,7 @@ impl Session {
         if is_left_out || first_line == Some(fingerprint(&line.text)) {
             return Ok(());
         }
-        let answer = self.read(&line, question)?;
+        let answer = self.read(&line, &|| question.to_owned())?;
         let difference = step.difference(&answer, self.live.len(), declaration.is_ordered);
         difference.map_or(Ok(()), |what| Err(Trouble::Differs(index, what)))
     }
@@ -290,7 +305,7 @@ impl Session {
                 Trouble::Died { how, hangs } => died(&how, hangs, question).into(),
                 other => other,
             })?;
-        if line.text == b"{}" || self.read(&line, question)?.error.is_none() {
+        if line.text == b"{}" || self.read(&line, &|| question.to_owned())?.error.is_none() {
             return Ok(());
         }
         let message =
@@ -298,13 +313,31 @@ impl Session {
         Err(Error::adapter(message, "leave `copies` out of the answer to `begin`").into())
     }
 
-    pub(crate) fn read(&self, line: &Line, question: &str) -> Result<Answer, Error> {
-        Answer::read(text_of(line, question)?, self.live.len(), self.reads_dumps)
-            .map_err(|reason| malformed(&reason, question, &line.text))
+    pub(crate) fn read(
+        &mut self,
+        line: &Line,
+        question: &dyn Fn() -> String,
+    ) -> Result<Answer, Error> {
+        let text = str::from_utf8(&line.text).ok().filter(|_| !line.is_cut).unwrap_or_default();
+        Answer::read(text, self.live.len(), self.reads_dumps, &mut self.parser).or_else(|reason| {
+            text_of(line, &question())?;
+            Err(malformed(&reason, &question(), &line.text))
+        })
+    }
+
+    fn send_ahead(&mut self, questions: &str) {
+        self.has_sent_ahead = !self.launcher.has_died.load(Relaxed);
+        if self.has_sent_ahead {
+            self.connection.send(questions);
+        }
     }
 
     fn receive(&mut self, question: &str, patience: Duration) -> Result<Line, Trouble> {
         let launcher = &self.launcher;
+        launcher.requests.fetch_add(1, Relaxed);
+        if !self.has_sent_ahead {
+            self.connection.send(question);
+        }
         let received = self.connection.receive(patience, &|| launcher.is_stopped.load(Relaxed));
         if launcher.transcript.is_some() {
             self.unwritten += &format!("→ {question}\n");
@@ -318,7 +351,7 @@ impl Session {
                 Trouble::Died { how: format!("did not answer within {patience:?}"), hangs: true }
             }
             NoAnswer::Ended => {
-                launcher.is_quiet.store(true, Relaxed);
+                launcher.has_died.store(true, Relaxed);
                 Trouble::Died { how: self.connection.describe_end(), hangs: false }
             }
         })

@@ -14,7 +14,8 @@ use checker::search::scale::{Scale, ScaleError, ScaleReport, search_system_at_sc
 use checker::search::{Path, Report};
 use checker::system::{
     Course, Envelope, Environment, Event, Ignored, Names, Place, Property, Protocol, QuestionKeys,
-    Sent, Subject, System, SystemState, Transition, UnboundedFaults, Witness,
+    Sent, Subject, System, SystemState, Transition, UnboundedFaults, Witness, is_same_kind,
+    variant_of,
 };
 use checker::{Options, SearchError, Watch};
 use stateright::Model;
@@ -213,9 +214,12 @@ impl<D: Describe> TypedSystem<D> {
         };
         let mut covered = Covered::of(event.kind());
         covered.fired = fired;
+        let named = variant_of::<D::Protocol>(event).map(str::to_owned);
         match subject {
-            Subject::Message(envelope) => covered.message = variant(&envelope.message),
-            Subject::Timer(timer) => covered.timer = variant(timer),
+            Subject::Message(envelope) => {
+                covered.message = named.or_else(|| variant(&envelope.message))
+            }
+            Subject::Timer(timer) => covered.timer = named.or_else(|| variant(timer)),
             Subject::Choice(key, _) => covered.choice = Some(key.to_owned()),
             Subject::Command(number) => {
                 covered.message.clone_from(&commands[usize::from(number) - 1])
@@ -235,7 +239,7 @@ impl<D: Describe> TypedSystem<D> {
     fn kinds(&self, taken: Vec<(EventOf<D>, u64)>) -> Vec<Covered> {
         let mut kinds: Vec<(EventOf<D>, u64)> = Vec::new();
         for (event, times) in taken {
-            match kinds.iter_mut().find(|(known, _)| known.is_like(&event)) {
+            match kinds.iter_mut().find(|(known, _)| is_same_kind::<D::Protocol>(known, &event)) {
                 Some((_, sum)) => *sum += times,
                 None => kinds.push((event, times)),
             }
@@ -405,7 +409,8 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
 
     fn declared(&self) -> Declared {
         let timer = |timer| DeclaredTimer {
-            variant: variant(&timer),
+            variant: D::Protocol::timer_variant(&timer)
+                .map_or_else(|| variant(&timer), |(name, _)| Some(name.to_owned())),
             bound: self.protocol().timer_bound(&timer),
         };
         Declared {

@@ -1,18 +1,25 @@
 //! A child process that gets questions on its standard input, and answers each with a line on its standard output.
 
+mod last_words;
+#[cfg_attr(unix, path = "polled.rs")]
+#[cfg_attr(not(unix), path = "threaded.rs")]
+mod pipes;
+
 use std::ffi::OsString;
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::process::{Child, ChildStdout, Command, ExitStatus, Stdio};
+use std::io::{self, BufRead};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::OnceLock;
-use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel, sync_channel};
 use std::time::{Duration, Instant};
 
+use self::last_words::LastWords;
+use self::pipes::Pipes;
+
 /// Longest answer in bytes. Without a limit, a program that prints no line breaks could fill the memory.
-const MOST_BYTES: u64 = 1 << 20;
+const MOST_BYTES: usize = 1 << 20;
 /// Time between two checks whether the caller has stopped, or the process has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// Number of lines that are read before the caller takes them.
-const READ_AHEAD: usize = 32;
+/// Number of bytes that are read at once.
+const CHUNK: usize = 8192;
 
 /// Time that all processes together get to finish, once this program is in a hurry.
 const LAST_GRACE: Duration = Duration::from_millis(300);
@@ -38,8 +45,11 @@ pub fn is_out_of_patience() -> bool {
 /// A running process. Dropping it ends the process and its children.
 pub struct LineProcess {
     child: Child,
-    questions: Option<Sender<String>>,
-    answers: Receiver<Line>,
+    pipes: Pipes,
+    /// Output that was not yet returned as a line.
+    unread: Vec<u8>,
+    is_output_open: bool,
+    last_words: Option<LastWords>,
     /// Whether the last question is still without an answer.
     is_waiting: bool,
     grace: Duration,
@@ -83,16 +93,32 @@ impl LineProcess {
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let mut child = command.spawn()?;
-        let (mut input, output) =
+        let (input, output) =
             child.stdin.take().zip(child.stdout.take()).expect("both streams are piped");
-        let ((questions, asked), (answered, answers)) =
-            (channel::<String>(), sync_channel(READ_AHEAD));
-        // Writes and reads on other threads, because both can block forever.
-        std::thread::spawn(move || {
-            asked.iter().try_for_each(|line| input.write_all(line.as_bytes()))
-        });
-        std::thread::spawn(move || read_lines(output, &answered));
-        Ok(LineProcess { child, questions: Some(questions), answers, is_waiting: false, grace })
+        Ok(LineProcess {
+            child,
+            pipes: Pipes::new(input, output)?,
+            unread: Vec::new(),
+            is_output_open: true,
+            last_words: None,
+            is_waiting: false,
+            grace,
+        })
+    }
+
+    /// Starts a program whose standard error is passed on unless `is_quiet`, and [quoted](Self::describe_end).
+    ///
+    /// # Errors
+    /// The program cannot be started.
+    pub fn start_quoted(
+        words: &[OsString],
+        is_quiet: bool,
+        grace: Duration,
+    ) -> io::Result<LineProcess> {
+        let mut process = LineProcess::start(words, Stdio::piped(), grace)?;
+        process.last_words =
+            process.child.stderr.take().map(|stream| LastWords::of(stream, is_quiet));
+        Ok(process)
     }
 
     /// Sends a line, and waits for the next line of output.
@@ -111,10 +137,7 @@ impl LineProcess {
 
     /// Sends one or more lines, without waiting for their answers.
     pub fn send(&mut self, lines: &str) {
-        if let Some(questions) = &self.questions {
-            // Ignores an error: the process has closed its input then, and its last words can say more.
-            let _ = questions.send(format!("{lines}\n"));
-        }
+        self.pipes.write([lines, "\n"].concat().as_bytes());
     }
 
     /// Waits for the next line of output.
@@ -128,42 +151,73 @@ impl LineProcess {
     ) -> Result<Line, NoAnswer> {
         let began = Instant::now();
         self.is_waiting = true;
-        let mut has_failed = false;
+        let mut failed_at = None;
         loop {
-            match self
-                .answers
-                .recv_timeout(LOOK_EVERY.min(patience.saturating_sub(began.elapsed())))
+            if let Some(line) =
+                self.next_line(LOOK_EVERY.min(patience.saturating_sub(began.elapsed())))
             {
-                Ok(line) => {
-                    self.is_waiting = false;
-                    return Ok(line);
-                }
-                Err(RecvTimeoutError::Disconnected) => return Err(NoAnswer::Ended),
-                Err(_) if is_stopped() => return Err(NoAnswer::Stopped),
-                Err(_) if has_failed => return Err(NoAnswer::Ended),
-                Err(_) if began.elapsed() >= patience => return Err(NoAnswer::Silent),
-                // A child of the process may keep the pipes open after its end. One more wait lets a last line arrive.
-                Err(_) => {
-                    has_failed =
-                        matches!(self.child.try_wait(), Ok(Some(status)) if !status.success())
-                }
+                self.is_waiting = false;
+                return Ok(line);
+            }
+            if matches!(self.child.try_wait(), Ok(Some(status)) if !status.success()) {
+                failed_at.get_or_insert_with(Instant::now);
+            }
+            let is_late = began.elapsed() >= patience;
+            // A child of the process may keep the pipes open after its end, and still pass on a last line.
+            if !self.is_output_open
+                || failed_at.is_some_and(|at| is_late || at.elapsed() > self.grace.min(LAST_GRACE))
+            {
+                return Err(NoAnswer::Ended);
+            } else if is_stopped() {
+                return Err(NoAnswer::Stopped);
+            } else if is_late {
+                return Err(NoAnswer::Silent);
             }
         }
     }
 
     /// Takes a line that has arrived without a question.
     pub fn surplus_line(&mut self) -> Option<Line> {
-        self.answers.try_recv().ok()
+        self.next_line(Duration::ZERO)
+    }
+
+    fn next_line(&mut self, patience: Duration) -> Option<Line> {
+        self.take_line().or_else(|| {
+            self.is_output_open = self.pipes.read(&mut self.unread, patience);
+            self.take_line()
+        })
+    }
+
+    fn take_line(&mut self) -> Option<Line> {
+        loop {
+            let length =
+                (&self.unread[..self.unread.len().min(MOST_BYTES)]).skip_until(b'\n').ok()?;
+            let (bytes, is_cut) = (&self.unread[..length], length == MOST_BYTES);
+            if *bytes.last()? != b'\n' && !is_cut && self.is_output_open {
+                return None;
+            }
+            let text =
+                bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes).trim_ascii().to_vec();
+            self.unread.drain(..length);
+            if !text.is_empty() {
+                return Some(Line { text, is_cut, rest: self.unread.clone() });
+            }
+        }
     }
 
     /// Says how a process that answers no more has ended, in words that continue its name.
     pub fn describe_end(&mut self) -> String {
-        match self.wait_briefly() {
-            Some(status) => match status.code() {
-                Some(code) => format!("ended with exit code {code}"),
-                None => format!("was ended by {status}"),
-            },
-            None => "closed its standard output".to_owned(),
+        let Some(status) = self.wait_briefly() else {
+            return "closed its standard output".to_owned();
+        };
+        let how = match status.code() {
+            Some(code) => format!("ended with exit code {code}"),
+            None => format!("was ended by {status}"),
+        };
+        self.last_words.iter().for_each(|words| words.wait(LAST_GRACE));
+        match self.last_words.as_ref().and_then(LastWords::quote) {
+            Some(words) => format!("{how} (standard error: {words})"),
+            None => how,
         }
     }
 
@@ -186,8 +240,7 @@ impl LineProcess {
 
 impl Drop for LineProcess {
     fn drop(&mut self) {
-        // Ends the writing thread, which closes the standard input of the process.
-        self.questions = None;
+        self.pipes.close_input();
         if !self.is_waiting {
             self.wait_unless(is_out_of_patience);
         }
@@ -198,6 +251,7 @@ impl Drop for LineProcess {
         );
         let _ = self.child.kill();
         let _ = self.child.wait();
+        self.last_words.iter().for_each(|words| words.wait(LOOK_EVERY));
     }
 }
 
@@ -207,23 +261,6 @@ pub fn excerpt(line: &str) -> String {
     let mut characters = line.trim().chars().map(|c| if c.is_control() { '?' } else { c });
     let beginning: String = characters.by_ref().take(MOST).collect();
     if characters.next().is_some() { beginning + "…" } else { beginning }
-}
-
-/// Reads until the process has closed its output, or nobody waits for lines any more.
-fn read_lines(output: ChildStdout, lines: &SyncSender<Line>) {
-    let (mut output, mut bytes) = (BufReader::new(output), Vec::new());
-    while let Ok(length @ 1..) = (&mut output).take(MOST_BYTES).read_until(b'\n', &mut bytes) {
-        let text = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes).trim_ascii();
-        let line = || Line {
-            text: text.to_vec(),
-            is_cut: length as u64 == MOST_BYTES,
-            rest: output.buffer().to_vec(),
-        };
-        if !text.is_empty() && lines.send(line()).is_err() {
-            return;
-        }
-        bytes.clear();
-    }
 }
 
 #[cfg(all(test, unix))]

@@ -1,0 +1,40 @@
+//! All that a strategy knows of a model before a run.
+
+use checker::search::stepping::{Act, Offer, Purpose, Steppable};
+
+pub(super) struct Cast {
+    pub(super) actors: u16,
+    pub(super) keeps_order: bool,
+    pub(super) shows_leaders: bool,
+    /// Whether there are own events, or may be.
+    pub(super) has_own_events: bool,
+    /// Variants of the timers that are set in the initial state.
+    initial_timers: Vec<u32>,
+}
+
+impl Cast {
+    pub(super) fn of(model: &dyn Steppable) -> Cast {
+        let mut run = model.begin();
+        let shows_leaders = run.leads(0).is_some();
+        let timers = run.offers().iter().filter(|offer| offer.act == Act::Timeout);
+        Cast {
+            actors: model.actors().max(1) as u16,
+            keeps_order: model.keeps_order(),
+            shows_leaders,
+            has_own_events: timers
+                .clone()
+                .any(|offer| matches!(offer.purpose, Purpose::Own | Purpose::Unknown)),
+            initial_timers: timers.map(|offer| offer.variant).collect(),
+        }
+    }
+
+    /// Whether an offer is a timeout such as new actors have, which usually begins an election.
+    pub(super) fn is_initial(&self, offer: &Offer) -> bool {
+        match offer.purpose {
+            Purpose::Unknown => {
+                offer.act == Act::Timeout && self.initial_timers.contains(&offer.variant)
+            }
+            purpose => purpose == Purpose::Election,
+        }
+    }
+}

@@ -1,0 +1,304 @@
+//! The choices that hold for all reigns of a run. A kind of bug needs several of them to fit together, which independent
+//! draws rarely do, so most runs follow one of a few themes.
+
+use fastrand::Rng;
+
+use crate::runs::cast::Cast;
+use crate::runs::pick;
+
+/// The first four fields are counts, and the others chances in percent.
+#[derive(Clone, Copy)]
+pub(super) struct Habits {
+    pub(super) reigns: u8,
+    /// The servers that stand at all.
+    pub(super) rivals: u8,
+    /// Elections before a candidate gives up.
+    pub(super) tries: u8,
+    /// The most commands, heartbeats and own events of one leader.
+    pub(super) deeds: u8,
+
+    /// A voter restarts before an election.
+    pub(super) reboot: u8,
+    /// The votes of an election are late.
+    pub(super) abandon: u8,
+    /// An old leader goes on as if nothing had happened.
+    pub(super) comeback: u8,
+    /// All servers hear the leader, and not a bare majority.
+    pub(super) everyone: u8,
+    /// The last leader is in that majority.
+    pub(super) last_leader: u8,
+    /// Other servers hear the next deed.
+    pub(super) regroup: u8,
+
+    /// A leader is *weak*: it loses its majority once it is elected.
+    pub(super) weak: u8,
+    /// It is weak just if the last one was not.
+    pub(super) alternate: u8,
+    /// A minority hears a weak leader, and not nobody.
+    pub(super) minority: u8,
+    /// A leader's messages stop arriving after a few hops.
+    pub(super) brief: u8,
+
+    /// A deed is a heartbeat, or else an own event. The rest are commands.
+    pub(super) heartbeat: u8,
+    pub(super) own_event: u8,
+    /// The messages of a deed wait for the next one.
+    pub(super) hushed: u8,
+    /// They arrive, but their replies are late.
+    pub(super) unanswered: u8,
+    /// Any message is late.
+    pub(super) delay: u8,
+    /// The first message of a new kind is late, such as a snapshot.
+    pub(super) novelty: u8,
+
+    /// Late messages arrive at a candidate, at a leader after a deed, and at the others after a reign.
+    pub(super) late_votes: u8,
+    pub(super) late_replies: u8,
+    pub(super) late_requests: u8,
+    /// They arrive at the followers just when the leader has decided something.
+    pub(super) overtaken: u8,
+    /// A leader gets any late message after a deed, also one of its own reign.
+    pub(super) slow_replies: u8,
+}
+
+const CALM: Habits = Habits {
+    reigns: 6,
+    rivals: 2,
+    tries: 3,
+    deeds: 0,
+    reboot: 0,
+    abandon: 0,
+    comeback: 0,
+    everyone: 0,
+    last_leader: 0,
+    regroup: 0,
+    weak: 0,
+    alternate: 0,
+    minority: 0,
+    brief: 0,
+    heartbeat: 0,
+    own_event: 20,
+    hushed: 0,
+    unanswered: 0,
+    delay: 0,
+    novelty: 0,
+    late_votes: 0,
+    late_replies: 0,
+    late_requests: 0,
+    overtaken: 0,
+    slow_replies: 0,
+};
+
+/// Two candidates fight for voters that forget, or answer late.
+const DUEL: Habits = Habits { reboot: 50, abandon: 30, weak: 90, late_votes: 90, ..CALM };
+
+/// All servers stand, between many crashes.
+const BRAWL: Habits = Habits {
+    reigns: 8,
+    rivals: u8::MAX,
+    tries: 1,
+    deeds: 1,
+    reboot: 75,
+    everyone: 40,
+    weak: 60,
+    minority: 100,
+    brief: 100,
+    ..CALM
+};
+
+/// Leaders append alone, and replicate a little when they return, as in the well-known Figure 8.
+const LONELY_LEADERS: Habits = Habits {
+    reigns: 8,
+    tries: 4,
+    deeds: 6,
+    everyone: 20,
+    regroup: 75,
+    weak: 90,
+    alternate: 50,
+    brief: 30,
+    heartbeat: 85,
+    hushed: 60,
+    ..CALM
+};
+
+/// A minority acknowledges entries, which are overwritten before their leader returns.
+const MINORITIES: Habits = Habits {
+    reigns: 5,
+    deeds: 3,
+    everyone: 85,
+    last_leader: 100,
+    alternate: 100,
+    minority: 100,
+    brief: 50,
+    heartbeat: 90,
+    unanswered: 50,
+    late_replies: 90,
+    ..CALM
+};
+
+/// Followers get old messages after newer ones.
+const STRAGGLERS: Habits = Habits {
+    tries: 2,
+    deeds: 3,
+    comeback: 75,
+    everyone: 10,
+    weak: 30,
+    brief: 75,
+    own_event: 50,
+    unanswered: 30,
+    delay: 10,
+    regroup: 30,
+    late_requests: 90,
+    overtaken: 50,
+    ..CALM
+};
+
+/// Several requests of one leader are in flight, and overtake each other.
+const PIPELINE: Habits = Habits {
+    reigns: 3,
+    rivals: u8::MAX,
+    deeds: 10,
+    regroup: 50,
+    brief: 50,
+    own_event: 40,
+    hushed: 40,
+    delay: 20,
+    novelty: 50,
+    late_requests: 50,
+    overtaken: 90,
+    unanswered: 20,
+    slow_replies: 30,
+    ..CALM
+};
+
+/// A leader that was replaced still serves its clients.
+const SPLIT_BRAIN: Habits = Habits {
+    reigns: 5,
+    tries: 2,
+    deeds: 8,
+    reboot: 15,
+    comeback: 90,
+    regroup: 30,
+    weak: 10,
+    heartbeat: 30,
+    unanswered: 30,
+    late_replies: 75,
+    ..CALM
+};
+
+/// Two leaders take turns at followers that keep restarting.
+const AMNESIA: Habits = Habits {
+    reigns: 5,
+    deeds: 4,
+    reboot: 60,
+    comeback: 90,
+    alternate: 50,
+    weak: 30,
+    heartbeat: 15,
+    own_event: 60,
+    ..CALM
+};
+
+/// Followers fall behind, and catch up by snapshots.
+const LONG_REIGNS: Habits = Habits {
+    reigns: 3,
+    rivals: u8::MAX,
+    deeds: 16,
+    everyone: 60,
+    last_leader: 75,
+    regroup: 75,
+    heartbeat: 25,
+    own_event: 80,
+    novelty: 75,
+    late_requests: 75,
+    overtaken: 30,
+    ..CALM
+};
+
+/// Leaders change in the middle of own events, such as changes of the members.
+const UNFINISHED_CHANGES: Habits = Habits {
+    reigns: 9,
+    rivals: u8::MAX,
+    tries: 2,
+    deeds: 6,
+    comeback: 30,
+    everyone: 10,
+    weak: 20,
+    minority: 50,
+    brief: 90,
+    own_event: 75,
+    ..CALM
+};
+
+/// The themes, each as often as its share of the runs.
+const THEMES: [Habits; 13] = [
+    DUEL,
+    BRAWL,
+    LONELY_LEADERS,
+    LONELY_LEADERS,
+    LONELY_LEADERS,
+    MINORITIES,
+    STRAGGLERS,
+    PIPELINE,
+    SPLIT_BRAIN,
+    SPLIT_BRAIN,
+    AMNESIA,
+    LONG_REIGNS,
+    UNFINISHED_CHANGES,
+];
+
+impl Habits {
+    pub(super) fn draw(cast: &Cast, random: &mut Rng) -> Habits {
+        let theme = match random.u8(..8) {
+            0 => Habits::blend(|| pick(random, &THEMES)),
+            // Three servers have no minority beside the leader.
+            1 | 2 if cast.actors > 3 => MINORITIES,
+            3 if cast.has_own_events => LONG_REIGNS,
+            4 if cast.has_own_events => UNFINISHED_CHANGES,
+            5 if !cast.shows_leaders => pick(random, &[DUEL, AMNESIA]),
+            _ => pick(random, &THEMES),
+        };
+        // Without roles, a wrong election shows only in what the leaders decide.
+        match theme.deeds < 2 && !cast.shows_leaders {
+            true => {
+                Habits { deeds: 3, weak: 10, reboot: pick(random, &[0, theme.reboot]), ..theme }
+            }
+            false => theme,
+        }
+    }
+
+    /// Takes each group of fields from another theme, for the bugs that no theme foresees.
+    fn blend(mut theme: impl FnMut() -> Habits) -> Habits {
+        let Habits { reboot, abandon, .. } = theme();
+        let Habits { comeback, everyone, last_leader, regroup, .. } = theme();
+        let Habits { weak, alternate, minority, brief, .. } = theme();
+        let Habits { heartbeat, own_event, hushed, .. } = theme();
+        let Habits { unanswered, delay, novelty, .. } = theme();
+        let Habits { late_votes, late_replies, late_requests, overtaken, slow_replies, .. } =
+            theme();
+        Habits {
+            reboot,
+            abandon,
+            comeback,
+            everyone,
+            last_leader,
+            regroup,
+            weak,
+            alternate,
+            minority,
+            brief,
+            heartbeat,
+            own_event,
+            hushed,
+            unanswered,
+            delay,
+            novelty,
+            late_votes,
+            late_replies,
+            late_requests,
+            overtaken,
+            slow_replies,
+            ..theme()
+        }
+    }
+}

@@ -1,0 +1,452 @@
+//! Draws whole reigns instead of single steps: who stands for election, who hears it, and after how many hops its
+//! messages stop arriving. Bugs of consensus need several short reigns, each of which leaves other logs behind.
+//!
+//! A *hop* delivers the messages to the followers, or those to the leader. What is left after the last hop is late, and
+//! may arrive in any later reign. On an ordered link, it arrives when the link is used again.
+
+mod habits;
+
+use std::ops::ControlFlow::{self, Break, Continue};
+
+use checker::search::stepping::{Act, Effect, Offer, Purpose};
+use fastrand::Rng;
+
+use self::habits::Habits;
+use super::cast::Cast;
+use super::walk::{GoesOn, LATE, Walk};
+use super::{mix, pick};
+
+/// Limit on the silent timeouts that count as one, because a timer may be the tick of a clock.
+const MOST_TICKS: usize = 24;
+/// A number of hops after which most protocols are quiescent.
+const ALL_HOPS: u8 = 12;
+
+/// Breaks when the run has ended.
+type Flow<T = ()> = ControlFlow<(), T>;
+
+struct Reigns<'a, 'm> {
+    cast: &'a Cast,
+    walk: &'a mut Walk<'m>,
+    goes_on: GoesOn<'a, 'm>,
+    random: Rng,
+    habits: Habits,
+    /// The hops after which a candidate is taken to lead, if it shows no role.
+    election_hops: u8,
+    /// Selects the kinds of events that follow each step at once, like the writes to a fast disk.
+    eager: Option<u64>,
+    /// Selects the kind of own event that is most frequent.
+    favourite: u64,
+    leader: u16,
+    last_leader: Option<u16>,
+    /// The leaders that have not crashed since.
+    have_ruled: Vec<u16>,
+    /// The leader, and those who hear it.
+    group: Vec<u16>,
+    /// Whether no majority has heard the last leader.
+    was_weak: bool,
+    /// Whether a reply has made the leader change the history, as a commit does.
+    has_decided: bool,
+    /// The number of steps before this reign.
+    began: usize,
+    /// The variants of the messages so far.
+    seen: Vec<u32>,
+}
+
+pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on: GoesOn<'_, 'm>) {
+    let (habits, mut rivals) = (Habits::draw(cast, &mut random), Vec::from_iter(0..cast.actors));
+    random.shuffle(&mut rivals);
+    rivals.truncate(habits.rivals.into());
+    let mut reigns = Reigns {
+        election_hops: pick(&mut random, &[2, 2, 2, 2, 2, 4, 6]),
+        favourite: random.u64(..),
+        eager: (random.u8(..4) == 0).then(|| random.u64(..)),
+        cast,
+        walk,
+        goes_on,
+        random,
+        habits,
+        leader: 0,
+        last_leader: None,
+        have_ruled: Vec::new(),
+        group: Vec::new(),
+        was_weak: false,
+        began: 0,
+        has_decided: false,
+        seen: Vec::new(),
+    };
+    let _ = (0..habits.reigns).try_for_each(|_| {
+        let next = reigns.random.usize(1..rivals.len().max(2)) % rivals.len();
+        rivals.swap(0, next);
+        reigns.reign(rivals[0])
+    });
+}
+
+impl Reigns<'_, '_> {
+    fn reign(&mut self, leader: u16) -> Flow {
+        (self.leader, self.began) = (leader, self.walk.steps.len());
+        self.take(|offer| offer.act == Act::Restart)?;
+        self.regroup();
+        let comes_back = self.leads().unwrap_or(self.have_ruled.contains(&leader))
+            && self.happens(self.habits.comeback);
+        for member in self.group.clone().into_iter().skip(comes_back.into()) {
+            if !self.walk.steps.is_empty() && self.happens(self.habits.reboot) {
+                self.reboot(member)?;
+            }
+            if self.happens(self.habits.own_event / 8) {
+                self.own_event(member)?;
+            }
+        }
+        if comes_back || self.elect()? {
+            self.rule()?;
+            self.last_leader = Some(leader);
+            self.have_ruled.push(leader);
+        }
+        self.cut_off();
+        // Ordered links lose their messages only with their connections.
+        if self.cast.keeps_order
+            && self.was_weak
+            && !self.happens(self.habits.comeback.max(self.habits.late_replies))
+        {
+            let breaks =
+                |offer: &Offer| offer.actor == leader && offer.purpose == Purpose::Disconnect;
+            if self.random.bool() || self.take(breaks)?.is_none() {
+                self.reboot(leader)?;
+            }
+        }
+        Continue(())
+    }
+
+    /// Draws the servers that hear the leader: all, or a bare majority.
+    fn regroup(&mut self) {
+        self.group = (0..self.cast.actors).collect();
+        self.random.shuffle(&mut self.group);
+        let has_last = self.happens(self.habits.last_leader);
+        self.group.sort_by_key(|actor| {
+            (*actor != self.leader, (Some(*actor) == self.last_leader) != has_last)
+        });
+        if !self.happens(self.habits.everyone) {
+            self.group.truncate(self.group.len() / 2 + 1);
+        }
+    }
+
+    /// Lets the leader stand a few times, and returns whether it may have won.
+    fn elect(&mut self) -> Flow<bool> {
+        self.depose()?;
+        for attempt in 0..self.habits.tries {
+            // Followers may be loyal to the last leader, or have to choose the next one, until their own timeouts.
+            if (attempt == 2 || self.leads().is_none()) && self.happens(10) {
+                self.group
+                    .clone()
+                    .into_iter()
+                    .try_for_each(|member| self.time_out(member, true))?;
+            } else {
+                self.time_out(self.leader, true)?;
+            }
+            if self.happens(self.habits.late_votes) {
+                self.late_replies(self.walk.steps.len())?;
+            }
+            if self.leads() == Some(true) {
+                break;
+            } else if self.happens(self.habits.abandon) {
+                self.spread(1)?;
+            } else if self.leads().is_none() {
+                self.spread(self.election_hops)?;
+                if !self.is_quiescent() || self.happens(30) {
+                    break;
+                }
+            } else {
+                self.spread_until(ALL_HOPS, |reigns| reigns.leads() == Some(true))?;
+            }
+            if self.leads() == Some(true) {
+                break;
+            }
+            self.cut_off();
+            if self.happens(self.habits.regroup) {
+                self.regroup();
+            }
+        }
+        Continue(self.leads() != Some(false))
+    }
+
+    /// Ends an earlier reign of the leader, by a crash or by news of a later one.
+    fn depose(&mut self) -> Flow {
+        if self.leads() == Some(true) && self.happens(75) {
+            self.reboot(self.leader)?;
+        }
+        for _ in 0..6 {
+            if self.leads() == Some(true) {
+                self.straggle(self.leader)?;
+            }
+        }
+        Continue(())
+    }
+
+    /// Gives the leader a few commands, heartbeats and own events.
+    fn rule(&mut self) -> Flow {
+        let reach = self.draw_reach();
+        if !self.happens(self.habits.hushed) {
+            self.tell(reach)?;
+        }
+        for _ in 0..self.random.u8(self.habits.deeds / 3..=self.habits.deeds) {
+            if self.leads() == Some(false) {
+                break;
+            }
+            if !self.was_weak && self.happens(self.habits.regroup) {
+                self.cut_off();
+                self.regroup();
+            }
+            let anyone = pick(&mut self.random, &self.group);
+            let actor = if self.happens(10) { anyone } else { self.leader };
+            if !self.was_weak && self.happens(self.habits.heartbeat) {
+                self.time_out(self.leader, false)?;
+            } else if !(self.happens(self.habits.own_event) && self.own_event(actor)?) {
+                self.act(|offer| offer.act == Act::Client && offer.actor == actor)?;
+            }
+            if self.happens(self.habits.late_replies) {
+                self.late_replies(self.began)?;
+            }
+            if self.happens(self.habits.slow_replies) {
+                self.straggle(self.leader)?;
+            }
+            if !self.happens(self.habits.hushed) {
+                self.tell(reach)?;
+            }
+        }
+        for member in (0..self.cast.actors).flat_map(|member| [member; 3]) {
+            if member != self.leader && self.happens(self.habits.late_requests) {
+                self.straggle(member)?;
+            }
+        }
+        Continue(())
+    }
+
+    /// Decides who hears a new leader, and returns for how many hops.
+    fn draw_reach(&mut self) -> u8 {
+        self.was_weak = match self.happens(self.habits.alternate) {
+            true => !self.was_weak,
+            false => self.happens(self.habits.weak),
+        };
+        if self.was_weak {
+            let minority = usize::from(self.cast.actors) / 2;
+            if minority < 2 || !self.happens(self.habits.minority) {
+                return 0;
+            }
+            self.group[1..].reverse();
+            self.group.truncate(minority);
+        }
+        if self.happens(self.habits.brief) {
+            pick(&mut self.random, &[2, 2, 3, 4, 4, 6])
+        } else {
+            ALL_HOPS
+        }
+    }
+
+    /// Spreads what the leader has sent. The rest is late.
+    fn tell(&mut self, reach: u8) -> Flow {
+        self.has_decided = false;
+        let hops = if self.happens(self.habits.unanswered) { reach.min(1) } else { reach };
+        // Followers that have just acknowledged something have most to lose by an old request.
+        if hops > 1 && self.happens(self.habits.overtaken) {
+            self.spread_until(hops, |reigns| reigns.has_decided)?;
+            for member in self.group.clone().into_iter().skip(1).flat_map(|member| [member; 3]) {
+                self.straggle(member)?;
+            }
+        }
+        self.spread(hops)?;
+        self.cut_off();
+        Continue(())
+    }
+
+    /// Gives the leader the replies that were sent within the first steps of the run, just when it waits for new ones.
+    fn late_replies(&mut self, steps: usize) -> Flow {
+        let leader = self.leader;
+        let heard =
+            (1..).zip(&self.walk.steps[..steps]).filter(|(_, step)| step.offer.from == leader);
+        let heard: Vec<u32> = heard.map(|(number, _)| number).collect();
+        for _ in 0..self.cast.actors / 2 {
+            self.take(|offer| {
+                (offer.act, offer.actor) == (Act::Deliver, leader) && heard.contains(&offer.born)
+            })?;
+        }
+        Continue(())
+    }
+
+    fn spread(&mut self, hops: u8) -> Flow {
+        self.spread_until(hops, |_| false)
+    }
+
+    fn spread_until(&mut self, hops: u8, is_done: fn(&Self) -> bool) -> Flow {
+        let (leader, group, keeps_order) = (self.leader, self.group.clone(), self.cast.keeps_order);
+        for hop in 0..hops {
+            let is_due = |offer: &Offer| {
+                let is_inward = offer.actor == leader && offer.from != leader;
+                is_within(&group, offer) && is_inward == (hop % 2 == 1)
+            };
+            if !keeps_order {
+                for offer in self.walk.run.offers().iter_mut().filter(|offer| is_due(offer)) {
+                    let is_new = !self.seen.contains(&offer.variant);
+                    self.seen.extend(is_new.then_some(offer.variant));
+                    // The first election and its first entries are no novelty.
+                    let is_novel = is_new && self.seen.len() > 4;
+                    let chance = if is_novel { self.habits.novelty } else { self.habits.delay };
+                    offer.marks |= if self.random.u8(..100) < chance { LATE } else { 0 };
+                }
+            }
+            while !is_done(self) && self.act(is_due)?.is_some() {
+                // The rest of the hop stays behind on its links.
+                if keeps_order && self.happens(5 + self.habits.delay) {
+                    break;
+                }
+            }
+            if self.is_quiescent() {
+                break;
+            }
+        }
+        Continue(())
+    }
+
+    fn is_quiescent(&mut self) -> bool {
+        !self.walk.run.offers().iter().any(|offer| is_within(&self.group, offer))
+    }
+
+    /// Makes all messages in flight late.
+    fn cut_off(&mut self) {
+        for offer in self.walk.run.offers().iter_mut().filter(|offer| offer.act == Act::Deliver) {
+            offer.marks = if self.cast.keeps_order { 0 } else { LATE };
+        }
+    }
+
+    /// Lets a late message arrive.
+    fn straggle(&mut self, receiver: u16) -> Flow {
+        let keeps_order = self.cast.keeps_order;
+        let is_late = |offer: &Offer| {
+            (offer.act, offer.actor) == (Act::Deliver, receiver)
+                && (keeps_order || offer.marks & LATE != 0)
+        };
+        let seed = self.random.u64(..);
+        let variant = self.variant(seed, is_late);
+        self.take(|offer| is_late(offer) && Some(offer.variant) == variant)?;
+        Continue(())
+    }
+
+    /// Fires an actor's timers of elections, or its others, until something shows.
+    fn time_out(&mut self, actor: u16, is_election: bool) -> Flow {
+        let cast = self.cast;
+        let is_wanted = |offer: &Offer| {
+            (offer.act, offer.actor) == (Act::Timeout, actor)
+                && cast.is_initial(offer) == is_election
+                && !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect)
+        };
+        // Without roles, a leader shows only in that it cannot stand.
+        if is_election && self.leads().is_none() && !self.walk.run.offers().iter().any(is_wanted) {
+            if self.random.bool() { self.straggle(actor)? } else { self.reboot(actor)? }
+        }
+        for _ in 0..pick(&mut self.random, &[2, MOST_TICKS]) {
+            if !self.act(is_wanted)?.is_some_and(|effect| effect.is_silent) {
+                break;
+            }
+        }
+        Continue(())
+    }
+
+    /// Returns whether the actor has any own event. Half of them are of the run's favourite kind.
+    fn own_event(&mut self, actor: u16) -> Flow<bool> {
+        let (cast, seed) =
+            (self.cast, if self.random.bool() { self.favourite } else { self.random.u64(..) });
+        let is_own = |offer: &Offer| offer.actor == actor && may_be_own(cast, offer);
+        let variant = self.variant(seed, is_own);
+        Continue(self.act(|offer| is_own(offer) && Some(offer.variant) == variant)?.is_some())
+    }
+
+    /// Picks the variant of one of the wanted offers. Rare ones are as likely as common ones.
+    fn variant(&mut self, seed: u64, is_wanted: impl Fn(&Offer) -> bool) -> Option<u32> {
+        let wanted = self.walk.run.offers().iter().filter(|offer| is_wanted(offer));
+        wanted.map(|offer| offer.variant).min_by_key(|variant| mix(seed, (*variant).into()))
+    }
+
+    fn reboot(&mut self, actor: u16) -> Flow {
+        self.have_ruled.retain(|leader| *leader != actor);
+        self.take(|offer| (offer.act, offer.actor) == (Act::Crash, actor))?;
+        self.take(|offer| (offer.act, offer.actor) == (Act::Restart, actor))?;
+        Continue(())
+    }
+
+    /// Takes a step like [`Reigns::take`], and then what the habits add to it.
+    fn act(&mut self, is_wanted: impl Fn(&Offer) -> bool) -> Flow<Option<Effect>> {
+        let Some(effect) = self.take(is_wanted)? else { return Continue(None) };
+        let taken = self.walk.steps[self.walk.steps.len() - 1].offer;
+        self.has_decided |=
+            effect.history && (taken.act, taken.actor) == (Act::Deliver, self.leader);
+        // A follower may have written only a part of what it was told.
+        if effect.storage && taken.actor != self.leader && self.happens(self.habits.reboot / 10) {
+            self.reboot(taken.actor)?;
+        }
+        let (cast, eager) = (self.cast, self.eager.filter(|_| !effect.is_silent));
+        let is_eager = |offer: &Offer| {
+            eager.is_some_and(|seed| {
+                may_be_own(cast, offer) && mix(seed, offer.variant.into()).is_multiple_of(3)
+            })
+        };
+        self.take(|offer| {
+            offer.actor == taken.actor && (offer.act == Act::Random || is_eager(offer))
+        })?;
+        Continue(Some(effect))
+    }
+
+    /// Takes any of the wanted offers; `None` if none is possible.
+    fn take(&mut self, is_wanted: impl Fn(&Offer) -> bool) -> Flow<Option<Effect>> {
+        let offers = self.walk.run.offers();
+        let mut wanted: Vec<_> =
+            (0..offers.len()).filter(|index| is_wanted(&offers[*index])).collect();
+        while !wanted.is_empty() {
+            let index = wanted.swap_remove(self.random.usize(..wanted.len()));
+            let offer = self.walk.run.offers()[index];
+            if let Some(effect) = self.duplicate(index).or_else(|| self.walk.take(index, offer.act))
+            {
+                return if (self.goes_on)(self.walk, effect) {
+                    Continue(Some(effect))
+                } else {
+                    Break(())
+                };
+            }
+            self.walk.run.offers()[index].marks |= if offer.act == Act::Deliver { LATE } else { 0 };
+        }
+        Continue(None)
+    }
+
+    /// Sometimes delivers a message, and leaves a late copy of it.
+    fn duplicate(&mut self, index: usize) -> Option<Effect> {
+        let key = |offer: &Offer| (offer.act, offer.from, offer.actor, offer.content);
+        let message = self.walk.run.offers()[index];
+        if message.act != Act::Deliver || !self.happens(self.habits.late_requests / 4) {
+            return None;
+        }
+        let effect = self.walk.take(index, Act::Duplicate)?;
+        let copies = self.walk.run.offers().iter_mut().filter(|offer| key(offer) == key(&message));
+        copies.for_each(|copy| copy.marks = LATE);
+        Some(effect)
+    }
+
+    fn leads(&self) -> Option<bool> {
+        self.walk.run.leads(self.leader)
+    }
+
+    fn happens(&mut self, percent: u8) -> bool {
+        self.random.u8(..100) < percent
+    }
+}
+
+/// Whether an offer is a message within a group that is not late.
+fn is_within(group: &[u16], offer: &Offer) -> bool {
+    offer.act == Act::Deliver
+        && offer.marks & LATE == 0
+        && group.contains(&offer.actor)
+        && group.contains(&offer.from)
+}
+
+/// Whether an offer is an own event. In a model, any timer may be one that new actors do not have.
+fn may_be_own(cast: &Cast, offer: &Offer) -> bool {
+    offer.act == Act::Timeout
+        && matches!(offer.purpose, Purpose::Own | Purpose::Unknown)
+        && !cast.is_initial(offer)
+}

@@ -1,0 +1,71 @@
+//! What a protocol says about actors whose Rust types show nothing, such as real servers.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use super::{Event, Protocol, Subject};
+
+/// An event with the type that its model gives it.
+pub type TypedEvent = Arc<dyn Any + Send + Sync>;
+
+/// What a timer is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// The protocol does not say, or the event is no timeout.
+    Unknown,
+    /// The actor may try to lead.
+    Election,
+    /// Any other timer of the algorithm.
+    Heartbeat,
+    /// Something that can happen at any time, such as a snapshot.
+    Own,
+    /// A connection breaks.
+    Disconnect,
+}
+
+/// Facts about the state of an actor.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Standing {
+    /// `None` if the actors show no leader.
+    pub leads: Option<bool>,
+    /// Whether the step to this state has sent nothing, and changed nothing that the actor shows.
+    pub is_silent: bool,
+    /// Whether it has not changed anything else either, as far as is known.
+    pub is_idle: bool,
+}
+
+/// The result of one fair run without faults.
+#[derive(Clone, Debug)]
+pub enum Healing {
+    /// The actors have made progress.
+    Progress,
+    /// They have made none, for this harmless reason.
+    Excused(&'static str),
+    /// They have made none, or have violated an invariant.
+    Stall(Stall),
+}
+
+/// A run that has gone wrong after its faults were healed.
+#[derive(Clone, Debug)]
+pub struct Stall {
+    /// The invariant that is violated, in the protocol's scope for healed runs.
+    pub property: &'static str,
+    /// What was seen, if it is only a suspicion.
+    pub suspicion: Option<String>,
+    /// Sequences of further events that may show the violation, the most readable first.
+    pub endings: Vec<Vec<TypedEvent>>,
+}
+
+/// Returns the name that a protocol gives to the variant of an event's message or timer.
+pub fn variant_of<P: Protocol>(event: &Event<P::Actor>) -> Option<&str> {
+    match event.subject() {
+        Subject::Message(envelope) => P::message_variant(&envelope.message),
+        Subject::Timer(timer) => Some(P::timer_variant(timer)?.0),
+        _ => None,
+    }
+}
+
+/// Whether coverage counts two events together.
+pub fn is_same_kind<P: Protocol>(one: &Event<P::Actor>, other: &Event<P::Actor>) -> bool {
+    one.is_like(other) && variant_of::<P>(one) == variant_of::<P>(other)
+}

@@ -1,0 +1,58 @@
+//! Starts the servers of an adapter by `start`, as `check` does, unless it has started them in `begin`. An adapter of that
+//! kind may not know `start`, so only a failure of the very first event tells.
+
+use base::spelling::field;
+use serde_json::{Value, json};
+
+use crate::adapter::Fault;
+use crate::answer::{self, Answer};
+use crate::run::Session;
+
+fn is_fine(line: &Result<Value, Fault>) -> bool {
+    line.as_ref().is_ok_and(|line| Answer::read(line).is_ok_and(|answer| answer.error.is_none()))
+}
+
+impl Session<'_> {
+    pub(crate) fn exchange(&mut self, question: &Value) -> Result<Value, Fault> {
+        if question["do"] == "begin" {
+            return self.begin_servers(self.needs_start == Some(true));
+        }
+        let line = self.adapter.ask(question);
+        let is_first = self.needs_start.is_none();
+        self.needs_start.get_or_insert(false);
+        if !is_first || is_fine(&line) || line.as_ref().is_err_and(|fault| fault.abort().is_none())
+        {
+            return line;
+        }
+        self.adapter.reset();
+        let again = self.begin_servers(true).and_then(|_| self.adapter.ask(question));
+        if is_fine(&again) {
+            self.needs_start = Some(true);
+            return again;
+        }
+        self.adapter.reset();
+        line
+    }
+
+    /// Returns the answer to `begin`, or with `starts`, one with the messages of all servers.
+    fn begin_servers(&mut self, starts: bool) -> Result<Value, Fault> {
+        let line = self.adapter.ask(&answer::begin(self.instance, &self.names));
+        if !starts || !is_fine(&line) {
+            return line;
+        }
+        let mut all = Vec::new();
+        for name in &self.names {
+            let line = self.adapter.ask(&json!({"do": "start", "at": name}))?;
+            if let Some(error) = Answer::read(&line)?.error {
+                return Err(Fault::Reported(error));
+            }
+            for mut sent in
+                field(&line, "sent").and_then(Value::as_array).cloned().unwrap_or_default()
+            {
+                sent.as_object_mut().map(|fields| fields.insert("from".to_owned(), json!(name)));
+                all.push(sent);
+            }
+        }
+        Ok(json!({"sent": all}))
+    }
+}

@@ -1,0 +1,291 @@
+//! One fair run without faults: all messages arrive, and the servers take turns at standing for election.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::ops::Range;
+
+use checker::fingerprint::Fingerprint;
+use checker::system::{Envelope, Event, Protocol, Quiesce, Restless, System, SystemState};
+use stateright::Model;
+use stateright::actor::Id;
+
+use crate::adapter::input::Operation;
+use crate::model::actor::{Message, RealServer, Sent, Timer};
+use crate::model::protocol::RealCode;
+use crate::servers::node::Node;
+
+/// Number of election timeouts that each server gets. The last ones come in a row, to get ahead of the others' terms.
+const TIMEOUTS: [usize; 5] = [1, 1, 2, 2, 3];
+/// Limit on the heartbeats after an election. Some leaders go back by one entry for each.
+const MOST_HEARTBEATS: usize = 40;
+/// Limit on the timeouts without any message that count as one, because a timer may be the tick of a clock.
+const MOST_TICKS: usize = 32;
+const MOST_STEPS: usize = 5_000;
+/// A state counts up to 255 commands: those within the bounds, those that a report shows, and those that judge its end.
+const MOST_COMMANDS: u8 = 80;
+/// A state counts up to 255 losses, and as many copies of a message.
+pub(super) const MOST_IN_FLIGHT: usize = 200;
+
+/// The way in which a run has ended.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum End {
+    Progress,
+    /// A limit was reached.
+    Undecided,
+    Violation(&'static str),
+    /// The servers answer each other without end.
+    Storm,
+    NoLeader,
+    NothingNew,
+    /// This server does not follow the progress of the others.
+    Behind(usize),
+}
+
+impl From<Restless> for End {
+    fn from(_: Restless) -> End {
+        End::Storm
+    }
+}
+
+pub(super) struct Taken {
+    pub(super) event: Event<RealServer>,
+    /// The state of the event's server after it.
+    pub(super) node: Node,
+}
+
+/// An election timeout, a command, and heartbeats.
+pub(super) struct Turn {
+    pub(super) steps: Range<usize>,
+    /// The first step of the last round of heartbeats.
+    pub(super) last_beat: usize,
+    pub(super) end: End,
+    /// The [looks](crate::servers::node::Content::look) of all servers afterwards.
+    pub(super) looks: Vec<Fingerprint>,
+}
+
+pub(super) struct HealedRun<'a> {
+    system: &'a System<RealCode>,
+    pub(super) state: SystemState<RealCode>,
+    pub(super) steps: Vec<Taken>,
+    pub(super) turns: Vec<Turn>,
+    /// The progress that the servers have to exceed.
+    pub(super) before: u64,
+    /// The messages of an unordered network, in the order in which they were sent.
+    in_flight: VecDeque<Envelope<Message>>,
+    /// The servers to which a leader has written unasked in this turn. The others may have been removed.
+    followers: BTreeSet<usize>,
+    deliveries: usize,
+    /// The steps of the last round of heartbeats.
+    beat: Range<usize>,
+    beats: usize,
+}
+
+impl<'a> HealedRun<'a> {
+    pub(super) fn new(system: &'a System<RealCode>, state: SystemState<RealCode>) -> Self {
+        let (steps, turns, in_flight, followers) = Default::default();
+        HealedRun {
+            system,
+            state,
+            steps,
+            turns,
+            before: 0,
+            in_flight,
+            followers,
+            deliveries: 0,
+            beat: 0..0,
+            beats: 0,
+        }
+    }
+
+    /// Restarts the servers that are down, and takes turns until there is progress.
+    pub(super) fn run(&mut self) -> End {
+        self.take_turns().unwrap_or_else(|end| end)
+    }
+
+    pub(super) fn nodes(&self) -> impl Iterator<Item = &Node> {
+        self.state.running().map(|(_, node)| node)
+    }
+
+    fn take_turns(&mut self) -> Result<End, End> {
+        let servers = self.state.locals.len();
+        for id in (0..servers).map(Id::from) {
+            if self.state.state_of(id).is_none() {
+                self.take(Event::Restart(id))?;
+            }
+        }
+        self.in_flight = self.state.network.in_flight().into();
+        self.deliver()?;
+        self.before = super::highest_progress(&self.state);
+        let candidates = TIMEOUTS
+            .into_iter()
+            .flat_map(|times| (0..servers).flat_map(move |server| vec![Some(server); times]));
+        let commands = self.state.spent.commands;
+        for candidate in [None].into_iter().chain(candidates) {
+            if self.steps.len() > MOST_STEPS || self.state.spent.commands - commands > MOST_COMMANDS
+            {
+                break;
+            }
+            self.turn(candidate)?;
+        }
+        let later = self.turns.get(servers + 1..).filter(|turns| turns.len() >= servers);
+        let mut ends = later.ok_or(End::Undecided)?.iter().map(|turn| turn.end);
+        Ok(ends.rfind(|end| *end != End::NoLeader).unwrap_or(End::NoLeader))
+    }
+
+    fn turn(&mut self, candidate: Option<usize>) -> Result<(), End> {
+        let (first, servers) = (self.steps.len(), self.state.locals.len());
+        if let Some(candidate) = candidate {
+            self.fire(candidate, |timer| matches!(timer, Timer::Election(_)))?;
+        }
+        if self.is_thorough() {
+            self.settle()?;
+        }
+        self.followers.clear();
+        let leaders = self.nodes().filter(|node| node.shown.is_leading());
+        let leader = leaders.max_by_key(|node| node.shown.term).map(|node| node.server);
+        let lacks_leader = leader.is_none() && self.system.protocol().server.timers.has_leaders;
+        // Without roles, the leader shows only in that it takes the command.
+        let tries = if leader.is_some() || lacks_leader { 1 } else { servers };
+        for server in (leader.or(candidate).unwrap_or(0)..).take(tries) {
+            if self.command(server % servers)? {
+                break;
+            }
+        }
+        self.settle()?;
+        let end = match self.standing() {
+            End::NothingNew if lacks_leader => End::NoLeader,
+            end => end,
+        };
+        let looks = self.nodes().map(|node| node.look).collect();
+        self.turns.push(Turn {
+            steps: first..self.steps.len(),
+            last_beat: self.beat.start,
+            end,
+            looks,
+        });
+        Ok(())
+    }
+
+    /// Whether own events happen too. They wait for each server's first turn, because some remove a server.
+    fn is_thorough(&self) -> bool {
+        self.turns.len() > self.state.locals.len()
+    }
+
+    fn standing(&self) -> End {
+        let is_ahead = |node: &Node| node.shown.progress() > Some(self.before);
+        let behind =
+            self.nodes().find(|node| self.followers.contains(&node.server) && !is_ahead(node));
+        match self.nodes().any(is_ahead) {
+            true => behind.map_or(End::Progress, |node| End::Behind(node.server)),
+            false => End::NothingNew,
+        }
+    }
+
+    fn settle(&mut self) -> Result<(), End> {
+        (self.beat, self.beats, self.deliveries) = (0..0, 0, 0);
+        self.quiesce()
+    }
+
+    /// Gives a server the next command, after the reads that come before it. Returns whether anything shows.
+    fn command(&mut self, server: usize) -> Result<bool, End> {
+        loop {
+            let number = self.state.spent.commands.saturating_add(1);
+            let node = self.take(Event::Client { actor: server.into(), number })?;
+            if let Some(Message::Command(Operation::ClientCommand { .. })) =
+                self.system.protocol().command(number)
+            {
+                return Ok(!node.is_silent);
+            }
+        }
+    }
+
+    /// Fires those timers of a server that are due, and delivers what follows from each.
+    fn fire(&mut self, server: usize, is_due: impl Fn(&Timer) -> bool) -> Result<(), End> {
+        let set = |run: &Self| {
+            run.state.locals[server].running.as_ref().map_or(Vec::new(), |up| up.timers.clone())
+        };
+        for timer in set(self).into_iter().filter(is_due) {
+            for _ in 0..MOST_TICKS {
+                if !set(self).contains(&timer) {
+                    break;
+                }
+                let node =
+                    self.take(Event::Timeout { actor: server.into(), timer: timer.clone() })?;
+                let may_tick = match timer {
+                    Timer::Election(_) => node.sent().is_empty(),
+                    Timer::Heartbeat(_) => node.is_silent && node.shown.is_leader != Some(false),
+                    _ => false,
+                };
+                // A dump may hide a clock, but not for ever.
+                if !may_tick || node.has_dump && node.is_idle && self.is_thorough() {
+                    break;
+                }
+            }
+            self.deliveries = 0;
+            self.deliver()?;
+        }
+        Ok(())
+    }
+
+    /// Takes a step, and returns the new state of its server.
+    fn take(&mut self, event: Event<RealServer>) -> Result<Node, End> {
+        self.state = self.system.next_state(&self.state, event.clone()).ok_or(End::Undecided)?;
+        let node = self.state.state_of(event.actor()).ok_or(End::Undecided)?.clone();
+        let replicates = node.shown.is_leading()
+            && node.shown.commit_index.is_some()
+            && !matches!(event, Event::Deliver(_));
+        for (to, content) in node.sent().iter().filter(|(to, _)| *to < self.state.locals.len()) {
+            self.followers.extend(replicates.then_some(*to));
+            let message = Message::Sent(Sent { content: content.clone(), term: None });
+            self.in_flight.push_back(Envelope { from: event.actor(), to: (*to).into(), message });
+        }
+        self.steps.push(Taken { event, node: node.clone() });
+        self.state.aux.violations.keys().next().map_or(Ok(node), |name| Err(End::Violation(name)))
+    }
+}
+
+impl Quiesce for HealedRun<'_> {
+    type Error = End;
+
+    const MOST_TURNS: usize = MOST_HEARTBEATS;
+    const MOST_DELIVERIES: usize = 2_000;
+
+    fn deliveries(&mut self) -> &mut usize {
+        &mut self.deliveries
+    }
+
+    fn deliver_next(&mut self) -> Result<usize, End> {
+        let mut next = Vec::from(std::mem::take(&mut self.in_flight));
+        if self.system.protocol().bounds.is_ordered() {
+            next = self.state.network.deliverable();
+        }
+        for envelope in &next {
+            self.take(Event::Deliver(envelope.clone()))?;
+            let copies = self.in_flight.iter().filter(|one| Some(*one) == self.in_flight.back());
+            if copies.count() > MOST_IN_FLIGHT / 2 {
+                return Err(End::Storm);
+            }
+        }
+        Ok(next.len())
+    }
+
+    /// Fires all timers but those of elections. Nothing has changed if the same events follow twice.
+    fn take_turn(&mut self) -> Result<bool, End> {
+        let (first, is_thorough) = (self.steps.len(), self.is_thorough());
+        for server in 0..self.state.locals.len() {
+            self.fire(server, |timer| {
+                matches!(timer, Timer::Heartbeat(_))
+                    || is_thorough && matches!(timer, Timer::Event(_))
+            })?;
+        }
+        if self.standing() == End::Progress {
+            return Err(End::Progress);
+        }
+        let last = std::mem::replace(&mut self.beat, first..self.steps.len());
+        let seen = |steps: Range<usize>| {
+            self.steps[steps].iter().map(|step| (&step.event, &step.node.shown.state))
+        };
+        let repeats = seen(last).eq(seen(self.beat.clone()));
+        self.beats += 1;
+        Ok(!repeats && self.beats < MOST_HEARTBEATS)
+    }
+}

@@ -1,0 +1,92 @@
+//! A healed run has to apply something new. Only a closed set of states makes a lack of that a violation.
+
+use checker::Verdict;
+use serde_json::{Value, json};
+use simulation::{Outcome, Settings};
+
+use crate::toy::{count, toy};
+
+/// Simulates one server that applies each command while its memory is `ready`. `step` may also return a message to
+/// itself. The memory's `hidden` part is not in the dump.
+fn server(step: fn(&mut Value, &str) -> Option<Value>) -> Outcome {
+    let check = toy(move |memory, question| {
+        let action = question["do"].as_str().expect("an action");
+        if action == "start" {
+            *memory = json!({"ready": true, "applied": 0});
+        } else if action == "command" && memory["ready"] == true {
+            count(memory, "applied");
+        }
+        let sent = step(memory, action).map(|message| json!([{"to": "S1", "message": message}]));
+        let applied = vec!["x"; memory["applied"].as_u64().expect("a number") as usize];
+        let dump = [&memory["ready"], &memory["shown"]];
+        json!({"state": {"applied": applied}, "timers": ["t"], "sent": sent, "dump": dump})
+    });
+    let check = check.set("servers", 1).set("crashes", 1).set("commands", 2);
+    check.simulate(&Settings::with_runs(32)).expect("an outcome")
+}
+
+fn wedge(memory: &mut Value, action: &str) -> Option<Value> {
+    if action == "restart" {
+        memory["ready"] = false.into();
+    }
+    None
+}
+
+#[test]
+fn a_lasso_needs_states_that_repeat_and_dumps_that_explain_them() {
+    assert_eq!(server(wedge).finding.and_then(|finding| finding.violated()), Some("progress"));
+    let counting = server(|memory, action| {
+        count(memory, "shown");
+        wedge(memory, action)
+    });
+    let hiding = server(|memory, action| {
+        wedge(memory, action);
+        (action == "timeout").then(|| json!(count(memory, "hidden") % 2))
+    });
+    assert_eq!([counting.verdict, hiding.verdict], [Verdict::Inconclusive; 2]);
+}
+
+#[test]
+fn a_way_out_by_another_order_of_events_is_no_violation() {
+    // Two commands in a row help, but a fair run has a timeout between them.
+    let outcome = server(|memory, action| {
+        if action == "command" && memory["shown"] == true {
+            memory["ready"] = true.into();
+        }
+        memory["shown"] = (action == "command").into();
+        wedge(memory, action)
+    });
+    assert_eq!(outcome.verdict, Verdict::Inconclusive);
+}
+
+#[test]
+fn servers_that_decide_only_once_pass() {
+    let outcome = server(|memory, _| {
+        memory["ready"] = (memory["applied"] == 0).into();
+        None
+    });
+    assert_eq!(
+        (outcome.verdict, outcome.summary.recoveries.known_limits.len()),
+        (Verdict::Holds, 1)
+    );
+}
+
+#[test]
+fn endless_messages_are_shown_for_one_pass_and_named_by_their_type() {
+    let outcome = server(|_, action| {
+        ["command", "deliver"].contains(&action).then(|| json!({"n": 1, "type": "Again"}))
+    });
+    let text = outcome.to_string();
+    assert!(text.contains("do not stop answering each other after 3 steps"), "{text}");
+    assert!(text.contains("S1 receives Again(n 1)"), "{text}");
+}
+
+#[test]
+fn an_invariant_that_fails_in_the_healed_run_is_a_violation() {
+    let check = toy(
+        |_, question| json!({"state": {"commit_index": 0}, "invariants": {"fine": question["do"] != "command"}}),
+    );
+    let finding =
+        check.simulate(&Settings::with_runs(8)).expect("an outcome").finding.expect("a violation");
+    assert_eq!((finding.violated(), finding.path.len()), (Some("fine"), 1));
+}
