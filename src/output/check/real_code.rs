@@ -6,9 +6,7 @@ use models::registry::Instance;
 
 use super::result_data::CheckRun;
 use crate::output::counterexample;
-use crate::output::formatting::{
-    GOOD, OPEN, UNBROKEN, and, counted, paragraph, seconds, thousands, width,
-};
+use crate::output::formatting::{GOOD, OPEN, UNBROKEN, and, counted, paragraph, thousands, width};
 
 /// Lists the invariants that were not checked, grouped by the first field that they lack.
 pub(crate) fn unchecked(invariants: &[Unchecked]) -> String {
@@ -66,8 +64,7 @@ pub(super) fn stages(stages: &[Stage]) -> String {
         } else {
             parts.join(", ")
         };
-        let cost = format!("({}, {})", counted(stage.size, stage.unit), seconds(stage.seconds));
-        let sentence = format!("{what} {}", cost.replace(' ', &UNBROKEN.to_string()));
+        let sentence = format!("{what} ({})", counted(stage.size, stage.unit));
         text += &paragraph(&format!("  {:13}", stage.result), &sentence, width());
     }
     if text.is_empty() { text } else { text + "\n" }
@@ -76,7 +73,9 @@ pub(super) fn stages(stages: &[Stage]) -> String {
 /// Says what random runs have seen in place of progress.
 pub(super) fn suspicion(run: &CheckRun<'_>) -> Option<String> {
     let seen =
-        run.real.as_ref()?.suspicion.as_ref().filter(|_| run.judgement.violated.is_empty())?;
+        run.real.as_ref()?.suspicion.as_ref().filter(|_| {
+            run.judgement.violated.is_empty() && run.judgement.not_reached.is_empty()
+        })?;
     Some(format!(
         "After the faults of a random run were healed, {seen}. This is only a suspicion. `simulate` shows such a run, and \
          `--skip progress` checks safety alone."

@@ -114,7 +114,10 @@ impl<'a> Shrinker<'a> {
         let reaches = || {
             let Goal::Invariant(name) = goal else {
                 let (walk, _) = follow(model, plan, &mut |_| false);
-                return (Goal::of(&walk.run.recovery()) == Some(goal)).then_some(walk.steps);
+                let recovery = walk.run.recovery();
+                // With fewer faults, a suspicion about real code may become certain.
+                let is_stall = goal == Goal::Suspicion && matches!(recovery, Recovery::Stalls(_));
+                return (is_stall || Goal::of(&recovery) == Some(goal)).then_some(walk.steps);
             };
             let claims = model.claims();
             let index = claims

@@ -93,9 +93,12 @@ impl<'a> Growth<'a> {
                 }
             }
         };
+        // A crash helps no goal.
+        let can_wait = |free: &Free| free.name == "crashes" && !unreached.is_empty();
         let may_grow = |free: &&mut Free| {
             free.surplus() < 0
                 || free.surplus() < most
+                    && !can_wait(free)
                     && free.value < u8::MAX
                     && last.bounds_reached.contains(&free.name)
         };
@@ -105,10 +108,9 @@ impl<'a> Growth<'a> {
                 ELECTIONS => unreached == [LEADER_CHANGES],
                 _ => false,
             };
-            // A crash helps no goal, and further elections multiply the states most.
-            let can_wait = free.name == "crashes" && !unreached.is_empty();
+            // Further timeouts multiply the states most.
             let is_cheaper = free.surplus() < 0 || ["commands", "reads"].contains(&free.name);
-            (!is_cure, can_wait, free.surplus(), !is_cheaper)
+            (!is_cure, can_wait(free), free.surplus(), !is_cheaper)
         })?;
         next.value += 1;
         let is_due = !unreached.is_empty() || next.surplus() <= 0 && next.name != HEARTBEATS;

@@ -28,7 +28,7 @@ pub(crate) struct RealServer {
     pub(crate) notes_terms: bool,
     /// Whether the scope is [`HEALED`](super::description::HEALED).
     pub(crate) is_healed: bool,
-    /// The adapter's own events that can happen.
+    /// The adapter's own events whose bounds are not 0.
     pub(crate) events: Vec<&'static str>,
 }
 

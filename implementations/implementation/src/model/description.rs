@@ -83,12 +83,7 @@ impl Description {
 
     pub(crate) fn code(&self, bounds: Bounds) -> RealCode {
         let servers = self.cluster(bounds.get("servers").into());
-        // A healed run needs the events that the bounds of its faulty part have left out.
-        let events = servers
-            .declaration
-            .events
-            .iter()
-            .filter(|event| bounds.get(event.name) > 0 || servers.is_live && event.bound > 0);
+        let events = servers.declaration.events.iter().filter(|event| bounds.get(event.name) > 0);
         let loses_stale = !bounds.is_ordered() && bounds.get(STALE) == 0 && !servers.is_live;
         let server = RealServer {
             error: Arc::clone(&self.error),

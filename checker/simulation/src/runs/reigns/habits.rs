@@ -38,6 +38,8 @@ pub(super) struct Habits {
     pub(super) minority: u8,
     /// A leader's messages stop arriving after a few hops.
     pub(super) brief: u8,
+    /// They arrive one by one, and the reign ends with its first decision.
+    pub(super) abdicate: u8,
 
     /// A deed is a heartbeat, or else an own event. The rest are commands.
     pub(super) heartbeat: u8,
@@ -76,6 +78,7 @@ const CALM: Habits = Habits {
     alternate: 0,
     minority: 0,
     brief: 0,
+    abdicate: 0,
     heartbeat: 0,
     own_event: 20,
     hushed: 0,
@@ -116,6 +119,7 @@ const LONELY_LEADERS: Habits = Habits {
     weak: 90,
     alternate: 50,
     brief: 30,
+    abdicate: 50,
     heartbeat: 85,
     hushed: 60,
     ..CALM
@@ -254,15 +258,19 @@ impl Habits {
             // Three servers have no minority beside the leader.
             1 | 2 if cast.actors > 3 => MINORITIES,
             3 if cast.has_own_events => LONG_REIGNS,
-            4 if cast.has_own_events => UNFINISHED_CHANGES,
+            4 | 6 if cast.has_own_events => UNFINISHED_CHANGES,
             5 if !cast.shows_leaders => pick(random, &[DUEL, AMNESIA]),
             _ => pick(random, &THEMES),
         };
         // Without roles, a wrong election shows only in what the leaders decide.
         match theme.deeds < 2 && !cast.shows_leaders {
-            true => {
-                Habits { deeds: 3, weak: 10, reboot: pick(random, &[0, theme.reboot]), ..theme }
-            }
+            true => Habits {
+                tries: 1,
+                deeds: 3,
+                weak: 10,
+                reboot: pick(random, &[0, theme.reboot]),
+                ..theme
+            },
             false => theme,
         }
     }
@@ -271,7 +279,7 @@ impl Habits {
     fn blend(mut theme: impl FnMut() -> Habits) -> Habits {
         let Habits { reboot, abandon, .. } = theme();
         let Habits { comeback, everyone, last_leader, regroup, .. } = theme();
-        let Habits { weak, alternate, minority, brief, .. } = theme();
+        let Habits { weak, alternate, minority, brief, abdicate, .. } = theme();
         let Habits { heartbeat, own_event, hushed, .. } = theme();
         let Habits { unanswered, delay, novelty, .. } = theme();
         let Habits { late_votes, late_replies, late_requests, overtaken, slow_replies, .. } =
@@ -287,6 +295,7 @@ impl Habits {
             alternate,
             minority,
             brief,
+            abdicate,
             heartbeat,
             own_event,
             hushed,

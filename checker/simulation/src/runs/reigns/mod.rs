@@ -102,16 +102,18 @@ impl Reigns<'_, '_> {
             self.have_ruled.push(leader);
         }
         self.cut_off();
-        // Ordered links lose their messages only with their connections.
-        if self.cast.keeps_order
-            && self.was_weak
-            && !self.happens(self.habits.comeback.max(self.habits.late_replies))
-        {
-            let breaks =
-                |offer: &Offer| offer.actor == leader && offer.purpose == Purpose::Disconnect;
-            if self.random.bool() || self.take(breaks)?.is_none() {
-                self.reboot(leader)?;
-            }
+        if self.was_weak && !self.happens(self.habits.comeback.max(self.habits.late_replies)) {
+            self.break_links()?;
+        }
+        Continue(())
+    }
+
+    /// Loses the leader's messages on ordered links, where that takes a crash or the end of a connection.
+    fn break_links(&mut self) -> Flow {
+        let leader = self.leader;
+        let breaks = |offer: &Offer| offer.actor == leader && offer.purpose == Purpose::Disconnect;
+        if self.cast.keeps_order && (self.random.bool() || self.take(breaks)?.is_none()) {
+            self.reboot(leader)?;
         }
         Continue(())
     }
@@ -149,6 +151,9 @@ impl Reigns<'_, '_> {
                 break;
             } else if self.happens(self.habits.abandon) {
                 self.spread(1)?;
+                if attempt + 1 == self.habits.tries {
+                    return Continue(false);
+                }
             } else if self.leads().is_none() {
                 self.spread(self.election_hops)?;
                 if !self.is_quiescent() || self.happens(30) {
@@ -184,6 +189,9 @@ impl Reigns<'_, '_> {
     /// Gives the leader a few commands, heartbeats and own events.
     fn rule(&mut self) -> Flow {
         let reach = self.draw_reach();
+        if !self.was_weak && self.happens(self.habits.abdicate) {
+            return self.abdicate();
+        }
         if !self.happens(self.habits.hushed) {
             self.tell(reach)?;
         }
@@ -218,6 +226,22 @@ impl Reigns<'_, '_> {
             }
         }
         Continue(())
+    }
+
+    /// Lets the followers learn no more than the leader's first decision needs.
+    fn abdicate(&mut self) -> Flow {
+        let (leader, group, mut heartbeats) = (self.leader, self.group.clone(), 0..4);
+        self.has_decided = false;
+        while !self.has_decided {
+            let reply = self.act(|offer| is_within(&group, offer) && offer.actor == leader)?;
+            if reply.is_none() && self.act(|offer| is_within(&group, offer))?.is_none() {
+                if heartbeats.next().is_none() {
+                    break;
+                }
+                self.time_out(leader, false)?;
+            }
+        }
+        self.break_links()
     }
 
     /// Decides who hears a new leader, and returns for how many hops.

@@ -8,7 +8,7 @@ use checker::system::{Envelope, Event, Protocol, Quiesce, Restless, System, Syst
 use stateright::Model;
 use stateright::actor::Id;
 
-use crate::adapter::input::Operation;
+use crate::adapter::input::{Input, Operation};
 use crate::model::actor::{Message, RealServer, Sent, Timer};
 use crate::model::protocol::RealCode;
 use crate::servers::node::Node;
@@ -73,6 +73,7 @@ pub(super) struct HealedRun<'a> {
     in_flight: VecDeque<Envelope<Message>>,
     /// The servers to which a leader has written unasked in this turn. The others may have been removed.
     followers: BTreeSet<usize>,
+    reconfigurations: Vec<&'static str>,
     deliveries: usize,
     /// The steps of the last round of heartbeats.
     beat: Range<usize>,
@@ -90,6 +91,7 @@ impl<'a> HealedRun<'a> {
             before: 0,
             in_flight,
             followers,
+            reconfigurations: Vec::new(),
             deliveries: 0,
             beat: 0..0,
             beats: 0,
@@ -165,7 +167,7 @@ impl<'a> HealedRun<'a> {
         Ok(())
     }
 
-    /// Whether own events happen too. They wait for each server's first turn, because some remove a server.
+    /// Whether own events happen too. They wait for each server's first turn, because few servers need them.
     fn is_thorough(&self) -> bool {
         self.turns.len() > self.state.locals.len()
     }
@@ -204,6 +206,9 @@ impl<'a> HealedRun<'a> {
             run.state.locals[server].running.as_ref().map_or(Vec::new(), |up| up.timers.clone())
         };
         for timer in set(self).into_iter().filter(is_due) {
+            if self.is_reconfiguration(server, &timer) {
+                continue;
+            }
             for _ in 0..MOST_TICKS {
                 if !set(self).contains(&timer) {
                     break;
@@ -224,6 +229,23 @@ impl<'a> HealedRun<'a> {
             self.deliver()?;
         }
         Ok(())
+    }
+
+    /// Whether an own event makes a leader propose other voters. No cluster may rely on its operator for progress.
+    fn is_reconfiguration(&mut self, server: usize, timer: &Timer) -> bool {
+        let Timer::Event(event) = timer else { return false };
+        let end = |node: &Node| {
+            node.shown.log.as_ref().map(|log| log.snapshot_index + log.entries.len() as u64)
+        };
+        if !self.reconfigurations.contains(event)
+            && let Some(node) = self.state.state_of(server.into())
+            && node.shown.is_leading()
+            && !node.shown.voters.is_empty()
+            && end(&self.system.protocol().server.next(node, &Input::Own(event)).node) > end(node)
+        {
+            self.reconfigurations.push(event);
+        }
+        self.reconfigurations.contains(event)
     }
 
     /// Takes a step, and returns the new state of its server.

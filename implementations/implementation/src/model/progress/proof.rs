@@ -16,7 +16,10 @@ const MOST_STEPS: usize = 300;
 pub(super) fn is_hopeless(server: &RealServer, run: &HealedRun<'_>) -> bool {
     let Some((last, earlier)) = run.turns.split_last() else { return false };
     let long_before = &earlier[..earlier.len().saturating_sub(server.servers.count)];
-    long_before.iter().any(|turn| turn.looks == last.looks)
+    // Protocols without a disk promise progress only while a minority has crashed.
+    let tolerated = ((server.servers.count - 1) / 2).max(1);
+    usize::from(run.state.spent.crashes) <= tolerated
+        && long_before.iter().any(|turn| turn.looks == last.looks)
         && run.nodes().all(|node| node.has_dump && is_explained_by_dumps(node))
         && is_closed(server, run)
 }
