@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use base::line_process::excerpt;
 use base::spelling::is_same;
@@ -24,7 +24,7 @@ pub(crate) struct Json {
 
 struct Text {
     whole: Box<str>,
-    kind: OnceLock<String>,
+    kind: String,
 }
 
 impl Json {
@@ -36,20 +36,20 @@ impl Json {
         if has_huge_float(&value) && numbers.any(|digits| digits.len() >= 19) {
             return Err("a whole number needs more than 64 bits; write it as a text".to_owned());
         }
-        let text = Text { whole: text.into(), kind: kind_of(&value).into() };
+        let text = Text { whole: text.into(), kind: kind_of(&value) };
         Ok(Json { print: print_of(&value), text: Arc::new(text) })
     }
 
-    /// Keeps a value without reading it. It equals only such a value with the same text.
+    /// Keeps a value without reading it. It has no kind, and equals only such a value with the same text.
     pub(crate) fn verbatim(text: &str) -> Json {
         Json {
             print: fingerprint(text),
-            text: Arc::new(Text { whole: text.into(), kind: OnceLock::new() }),
+            text: Arc::new(Text { whole: text.into(), kind: String::new() }),
         }
     }
 
     pub(crate) fn of(value: &Value) -> Json {
-        let text = Text { whole: value.to_string().into(), kind: OnceLock::new() };
+        let text = Text { whole: value.to_string().into(), kind: kind_of(value) };
         Json { print: print_of(value), text: Arc::new(text) }
     }
 
@@ -80,7 +80,7 @@ impl Json {
 
     /// Returns a name that the messages or timers of one variant share.
     pub(crate) fn kind(&self) -> &str {
-        self.text.kind.get_or_init(|| kind_of(&self.value()))
+        &self.text.kind
     }
 }
 
