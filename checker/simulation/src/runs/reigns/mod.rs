@@ -96,7 +96,7 @@ impl Reigns<'_, '_> {
             }
         }
         if comes_back || self.elect()? {
-            self.rule()?;
+            self.rule(comes_back)?;
             self.last_leader = Some(leader);
             self.have_ruled.push(leader);
         }
@@ -186,8 +186,8 @@ impl Reigns<'_, '_> {
     }
 
     /// Gives the leader a few commands, heartbeats and own events.
-    fn rule(&mut self) -> Flow {
-        let reach = self.draw_reach();
+    fn rule(&mut self, comes_back: bool) -> Flow {
+        let reach = self.draw_reach(comes_back);
         if !self.was_weak && self.happens(self.habits.abdicate) {
             return self.abdicate();
         }
@@ -244,8 +244,10 @@ impl Reigns<'_, '_> {
     }
 
     /// Decides who hears a new leader, and returns for how many hops.
-    fn draw_reach(&mut self) -> u8 {
+    fn draw_reach(&mut self, comes_back: bool) -> u8 {
         self.was_weak = match self.happens(self.habits.alternate) {
+            // To come back unheard would only lengthen the queues of ordered links.
+            _ if comes_back && self.cast.keeps_order => false,
             true => !self.was_weak,
             false => self.happens(self.habits.weak),
         };
