@@ -90,3 +90,22 @@ fn an_invariant_that_fails_in_the_healed_run_is_a_violation() {
         check.simulate(&Settings::with_runs(8)).expect("an outcome").finding.expect("a violation");
     assert_eq!((finding.violated(), finding.path.len()), (Some("fine"), 1));
 }
+
+#[test]
+fn the_followers_of_a_removed_leader_need_not_catch_up() {
+    let check = toy(|memory, question| {
+        let (at, action) = (question["at"].as_str().expect("a name"), &question["do"]);
+        if at == "S1" && action == "command" {
+            count(memory, "commit");
+        }
+        let sent =
+            (at == "S2" && action == "timeout").then(|| json!([{"to": "S3", "message": "beat"}]));
+        let (term, role) =
+            (1 + u8::from(at == "S1"), if at == "S3" { "follower" } else { "leader" });
+        let state =
+            json!({"term": term, "role": role, "commit": memory["commit"].as_u64().unwrap_or(0)});
+        json!({"state": state, "timers": ["t"], "sent": sent})
+    });
+    let outcome = check.set("servers", 3).simulate(&Settings::with_runs(8)).expect("an outcome");
+    assert_eq!(outcome.summary.recoveries.recovered, 1);
+}

@@ -71,8 +71,8 @@ pub(super) struct HealedRun<'a> {
     pub(super) before: u64,
     /// The messages of an unordered network, in the order in which they were sent.
     in_flight: VecDeque<Envelope<Message>>,
-    /// The servers to which a leader has written unasked in this turn. The others may have been removed.
-    followers: BTreeSet<usize>,
+    /// Each leader with the servers to which it has written unasked in this turn. The others may have been removed.
+    followers: BTreeSet<(usize, usize)>,
     reconfigurations: Vec<&'static str>,
     deliveries: usize,
     /// The steps of the last round of heartbeats.
@@ -174,8 +174,13 @@ impl<'a> HealedRun<'a> {
 
     fn standing(&self) -> End {
         let is_ahead = |node: &Node| node.shown.progress() > Some(self.before);
-        let behind =
-            self.nodes().find(|node| self.followers.contains(&node.server) && !is_ahead(node));
+        // A removed leader may still write to other removed servers.
+        let follows = |node: &Node| {
+            self.nodes().any(|leader| {
+                is_ahead(leader) && self.followers.contains(&(leader.server, node.server))
+            })
+        };
+        let behind = self.nodes().find(|node| follows(node) && !is_ahead(node));
         match self.nodes().any(is_ahead) {
             true => behind.map_or(End::Progress, |node| End::Behind(node.server)),
             false => End::NothingNew,
@@ -256,7 +261,7 @@ impl<'a> HealedRun<'a> {
             && node.shown.commit_index.is_some()
             && !matches!(event, Event::Deliver(_));
         for (to, content) in node.sent().iter().filter(|(to, _)| *to < self.state.locals.len()) {
-            self.followers.extend(replicates.then_some(*to));
+            self.followers.extend(replicates.then_some((node.server, *to)));
             let message = Message::Sent(Sent { content: content.clone(), term: None });
             self.in_flight.push_back(Envelope { from: event.actor(), to: (*to).into(), message });
         }
