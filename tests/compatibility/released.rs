@@ -271,6 +271,15 @@ fn lost_fields(then: &Value, now: &Value, place: &str) -> Vec<String> {
         // A small search may use no more memory than a search of one state, and then has no ratio.
         (_, Value::Null) if place.ends_with(".memory_ratio") => Vec::new(),
         (Value::Number(then), Value::Number(now)) if now.is_u64() || !then.is_u64() => Vec::new(),
+        // The keys depend on the runs of a seed, which may differ between versions.
+        (Value::Object(then), Value::Object(now))
+            if place.ends_with(".invariants") || place.ends_with(".known_limits") =>
+        {
+            then.values()
+                .zip(now.values())
+                .flat_map(|(then, now)| lost_fields(then, now, place))
+                .collect()
+        }
         (Value::Object(then), Value::Object(now)) => {
             let field = |(name, then): (&String, &Value)| {
                 let place = format!("{place}.{name}");

@@ -29,11 +29,14 @@ fn the_random_runs_and_the_growing_searches_each_find_what_one_scope_would_miss(
         ("one_read.py", "linearizability"),
     ] {
         // `--keep-going` leaves the random runs out.
-        for (options, scope) in [("", "simulation"), ("--keep-going", "default")] {
+        for (options, unit) in [("", "run"), ("--keep-going", "state")] {
             let result = on("check", options, adapter);
+            let mut stages =
+                result.1["implementation"]["stages"].as_array().expect("a list").iter();
+            let finder = stages.find(|stage| stage["result"] == "violated").expect(adapter);
             assert_eq!(
-                (violated(&result), &result.1["scope"]),
-                ((1, property), &json!(scope)),
+                (violated(&result), &finder["unit"]),
+                ((1, property), &json!(unit)),
                 "{adapter}"
             );
         }

@@ -15,6 +15,7 @@ use crate::adapter::declaration::Declaration;
 use crate::connect::Implementation;
 use crate::error::Error;
 use crate::model::bounds::{ELECTIONS, HEARTBEATS, SERVERS, STALE, TERMS};
+use crate::model::description::SIMULATION;
 use crate::servers::lock;
 use crate::stages::{Fitted, Stage, report_of};
 
@@ -22,6 +23,8 @@ const DEFAULT_TIME: Duration = Duration::from_secs(180);
 const DEFAULT_TERMS: u8 = 2;
 /// Number of random runs, which take about 50,000 steps.
 const RUNS: u64 = 400;
+/// Number of steps up to which a search is likely to find a violation again within [`SMALL`] states.
+const SHORT_PATH: usize = 8;
 /// Number of states up to which a search can afford a further event, which multiplies them by ten or more.
 const SMALL: u64 = 150_000;
 /// Limit on the states of a scope that nothing asks for.
@@ -94,7 +97,7 @@ impl Fitting<'_> {
             return grows.then(|| self.grow(growth)).transpose();
         }
         if !keep_going && let Some(violation) = self.simulate()? {
-            return Ok(Some(violation));
+            return Ok(Some(self.shortest(&violation).unwrap_or(violation)));
         }
         let largest = self.grow(growth)?;
         let unbounded = asked.clone().with(UNBOUNDED_FAULTS, 1);
@@ -123,6 +126,22 @@ impl Fitting<'_> {
             return Ok(None);
         }
         Ok(Some((Request::of(&*finding.instance), report_of(finding, &outcome, settings.threads))))
+    }
+
+    /// Searches the bounds of a short violation that random runs have found, for a shortest path that shows the disks.
+    fn shortest(&mut self, (request, sampled): &Searched) -> Option<Searched> {
+        let (name, path) = sampled.report.counterexample()?;
+        if path.len() > SHORT_PATH || request.scope.as_deref() != Some(SIMULATION) {
+            return None;
+        }
+        // The violation stands even if the dumps allow no search.
+        let searched =
+            self.search(Request { scope: None, ..request.clone() }, 3, Some(SMALL)).ok()?;
+        if searched.1.report.counterexample().is_some_and(|(found, _)| found == name) {
+            return Some(searched);
+        }
+        self.fitted.stages.pop();
+        None
     }
 
     /// Searches ever larger scopes, and returns a violated one, or else the largest that has ended.
