@@ -22,7 +22,7 @@ fn server(step: fn(&mut Value, &str) -> Option<Value>) -> Outcome {
         json!({"state": {"applied": applied}, "timers": ["t"], "sent": sent, "dump": dump})
     });
     let check = check.set("servers", 1).set("crashes", 1).set("commands", 2);
-    check.simulate(&Settings::with_runs(32)).expect("an outcome")
+    check.simulate(&Settings::with_runs(96)).expect("an outcome")
 }
 
 fn wedge(memory: &mut Value, action: &str) -> Option<Value> {

@@ -84,9 +84,7 @@ fn a_branch_has_a_link_and_can_be_left_and_closed() {
 
 #[test]
 fn minimising_a_trace_keeps_the_selected_step() {
-    // Unlike breadth-first search, a random walk takes unnecessary steps, which minimising can remove.
-    let walk = ["check", "raft", "--bug", "votes-twice", "--engine", "quorate-simulation"];
-    on_trace(&[&walk[..], &["--seed", "3"]].concat(), async |browser, _| {
+    crate::on_detours(async |browser| {
         let long = count(browser, ".row").await;
         let is_form = |name: &str| {
             format!(

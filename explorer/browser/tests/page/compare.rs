@@ -4,7 +4,7 @@ use fantoccini::key::Key;
 use quorate_browser::{Browser, Explorer, with_browser};
 
 use crate::readability::assert_readable;
-use crate::{VERDICT, assert_no_errors, count, in_looks, looks, on_trace, screens, set_look};
+use crate::{VERDICT, assert_no_errors, count, in_looks, looks, screens, set_look};
 
 /// Selects another trace to be shown beside the current one.
 async fn compare(browser: &Browser, with: &str) {
@@ -50,10 +50,7 @@ fn a_trace_is_compared_with_the_same_path_without_the_bug() {
 
 #[test]
 fn a_trace_is_compared_with_its_minimised_form() {
-    // Unlike breadth-first search, a random walk takes unnecessary steps, which minimising can remove.
-    let walk =
-        ["check", "raft", "--bug", "votes-twice", "--engine", "quorate-simulation", "--seed", "3"];
-    on_trace(&walk, async |browser, _| {
+    crate::on_detours(async |browser| {
         compare(browser, "0 minimised").await;
         assert!(count(browser, ".pair .missing").await > 0);
         let parting = "document.querySelector('.pair.parting .missing') !== null";

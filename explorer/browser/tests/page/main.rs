@@ -97,6 +97,17 @@ fn on_trace(check: &[&str], test: impl AsyncFnOnce(&Browser, &Explorer)) {
     });
 }
 
+/// Runs the test on a counterexample with needless steps. It is a file, because every command shrinks its paths.
+fn on_detours(test: impl AsyncFnOnce(&Browser)) {
+    with_browser(async |browser| {
+        let explorer =
+            Explorer::start(&[concat!(env!("CARGO_MANIFEST_DIR"), "/tests/page/detours.json")]);
+        open_trace(browser, &explorer).await;
+        test(browser).await;
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
+
 /// Finds a counterexample with this command, and runs the test on its page in each of [`looks`].
 fn in_all_looks(check: &[&str], test: impl AsyncFn(&Browser)) {
     in_looks(&looks(), check, test);

@@ -12,7 +12,10 @@ fn a_counterexample_of_real_code_has_its_logs_and_other_steps() {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("found.json").display().to_string();
         let adapter = ["--", "python3", ADAPTER, "truncates-always"];
-        run_program(&[&["check", "--save", &file][..], &adapter].concat(), folder.path());
+        run_program(
+            &[&["check", "--set", "crashes=0", "--save", &file][..], &adapter].concat(),
+            folder.path(),
+        );
         let explorer = Explorer::start(&[&[&*file][..], &adapter].concat());
         open_trace(browser, &explorer).await;
         assert!(browser.text("h1").await.ends_with("with the committed entry 1."));
