@@ -52,6 +52,7 @@ pub struct LineProcess {
     last_words: Option<LastWords>,
     /// Whether the last question is still without an answer.
     is_waiting: bool,
+    was_asked: bool,
     grace: Duration,
 }
 
@@ -102,6 +103,7 @@ impl LineProcess {
             is_output_open: true,
             last_words: None,
             is_waiting: false,
+            was_asked: false,
             grace,
         })
     }
@@ -137,6 +139,7 @@ impl LineProcess {
 
     /// Sends one or more lines, without waiting for their answers.
     pub fn send(&mut self, lines: &str) {
+        self.was_asked = true;
         self.pipes.write([lines, "\n"].concat().as_bytes());
     }
 
@@ -176,9 +179,9 @@ impl LineProcess {
         }
     }
 
-    /// Takes a line that has arrived without a question.
+    /// Takes a line that has arrived without a question. A greeting counts as the first answer, however early it comes.
     pub fn surplus_line(&mut self) -> Option<Line> {
-        self.next_line(Duration::ZERO)
+        if self.was_asked { self.next_line(Duration::ZERO) } else { None }
     }
 
     fn next_line(&mut self, patience: Duration) -> Option<Line> {
@@ -277,6 +280,16 @@ mod tests {
     #[test]
     fn blank_lines_and_a_byte_order_mark_are_skipped() {
         assert_eq!(ask("cat", "\n \n\u{feff}{}\r", Duration::MAX), Ok(b"{}".to_vec()));
+    }
+
+    #[test]
+    fn a_greeting_before_the_first_question_is_its_answer() {
+        let words = ["printf", "hello\nagain\n"].map(OsString::from);
+        let mut process = LineProcess::start(&words, Stdio::null(), Duration::MAX).expect("printf");
+        process.wait_briefly();
+        assert!(process.surplus_line().is_none());
+        assert_eq!(process.ask("{}", Duration::MAX, &|| false).expect("a line").text, b"hello");
+        assert_eq!(process.surplus_line().expect("a line").text, b"again");
     }
 
     #[test]
