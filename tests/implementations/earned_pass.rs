@@ -62,6 +62,19 @@ fn an_event_without_effect_is_named_and_coverage_tells_kinds_apart() {
 }
 
 #[test]
+fn a_pass_of_few_servers_says_that_one_reply_was_a_majority() {
+    for (servers, is_said) in [(3, true), (4, false)] {
+        let bounds = format!("--set servers={servers} --set heartbeats=0 --set snapshot=0");
+        // The adapter commits after one reply, whatever the size of the cluster.
+        let skipped = "--skip 'committed entry on a quorum'";
+        let command = format!("quorate check {bounds} {skipped} -- python3 -B unused_event.py");
+        let printed = shell(&command, Path::new(ADAPTERS));
+        assert!(printed.status.success(), "{}", printed.stdout);
+        assert_eq!(printed.stdout.contains("one reply makes a majority"), is_said, "{servers}");
+    }
+}
+
+#[test]
 fn a_slow_last_answer_and_a_misplaced_invariant_are_called_what_they_are() {
     assert_eq!(violated(&on("check", "--set servers=1", "slow_last_words.py")), (1, "no error"));
     let (code, report) = on("check", "", "misplaced_invariant.py");

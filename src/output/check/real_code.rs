@@ -150,6 +150,13 @@ pub(super) fn largest_field(facts: &Facts) -> Option<String> {
     })
 }
 
+/// Whether servers that elect or agree need at most one other for a majority.
+fn has_small_quorums(run: &CheckRun<'_>) -> bool {
+    let checks = |name| run.checked.report.property(name).is_some();
+    (checks("election safety") || checks("agreement"))
+        && run.instance.bounds().iter().any(|(name, value)| *name == "servers" && value.number < 4)
+}
+
 /// Says what "holds" leaves open for real code.
 pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
     let checks = |name| run.checked.report.property(name).is_some();
@@ -170,6 +177,11 @@ pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
                 && !checks("log matching")
                 && run.instance.environment().commands < 2,
             "With one command, servers can hardly disagree. `--set commands=2` gives them a choice.",
+        ),
+        (
+            has_small_quorums(run),
+            "With fewer than four servers, one reply makes a majority, so a wrong count of votes or acknowledgements \
+             may not show. `simulate --set servers=5` looks for that.",
         ),
         (true, "The verdict relies on complete dumps, which a sample of paths has tested."),
     ];

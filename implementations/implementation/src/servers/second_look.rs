@@ -116,7 +116,7 @@ impl Servers {
                     }
                 ),
                 "add what these paths leave behind in the server or on its disk to the `dump`. If that is nothing, the \
-                 server is not deterministic",
+                 server is not deterministic. `simulate` needs no dump",
             ),
         };
         error.into()
