@@ -164,6 +164,8 @@ impl Simulation {
             && summary.never_reached().iter().any(|name| !hints.excused.contains(name))
         {
             summary.objection.get_or_insert("a `sometimes` property was not reached");
+        } else if hints.healed_scope.is_some() && summary.is_cut_before_recovery() {
+            summary.objection.get_or_insert("the time was too short to test progress");
         }
         let confirm = |found: Found| {
             let finding =

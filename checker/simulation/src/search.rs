@@ -24,6 +24,9 @@ const HEAL_EVERY: u64 = 32;
 /// Time that shrinking may take beyond a limit.
 pub(crate) const GRACE: Duration = Duration::from_millis(500);
 
+/// Executing a finding again takes about this many healed runs: one to find its loop, and one to judge its last state.
+const HEALINGS_TO_CONFIRM: u32 = 2;
+
 /// A run that has violated an invariant, or has not recovered.
 #[derive(Clone)]
 pub(crate) struct Found {
@@ -45,6 +48,9 @@ pub(crate) struct Search<'a> {
     tally: Mutex<Tally>,
     /// The violation with the lowest number, or else the suspicion with the lowest.
     found: Mutex<Option<Found>>,
+    began: Instant,
+    /// The part of the time limit that is kept for executing a lack of progress again.
+    reserve: OnceLock<Duration>,
     stopped_at: OnceLock<Instant>,
 }
 
@@ -59,13 +65,18 @@ impl<'a> Search<'a> {
         watch: &'a Watch,
     ) -> Search<'a> {
         let size = if family.hints().is_slow { SLOW_BATCH } else { BATCH };
-        let (batches, (tally, found, stopped_at)) =
-            (NumberedRuns::new(settings.seed, watch), Default::default());
-        Search { family, settings, watch, batches, size, tally, found, stopped_at }
+        let (batches, began) = (NumberedRuns::new(settings.seed, watch), Instant::now());
+        let (tally, found, reserve, stopped_at) = Default::default();
+        Search { family, settings, watch, batches, size, tally, found, began, reserve, stopped_at }
     }
 
-    /// Whether even shrinking has to end.
+    /// Whether even shrinking has to end. Ends the runs once only the reserve of time is left.
     pub(crate) fn is_stopped(&self) -> bool {
+        if let (Some(reserve), Some(limit)) = (self.reserve.get(), self.settings.time)
+            && self.began.elapsed() + *reserve >= limit
+        {
+            self.batches.time_out();
+        }
         self.watch.stopped().is_some()
             && self.stopped_at.get_or_init(Instant::now).elapsed() > GRACE
     }
@@ -73,7 +84,7 @@ impl<'a> Search<'a> {
     pub(crate) fn run(&self) -> Result<(Summary, Option<Found>), SearchError> {
         let Settings { time, memory, threads, run, runs, .. } = *self.settings;
         with_limits(&Limits { time, memory, ..Limits::default() }, self.watch, || {
-            let (began, last) = (Instant::now(), run.or(runs).unwrap_or(u64::MAX));
+            let last = run.or(runs).unwrap_or(u64::MAX);
             self.batches.end_at(last.div_ceil(self.size));
             match run {
                 Some(run) => guarded(|| self.batch(run.saturating_sub(1) / self.size, run))??,
@@ -86,7 +97,7 @@ impl<'a> Search<'a> {
                 found.as_ref().is_some_and(|found| found.case.goal != Goal::Suspicion);
             let cut = self.watch.stopped().filter(|_| !is_violated);
             let summary = Summary {
-                elapsed: began.elapsed(),
+                elapsed: self.began.elapsed(),
                 cut,
                 requests: self.family.hints().requests.as_ref().map(|count| count.load(Relaxed)),
                 objection: cut.and(run).map(|_| "the run has not ended"),
@@ -143,7 +154,11 @@ impl<'a> Search<'a> {
 
     /// Heals the faults at the end of a run, and returns what is wrong then.
     fn heal(&self, ended: &Ended<'_>) -> Option<Goal> {
+        let began = Instant::now();
         let recovery = ended.walk.run.recovery();
+        if matches!(recovery, Recovery::Stalls(_)) {
+            self.reserve.get_or_init(|| began.elapsed() * HEALINGS_TO_CONFIRM);
+        }
         let counts = &mut lock(&self.tally).summary.recoveries;
         match recovery {
             Recovery::Recovers => counts.recovered += 1,

@@ -84,6 +84,13 @@ impl Summary {
         self.properties.iter().filter(|one| one.expectation == Expectation::Sometimes)
     }
 
+    /// Whether runs have ended, but the time limit has come before the result of any healed one.
+    pub(crate) fn is_cut_before_recovery(&self) -> bool {
+        let Recoveries { recovered, suspected, known_limits, .. } = &self.recoveries;
+        let has_result = recovered + suspected > 0 || !known_limits.is_empty();
+        self.cut == Some(Cut::Time) && self.runs > 0 && !has_result
+    }
+
     /// Says why runs without a violation are no pass; `None` if they are one.
     pub fn doubt(&self) -> Option<&'static str> {
         let is_vacuous =

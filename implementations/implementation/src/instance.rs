@@ -93,7 +93,7 @@ impl Listed for Code {
         hints.fixed = self.simulated.defaults.fixed(&self.simulated.any_cluster().declaration);
         (hints.scope, hints.is_slow, hints.must_reach_all) = (Some(SIMULATION), true, true);
         hints.excused = self.description.excused();
-        hints.healed_scope = Some(HEALED);
+        hints.healed_scope = self.healed.invariants.has_progress.then_some(HEALED);
         hints.requests = Some(Arc::clone(&self.simulated.any_cluster().launcher.requests));
         hints
     }

@@ -1,5 +1,8 @@
 //! A healed run has to apply something new. Only a closed set of states makes a lack of that a violation.
 
+use std::thread::sleep;
+use std::time::Duration;
+
 use checker::Verdict;
 use serde_json::{Value, json};
 use simulation::{Outcome, Settings};
@@ -108,4 +111,38 @@ fn the_followers_of_a_removed_leader_need_not_catch_up() {
     });
     let outcome = check.set("servers", 3).simulate(&Settings::with_runs(8)).expect("an outcome");
     assert_eq!(outcome.summary.recoveries.recovered, 1);
+}
+
+/// Simulates a server that commits a command, and then sends itself this many messages. Only a healed run gets beyond
+/// the thousandth, from which on each takes a `pause`.
+fn cut_short(messages: u64, pause: Duration) -> Outcome {
+    let check = toy(move |memory, question| {
+        let mut hops = question["message"].as_u64();
+        if question["do"] == "command" {
+            count(memory, "commit");
+            hops = Some(0);
+        }
+        if hops > Some(1000) {
+            sleep(pause);
+        }
+        let next = hops.filter(|hops| *hops < messages);
+        let sent = next.map(|hops| json!([{"to": "S1", "message": hops + 1}]));
+        json!({"state": {"commit": memory["commit"].as_u64().unwrap_or(0)}, "sent": sent})
+    });
+    let mut settings = Settings::with_runs(8);
+    settings.time = Some(Duration::from_secs(1));
+    check.set("servers", 1).set("commands", 1).simulate(&settings).expect("an outcome")
+}
+
+#[test]
+fn an_answer_that_the_time_limit_cuts_off_is_no_lack_of_progress() {
+    let outcome = cut_short(1001, Duration::from_secs(3));
+    assert!(outcome.finding.is_none(), "{outcome}");
+    assert_eq!(outcome.summary.recoveries.suspected, 0);
+}
+
+#[test]
+fn the_time_limit_ends_a_healed_run_whose_answers_are_prompt() {
+    let outcome = cut_short(1900, Duration::from_millis(10));
+    assert_eq!((outcome.verdict, outcome.summary.recoveries.recovered), (Verdict::Inconclusive, 0));
 }

@@ -37,6 +37,11 @@ impl<'a> NumberedRuns<'a> {
         self.end.fetch_min(number, Relaxed);
     }
 
+    /// Ends all runs, as the time limit would.
+    pub fn time_out(&self) {
+        self.watch.stop(crate::search::Cut::Time);
+    }
+
     /// Returns the lowest number that was passed to [`NumberedRuns::end_at`], or else `u64::MAX`.
     pub fn end(&self) -> u64 {
         self.end.load(Relaxed)

@@ -173,6 +173,10 @@ impl Servers {
         if let Some(outcome) = self.known_outcome(from, input) {
             return Ok(outcome);
         }
+        // A healed run takes thousands of steps, and prompt answers never lead to a wait that could be stopped.
+        if self.is_live && self.launcher.is_stopped.load(Relaxed) {
+            self.has_given_up.store(true, Relaxed);
+        }
         if self.has_given_up.load(Relaxed) {
             return Err(NoOutcome::Stopped);
         }
