@@ -59,9 +59,9 @@ ROWS = [
 RESTARTS = "servers=3 snapshot=0 commands=0 flush=0"
 SIMULATED = [
     Row("PySyncObj", "0.3.17", "large", "", "leader completeness"),
-    Row("PySyncObj", "0.3.17", "events", "", "leader completeness"),
+    Row("PySyncObj", "0.3.17", "events", "servers=2 membership=0", QUORUM, False, "--skip progress"),
     Row("PySyncObj", "0.3.17", "events", "servers=3 snapshot=9 membership=0 crashes=0", "agreement"),
-    Row("PySyncObj", "0.3.17", "events", RESTARTS, "leader completeness", False, "--skip progress"),
+    Row("PySyncObj", "0.3.17", "events", RESTARTS, "state machine safety", False, "--skip progress"),
     Row("noraft", "0.4.0", "", "", "leader completeness"),
     Row("noraft", "0.5.0", "events", "servers=2", "suspicion"),
     Row("TiKV's raft", "0.7.0", "events", "", "no-violation"),
