@@ -83,7 +83,7 @@ fn simulate(
         outcome: &outcome,
         report: simulation.report(&settings, &outcome),
         counterexample: counterexample.map(|(instance, saved)| instance.explained(saved)),
-        real: real.map(|real| OfAdapter::of(&real.code)),
+        real: real.map(|real| OfAdapter::of(&real.code, &outcome)),
         peak_memory_bytes: memory::peak(),
     };
     let text = match args.output.format.is_json() {

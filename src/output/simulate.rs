@@ -34,14 +34,19 @@ pub(crate) struct OfAdapter<'a> {
     unchecked: &'a [Unchecked],
     timers: Vec<CountedTimer>,
     ignored_fields: Vec<String>,
+    not_explored: Vec<&'static str>,
+    goals_reached: &'a [&'static str],
 }
 
-impl OfAdapter<'_> {
-    pub(crate) fn of(code: &Implementation) -> OfAdapter<'_> {
+impl<'a> OfAdapter<'a> {
+    pub(crate) fn of(code: &'a Implementation, outcome: &Outcome) -> Self {
+        let has_healed = outcome.summary.recoveries.decided() > 0;
         OfAdapter {
             unchecked: code.unchecked(),
             timers: code.timers(),
             ignored_fields: code.ignored_fields(),
+            not_explored: code.not_explored(has_healed),
+            goals_reached: if has_healed && outcome.finding.is_none() { code.goals() } else { &[] },
         }
     }
 }
@@ -146,8 +151,10 @@ impl Simulated<'_> {
         let (reached, sometimes) =
             (report.reached.len(), report.reached.len() + report.not_reached.len());
         let invariants = counted(report.invariants.len() as u64, "invariant");
-        let unchecked =
-            self.real.as_ref().map(|real| real_code::unchecked(real.unchecked)).unwrap_or_default();
+        let of_adapter = self.real.as_ref().map(|real| {
+            real_code::goals(real.goals_reached)
+                + &real_code::left_out(real.unchecked, &real.not_explored)
+        });
         [
             line("drawn", &drawn.join(", ")),
             line("always", &fixed.join(", ")),
@@ -170,7 +177,7 @@ impl Simulated<'_> {
                     names => format!("are needed for {}", quoted(names)),
                 },
             ),
-            unchecked.strip_suffix('\n').unwrap_or_default().to_owned(),
+            of_adapter.unwrap_or_default(),
             self.recovery(),
         ]
         .concat()
@@ -178,8 +185,7 @@ impl Simulated<'_> {
 
     fn recovery(&self) -> String {
         let counts = &self.report.recovery;
-        let decided =
-            counts.recovered + counts.suspected + counts.known_limits.values().sum::<u64>();
+        let decided = counts.decided();
         if decided == 0 {
             return line("recovery", "not checked");
         }

@@ -74,6 +74,14 @@ pub struct Recoveries {
     pub known_limits: BTreeMap<&'static str, u64>,
 }
 
+impl Recoveries {
+    /// Returns the number of healed runs that have a result.
+    #[doc(hidden)]
+    pub fn decided(&self) -> u64 {
+        self.recovered + self.suspected + self.known_limits.values().sum::<u64>()
+    }
+}
+
 impl Summary {
     /// Returns the names of the `sometimes` properties that no run has reached.
     pub fn never_reached(&self) -> Vec<&'static str> {
@@ -86,9 +94,7 @@ impl Summary {
 
     /// Whether runs have ended, but the time limit has come before the result of any healed one.
     pub(crate) fn is_cut_before_recovery(&self) -> bool {
-        let Recoveries { recovered, suspected, known_limits, .. } = &self.recoveries;
-        let has_result = recovered + suspected > 0 || !known_limits.is_empty();
-        self.cut == Some(Cut::Time) && self.runs > 0 && !has_result
+        self.cut == Some(Cut::Time) && self.runs > 0 && self.recoveries.decided() == 0
     }
 
     /// Says why runs without a violation are no pass; `None` if they are one.

@@ -268,6 +268,40 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Standing::default()
     }
 
+    /// Whether [`Protocol::is_due`] can be false. Only searches of whole states support that.
+    #[doc(hidden)]
+    fn has_clocks(&self) -> bool {
+        false
+    }
+
+    /// Whether a timer that is set can fire before all others.
+    #[doc(hidden)]
+    fn is_due(&self, aux: &Self::Aux, actor: Id, timer: &<Self::Actor as Actor>::Timer) -> bool {
+        let _ = (aux, actor, timer);
+        true
+    }
+
+    /// Whether a message to the client is only meant for [`Protocol::record`], so that reports leave it out.
+    #[doc(hidden)]
+    fn is_internal(message: &<Self::Actor as Actor>::Msg) -> bool {
+        let _ = message;
+        false
+    }
+
+    /// Whether a change of the history is a milestone, such as a commit, at which a simulation aims its faults.
+    #[doc(hidden)]
+    fn is_milestone(&self, before: &Self::Aux, after: &Self::Aux) -> bool {
+        let _ = (before, after);
+        true
+    }
+
+    /// Returns words that continue the label of an event which happens in this state.
+    #[doc(hidden)]
+    fn remark(&self, state: &SystemState<Self>, event: &Event<Self::Actor>) -> Option<String> {
+        let _ = (state, event);
+        None
+    }
+
     /// Tries whether the actors make progress from this state once the faults are healed, for a protocol without
     /// [`Protocol::liveness`]. `None` if nothing is known.
     #[doc(hidden)]

@@ -21,6 +21,8 @@ pub enum Purpose {
     Own,
     /// A connection breaks.
     Disconnect,
+    /// A sync completes, and the actor goes on with its step.
+    Sync,
 }
 
 /// Facts about the state of an actor.
@@ -32,6 +34,8 @@ pub struct Standing {
     pub is_silent: bool,
     /// Whether it has not changed anything else either, as far as is known.
     pub is_idle: bool,
+    /// Whether the actor does nothing until its timer with [`Purpose::Sync`] fires.
+    pub is_syncing: bool,
 }
 
 /// The result of one fair run without faults.

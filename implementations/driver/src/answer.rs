@@ -96,7 +96,12 @@ impl<'a> Answer<'a> {
             // Go writes an empty list as `null`.
             Some(Value::Null) => Some(Vec::new()),
             Some(Value::Array(items)) => {
-                Some(items.iter().map(Shown::read).collect::<Result<_, _>>().map_err(wrong)?)
+                // Models have no crashes within a step.
+                let is_sync = |item| {
+                    present(item, "sync").is_some() && present(item, "to").is_none_or(|to| to == "")
+                };
+                let messages = items.iter().filter(|item| !is_sync(item));
+                Some(messages.map(Shown::read).collect::<Result<_, _>>().map_err(wrong)?)
             }
             Some(_) => return Err(wrong("`sent` is not a list")),
         };

@@ -30,6 +30,7 @@ def get(fields, name, otherwise=None):
 def messages(answer, to, wanted):
     """Returns the messages of an answer that can have this receiver and kind."""
     sent = [one for one in get(answer, "sent") or [] if get(one, "to") in (None, to)]
+    sent = [one for one in sent if get(one, "to") or not get(one, "sync")]
     return [one for one in sent if wanted in (None, "message") or kind(get(one, "message")) in (None, wanted)]
 
 

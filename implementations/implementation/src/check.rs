@@ -1,5 +1,6 @@
 //! Checks servers in Rust from a test, without a pipe.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::io::{self, BufRead, Write};
 
@@ -7,7 +8,8 @@ use checker::{Options, Verdict, Watch};
 use registry::{CheckReport, Request, compact};
 use serde_json::{Value, json};
 
-use crate::adapter::in_process::{self, NewAdapter, Server};
+use crate::adapter::in_process::{self, NewAdapter};
+use crate::adapter::server::Server;
 use crate::connect::{Facts, Implementation, Settings};
 use crate::error::Error;
 
@@ -66,6 +68,27 @@ impl Check {
     pub fn declare(mut self, field: &str, value: impl Into<Value>) -> Check {
         self.declaration[field] = value.into();
         self
+    }
+
+    /// Adds an invariant over the present [states](Server::state) of all running servers, by their names.
+    pub fn invariant(
+        self,
+        name: &str,
+        holds: impl Fn(&BTreeMap<String, Value>) -> bool + Send + Sync + 'static,
+    ) -> Check {
+        let adapter = in_process::judging(self.adapter, ("invariants", name), holds);
+        Check { adapter, ..self }.declare("judges", true)
+    }
+
+    /// Adds a condition like an [invariant](Check::invariant), which has to become true once the faults and commands of a
+    /// random run have ended. A check with a bound that is [set](Check::set) takes no such runs.
+    pub fn goal(
+        self,
+        name: &str,
+        is_reached: impl Fn(&BTreeMap<String, Value>) -> bool + Send + Sync + 'static,
+    ) -> Check {
+        let adapter = in_process::judging(self.adapter, ("goals", name), is_reached);
+        Check { adapter, ..self }.declare("judges", true)
     }
 
     /// Changes a bound, like `--set`.

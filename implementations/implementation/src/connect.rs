@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::Write;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -69,6 +70,10 @@ pub struct Facts {
     pub timers: Vec<CountedTimer>,
     /// See [`Implementation::ignored_fields`].
     pub ignored_fields: Vec<String>,
+    /// See [`Implementation::not_explored`].
+    pub not_explored: Vec<&'static str>,
+    /// The adapter's goals, if random runs have reached them after their faults.
+    pub goals_reached: Vec<&'static str>,
 }
 
 impl Implementation {
@@ -146,6 +151,25 @@ impl Implementation {
         lock(&self.code.description.any_cluster().launcher.remarks).iter().cloned().collect()
     }
 
+    /// Returns the adapter's goals, which random runs have to reach once their faults are healed.
+    pub fn goals(&self) -> &[&'static str] {
+        &self.code.description.invariants.goals
+    }
+
+    /// Names what Quorate could explore, but the adapter has not used so far. Goals also need a run that `has_healed`.
+    pub fn not_explored(&self, has_healed: bool) -> Vec<&'static str> {
+        let (servers, invariants) =
+            (self.code.description.any_cluster(), &self.code.description.invariants);
+        let all = [
+            (servers.has_synced(), "crashes within a step"),
+            (servers.launcher.has_timed.load(Relaxed), "clock drift"),
+            (servers.declaration.has_calls, "call timeouts"),
+            (!invariants.across_servers.is_empty(), "own invariants across servers"),
+            (!invariants.goals.is_empty() && has_healed, "goals"),
+        ];
+        all.into_iter().filter(|(is_used, _)| !is_used).map(|(_, what)| what).collect()
+    }
+
     /// Returns the facts about the last check, which was that of this instance.
     pub fn facts(&self, instance: &dyn Instance, checked: &CheckReport) -> Facts {
         let servers = self.code.servers_of(instance);
@@ -163,6 +187,15 @@ impl Implementation {
             suspicion: fitted.suspicion.clone(),
             timers: self.timers(),
             ignored_fields: self.ignored_fields(),
+            not_explored: self.not_explored(fitted.has_healed),
+            goals_reached: if fitted.has_healed
+                && fitted.suspicion.is_none()
+                && checked.report.counterexample().is_none()
+            {
+                self.goals().to_vec()
+            } else {
+                Vec::new()
+            },
             paths_sampled: *lock(&self.code.sampled),
             largest_field: is_cut.then(|| servers.largest_field()).flatten(),
         }
@@ -190,7 +223,9 @@ fn describe(
     let new = (0..count).map(|server| servers.start(server).map(|started| started.node));
     let new = new.collect::<Result<Vec<_>, _>>()?;
     let first = new[0].clone();
-    let invariants = Invariants::of(&first.shown, servers.declaration.has_clients, skipped)?;
+    let states: Vec<_> = new.iter().map(|node| Some(node.shown.whole().clone())).collect();
+    let judged = if servers.declaration.judges { servers.judge(&states)? } else { Arc::default() };
+    let invariants = Invariants::of((&first.shown, &judged), &servers.declaration, skipped)?;
     if first.shown.applied.is_some()
         && first.shown.log.is_none()
         && !servers.declaration.has_clients

@@ -36,6 +36,15 @@ def is_as_before(answer: dict[str, Any], shown: dict[str, Any]) -> bool:
     return state | before == state and all(now[part] == shown[part] for part in shown if part != "state")
 
 
+def before_crash(sent: list[dict[str, Any]], later: list[dict[str, Any]], at: str) -> list[dict[str, Any]]:
+    """Returns the messages of a step, up to the sync before which the server crashes in the `later` steps."""
+    lost = next((step["question"].get("lost_syncs", 0) for step in later if step["question"].get("at") == at), 0)
+    syncs = [index for index, one in enumerate(sent) if not one.get("to")]
+    if lost > len(syncs):
+        raise unittest.SkipTest("the step in which the server crashed has fewer syncs now; run `quorate check` again")
+    return [one for one in sent[: syncs[-lost] if lost else None] if one.get("to")]
+
+
 class Counterexample(unittest.TestCase):
     def setUp(self) -> None:
         self.adapter = subprocess.Popen(COMMAND, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
@@ -55,8 +64,13 @@ class Counterexample(unittest.TestCase):
     def test_the_violation_is_gone(self) -> None:
         self.assertFalse(self.ask(BEGIN).get("error"))
         links: dict[tuple[str, str], list[Any]] = {}
-        for step in STEPS:
+        states: dict[str, Any] = {}
+        for number, step in enumerate(STEPS, 1):
             question = dict(step["question"])
+            if question["do"] == "judge":
+                question["states"] = {name: state for name, state in states.items() if state is not None}
+                self.assertTrue(self.ask(question)["invariants"][step["invariant"]], question)
+                return
             if question["do"] == "deliver":
                 sent = links.get((question["from"], question["at"]))
                 if not sent:
@@ -66,8 +80,10 @@ class Counterexample(unittest.TestCase):
                 question["message"] = max(sent, key=lambda one: len(words(one) & saved) / len(words(one) | saved))
             answer = self.ask(question)
             self.assertFalse(answer.get("error"), question)
+            answer["sent"] = before_crash(answer["sent"], STEPS[number:], question["at"])
             if not is_as_before(answer, step["shown"]):
                 return
+            states[question["at"]] = None if question["do"] == "crash" else answer.get("state")
             for one in answer["sent"]:
                 links.setdefault((question["at"], one["to"]), []).append(one["message"])
         self.fail("the servers still violate the invariant")

@@ -14,9 +14,10 @@ const TEMPLATE: &str = include_str!("exported_test.py");
 const PLACEHOLDER: &str =
     "COMMAND: list[str] = []\nBEGIN: dict[str, Any] = {}\nSTEPS: list[dict[str, Any]] = []";
 
-/// Returns the text of a test that fails as long as the servers behave as in `steps`, the steps of `events`.
+/// Returns the text of a test that fails as long as the servers behave as in `steps`, the steps of `events`. If the
+/// adapter judges the property across servers, the test asks it.
 pub(crate) fn exported_test(
-    (property, events): (&str, &[EventView]),
+    (property, is_judged, events): (&str, bool, &[EventView]),
     steps: &[Step],
     servers: usize,
     command: &[String],
@@ -26,13 +27,12 @@ pub(crate) fn exported_test(
         (1..).zip(events).map(|(number, event)| line(format!("{number:3}  {}", event.label)));
     let story: Vec<_> =
         [line(format!("These steps violate `{property}`:"))].into_iter().chain(story).collect();
-    let lines = steps.iter().map(|step| {
-        format!(
-            r#"    {{"question":{},"shown":{}}}"#,
-            step.input.question(step.from.server),
-            shown(step, servers)
-        )
+    let lines = (1..).zip(steps).map(|(next, step)| {
+        let next = steps[next..].iter().find(|later| later.from.server == step.from.server);
+        format!(r#"    {{"question":{},"shown":{}}}"#, step.question(), shown(step, next, servers))
     });
+    let verdict = json!({"question": {"do": "judge"}, "invariant": property});
+    let lines = lines.chain(is_judged.then(|| format!("    {verdict}")));
     // JSON has three quotation marks in a row only within a string, and there they are escaped.
     let data = format!(
         "{}\n\nCOMMAND = {}\nBEGIN = {}\nSTEPS = json.loads(r\"\"\"[\n{}\n]\"\"\")",
@@ -44,8 +44,8 @@ pub(crate) fn exported_test(
     TEMPLATE.replacen(PLACEHOLDER, &data, 1)
 }
 
-/// Returns the parts of an answer that invariants read.
-fn shown(step: &Step, servers: usize) -> Value {
+/// Returns the parts of an answer that invariants read. The server's `next` step may be a crash that cuts it short.
+fn shown(step: &Step, next: Option<&Step>, servers: usize) -> Value {
     let node = &step.outcome.node;
     if node.error().is_some() {
         return json!({"error": true});
@@ -56,9 +56,18 @@ fn shown(step: &Step, servers: usize) -> Value {
     };
     let fields = state.as_object().into_iter().flatten().filter(|(_, value)| is_read(value));
     let fields: Map<_, _> = fields.map(|(name, value)| (name.clone(), value.clone())).collect();
-    let replies = step.outcome.sent.iter().filter(|(to, _)| *to == servers).map(|(_, reply)| reply);
+    let effects = &step.outcome.effects;
+    let syncs = match next.map(|next| &next.input) {
+        Some(input::Input::CrashWithin { lost_syncs }) => effects.syncs.len() - lost_syncs,
+        _ => effects.syncs.len(),
+    };
+    let replies = effects
+        .sent
+        .iter()
+        .filter(|sent| sent.to == servers && sent.syncs <= syncs)
+        .map(|sent| &sent.content);
     match step.input {
-        input::Input::Crash => json!({}),
+        _ if step.input.is_crash() => json!({}),
         _ => {
             json!({"state": fields, "invariants": node.invariants, "replies": replies.collect::<Vec<_>>()})
         }

@@ -16,11 +16,11 @@ use registry::{
 use stateright::Expectation;
 
 use crate::exported_test::exported_test;
+use crate::model::actor::RealServer;
 use crate::model::bounds::SERVERS;
 use crate::model::description::{Description, HEALED, SIMULATION};
-use crate::model::invariants::LEADER_CHANGES;
-use crate::model::invariants::{HARMS, PROGRESS, PROMPT_PROGRESS};
-use crate::model::protocol::UNANSWERED;
+use crate::model::invariants::{HARMS, LEADER_CHANGES};
+use crate::model::protocol::{IMPOSSIBLE, UNANSWERED};
 use crate::saved_steps::upgraded;
 use crate::servers::{NoOutcome, Servers, lock};
 use crate::stages::Fitted;
@@ -48,8 +48,18 @@ impl Code {
     }
 
     pub(crate) fn guarded(&'static self, request: &Request) -> Result<Guarded, RequestError> {
+        let declaration = &self.description.any_cluster().declaration;
+        if request.has_unbounded_faults() && (declaration.has_clocks || declaration.has_calls) {
+            let reason = "unbounded faults are not possible with `drift` or `calls`".to_owned();
+            return Err(RequestError::Impossible { reason });
+        }
         let inner = self.in_scope(request.scope.as_deref()).instance(request)?;
         Ok(Guarded { code: self, servers: self.servers_of(&*inner), inner })
+    }
+
+    pub(crate) fn actor_of(&self, instance: &dyn Instance) -> RealServer {
+        let description = self.in_scope(Some(instance.scope()));
+        description.code(description.defaults.as_in(instance)).server
     }
 
     pub(crate) fn servers_of(&self, instance: &dyn Instance) -> Arc<Servers> {
@@ -93,7 +103,7 @@ impl Listed for Code {
         hints.fixed = self.simulated.defaults.fixed(&self.simulated.any_cluster().declaration);
         (hints.scope, hints.is_slow, hints.must_reach_all) = (Some(SIMULATION), true, true);
         hints.excused = self.description.excused();
-        hints.healed_scope = self.healed.invariants.has_progress.then_some(HEALED);
+        hints.healed_scope = self.healed.invariants.judges_healed_runs().then_some(HEALED);
         hints.requests = Some(Arc::clone(&self.simulated.any_cluster().launcher.requests));
         hints
     }
@@ -138,7 +148,9 @@ impl Guarded {
         let has_given_up = servers.has_given_up.swap(false, Relaxed);
         let mut checked = checked??;
         // The servers have no bound on losses, and restart as often as they crash.
-        checked.bounds_reached.retain(|bound| ![UNANSWERED, "losses", "restarts"].contains(bound));
+        checked
+            .bounds_reached
+            .retain(|bound| ![IMPOSSIBLE, UNANSWERED, "losses", "restarts"].contains(bound));
         let (excused, report) = (self.code.description.excused(), &mut checked.report);
         report.properties.retain(|property| !excused.contains(&property.name));
         if report.complete
@@ -157,7 +169,10 @@ impl Guarded {
     }
 
     fn confirm(&self, path: &Path<StateView, EventView>) -> Result<(), NoOutcome> {
-        self.servers.confirm(&steps_of(&self.servers, path.steps.iter().map(|(event, _)| event))?)
+        self.servers.confirm(&steps_of(
+            &self.code.actor_of(self),
+            path.steps.iter().map(|(event, _)| event),
+        )?)
     }
 
     /// Keeps the error of the adapter, and returns one with its text.
@@ -267,15 +282,26 @@ impl Instance for Guarded {
     }
 
     fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {
-        if self.scope() == HEALED && [PROGRESS, PROMPT_PROGRESS].contains(&property) {
+        let invariants = &self.code.description.invariants;
+        if self.scope() == HEALED && !invariants.has(property) {
             return Some(Err(
                 "a livelock cannot be exported as a test; use --save and `replay`".to_owned()
             ));
         }
-        let steps =
-            steps_of(&self.servers, actions).map_err(|reason| reason.into_error().to_string());
+        let mut actor = self.code.actor_of(self);
+        // Only live servers have the ids that calls get on this very path.
+        if self.servers.declaration.has_calls {
+            actor.rules.servers = self.code.simulated.cluster(self.servers.count);
+        }
+        let is_judged = invariants.across_servers.contains(&property);
+        let steps = steps_of(&actor, actions).map_err(|reason| reason.into_error().to_string());
         Some(steps.map(|steps| {
-            exported_test((property, actions), &steps, self.servers.count, &self.code.command)
+            exported_test(
+                (property, is_judged, actions),
+                &steps,
+                self.servers.count,
+                &self.code.command,
+            )
         }))
     }
 

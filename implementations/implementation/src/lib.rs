@@ -52,7 +52,7 @@ mod servers;
 mod stages;
 mod steps;
 
-pub use adapter::in_process::{Event, Outbox, Server};
+pub use adapter::server::{Event, Outbox, Server};
 pub use check::{Check, Outcome};
 pub use connect::{Facts, Implementation, Settings};
 pub use error::Error;

@@ -38,7 +38,10 @@ impl Implementation {
                 "name the adapter with which the counterexample was found",
             )
         })?;
-        let steps = steps_of(&servers, rerun.replayed.path.steps.iter().map(|(event, _)| event));
+        let steps = steps_of(
+            &self.code.actor_of(instance),
+            rerun.replayed.path.steps.iter().map(|(event, _)| event),
+        );
         steps.and_then(|steps| servers.confirm(&steps)).map_err(NoOutcome::into_error)?;
         Ok(rerun)
     }

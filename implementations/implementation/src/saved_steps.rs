@@ -4,13 +4,13 @@ use checker::search::{Path, guarded};
 use checker::system::Kind;
 use registry::{
     EventView, Instance, Listed, ReplayError, Replayed, Request, SavedBound, SavedCounterexample,
-    Walk,
+    StateView, Walk,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::json::Json;
 use crate::model::bounds::{ELECTIONS, HEARTBEATS, TERMS};
-use crate::model::invariants::{NO_ERROR, PROGRESS, PROMPT_PROGRESS};
+use crate::model::invariants::{NO_ERROR, OF_GOAL, PROGRESS, PROMPT_PROGRESS};
 
 /// Result of running a saved counterexample again.
 #[derive(Clone, Debug)]
@@ -63,6 +63,7 @@ pub(crate) fn follow(
         [wanted]
             .into_iter()
             .chain([NO_ERROR, PROGRESS, PROMPT_PROGRESS].into_iter().filter_map(index))
+            .chain((0..properties.len()).filter(|index| properties[*index].statement == OF_GOAL))
             .find(is_shown)
     };
     let mut walk = instance.begin();
@@ -72,7 +73,14 @@ pub(crate) fn follow(
         if shown(&*walk) == Some(wanted) {
             break;
         }
-        let taken = walk.take(&step.action).ok().or_else(|| {
+        let mut taken = walk.take(&step.action).ok();
+        let is_involved = |server: &String| {
+            *server == step.action.actor || Some(server) == step.action.from.as_ref()
+        };
+        while taken.is_none() && finish_sync(&mut *walk, &mut path, is_involved) {
+            taken = walk.take(&step.action).ok();
+        }
+        let taken = taken.or_else(|| {
             let taken = walk.take(&most_similar(&*walk, &step.action)?).ok()?;
             changed_steps.push(number);
             Some(taken)
@@ -82,6 +90,7 @@ pub(crate) fn follow(
             None => skipped_steps.push(number),
         }
     }
+    while shown(&*walk).is_none() && finish_sync(&mut *walk, &mut path, |_| true) {}
     // Any server can crash, so such steps do not show that this is the right adapter.
     let is_fault = |event: &EventView| ["crash", "restart"].contains(&&*event.kind);
     if let Some((step, first)) = (1..).zip(&saved.steps).find(|(_, step)| !is_fault(&step.action))
@@ -103,11 +112,33 @@ pub(crate) fn follow(
     Ok(Rerun { replayed, is_shown: shown.is_some(), changed_steps, skipped_steps })
 }
 
+/// Completes a sync for which one of these servers waits, and returns whether there was one. Otherwise a new sync in a
+/// step would make any counterexample pass.
+fn finish_sync(
+    walk: &mut dyn Walk,
+    path: &mut Path<StateView, EventView>,
+    is_wanted: impl Fn(&String) -> bool,
+) -> bool {
+    let actors = walk.state().actors;
+    let sync = actors.iter().filter(|actor| is_wanted(&actor.name)).find_map(|actor| {
+        let timer =
+            actor.timers.as_array()?.iter().find(|timer| timer.get("quorate-sync").is_some())?;
+        serde_json::from_value(json!({"kind": "timeout", "actor": actor.name, "detail": timer}))
+            .ok()
+    });
+    let Some(Ok((event, _))) = sync.map(|sync| walk.take(&sync)) else { return false };
+    path.steps.push((event, walk.state()));
+    true
+}
+
 /// Finds the delivery that replaces one whose message was not sent: on the same link, if possible of the same kind,
 /// and with the most words in common. Otherwise a new field in a message would make any counterexample pass.
 fn most_similar(walk: &dyn Walk, wanted: &EventView) -> Option<EventView> {
     let message = wanted.message.as_ref().filter(|_| wanted.from.is_some())?;
-    let kind = |message: &Value| Json::of(message).kind().to_owned();
+    let kind = |message: &Value| {
+        let inner = message.pointer("/quorate-call/request").or(message.get("quorate-reply"));
+        Json::of(inner.unwrap_or(message)).kind().to_owned()
+    };
     let words = |message: &Value| {
         message.to_string().split([',', '{', '}']).map(str::to_owned).collect::<Vec<_>>()
     };

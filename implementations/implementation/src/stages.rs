@@ -27,6 +27,8 @@ pub(crate) struct Fitted {
     pub(crate) suspicion: Option<String>,
     /// Whether no search with enough elections for a change of leader has ended.
     pub(crate) lacks_new_leader: bool,
+    /// Whether a random run was judged with its faults healed.
+    pub(crate) has_healed: bool,
 }
 
 /// A simulation or a search within a check.

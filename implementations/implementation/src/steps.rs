@@ -1,91 +1,98 @@
 //! Converts the events of a path, as reports show them, to the steps of single servers.
 
 use registry::EventView;
-use serde_json::Value;
+use rustc_hash::FxHashMap;
+use serde::Deserialize;
+use serde_json::{Value, json};
 
-use crate::adapter::input::{Input, Operation, index_of};
+use crate::adapter::input::{Operation, index_of};
 use crate::json::Json;
-use crate::servers::node::{Node, Status, Step};
-use crate::servers::{NoOutcome, Servers};
+use crate::model::actor::RealServer;
+use crate::model::events::Message;
+use crate::model::server_state::ServerState;
+use crate::model::transition::Trigger;
+use crate::servers::NoOutcome;
+use crate::servers::node::{Node, Step};
+
+struct Retraced<'a> {
+    actor: &'a RealServer,
+    states: Vec<ServerState>,
+    has_failed: Vec<bool>,
+    /// The first step that has ended in an error.
+    failure: Option<Step>,
+    /// The messages so far, by their form in reports, in which a number may be rounded.
+    sent: FxHashMap<Json, Message>,
+    steps: Vec<Step>,
+}
 
 /// Returns the start of all servers, followed by the steps of a path that has been executed.
 pub(crate) fn steps_of<'a>(
-    servers: &Servers,
+    actor: &RealServer,
     events: impl IntoIterator<Item = &'a EventView>,
 ) -> Result<Vec<Step>, NoOutcome> {
-    let mut steps = Vec::new();
-    for server in 0..servers.count {
-        let from = Node::unstarted(server);
-        steps.push(Step { outcome: servers.start(server)?, from, input: Input::Start });
-    }
-    let mut nodes: Vec<_> = steps.iter().map(|step| step.outcome.node.clone()).collect();
-    let (mut has_failed, mut failure) = (vec![false; servers.count], None);
-    for event in events {
-        let Some((server, input)) =
-            index_of(&event.actor, servers.count).zip(input_of(servers, event, &steps))
-        else {
-            continue;
-        };
-        has_failed[server] &= input != Input::Crash;
-        if has_failed[server] {
-            continue;
-        }
-        let from = nodes[server].clone();
-        let outcome = servers.next(&from, &input)?;
-        // Takes a failed step last, because it may end the process. It has no effect on any later step.
-        if let Status::Failed(_) = outcome.node.status {
-            has_failed[server] = true;
-            failure = failure.or(Some(Step { from, input, outcome }));
-        } else {
-            nodes[server] = outcome.node.clone();
-            steps.push(Step { from, input, outcome });
-        }
-    }
-    steps.extend(failure.filter(|step| nodes[step.from.server] == step.from));
-    Ok(steps)
+    let count = actor.rules.servers.count;
+    let mut path = Retraced {
+        actor,
+        states: (0..count).map(Node::unstarted).map(ServerState::new).collect(),
+        has_failed: vec![false; count],
+        failure: None,
+        sent: FxHashMap::from_iter([by_form(Message::ConnectionClosed)]),
+        steps: Vec::new(),
+    };
+    (0..count).try_for_each(|server| path.take(server, Trigger::Start))?;
+    events.into_iter().try_for_each(|event| path.follow(event))?;
+    // Takes a failed step last, because it may end the process. It has no effect on any later step.
+    path.steps.extend(path.failure.filter(|step| path.states[step.from.server].node == step.from));
+    Ok(path.steps)
 }
 
-/// Returns what an event means for its server; `None` if the adapter is not told of it.
-fn input_of(servers: &Servers, event: &EventView, earlier: &[Step]) -> Option<Input> {
-    let server = |name: &str| index_of(name, servers.count);
-    let reconnect = |peer: &str| {
-        Some(Input::Reconnect(server(peer)?)).filter(|_| servers.declaration.reconnects)
-    };
-    // Prefers the text that the adapter wrote, in which no number is rounded.
-    let original = |value: &Value| {
-        let json = Json::of(value);
-        let mut sent = earlier.iter().flat_map(|step| step.outcome.sent.iter());
-        sent.find(|(_, sent)| *sent == json).map_or(json.clone(), |(_, sent)| sent.clone())
-    };
-    let (message, timer) = (
-        event.message.as_ref().unwrap_or(&Value::Null),
-        event.detail.as_ref().unwrap_or(&Value::Null),
-    );
-    let number =
-        |variant: &str, field: &str| message[variant][field].as_u64().map(|number| number as u8);
-    match &*event.kind {
-        "deliver" if message == "quorate-connection-closed" => reconnect(event.from.as_ref()?),
-        "deliver" | "duplicate" => {
-            Some(Input::Deliver(server(event.from.as_ref()?)?, original(message)))
-        }
-        "client" => {
-            let command = number("ClientCommand", "command")
-                .map(|command| Operation::ClientCommand { command });
-            let read = number("ClientRead", "read").map(|read| Operation::ClientRead { read });
-            command.or(read).map(Input::Command)
-        }
-        "timeout" if timer != "quorate-healed" => {
-            match (timer["quorate-event"].as_str(), timer["quorate-disconnect"].as_str()) {
-                (Some(event), _) => {
-                    let declaration = &servers.declaration;
-                    Some(Input::Own(declaration.events[declaration.index_of(event)?].name))
-                }
-                (_, Some(peer)) => reconnect(peer),
-                _ => Some(Input::Timeout(Json::of(timer))),
+fn by_form(message: Message) -> (Json, Message) {
+    (Json::of(&json!(message)), message)
+}
+
+impl Retraced<'_> {
+    fn follow(&mut self, event: &EventView) -> Result<(), NoOutcome> {
+        let count = self.states.len();
+        let Some(server) = index_of(&event.actor, count) else { return Ok(()) };
+        let from = event.from.as_ref().and_then(|name| index_of(name, count)).unwrap_or(count);
+        let subject = event.message.as_ref().or(event.detail.as_ref()).unwrap_or(&Value::Null);
+        let message = match &*event.kind {
+            "crash" => return self.crash(server),
+            "restart" => return self.take(server, Trigger::Restart),
+            "timeout" => {
+                let timers = self.actor.timers(&self.states[server]);
+                let timer = timers.iter().find(|timer| json!(timer) == *subject);
+                return timer.map_or(Ok(()), |timer| self.take(server, Trigger::Timer(timer)));
             }
+            "deliver" | "duplicate" => self.sent.get(&Json::of(subject)).cloned(),
+            "client" => Operation::deserialize(subject).ok().map(Message::Command),
+            _ => None,
+        };
+        message.map_or(Ok(()), |message| self.take(server, Trigger::Message(from, &message)))
+    }
+
+    fn crash(&mut self, server: usize) -> Result<(), NoOutcome> {
+        let crash = self.actor.rules.crash(&self.states[server])?;
+        self.states[server] = self.states[server].crashed(crash.outcome.node.clone());
+        self.has_failed[server] = false;
+        self.steps.push(crash);
+        Ok(())
+    }
+
+    fn take(&mut self, server: usize, trigger: Trigger<'_>) -> Result<(), NoOutcome> {
+        if self.has_failed[server] {
+            return Ok(());
         }
-        "crash" => Some(Input::Crash),
-        "restart" => Some(Input::Restart),
-        _ => None,
+        let next = self.actor.rules.transition(&self.states[server], trigger)?;
+        if next.state.error().is_some() {
+            self.has_failed[server] = true;
+            self.failure = self.failure.take().or(next.step);
+            return Ok(());
+        }
+        let sent = next.sent.into_iter().filter(|(to, _)| *to < self.states.len());
+        self.sent.extend(sent.map(|(_, message)| by_form(message)));
+        self.states[server] = next.state;
+        self.steps.extend(next.step);
+        Ok(())
     }
 }

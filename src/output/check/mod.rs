@@ -32,8 +32,7 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
     text += "\n";
     text += &properties(run);
     text += "\n";
-    text +=
-        &run.real.as_ref().map(|facts| real_code::unchecked(&facts.unchecked)).unwrap_or_default();
+    text.extend(real_code::beside_properties(run));
     text += &unbounded_faults::unchecked(run.instance);
     if run.asked.coverage {
         text += &coverage(run);

@@ -8,22 +8,47 @@ use super::result_data::CheckRun;
 use crate::output::counterexample;
 use crate::output::formatting::{GOOD, OPEN, UNBROKEN, and, counted, paragraph, thousands, width};
 
-/// Lists the invariants that were not checked, grouped by the first field that they lack.
-pub(crate) fn unchecked(invariants: &[Unchecked]) -> String {
-    let mut groups: Vec<(Option<&&str>, Vec<&str>)> = Vec::new();
+/// Lists the invariants that were not checked, grouped by the reason, and what was `not_explored`.
+pub(crate) fn left_out(invariants: &[Unchecked], not_explored: &[&str]) -> String {
+    let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
     for invariant in invariants {
-        match groups.iter_mut().find(|(lacks, _)| *lacks == invariant.lacks.first()) {
+        let reason = match (invariant.ruled_out_by, invariant.lacks.first()) {
+            (Some(field), _) => format!("`{field}`"),
+            (None, Some(field)) => format!("no{UNBROKEN}`{field}`"),
+            (None, None) => "--skip".to_owned(),
+        };
+        match groups.iter_mut().find(|(known, _)| *known == reason) {
             Some((_, names)) => names.push(invariant.name),
-            None => groups.push((invariant.lacks.first(), vec![invariant.name])),
+            None => groups.push((reason, vec![invariant.name])),
         }
     }
     let mut text = String::new();
-    for (lacks, names) in groups {
-        let reason = lacks.map_or("--skip".to_owned(), |field| format!("no{UNBROKEN}`{field}`"));
+    for (reason, names) in groups {
         let label = if text.is_empty() { "  not checked  " } else { "               " };
         text += &paragraph(label, &format!("{} ({reason})", names.join(", ")), width());
     }
-    if text.is_empty() { text } else { text + "\n" }
+    text + &paragraph("  not explored ", &not_explored.join(", "), width())
+}
+
+/// Says what the table of properties lacks. Beside a violation, it does not matter what was not explored.
+pub(super) fn beside_properties(run: &CheckRun<'_>) -> Option<String> {
+    let facts = run.real.as_ref()?;
+    let not_explored =
+        if run.judgement.violated.is_empty() { &facts.not_explored[..] } else { &[] };
+    let text = goals(&facts.goals_reached) + &left_out(&facts.unchecked, not_explored);
+    (!text.is_empty()).then(|| text + "\n")
+}
+
+pub(crate) fn goals(reached: &[&str]) -> String {
+    let goals: Vec<_> = reached.iter().map(|goal| format!("`{goal}`")).collect();
+    match goals.is_empty() {
+        true => String::new(),
+        false => paragraph(
+            "  goals        ",
+            &format!("random runs reached {} once their faults were healed", goals.join(", ")),
+            width(),
+        ),
+    }
 }
 
 /// Says against which bound each timer has counted.
@@ -182,6 +207,10 @@ pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
             has_small_quorums(run),
             "With fewer than four servers, one reply makes a majority, so a wrong count of votes or acknowledgements \
              may not show. `simulate --set servers=5` looks for that.",
+        ),
+        (
+            run.real.as_ref().is_some_and(|facts| !facts.not_explored.contains(&"clock drift")),
+            "No timer with a duration was late, and at most one clock had another rate than the rest.",
         ),
         (true, "The verdict relies on complete dumps, which a sample of paths has tested."),
     ];

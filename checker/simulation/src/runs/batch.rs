@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use checker::search::stepping::{Act, Claim, Effect, Steppable, TypedEvent};
+use checker::search::stepping::{Act, Claim, Effect, Purpose, Steppable, TypedEvent};
 use fastrand::Rng;
 use rustc_hash::FxHashMap;
 use stateright::Expectation;
@@ -125,7 +125,8 @@ impl<'m> Batch<'m> {
                 self.rare.count(walk, (step, effect), &mut shapes, keeps);
                 let is_sampled = random.u8(..self.sample * if has_reigns { 4 } else { 1 }) == 0;
                 violated = self.evaluate(walk, |claim| is_sampled || !claim.is_costly);
-                left[usize::from(effect.is_silent)] -= 1;
+                left[usize::from(effect.is_silent)] -=
+                    usize::from(step.offer.purpose != Purpose::Sync);
                 violated.is_none() && !left.contains(&0) && !is_over()
             };
             match has_reigns {

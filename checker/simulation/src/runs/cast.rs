@@ -5,6 +5,7 @@ use checker::search::stepping::{Act, Offer, Purpose, Steppable};
 pub(super) struct Cast {
     pub(super) actors: u16,
     pub(super) keeps_order: bool,
+    pub(super) has_clocks: bool,
     pub(super) shows_leaders: bool,
     /// Whether there are own events, or may be.
     pub(super) has_own_events: bool,
@@ -20,6 +21,7 @@ impl Cast {
         Cast {
             actors: model.actors().max(1) as u16,
             keeps_order: model.keeps_order(),
+            has_clocks: model.has_clocks(),
             shows_leaders,
             has_own_events: timers
                 .clone()

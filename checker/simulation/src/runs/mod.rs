@@ -6,6 +6,7 @@ mod phase;
 mod rare_states;
 mod reigns;
 mod scheduler;
+mod syncs;
 pub(crate) mod walk;
 mod weights;
 

@@ -8,6 +8,7 @@ use fastrand::Rng;
 
 use super::cast::Cast;
 use super::phase::Phase;
+use super::syncs::Syncs;
 use super::walk::{GoesOn, IDLE, LATE, WEIGHED, Walk};
 use super::weights::{LAST_RESORT, Weights};
 use super::{mix, pick};
@@ -77,13 +78,24 @@ impl<'c> Scheduler<'c> {
     /// Takes steps, of which about `length` are expected.
     pub(super) fn run<'m>(mut self, walk: &mut Walk<'m>, length: usize, goes_on: GoesOn<'_, 'm>) {
         let healing = self.happens(0.125).then(|| walk.steps.len() + self.random.usize(..=length));
+        let mut syncs = Syncs::default();
         // Many refusals mean that the bounds are used up.
         while self.refusals <= length {
             if healing == Some(walk.steps.len()) {
                 self.heal(walk);
             }
-            if !self.step(walk).is_some_and(|effect| goes_on(walk, effect)) {
+            let Some(effect) = self.step(walk).filter(|effect| goes_on(walk, *effect)) else {
                 return;
+            };
+            let actor = walk.steps[walk.steps.len() - 1].offer.actor;
+            if walk.run.is_syncing(actor) {
+                if syncs
+                    .finish((actor, effect), self.cast, walk, &mut self.random, goes_on)
+                    .is_break()
+                {
+                    return;
+                }
+                self.note_timers(actor, walk.run.offers());
             }
         }
     }
@@ -174,6 +186,7 @@ impl<'c> Scheduler<'c> {
                 offer.marks |= if is_late { LATE } else { 0 };
                 f32::from(!is_late)
             }
+            Act::Timeout if offer.purpose == Purpose::Sync => 1.0,
             Act::Timeout if has_faults && self.phase.slows(offer) => weights.timeout * LAST_RESORT,
             Act::Timeout if self.cast.is_initial(offer) => {
                 weights.initial_timer

@@ -93,6 +93,10 @@ pub trait Steppable {
     fn actors(&self) -> usize;
     /// Whether a message blocks those behind it on its link.
     fn keeps_order(&self) -> bool;
+    /// Whether a timer is offered only once those that expire before it have fired.
+    fn has_clocks(&self) -> bool {
+        false
+    }
     fn claims(&self) -> Vec<Claim>;
     /// Begins a run in the initial state.
     fn begin(&self) -> Box<dyn Run<'_> + '_>;
@@ -106,6 +110,11 @@ pub trait Run<'m> {
     fn must_restart(&self) -> bool;
     /// Whether an actor leads; `None` if it is down, or the model does not tell.
     fn leads(&self, actor: u16) -> Option<bool>;
+    /// Whether an actor waits within a step for its offer with [`Purpose::Sync`].
+    fn is_syncing(&self, actor: u16) -> bool {
+        let _ = actor;
+        false
+    }
     /// Takes an offer. `act` is its own, or `Duplicate` or `Drop` for a message. Returns `None`, and changes nothing, if
     /// the event has no effect or exceeds a bound.
     fn take(&mut self, offer: usize, act: Act) -> Option<Effect>;

@@ -26,6 +26,10 @@ impl<P: Protocol> Steppable for System<P> {
         self.is_ordered()
     }
 
+    fn has_clocks(&self) -> bool {
+        self.protocol().has_clocks()
+    }
+
     fn claims(&self) -> Vec<Claim> {
         let claims = self.described_properties().iter().map(|property| Claim {
             name: property.name,
@@ -228,6 +232,11 @@ impl<'m, P: Protocol> Run<'m> for SystemRun<'m, P> {
         self.system.protocol().standing(self.state.state_of(usize::from(actor).into())?).leads
     }
 
+    fn is_syncing(&self, actor: u16) -> bool {
+        let state = self.state.state_of(usize::from(actor).into());
+        state.is_some_and(|state| self.system.protocol().standing(state).is_syncing)
+    }
+
     fn take(&mut self, offer: usize, act: Act) -> Option<Effect> {
         let (offered, keeps_messages) = (&self.events[offer], self.keeps_messages());
         let fault = match (offered, act) {
@@ -252,13 +261,16 @@ impl<'m, P: Protocol> Run<'m> for SystemRun<'m, P> {
         let standing = next.state_of(actor).map(|state| self.system.protocol().standing(state));
         let Standing { is_silent, is_idle, .. } = standing.unwrap_or_default();
         let storage = old.storage != new.storage && !is_silent;
-        let effect = Effect { storage, history, is_silent, is_idle };
+        let is_milestone =
+            history && self.system.protocol().is_milestone(&self.state.aux, &next.aux);
+        let effect = Effect { storage, history: is_milestone, is_silent, is_idle };
         self.offers.swap_remove(offer);
         self.last = Some(fault.unwrap_or(self.events.swap_remove(offer)));
         (self.state, self.has_new_history, self.steps) = (next, history, self.steps + 1);
         self.whole.take();
-        // These change the number of the next command, or whether anybody may still restart.
-        let concerns_all = matches!(act, Act::Client | Act::Crash | Act::Restart);
+        // These change the number of the next command, whether anybody may still restart, or which timers are due.
+        let concerns_all = matches!(act, Act::Client | Act::Crash | Act::Restart)
+            || history && self.system.protocol().has_clocks();
         self.update((!concerns_all).then_some(actor));
         Some(effect)
     }

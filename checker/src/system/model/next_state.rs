@@ -139,7 +139,9 @@ impl<P: Protocol> System<P> {
     ) {
         for envelope in sent {
             let leaves = self.leaves(envelope.to);
-            observer.sent(&envelope, leaves.then_some(true));
+            if !P::is_internal(&envelope.message) {
+                observer.sent(&envelope, leaves.then_some(true));
+            }
             if !leaves {
                 let closes = |message: &_| self.protocol.closes(message);
                 observer.lost(state.network.send_or_close(envelope, closes));
@@ -359,6 +361,7 @@ impl<P: Protocol> System<P> {
             Event::Timeout { timer, .. } => {
                 let running = state.locals.get(usize::from(actor))?.running.as_ref()?;
                 running.timers.binary_search(timer).ok()?;
+                self.protocol.is_due(&state.aux, actor, timer).then_some(())?;
                 let reaction = self.react(state, actor, &Input::Timeout(timer))?;
                 if let Some((index, bound, limit)) = self.timer_limit(timer) {
                     if !self.may(state.spent.timers[index], limit, bound) {

@@ -24,7 +24,9 @@ impl<P: Protocol> System<P> {
         events: &mut Vec<Event<P::Actor>>,
     ) {
         let Some(running) = &state.locals[usize::from(actor)].running else { return };
-        for timer in &running.timers {
+        for timer in
+            running.timers.iter().filter(|timer| self.protocol.is_due(&state.aux, actor, timer))
+        {
             events.push(Event::Timeout { actor, timer: timer.clone() });
         }
         for (key, values) in &running.choices {

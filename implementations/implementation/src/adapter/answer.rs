@@ -1,5 +1,7 @@
 //! Reads the answer to an event.
 
+use std::sync::Arc;
+
 use base::answers::{error_text, is_log_line};
 use base::line_process::{Line, excerpt};
 use base::spelling::{self, Spelled};
@@ -8,14 +10,14 @@ use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-use super::input::index_of;
+use super::declaration::Declaration;
+use super::effects::Effects;
 use crate::error::Error;
 use crate::json::{Json, Parser};
 
 /// The answer to an event. Missing fields are `null` or empty.
 pub(crate) struct Answer {
-    /// Messages with the indices of their receivers, sorted by receiver. The index behind the servers is the client.
-    pub(crate) sent: Vec<(usize, Json)>,
+    pub(crate) effects: Arc<Effects>,
     /// Timers, sorted and without repetitions.
     pub(crate) timers: Vec<Json>,
     pub(crate) state: Json,
@@ -33,6 +35,7 @@ struct Fields<'a> {
     #[serde(borrow)]
     sent: Option<&'a RawValue>,
     timers: Option<&'a RawValue>,
+    started_timers: Option<Value>,
     state: Option<&'a RawValue>,
     invariants: Option<&'a RawValue>,
     dump: Option<&'a RawValue>,
@@ -40,15 +43,7 @@ struct Fields<'a> {
     adapter_error: Option<String>,
 }
 
-#[derive(Deserialize)]
-struct Sent<'a> {
-    to: Value,
-    #[serde(borrow)]
-    message: &'a RawValue,
-}
-
 impl spelling::Fields for Fields<'_> {}
-impl spelling::Fields for Sent<'_> {}
 
 /// Reason why a line of a structured logger is refused.
 pub(crate) const LOG_LINE: &str = "it is a line of a log, which belongs on standard error";
@@ -87,7 +82,7 @@ impl Answer {
     /// Reads an answer from a cluster of `servers`, with or without its dump. An error says what is wrong with it.
     pub(crate) fn read(
         text: &str,
-        servers: usize,
+        (servers, declaration): (usize, &Declaration),
         reads_dump: bool,
         parser: &mut Parser,
     ) -> Result<Answer, String> {
@@ -105,27 +100,26 @@ impl Answer {
         if let Some(reason) = fields.adapter_error.filter(|reason| !reason.is_empty()) {
             return Err(error_text(&reason.into()).unwrap_or_default());
         }
+        let sent = fields.sent.map_or("[]", RawValue::get);
+        let mut effects = Effects::read(sent, servers, declaration.has_calls, parser)?;
         let mut json = |raw: Option<&RawValue>| parser.parse(raw.map_or("null", RawValue::get));
-        let timers = list::<&RawValue>(fields.timers).ok_or("`timers` is not a list")?;
+        let timers = serde_json::from_str(fields.timers.map_or("[]", RawValue::get));
+        let timers: Vec<&RawValue> = timers.map_err(|_| "`timers` is not a list")?;
         let timers = timers.into_iter().map(|timer| json(Some(timer)));
         let mut timers = timers.collect::<Result<Vec<_>, _>>()?;
         timers.sort();
         timers.dedup();
-        let message = |sent: Spelled<'_, Sent<'_>>| {
-            let Sent { to, message } = sent.fields;
-            let client = (to == "client").then_some(servers);
-            let receiver = client.or_else(|| index_of(to.as_str()?, servers));
-            let unknown =
-                || format!("`to` is {to}, and neither a name from `begin` nor \"client\"");
-            Ok::<_, String>((receiver.ok_or_else(unknown)?, json(Some(message))?))
-        };
-        let sent =
-            list(fields.sent).ok_or("`sent` is not a list of objects with `to` and `message`")?;
-        let mut sent = sent.into_iter().map(message).collect::<Result<Vec<_>, _>>()?;
-        // Keeps only the order on each link, because servers often iterate over a hash map of their peers.
-        sent.sort_by_key(|(to, _)| *to);
+        if let Some(started) = &fields.started_timers {
+            effects.read_started(started, &timers)?;
+        }
+        if !effects.started.is_empty() && !declaration.has_clocks {
+            return Err(
+                r#"`started_timers` needs "bounds":{"drift":PERCENT} in the answer to `begin`"#
+                    .to_owned(),
+            );
+        }
         Ok(Answer {
-            sent,
+            effects: Arc::new(effects),
             timers,
             // Without dumps, no state is identified by its content.
             state: match fields.state {
@@ -139,8 +133,4 @@ impl Answer {
             error: fields.error.as_ref().and_then(error_text),
         })
     }
-}
-
-fn list<'a, T: Deserialize<'a>>(raw: Option<&'a RawValue>) -> Option<Vec<T>> {
-    serde_json::from_str(raw.map_or("[]", RawValue::get)).ok()
 }

@@ -9,6 +9,10 @@ use super::answer::LOG_LINE;
 /// Highest number of an adapter's own events, because a system has a fixed number of bounds.
 pub(crate) const MOST_EVENTS: usize = 16;
 
+// These bounds exist only if they are set.
+pub(crate) const DRIFT: &str = "drift";
+pub(crate) const DOWN: &str = "down";
+
 /// One of the adapter's own events.
 #[derive(Clone, Debug)]
 pub(crate) struct OwnEvent {
@@ -28,6 +32,13 @@ pub(crate) struct Declaration {
     pub(crate) reconnects: bool,
     pub(crate) copies: bool,
     pub(crate) has_clients: bool,
+    pub(crate) has_calls: bool,
+    pub(crate) judges: bool,
+    pub(crate) has_several_leaders: bool,
+    /// Whether the bound [`DRIFT`] exists, so that timers can have durations.
+    pub(crate) has_clocks: bool,
+    /// Whether the bound [`DOWN`] exists.
+    pub(crate) limits_down: bool,
     pub(crate) events: Vec<OwnEvent>,
     /// Other defaults for bounds, as pairs of name and value.
     pub(crate) bounds: Vec<(String, String)>,
@@ -38,9 +49,12 @@ impl Declaration {
         self.events.iter().position(|known| known.name == event)
     }
 
-    /// Notes for which events the adapter's `bounds` ask, or the bounds that a user has `set`.
+    /// Notes for which events and optional bounds the adapter's `bounds` ask, or the bounds that a user has `set`.
     pub(crate) fn note_bounds(&mut self, set: &[(String, String)]) {
         for (name, value) in self.bounds.iter().chain(set) {
+            let is_bound = self.events.iter().all(|event| event.name != name);
+            self.has_clocks |= is_bound && name == DRIFT;
+            self.limits_down |= is_bound && name == DOWN;
             let named = self.events.iter_mut().filter(|event| event.name == name);
             named.for_each(|event| event.is_asked_for = value != "0");
         }
@@ -88,6 +102,11 @@ impl Declaration {
             reconnects: choice("reconnects", true.into(), false.into())?,
             copies: choice("copies", true.into(), false.into())?,
             has_clients: choice("clients", "register".into(), Value::Null)?,
+            has_calls: choice("calls", true.into(), false.into())?,
+            judges: choice("judges", true.into(), false.into())?,
+            has_several_leaders: choice("several_leaders", true.into(), false.into())?,
+            has_clocks: false,
+            limits_down: false,
             events: events.into_iter().map(event).collect::<Result<_, _>>()?,
             bounds: bounds.map(|(name, value)| (name.clone(), registry::compact(value))).collect(),
         })

@@ -8,90 +8,11 @@ use std::time::{Duration, Instant};
 use base::line_process::{Line, NoAnswer};
 use checker::SearchError;
 use checker::search::guarded;
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
 
 use super::connection::{Connection, Launch};
-
-/// One server of your implementation, without network, clock and threads.
-///
-/// The same events must always lead to the same results, and servers must not share anything. A panic in a step is a
-/// violation of the invariant `no error`, and one in any other method ends the check without a verdict.
-pub trait Server {
-    /// The messages between servers.
-    type Message: Serialize + DeserializeOwned;
-
-    /// Handles one event completely, including its writes to the disk.
-    fn step(&mut self, event: Event<Self::Message>, outbox: &mut Outbox<Self::Message>);
-
-    /// Returns the names of the timers that are set.
-    fn timers(&self) -> Vec<&'static str>;
-
-    /// Returns the fields that reports show and invariants read, such as `current_term`, `role`, `log` and
-    /// `commit_index`.
-    fn state(&self) -> Value;
-
-    /// Returns everything else that influences later steps, including the disk. A `Debug` text often suffices.
-    fn dump(&self) -> Value;
-
-    /// Returns all that a restart depends on. The search is smaller if this is not `null`.
-    fn disk(&self) -> Value {
-        Value::Null
-    }
-
-    /// Returns your own invariants: for each name `true`, `false`, or an object with facts on which all servers must
-    /// agree for ever.
-    fn invariants(&self) -> Value {
-        Value::Null
-    }
-}
-
-/// An event at a [`Server`]. Servers are named `S1`, `S2` and so on.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Event<M> {
-    /// The server has just been created, and may send its first messages.
-    Start,
-    /// The timer with this name fires.
-    Timeout(String),
-    /// A message arrives from the server with this name.
-    Deliver(String, M),
-    /// A client sends the command with this number, from 1.
-    Command(u64),
-    /// A client begins the read with this number, from 1. Needs `"clients":"register"`.
-    Read(u64),
-    /// One of the declared `events` happens.
-    Own(String),
-    /// A new connection to this server has replaced a broken one. Needs `"reconnects":true`.
-    Reconnect(String),
-    /// The server has crashed. It must forget everything except its disk, and start from that.
-    Restart,
-}
-
-/// The messages that a [`Server`] sends in one step.
-#[derive(Debug)]
-pub struct Outbox<M> {
-    messages: Vec<(String, M)>,
-    replies: Vec<Value>,
-}
-
-impl<M> Outbox<M> {
-    /// Sends a message to the server with this name.
-    pub fn send(&mut self, to: impl Into<String>, message: M) {
-        self.messages.push((to.into(), message));
-    }
-
-    /// Tells the client that its command has taken effect.
-    pub fn acknowledge(&mut self, command: u64) {
-        self.replies.push(json!({"command": command}));
-    }
-
-    /// Tells the client the result of its read: the number of the last command, if there was one.
-    pub fn reply(&mut self, read: u64, value: Option<u64>) {
-        self.replies.push(json!({"read": read, "value": value}));
-    }
-}
+use super::server::{Event, Outbox, Server};
 
 /// Answers a line with a line.
 pub(crate) type Respond = Box<dyn FnMut(&str) -> String>;
@@ -112,6 +33,8 @@ pub(crate) fn adapters<S: Server + 'static>(
             if question["do"] == "begin" {
                 names = serde_json::from_value(question["servers"].clone())?;
                 return Ok(declaration.clone());
+            } else if question["do"] == "judge" {
+                return Ok(json!({}));
             } else if question["do"] == "start" {
                 servers.insert(at.to_owned(), new(at, &names));
             }
@@ -141,7 +64,14 @@ fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn st
         "deliver" => {
             let message = S::Message::deserialize(message)
                 .map_err(|error| format!("a message cannot be read from its JSON: {error}"))?;
-            Event::Deliver(text("from"), message)
+            match (question["call"].as_u64(), question["reply"].as_u64()) {
+                (Some(number), _) => Event::Call(text("from"), number, message),
+                (_, Some(id)) => Event::Response(text("from"), id, message),
+                _ => Event::Deliver(text("from"), message),
+            }
+        }
+        "call_timeout" => {
+            Event::CallTimeout(text("peer"), question["call"].as_u64().ok_or("unknown call")?)
         }
         "command" => {
             let command = message["ClientCommand"]["command"].as_u64().map(Event::Command);
@@ -150,11 +80,16 @@ fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn st
         }
         "event" => Event::Own(text("event")),
         "reconnect" => Event::Reconnect(text("peer")),
-        "crash" => return Ok(json!({"dump": server.disk()})),
+        "crash" => {
+            if let Some(count) = question["lost_syncs"].as_u64() {
+                server.lose_syncs(count.try_into()?);
+            }
+            return Ok(json!({"dump": server.disk()}));
+        }
         "restart" => Event::Restart,
         other => return Err(format!("a `Server` does not support `{other}`").into()),
     };
-    let mut outbox = Outbox { messages: Vec::new(), replies: Vec::new() };
+    let mut outbox = Outbox { sent: Vec::new(), started_timers: Map::new() };
     if let Err(error) = guarded(|| server.step(event, &mut outbox)) {
         return Ok(json!({"error": panic_text(error)}));
     }
@@ -162,20 +97,51 @@ fn step<S: Server>(server: &mut S, question: &Value) -> Result<Value, Box<dyn st
         return Ok(json!({}));
     }
     let mut sent = Vec::new();
-    for (to, message) in outbox.messages {
-        let message = serde_json::to_value(message)
-            .map_err(|error| format!("a message cannot be written as JSON: {error}"))?;
-        sent.push(json!({"to": to, "message": message}));
+    for (mut item, message) in outbox.sent {
+        if let Some(message) = message {
+            item["message"] = serde_json::to_value(message)
+                .map_err(|error| format!("a message cannot be written as JSON: {error}"))?;
+        }
+        sent.push(item);
     }
-    let replies = outbox.replies.into_iter();
-    sent.extend(replies.map(|reply| json!({"to": "client", "message": {"ClientReply": reply}})));
-    Ok(json!({
+    let mut answer = json!({
         "sent": sent,
         "timers": server.timers(),
         "state": server.state(),
         "dump": server.dump(),
         "invariants": server.invariants(),
-    }))
+    });
+    if !outbox.started_timers.is_empty() {
+        answer["started_timers"] = outbox.started_timers.into();
+    }
+    Ok(answer)
+}
+
+/// Returns adapters whose answers to `judge` also have this condition, in `invariants` or `goals`.
+pub(crate) fn judging(
+    adapters: NewAdapter,
+    (field, name): (&'static str, &str),
+    is_true: impl Fn(&BTreeMap<String, Value>) -> bool + Send + Sync + 'static,
+) -> NewAdapter {
+    let (name, is_true) = (name.to_owned(), Arc::new(is_true));
+    Arc::new(move |declaration| {
+        let (mut respond, name, is_true) =
+            (adapters(declaration), name.clone(), Arc::clone(&is_true));
+        Box::new(move |line| {
+            let question = line.parse::<Value>().unwrap_or_default();
+            if question["do"] != "judge" {
+                return respond(line);
+            }
+            let mut answer = respond(line).parse::<Value>().unwrap_or_default();
+            match guarded(|| {
+                is_true(&BTreeMap::deserialize(&question["states"]).unwrap_or_default())
+            }) {
+                Ok(verdict) => answer[field][&name] = verdict.into(),
+                Err(error) => answer["error"] = format!("`{name}`: {}", panic_text(error)).into(),
+            }
+            answer.to_string()
+        })
+    })
 }
 
 /// An adapter on its own thread, so that its servers need not be `Send`, and a step that hangs can be given up.

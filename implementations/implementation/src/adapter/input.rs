@@ -1,5 +1,6 @@
 //! The events of one server, and the questions that tell an adapter of them.
 
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::json::Json;
@@ -16,10 +17,31 @@ pub(crate) enum Input {
     Reconnect(usize),
     Crash,
     Restart,
+    /// A crash before the last syncs of the step that has just been answered.
+    CrashWithin {
+        lost_syncs: usize,
+    },
+    /// A call arrives, which the server answers under this number.
+    Call {
+        from: usize,
+        request: Json,
+        number: u64,
+    },
+    Reply(Call, Json),
+    CallTimeout(Call),
+}
+
+/// A call for whose reply a server waits.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Call {
+    pub(crate) to: usize,
+    pub(crate) request: Json,
+    /// Number of older calls that are open and equal.
+    pub(crate) nth: usize,
 }
 
 /// An operation of a client, with its number among those of its kind.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) enum Operation {
     ClientCommand { command: u8 },
     ClientRead { read: u8 },
@@ -44,27 +66,46 @@ pub(crate) fn question(action: &str, server: usize, rest: &str) -> String {
     format!(r#"{{"do":"{action}","at":"{}"{rest}}}"#, name(server))
 }
 
+/// Marks a question whose answer is known, so that the adapter may leave it out.
+pub(crate) fn repeated(mut question: String) -> String {
+    question.insert_str(question.len() - 1, r#","repeated":true"#);
+    question
+}
+
 impl Input {
     /// Returns the `do` of the question.
     pub(crate) fn action(&self) -> &'static str {
         match self {
             Input::Start => "start",
             Input::Timeout(_) => "timeout",
-            Input::Deliver(..) => "deliver",
+            Input::Deliver(..) | Input::Call { .. } | Input::Reply(..) => "deliver",
+            Input::CallTimeout(_) => "call_timeout",
             Input::Command(_) => "command",
             Input::Own(_) => "event",
             Input::Reconnect(_) => "reconnect",
-            Input::Crash => "crash",
+            Input::Crash | Input::CrashWithin { .. } => "crash",
             Input::Restart => "restart",
         }
     }
 
-    pub(crate) fn question(&self, server: usize) -> String {
+    pub(crate) fn is_crash(&self) -> bool {
+        matches!(self, Input::Crash | Input::CrashWithin { .. })
+    }
+
+    /// `id` is the adapter's id of the call that this event ends.
+    pub(super) fn question(&self, server: usize, id: &str) -> String {
+        let delivery = |from, message: &Json| {
+            format!(r#","from":"{}","message":{}"#, name(from), message.text())
+        };
         let rest = match self {
             Input::Timeout(timer) => format!(r#","timer":{}"#, timer.text()),
-            Input::Deliver(from, message) => {
-                format!(r#","from":"{}","message":{}"#, name(*from), message.text())
+            Input::Deliver(from, message) => delivery(*from, message),
+            Input::Call { from, request, number } => {
+                format!(r#"{},"call":{number}"#, delivery(*from, request))
             }
+            Input::Reply(call, reply) => format!(r#"{},"reply":{id}"#, delivery(call.to, reply)),
+            Input::CallTimeout(call) => format!(r#","peer":"{}","call":{id}"#, name(call.to)),
+            Input::CrashWithin { lost_syncs } => format!(r#","lost_syncs":{lost_syncs}"#),
             Input::Command(operation) => format!(r#","message":{}"#, json!(operation)),
             Input::Own(event) => format!(r#","event":{}"#, json!(event)),
             Input::Reconnect(peer) => format!(r#","peer":"{}""#, name(*peer)),
@@ -73,18 +114,19 @@ impl Input {
         question(self.action(), server, &rest)
     }
 
-    /// Returns the question for an event whose answer is known, so that the adapter may leave it out.
-    pub(crate) fn repeated_question(&self, server: usize) -> String {
-        let mut question = self.question(server);
-        question.insert_str(question.len() - 1, r#","repeated":true"#);
-        question
-    }
-
     /// Describes the event in a few words.
     pub(crate) fn label(&self) -> String {
         match self {
             Input::Timeout(timer) => format!("timeout {}", timer.title()),
-            Input::Deliver(from, message) => format!("{} from {}", message.title(), name(*from)),
+            Input::CallTimeout(call) => {
+                format!("timeout of {} to {}", call.request.title(), name(call.to))
+            }
+            Input::CrashWithin { lost_syncs } => format!("crash with `lost_syncs` {lost_syncs}"),
+            Input::Deliver(from, message)
+            | Input::Call { from, request: message, .. }
+            | Input::Reply(Call { to: from, .. }, message) => {
+                format!("{} from {}", message.title(), name(*from))
+            }
             Input::Command(operation) => operation.label(),
             Input::Reconnect(peer) => format!("reconnect to {}", name(*peer)),
             other => other.kind(),
@@ -94,7 +136,10 @@ impl Input {
     /// Returns a word that events of the same kind share.
     pub(crate) fn kind(&self) -> String {
         match self {
-            Input::Timeout(value) | Input::Deliver(_, value) => value.kind().to_owned(),
+            Input::Timeout(value)
+            | Input::Deliver(_, value)
+            | Input::Call { request: value, .. }
+            | Input::Reply(_, value) => value.kind().to_owned(),
             Input::Own(event) => (*event).to_owned(),
             other => other.action().to_owned(),
         }

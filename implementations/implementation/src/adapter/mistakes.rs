@@ -7,10 +7,20 @@ use serde_json::Value;
 use super::shown::{Field, Shown};
 
 const OF_ANSWER: &[&str] =
-    &["sent", "timers", "state", "invariants", "dump", "error", "adapter_error"];
+    &["sent", "timers", "started_timers", "state", "invariants", "dump", "error", "adapter_error"];
 const OF_STATE: &[&str] =
     &["current_term", "role", "log", "commit_index", "applied", "snapshot_index", "voters"];
-const OF_BEGIN: &[&str] = &["network", "reconnects", "copies", "clients", "events", "bounds"];
+const OF_BEGIN: &[&str] = &[
+    "network",
+    "reconnects",
+    "copies",
+    "clients",
+    "events",
+    "bounds",
+    "calls",
+    "judges",
+    "several_leaders",
+];
 const OF_BOUNDS: &[&str] = &[
     "servers",
     "elections",
@@ -20,10 +30,14 @@ const OF_BOUNDS: &[&str] = &[
     "crashes",
     "duplicates",
     "disconnects",
+    "drift",
+    "down",
 ];
 
 /// Other words that libraries have for a field, without separators.
-const SYNONYMS: [(&str, &str); 8] = [
+const SYNONYMS: [(&str, &str); 10] = [
+    ("started", "started_timers"),
+    ("durations", "started_timers"),
     ("messages", "sent"),
     ("outbox", "sent"),
     ("term", "current_term"),
@@ -87,7 +101,7 @@ pub(crate) fn in_answer(answer: &Value) -> Result<Vec<String>, String> {
         (answer, answer, OF_ANSWER, "", ""),
         (answer, state, OF_STATE, "", " in `state`"),
         (state, state, OF_STATE, " in `state`", ""),
-        (state, answer, &["timers", "invariants"], " in `state`", " beside it"),
+        (state, answer, &["timers", "started_timers", "invariants"], " in `state`", " beside it"),
         (inner("dump"), answer, &["invariants"], " in `dump`", " beside it"),
     ];
     for (object, home, known, found, wanted) in places {
@@ -117,13 +131,15 @@ pub(crate) fn is_own_error(error: &str, action: &str) -> bool {
     const REQUEST: [&str; 5] = ["do", "request", "question", "action", "event"];
 
     let error = error.to_lowercase();
-    let words: Vec<_> =
-        error.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    let words: Vec<_> = error
+        .split(|c: char| !c.is_alphanumeric() && c != '_')
+        .filter(|word| !word.is_empty())
+        .collect();
     let is_refusal = |three: &[&str]| {
         UNKNOWN.contains(&three[0]) && REQUEST.contains(&three[1]) && three[2] == action
     };
     // Servers have commands, events and timeouts of their own.
-    let is_missing_key = ["restart", "reconnect", "deliver"].contains(&action)
+    let is_missing_key = ["restart", "reconnect", "deliver", "call_timeout"].contains(&action)
         && words.windows(2).any(|two| two == ["keyerror", action]);
     UNWRITABLE.iter().any(|text| error.contains(text))
         || words.windows(3).any(is_refusal)

@@ -3,7 +3,11 @@
 pub(crate) mod answer;
 pub(crate) mod connection;
 pub(crate) mod declaration;
+pub(crate) mod effects;
 pub(crate) mod in_process;
 pub(crate) mod input;
 pub(crate) mod mistakes;
+pub(crate) mod open_calls;
+pub(crate) mod server;
 pub(crate) mod shown;
+pub(crate) mod verdicts;

@@ -1,6 +1,6 @@
 //! Reads the fields of a server's `state` and `invariants` that the invariants need.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use base::spelling::{field, whole_number};
 use serde::Serialize;
@@ -13,6 +13,8 @@ use crate::json::Json;
 #[derive(Debug, Default)]
 pub(crate) struct Shown {
     pub(crate) state: Value,
+    whole: OnceLock<Json>,
+    pub(crate) is_recovering: bool,
     pub(crate) term: Option<u64>,
     pub(crate) is_leader: Option<bool>,
     pub(crate) log: Option<Arc<Log>>,
@@ -117,8 +119,15 @@ impl Shown {
             voters: field(&state, "voters").map_or(Ok(Vec::new()), |sets| voters(sets, servers))?,
             applied: applied.map(|values| Applied::read_all(values, before)).transpose()?,
             invariants: claims(invariants)?,
+            is_recovering: field(&state, "recovering").is_some_and(|value| *value == true),
+            whole: OnceLock::new(),
             state,
         })
+    }
+
+    /// Returns the `state` in a form that is cheap to compare.
+    pub(crate) fn whole(&self) -> &Json {
+        self.whole.get_or_init(|| Json::of(&self.state))
     }
 
     pub(crate) fn has(&self, field: Field) -> bool {

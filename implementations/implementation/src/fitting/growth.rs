@@ -5,7 +5,7 @@ use checker::search::PropertyVerdict;
 use registry::{CheckReport, Request};
 
 use crate::adapter::declaration::Declaration;
-use crate::model::bounds::{Bounds, ELECTIONS, HEARTBEATS};
+use crate::model::bounds::{Bounds, CALL_TIMEOUTS, ELECTIONS, HEARTBEATS};
 use crate::model::invariants::LEADER_CHANGES;
 
 /// How far a bound may exceed its default if all goals are reached, and otherwise.
@@ -48,8 +48,9 @@ impl<'a> Growth<'a> {
         is_plain: bool,
     ) -> Self {
         let events = declaration.events.iter().map(|event| event.name);
-        let names =
-            [ELECTIONS, "crashes", HEARTBEATS, "commands", "reads"].into_iter().chain(events);
+        let names = [ELECTIONS, "crashes", CALL_TIMEOUTS, HEARTBEATS, "commands", "reads"]
+            .into_iter()
+            .chain(events);
         let is_free = |name: &&str| {
             (is_plain || *name == HEARTBEATS)
                 && defaults.get(name) > 0
@@ -57,7 +58,7 @@ impl<'a> Growth<'a> {
         };
         let free = names.filter(is_free).map(|name| {
             let default = defaults.get(name);
-            let begins_lower = [ELECTIONS, "crashes", HEARTBEATS].contains(&name);
+            let begins_lower = [ELECTIONS, "crashes", CALL_TIMEOUTS, HEARTBEATS].contains(&name);
             Free { name, default, value: default - u8::from(begins_lower) }
         });
         Growth { asked, declaration, free: free.collect(), is_plain }

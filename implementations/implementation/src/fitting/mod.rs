@@ -120,6 +120,7 @@ impl Fitting<'_> {
         let outcome = Simulation::new(self.code.listed(), &pinned)?.run(&settings, self.watch);
         let outcome = outcome.map_err(|error| self.code.cause_of(error))?;
         self.fitted.stages.push(Stage::of_runs(&outcome));
+        self.fitted.has_healed = outcome.summary.recoveries.decided() > 0;
         let Some(finding) = &outcome.finding else { return Ok(None) };
         if let Symptom::Suspicion(seen) = &finding.symptom {
             self.fitted.suspicion = Some(seen.clone());

@@ -1,14 +1,15 @@
 //! The bounds of a check. Which ones exist depends on the adapter's answer to `begin`.
 
-use registry::{AddedBounds, BoundSet, BoundSpec, NamedValue};
+use registry::{AddedBounds, BoundSet, BoundSpec, Instance, NamedValue};
 
-use crate::adapter::declaration::{Declaration, OwnEvent};
+use crate::adapter::declaration::{DOWN, DRIFT, Declaration, OwnEvent};
 use crate::error::Error;
 
 pub(crate) const SERVERS: BoundSpec = count("servers", "servers in the cluster", 1, 9);
 pub(crate) const DEFAULT_SERVERS: u8 = 3;
 pub(crate) const ELECTIONS: &str = "elections";
 pub(crate) const HEARTBEATS: &str = "heartbeats";
+pub(crate) const CALL_TIMEOUTS: &str = "call-timeouts";
 pub(crate) const STALE: &str = "stale";
 pub(crate) const TERMS: &str = "terms";
 
@@ -25,6 +26,20 @@ const NETWORKS: &[NamedValue] = &[
 
 const fn count(name: &'static str, summary: &'static str, min: u8, max: u8) -> BoundSpec {
     BoundSpec { name, summary, min, max, values: &[] }
+}
+
+/// Iterates over the bounds that exist only on request, with their defaults.
+fn optional(declaration: &Declaration) -> impl Iterator<Item = (BoundSpec, u8)> {
+    let all = [
+        (declaration.has_calls, count(CALL_TIMEOUTS, "calls that time out in a run", 0, 99), 1),
+        (
+            declaration.limits_down,
+            count(DOWN, "servers that are down or recovering at once", 0, 9),
+            1,
+        ),
+        (declaration.has_clocks, count(DRIFT, "percentage by which clocks differ", 0, u8::MAX), 0),
+    ];
+    all.into_iter().filter(|(exists, ..)| *exists).map(|(_, spec, default)| (spec, default))
 }
 
 /// The registry wants a struct of bounds, but these are known only at run time.
@@ -78,6 +93,7 @@ impl Bounds {
         if declaration.has_clients {
             all.insert(4, (count("reads", "reads of clients in a run", 0, 30), 1));
         }
+        all.extend(optional(declaration));
         let wrong = |reason: String| {
             Error::adapter(
                 format!("the answer to `begin` {reason}"),
@@ -132,11 +148,14 @@ impl Bounds {
         let is_declared = |name| declaration.bounds.iter().any(|(declared, _)| declared == name);
         let is_fixed = |name: &&'static str| match *name {
             STALE => true,
+            DRIFT => declaration.has_clocks,
+            // How many servers may be down depends on their number.
+            DOWN | "servers" if declaration.limits_down => true,
             TERMS => self.specs.contains(&TERM_BOUND),
             "servers" | "network" => is_declared(*name),
             "duplicates" => self.get(name) == 0,
             "disconnects" if !declaration.reconnects => self.get(name) == 0,
-            "crashes" | "disconnects" => is_declared(*name) && self.get(name) == 0,
+            "crashes" | "disconnects" | CALL_TIMEOUTS => is_declared(*name) && self.get(name) == 0,
             _ => false,
         };
         self.specs.iter().map(|spec| spec.name).filter(is_fixed).collect()
@@ -152,6 +171,12 @@ impl Bounds {
         (self.specs.last() == Some(&TERM_BOUND))
             .then(|| self.get(TERMS).into())
             .filter(|terms| *terms > 0)
+    }
+
+    /// Returns these bounds with the values that an instance has.
+    pub(crate) fn as_in(&self, instance: &dyn Instance) -> Bounds {
+        let values = instance.bounds().into_iter().map(|(_, value)| value.number);
+        Bounds { specs: self.specs, values: values.take(self.specs.len()).collect() }
     }
 
     pub(crate) fn is_ordered(&self) -> bool {

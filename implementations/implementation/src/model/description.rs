@@ -11,15 +11,18 @@ use registry::{
 };
 use serde_json::Value;
 
-use super::actor::{Message, RealServer, Timer};
+use super::actor::RealServer;
 use super::bounds::{Bounds, ELECTIONS, NoBounds, STALE};
+use super::events::{Message, Timer};
 use super::invariants::{Invariants, LEADER_CHANGES};
 use super::protocol::{LastJudged, RealCode};
+use super::server_state::ServerState;
 use super::timers::Timers;
+use super::transition::Rules;
 use crate::adapter::input::name;
 use crate::adapter::shown::{Applied, Entry, Field, Shown};
 use crate::error::Error;
-use crate::json::words;
+use crate::json::{Json, words};
 use crate::servers::node::Node;
 use crate::servers::{Servers, lock};
 
@@ -88,15 +91,21 @@ impl Description {
         let server = RealServer {
             error: Arc::clone(&self.error),
             timers: Arc::clone(&self.timers),
-            may_crash: bounds.get("crashes") > 0,
+
             may_disconnect: bounds.get("disconnects") > 0,
-            notes_terms: loses_stale,
+
             is_healed: false,
             events: events.map(|event| event.name).collect(),
-            servers,
+            rules: Rules {
+                may_crash: bounds.get("crashes") > 0,
+                may_duplicate: bounds.get("duplicates") > 0,
+                is_ordered: bounds.is_ordered(),
+                notes_terms: loses_stale,
+                servers,
+            },
         };
         let elections = bounds.terms().unwrap_or(u64::MAX).min(bounds.get(ELECTIONS).into());
-        let needs_new_leader = self.needs_new_leader(server.servers.count, elections);
+        let needs_new_leader = self.needs_new_leader(server.rules.servers.count, elections);
         let terms = self.first.shown.term.zip(bounds.terms());
         let code = RealCode {
             server,
@@ -155,6 +164,12 @@ impl Describe for Description {
             Timer::Election(timer) | Timer::Heartbeat(timer) => {
                 format!("{server}: {} timeout", timer.title())
             }
+            Timer::Sync { of } => format!("{server} syncs `{of}`"),
+            Timer::CallTimeout { ticket } => format!(
+                "{server}: the call {} to {} times out",
+                ticket.request.title(),
+                name(ticket.to)
+            ),
             Timer::Healed => "no more faults".to_owned(),
             Timer::Event(event) => format!("{server}: {event}"),
             Timer::Disconnect(peer) => format!("the connection between {server} and {peer} breaks"),
@@ -165,11 +180,11 @@ impl Describe for Description {
         match message {
             Message::ConnectionClosed => "the end of the connection".to_owned(),
             Message::Command(operation) => operation.label(),
-            Message::Sent(sent) => sent.content.title(),
+            other => other.content().map(Json::title).unwrap_or_default(),
         }
     }
 
-    fn fields(&self, node: &Node) -> Vec<(String, String)> {
+    fn fields(&self, node: &ServerState) -> Vec<(String, String)> {
         fields(node)
     }
 

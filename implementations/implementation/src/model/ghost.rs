@@ -9,6 +9,7 @@ use std::sync::Arc;
 use registry::register_histories::{Call, History};
 use serde::Serialize;
 
+use super::clocks::Clocks;
 use super::invariants::*;
 use crate::adapter::input::{Operation, Reply, name};
 use crate::adapter::shown::{Claim, Entry, Log, Shown};
@@ -44,6 +45,14 @@ pub(crate) struct Ghost {
     /// Whether the last event was the end of the faults.
     #[serde(skip)]
     pub(crate) is_healed: bool,
+    /// The `state` of each running server; empty unless the adapter has invariants across servers.
+    #[serde(skip)]
+    pub(super) states: Vec<Option<Json>>,
+    /// A bit for each server whose entry in `states` is outdated, because it is within a step.
+    #[serde(skip)]
+    pub(super) syncing: u16,
+    #[serde(skip)]
+    pub(super) clocks: Option<Arc<Clocks>>,
     /// The first violation of each invariant, as words that continue the name of the server that committed it.
     pub(crate) violations: BTreeMap<&'static str, String>,
 }
@@ -74,6 +83,7 @@ pub(crate) struct Observer<'a, 'g> {
     /// Whether the ghost ignores crashes and the end of leaderships, which keeps these steps silent in a search with
     /// unbounded faults. Leader completeness then needs [`Ghost::is_complete_leader`].
     pub(crate) is_quiet: bool,
+    pub(crate) is_recovering: bool,
 }
 
 impl Observer<'_, '_> {
@@ -86,7 +96,14 @@ impl Observer<'_, '_> {
     }
 
     pub(crate) fn crashes(&mut self) {
-        if !self.is_quiet && self.ghost.logs.contains_key(&self.server) {
+        if !self.is_quiet {
+            self.hides_log();
+        }
+    }
+
+    /// Records that the server's log says nothing now, so that it may have any entry.
+    pub(crate) fn hides_log(&mut self) {
+        if self.ghost.logs.contains_key(&self.server) {
             self.ghost.to_mut().logs.remove(&self.server);
         }
     }
@@ -108,7 +125,9 @@ impl Observer<'_, '_> {
                 }),
             }
         }
-        if let Some(log) = &after.log {
+        if self.is_recovering {
+            self.hides_log();
+        } else if let Some(log) = &after.log {
             let has_committed = self.commit(before, after, log);
             let leads = after.leads().filter(|_| !self.is_quiet);
             self.hold(Held { leads, log: Arc::clone(log) }, has_committed);
@@ -297,6 +316,23 @@ impl Observer<'_, '_> {
 }
 
 impl Ghost {
+    pub(super) fn new(judged_servers: usize, clocks: Option<Clocks>) -> Ghost {
+        Ghost {
+            states: vec![None; judged_servers],
+            clocks: clocks.map(Arc::new),
+            ..Ghost::default()
+        }
+    }
+
+    /// Whether more has changed than `states` and `clocks`, which most steps change.
+    pub(super) fn has_moved_on_from(&self, earlier: &Ghost) -> bool {
+        let sizes = |ghost: &Ghost| (ghost.leaders.len(), ghost.committed.len(), ghost.progress);
+        self.states.is_empty() && self.clocks.is_none()
+            || sizes(self) != sizes(earlier)
+            || (&self.logs, &self.facts, &self.clients)
+                != (&earlier.logs, &earlier.facts, &earlier.clients)
+    }
+
     /// Finds a server whose log contradicts this one.
     fn mismatch(&self, log: &Log) -> Option<String> {
         self.logs.iter().find_map(|(other, held)| {

@@ -5,27 +5,23 @@ use checker::system::{Condition, Property};
 use super::ghost::Ghost;
 use super::invariants::{LEADER_CHANGES, LINEARIZABILITY};
 use super::protocol::RealCode;
+use super::server_state::ServerState;
 use crate::adapter::declaration::MOST_EVENTS;
 use crate::adapter::shown::Field;
-use crate::servers::node::Node;
 
-/// Condition of the own event with this index. A condition is a plain function, so each index needs its own.
+/// Condition of the own event with this index.
 fn has_had_effect<const INDEX: usize>(_: &RealCode, ghost: &Ghost) -> bool {
     ghost.effective_events >> INDEX & 1 == 1
 }
 
-macro_rules! conditions {
-    ($($index:literal)*) => { [$(has_had_effect::<$index>),*] };
-}
-
 const EFFECTS: [fn(&RealCode, &Ghost) -> bool; MOST_EVENTS] =
-    conditions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15);
+    for_each_index!(has_had_effect: 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15);
 
 impl RealCode {
     pub(super) fn goals(&self) -> Vec<Property<Self>> {
         let mut goals = self.goals_of_progress();
         if goals.is_empty() {
-            let changed = Condition::Actor(|_, _, node: &Node| node.has_changed());
+            let changed = Condition::Actor(|_, _, node: &ServerState| node.has_changed());
             goals.push(Property::sometimes(
                 "a server changes",
                 "Some server leaves its first state",
@@ -40,11 +36,9 @@ impl RealCode {
                 changed,
             ));
         }
-        for (event, has_had_effect) in self.server.servers.declaration.events.iter().zip(EFFECTS) {
+        for (event, has_had_effect) in self.servers().declaration.events.iter().zip(EFFECTS) {
             // A simulation also draws events that nobody has asked for.
-            if self.bounds.get(event.name) > 0
-                && (event.is_asked_for || !self.server.servers.is_live)
-            {
+            if self.bounds.get(event.name) > 0 && (event.is_asked_for || !self.servers().is_live) {
                 let says = "This event changes a server, or sends a message";
                 goals.push(Property::sometimes(event.goal, says, Condition::Aux(has_had_effect)));
             }
@@ -56,7 +50,7 @@ impl RealCode {
         let (shown, mut goals) = (&self.first.shown, Vec::new());
         // Many protocols have roles, but no leader. Those with terms have one.
         if shown.has(Field::Role) && shown.has(Field::Term) {
-            let leads = Condition::Actor(|_, _, node: &Node| node.shown.is_leading());
+            let leads = Condition::Actor(|_, _, node: &ServerState| node.shown.is_leading());
             goals.push(Property::sometimes(
                 "a leader is elected",
                 "Some server becomes leader",
@@ -64,7 +58,7 @@ impl RealCode {
             ));
         }
         if shown.has(Field::CommitIndex) {
-            let rises = Condition::Actor(|code: &Self, _, node: &Node| {
+            let rises = Condition::Actor(|code: &Self, _, node: &ServerState| {
                 node.shown.commit_index > code.first.shown.commit_index
             });
             goals.push(Property::sometimes(
@@ -74,7 +68,8 @@ impl RealCode {
             ));
         }
         if shown.has(Field::Applied) {
-            let applies = Condition::Actor(|_, _, node: &Node| node.shown.progress() > Some(0));
+            let applies =
+                Condition::Actor(|_, _, node: &ServerState| node.shown.progress() > Some(0));
             goals.push(Property::sometimes(
                 "a command is applied",
                 "Some server applies the command of a client",

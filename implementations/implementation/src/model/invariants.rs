@@ -3,8 +3,10 @@
 use registry::{RequestError, nearest};
 use serde::Serialize;
 
+use crate::adapter::declaration::Declaration;
 use crate::adapter::shown::Field::{self, Applied, CommitIndex, Log, Role, Term};
 use crate::adapter::shown::Shown;
+use crate::adapter::verdicts::Verdicts;
 use crate::error::Error;
 
 pub(crate) const NO_ERROR: &str = "no error";
@@ -26,6 +28,9 @@ pub(crate) const LEADER_CHANGES: &str = "the leader changes";
 pub(crate) const PROGRESS: &str = "progress";
 /// The property with which a suspected livelock is saved. Its violation proves nothing.
 pub const PROMPT_PROGRESS: &str = "prompt progress";
+/// The statement of each goal of an adapter.
+pub(crate) const OF_GOAL: &str =
+    "Once the faults end, some order of events reaches this goal of the adapter";
 
 /// The invariants whose violation users would notice. The others are early warnings.
 pub(crate) const HARMS: &[&str] = &[
@@ -84,15 +89,22 @@ const ALL: [(&str, &[Field], &str); 13] = [
 pub struct Unchecked {
     /// Name of the invariant.
     pub name: &'static str,
-    /// The fields that the adapter would have to show; empty if the user has switched the invariant off.
+    /// The fields that the adapter would have to show; empty if the invariant is switched off.
     pub lacks: Vec<&'static str>,
+    /// The field in the answer to `begin` by which the adapter has switched it off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ruled_out_by: Option<&'static str>,
 }
 
 /// The invariants of one adapter.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Invariants {
-    /// Whether healed runs are judged.
+    /// Whether healed runs have to apply something new.
     pub(crate) has_progress: bool,
+    /// The adapter's goals, which healed runs have to reach.
+    pub(crate) goals: Vec<&'static str>,
+    /// Those of `checked` that the adapter judges across servers.
+    pub(crate) across_servers: Vec<&'static str>,
     /// Names and statements.
     pub(crate) checked: Vec<(&'static str, &'static str)>,
     pub(crate) unchecked: Vec<Unchecked>,
@@ -101,37 +113,24 @@ pub(crate) struct Invariants {
 impl Invariants {
     /// Chooses the invariants for servers that show these fields, without those that are `skipped`.
     pub(crate) fn of(
-        first: &Shown,
-        has_clients: bool,
+        (first, judged): (&Shown, &Verdicts),
+        declaration: &Declaration,
         skipped: &[String],
     ) -> Result<Invariants, Error> {
-        let (mut checked, mut unchecked) = (Vec::new(), Vec::new());
-        for (name, needs, statement) in ALL {
-            let mut lacks: Vec<_> = needs
-                .iter()
-                .filter(|field| !first.has(**field))
-                .map(|field| field.name())
-                .collect();
-            // A log is not even read without a term, so it may well be there.
-            lacks.retain(|lacking| *lacking != Log.name() || Log.of(&first.state).is_none());
-            lacks.extend((name == LINEARIZABILITY && !has_clients).then_some("clients"));
-            match lacks.is_empty() {
-                true => checked.push((name, statement)),
-                false => unchecked.push(Unchecked { name, lacks }),
-            }
-        }
+        let mut all = Invariants::built_in(first, declaration);
         for (name, _) in &first.invariants {
-            if ALL.iter().any(|(known, ..)| known == name) || checked.len() == MOST {
-                return Err(Error::adapter(
-                    format!(
-                        "the adapter's invariant `{name}` has the name of one of Quorate's, or is one too many"
-                    ),
-                    format!("give it another name; at most {MOST} invariants can be checked"),
-                ));
-            }
-            checked.push((name.clone().leak(), "The adapter defines this invariant"));
+            all.checked.push((all.unused(name)?, "The adapter defines this invariant"));
         }
-        if checked.len() == 1 {
+        for (name, _) in &judged.invariants {
+            let name = all.unused(name)?;
+            all.checked
+                .push((name, "The adapter defines this invariant over the states of all servers"));
+            all.across_servers.push(name);
+        }
+        for (name, _) in &judged.goals {
+            all.goals.push(all.unused(name)?);
+        }
+        if all.names().count() == 1 {
             return Err(Error::adapter(
                 format!(
                     "no invariant can be checked, because the `state` of a server is {}",
@@ -141,23 +140,73 @@ impl Invariants {
                  or `invariants` of your own",
             ));
         }
-        let has_progress =
-            first.progress().is_some() && checked.iter().all(|(name, _)| *name != PROGRESS);
-        let names: Vec<_> = checked
-            .iter()
-            .map(|(name, _)| *name)
-            .chain(has_progress.then_some(PROGRESS))
+        all.has_progress = first.progress().is_some() && all.names().all(|name| name != PROGRESS);
+        let names: Vec<_> = all
+            .names()
+            .chain(all.judges_healed_runs().then_some(PROGRESS))
             .chain(first.has(Role).then_some(LEADER_CHANGES))
             .collect();
-        let all = Invariants { has_progress, checked, unchecked };
         skipped.iter().try_fold(all, |rest, wanted| Ok(rest.without(find(wanted, &names)?)))
     }
 
+    fn built_in(first: &Shown, declaration: &Declaration) -> Invariants {
+        let mut all = Invariants::default();
+        for (name, needs, statement) in ALL {
+            let mut lacks: Vec<_> = needs
+                .iter()
+                .filter(|field| !first.has(**field))
+                .map(|field| field.name())
+                .collect();
+            // A log is not even read without a term, so it may well be there.
+            lacks.retain(|lacking| *lacking != Log.name() || Log.of(&first.state).is_none());
+            lacks
+                .extend((name == LINEARIZABILITY && !declaration.has_clients).then_some("clients"));
+            // Two leaders of a term write different entries with that term.
+            let needs_one_leader = [ELECTION_SAFETY, LOG_MATCHING].contains(&name);
+            let ruled_out_by =
+                (needs_one_leader && declaration.has_several_leaders).then_some("several_leaders");
+            match lacks.is_empty() && ruled_out_by.is_none() {
+                true => all.checked.push((name, statement)),
+                false => all.unchecked.push(Unchecked { name, lacks, ruled_out_by }),
+            }
+        }
+        all
+    }
+
+    fn names(&self) -> impl Iterator<Item = &'static str> {
+        self.checked.iter().map(|(name, _)| name).chain(&self.goals).copied()
+    }
+
+    /// Makes a name of the adapter static, unless it is taken.
+    fn unused(&self, name: &str) -> Result<&'static str, Error> {
+        let mut taken = ALL.iter().map(|(known, ..)| *known).chain(self.names());
+        if taken.any(|known| known == name) || self.names().count() == MOST {
+            return Err(Error::adapter(
+                format!(
+                    "the adapter's invariant or goal `{name}` has the name of another, or is one too many"
+                ),
+                format!(
+                    "give it another name; at most {MOST} can be checked, with those of Quorate"
+                ),
+            ));
+        }
+        Ok(name.to_owned().leak())
+    }
+
+    pub(crate) fn judges_healed_runs(&self) -> bool {
+        self.has_progress || !self.goals.is_empty()
+    }
+
+    /// Without [`PROGRESS`], no goal is left either.
     pub(crate) fn without(mut self, name: &'static str) -> Invariants {
         self.checked.retain(|(known, _)| *known != name);
+        self.across_servers.retain(|known| *known != name);
         self.has_progress &= name != PROGRESS;
-        if self.unchecked.iter().all(|known| known.name != name) {
-            self.unchecked.push(Unchecked { name, lacks: Vec::new() });
+        let goals = self.goals.extract_if(.., |goal| [*goal, PROGRESS].contains(&name));
+        for name in [name].into_iter().chain(goals) {
+            if self.unchecked.iter().all(|known| known.name != name) {
+                self.unchecked.push(Unchecked { name, lacks: Vec::new(), ruled_out_by: None });
+            }
         }
         self
     }

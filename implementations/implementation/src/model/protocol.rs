@@ -5,20 +5,29 @@ use std::sync::{Arc, Mutex};
 
 use checker::fingerprint::Fingerprint;
 use checker::system::{
-    Cause, Condition, Course, Environment, Healing, NetworkKind, Pending, Property, Protocol,
-    Purpose, Standing, Step, SystemState, Witness,
+    Condition, Course, Environment, Event, Healing, NetworkKind, Pending, Property, Protocol,
+    Purpose, Standing, Step, SystemState, Together, Witness,
 };
 use registry::register_histories::Register;
+use stateright::actor::Id;
 
-use super::actor::{Message, RealServer, Timer};
-use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, STALE, TERMS};
-use super::ghost::{Ghost, Observer};
-use super::invariants::{self, Invariants, LEADER_COMPLETENESS, LINEARIZABILITY, NO_ERROR};
+use super::actor::RealServer;
+use super::bounds::{Bounds, CALL_TIMEOUTS, ELECTIONS, HEARTBEATS, STALE, TERMS};
+use super::clocks::Clocks;
+use super::events::{Message, Timer};
+use super::ghost::Ghost;
+use super::invariants::{self, Invariants, LEADER_COMPLETENESS, LINEARIZABILITY};
+use super::server_state::ServerState;
+use super::transition::Trigger;
+use crate::adapter::declaration::{DOWN, DRIFT};
 use crate::adapter::input::Operation;
+use crate::servers::Servers;
 use crate::servers::node::{Node, Status};
 
 /// Name under which the search notes the steps whose answers it has not waited for.
 pub(crate) const UNANSWERED: &str = "unanswered";
+/// Name under which it notes the messages that cannot arrive: during a sync, or after the end of their call.
+pub(crate) const IMPOSSIBLE: &str = "impossible";
 
 /// The state that was judged last, with the invariant that it violates and the explanation. A report asks many times.
 pub(crate) type LastJudged = Arc<Mutex<Option<(Fingerprint, Option<(&'static str, String)>)>>>;
@@ -50,56 +59,50 @@ impl RealCode {
 
     fn has_connections(&self) -> bool {
         self.bounds.is_ordered()
-            && (self.server.may_disconnect || self.server.servers.declaration.reconnects)
+            && (self.server.may_disconnect || self.servers().declaration.reconnects)
     }
 
-    /// Records what only the goals and the healed runs need.
-    fn record_reach(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
-        if ghost.is_healed != matches!(step.cause, Cause::Timeout(Timer::Healed)) {
-            ghost.to_mut().is_healed ^= true;
-        }
-        let Some(after) = step.after.filter(|after| !after.is_idle) else { return };
-        let servers = &self.server.servers;
-        if let Cause::Timeout(Timer::Event(event)) = step.cause
-            && let Some(index) = servers.declaration.index_of(event)
-        {
-            ghost.to_mut().effective_events |= 1 << index;
-        }
-        if servers.is_live
-            && let Some(progress) = after.shown.progress().filter(|now| *now > ghost.progress)
-        {
-            ghost.to_mut().progress = progress;
-        }
+    pub(super) fn servers(&self) -> &Servers {
+        &self.server.rules.servers
+    }
+
+    /// Whether this is an invariant across servers which the adapter calls false.
+    pub(super) fn is_denied(&self, invariant: &str, ghost: &Ghost) -> bool {
+        self.invariants.across_servers.contains(&invariant)
+            && ghost.syncing == 0
+            && ghost.states.iter().any(Option::is_some)
+            && self
+                .server
+                .answered(self.servers().judge(&ghost.states))
+                .is_some_and(|verdicts| verdicts.denies(invariant))
     }
 }
 
-/// Condition of the invariant with this index. A condition is a plain function, so each index needs its own.
+/// Condition of the invariant with this index.
 fn holds<const INDEX: usize>(code: &RealCode, ghost: &Ghost) -> bool {
     let (name, _) = code.invariants.checked[INDEX];
     !ghost.violations.contains_key(name)
+        && !code.is_denied(name, ghost)
         && (name != LINEARIZABILITY || ghost.clients.is_linearizable(Register::ReadWrite))
 }
 
-macro_rules! conditions {
-    ($($index:literal)*) => { [$(holds::<$index>),*] };
-}
-
-const CONDITIONS: [fn(&RealCode, &Ghost) -> bool; invariants::MOST] = conditions! {
-    0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31
-};
+const CONDITIONS: [fn(&RealCode, &Ghost) -> bool; invariants::MOST] = for_each_index!(holds);
 
 impl Protocol for RealCode {
     type Actor = RealServer;
     type Aux = Ghost;
 
     fn actors(&self) -> Vec<RealServer> {
-        vec![self.server.clone(); self.server.servers.count]
+        vec![self.server.clone(); self.servers().count]
     }
 
     fn environment(&self) -> Environment {
         let (bounds, is_ordered) = (&self.bounds, self.bounds.is_ordered());
-        let own = self.server.servers.declaration.events.iter().map(|event| event.name);
-        let timers = [ELECTIONS, HEARTBEATS, "disconnects"].into_iter().chain(own);
+        let own = self.servers().declaration.events.iter().map(|event| event.name);
+        let timers = [ELECTIONS, HEARTBEATS, "disconnects"]
+            .into_iter()
+            .chain(own)
+            .chain(self.servers().declaration.has_calls.then_some(CALL_TIMEOUTS));
         let bounded = Environment {
             network: if is_ordered { NetworkKind::Ordered } else { NetworkKind::Unordered },
             crashes: bounds.get("crashes"),
@@ -107,7 +110,8 @@ impl Protocol for RealCode {
             duplicates: bounds.get("duplicates"),
             commands: bounds.get("commands") + bounds.get("reads"),
             timers: timers.map(|name| (name, bounds.get(name))).collect(),
-            downtime: is_ordered,
+            // Otherwise nothing tells a server that is down from a slow one.
+            downtime: is_ordered || self.has_clocks() || !self.invariants.across_servers.is_empty(),
             // No message is called obsolete. The bound `stale` works without this.
             purge: false,
             ..Environment::default()
@@ -124,62 +128,56 @@ impl Protocol for RealCode {
         let invariants = invariants.map(|((name, says), holds)| {
             let condition = match *name {
                 LEADER_COMPLETENESS if self.has_unbounded_faults => {
-                    Condition::ActorAndAux(|_, _, node: &Node, ghost: &Ghost| {
-                        node.status != Status::Running || ghost.is_complete_leader(&node.shown)
+                    Condition::ActorAndAux(|_, _, node: &ServerState, ghost: &Ghost| {
+                        node.status != Status::Running
+                            || node.pause.is_some()
+                            || ghost.is_complete_leader(&node.shown)
                     })
                 }
                 _ => Condition::Aux(holds),
             };
             Property::always(name, says, condition)
         });
-        let progress = RealCode::progress_properties()
-            .into_iter()
-            .filter(|_| self.server.is_healed && self.invariants.has_progress);
+        let progress = self.progress_properties().filter(|_| self.server.is_healed);
         invariants.chain(progress).chain(self.goals()).collect()
     }
 
     fn witness(&self, property: &str, course: &Course<'_, Self>) -> Option<Witness> {
-        if let Some(explanation) = self.lack_of(property, course.last()) {
-            return Some(Witness::default().say(explanation));
-        }
-        let how = course.aux().violations.get(property)?;
-        let place = course.made(how.clone(), |state| state.aux.violations.contains_key(property));
-        Some(Witness::of(place).say(format!(" {how}")))
+        self.explain(property, course)
+    }
+
+    fn remark(&self, state: &SystemState<Self>, event: &Event<RealServer>) -> Option<String> {
+        self.remark_on(state, event)
     }
 
     fn initial_aux(&self) -> Ghost {
-        Ghost::default()
+        let servers = self.servers().count;
+        let clocks = self.has_clocks().then(|| Clocks::new(servers, self.bounds.get(DRIFT)));
+        Ghost::new(if self.invariants.across_servers.is_empty() { 0 } else { servers }, clocks)
     }
 
     fn record(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
         self.record_reach(ghost, step);
-        let servers = self.server.servers.count;
-        let mut observer = Observer {
-            ghost,
-            invariants: &self.invariants,
-            server: step.actor.into(),
-            servers,
-            is_quiet: self.has_unbounded_faults,
-        };
-        if let Cause::Message { message: Message::Command(operation), .. } = step.cause {
-            observer.calls(*operation);
-        }
-        let Some(after) = step.after else { return observer.crashes() };
-        match &after.status {
-            Status::Failed(error) => observer.violates(NO_ERROR, || format!("failed: {error}")),
-            // Skips a step that shows nothing new. `Shown` is interned, so its address tells.
-            Status::Running
-                if !step.before.is_some_and(|before| Arc::ptr_eq(&before.shown, &after.shown)) =>
-            {
-                observer.shows(step.before.map(|before| &*before.shown), &after.shown);
-            }
-            _ => {}
-        }
-        for sent in step.sent.iter().filter(|sent| usize::from(sent.to) == servers) {
-            if let Message::Sent(reply) = &sent.message {
-                observer.replies(&reply.content);
-            }
-        }
+        self.record_safety(ghost, step);
+        self.record_state(ghost, step);
+        RealCode::record_timers(ghost, step);
+    }
+
+    fn is_milestone(&self, before: &Ghost, after: &Ghost) -> bool {
+        after.has_moved_on_from(before)
+    }
+
+    fn has_clocks(&self) -> bool {
+        self.servers().declaration.has_clocks
+    }
+
+    fn is_due(&self, ghost: &Ghost, server: Id, timer: &Timer) -> bool {
+        let timed = ghost.clocks.as_ref().zip(timer.listed());
+        timed.is_none_or(|(clocks, timer)| clocks.is_due(server.into(), timer))
+    }
+
+    fn is_internal(message: &Message) -> bool {
+        matches!(message, Message::Started(_))
     }
 
     /// Returns the commands first, and then the reads. In a simulation, they alternate.
@@ -188,7 +186,7 @@ impl Protocol for RealCode {
         if self.server.is_healed && number > commands + reads {
             return Some(Message::Command(Operation::ClientCommand { command: number - reads }));
         }
-        let pairs = if self.server.servers.is_live { commands.min(reads) } else { 0 };
+        let pairs = if self.servers().is_live { commands.min(reads) } else { 0 };
         let number = match number {
             _ if number > commands + pairs => number,
             _ if number > 2 * pairs => number - pairs,
@@ -196,7 +194,7 @@ impl Protocol for RealCode {
             _ => commands + number / 2,
         };
         let operation = match number.checked_sub(commands) {
-            Some(read @ 1..) if self.server.servers.declaration.has_clients => {
+            Some(read @ 1..) if self.servers().declaration.has_clients => {
                 Operation::ClientRead { read }
             }
             _ => Operation::ClientCommand { command: number },
@@ -208,18 +206,30 @@ impl Protocol for RealCode {
         match timer {
             Timer::Disconnect(_) => Some(2),
             _ if self.server.is_healed => None,
-            Timer::Healed => None,
+            Timer::Healed | Timer::Sync { .. } => None,
             Timer::Election(_) => Some(0),
             Timer::Heartbeat(_) => Some(1),
-            Timer::Event(event) => Some(3 + self.server.servers.declaration.index_of(event)?),
+            Timer::Event(event) => Some(3 + self.servers().declaration.index_of(event)?),
+            Timer::CallTimeout { .. } => Some(3 + self.servers().declaration.events.len()),
         }
     }
 
-    fn beyond(&self, node: &Node) -> Option<&'static str> {
-        let is_late = node.status == Status::Running
+    fn beyond(&self, node: &ServerState) -> Option<&'static str> {
+        let end = node.settled();
+        let is_late = end.status == Status::Running
             && self.last_term.is_some()
-            && node.shown.term > self.last_term;
-        (node.status == Status::Unknown).then_some(UNANSWERED).or(is_late.then_some(TERMS))
+            && end.shown.term > self.last_term;
+        (node.status == Status::Unknown)
+            .then_some(UNANSWERED)
+            .or(node.is_impossible.then_some(IMPOSSIBLE))
+            .or(is_late.then_some(TERMS))
+    }
+
+    fn beyond_together(&self) -> Option<Together<Self>> {
+        self.servers().declaration.limits_down.then_some(|code, running| {
+            let up = running.iter().filter(|server| !server.is_recovering).count();
+            (code.servers().count - up > code.bounds.get(DOWN).into()).then_some(DOWN)
+        })
     }
 
     /// With a bound on terms, no timer is counted, whatever its name.
@@ -230,7 +240,7 @@ impl Protocol for RealCode {
 
     fn expect_unbounded_faults(&mut self, environment: &mut Environment) {
         environment.purge = true;
-        (self.has_unbounded_faults, self.server.notes_terms) = (true, true);
+        (self.has_unbounded_faults, self.server.rules.notes_terms) = (true, true);
     }
 
     /// Only a guess, for unbounded faults: that search drops such a message if it has no effect, and verifies this.
@@ -243,18 +253,25 @@ impl Protocol for RealCode {
     /// reduction: a later state of the receiver might react to them.
     fn never_delivered(&self, pending: &Pending<'_, Self>) -> Option<&'static str> {
         let (receiver, envelope) = (pending.receiver, pending.envelope);
-        let Message::Sent(sent) = &envelope.message else { return None };
+        let sent = match &envelope.message {
+            Message::Sent(sent) if receiver.pause.is_none() => sent,
+            Message::Reply { ticket, .. }
+                if !self.bounds.is_ordered() && !receiver.tickets.open.contains(ticket) =>
+            {
+                return Some(IMPOSSIBLE);
+            }
+            _ => return None,
+        };
         let is_old = sent.term.is_some() && sent.term < receiver.shown.term;
         let may_lose = self.loses_stale && (is_old || !self.has_unbounded_faults);
         if !may_lose || receiver.status != Status::Running {
             return None;
         }
-        let outcome =
-            self.server.next(receiver, &self.server.input_of(envelope.from, &envelope.message)?);
-
-        let clients = self.server.servers.count;
-        let is_refused = is_old && outcome.sent.iter().all(|(to, _)| *to != clients);
-        (outcome.node == *receiver && (outcome.sent.is_empty() || is_refused)).then_some(STALE)
+        let next = self
+            .server
+            .transition(receiver, Trigger::Message(envelope.from.into(), &envelope.message))?;
+        let is_refused = is_old && next.sent.iter().all(|(to, _)| *to < self.servers().count);
+        (next.state == *receiver && (next.sent.is_empty() || is_refused)).then_some(STALE)
     }
 
     fn has_slow_handlers(&self) -> bool {
@@ -263,9 +280,8 @@ impl Protocol for RealCode {
 
     fn message_variant(message: &Message) -> Option<&str> {
         match message {
-            Message::Sent(sent) => Some(sent.content.kind()),
             Message::ConnectionClosed => Some("the end of the connection"),
-            Message::Command(_) => None,
+            other => Some(other.content()?.kind()),
         }
     }
 
@@ -275,13 +291,16 @@ impl Protocol for RealCode {
             Timer::Heartbeat(timer) => Some((timer.kind(), Purpose::Heartbeat)),
             Timer::Event(event) => Some((event, Purpose::Own)),
             Timer::Disconnect(_) => Some(("disconnect", Purpose::Disconnect)),
+            Timer::Sync { .. } => Some(("sync", Purpose::Sync)),
+            Timer::CallTimeout { .. } => Some(("call timeout", Purpose::Heartbeat)),
             Timer::Healed => None,
         }
     }
 
-    fn standing(&self, node: &Node) -> Standing {
+    fn standing(&self, state: &ServerState) -> Standing {
+        let (node, is_syncing) = (state.settled(), state.pause.is_some());
         let leads = node.shown.is_leader.filter(|_| self.server.timers.has_leaders);
-        Standing { leads, is_silent: node.is_silent, is_idle: node.is_idle }
+        Standing { leads, is_silent: node.is_silent, is_idle: node.is_idle, is_syncing }
     }
 
     fn recovers(&self, state: &SystemState<Self>) -> Option<Healing> {

@@ -121,7 +121,7 @@ fn most_effective<'a>(live: &Servers, timers: Vec<(usize, &'a Json)>) -> Vec<(us
             old.term != new.term,
             old.state != new.state,
             before.look != after.node.look,
-            !after.sent.is_empty(),
+            !after.effects.sent.is_empty(),
         ))
     };
     let effects: Vec<_> = timers.iter().map(effect).collect();

@@ -1,6 +1,7 @@
 //! The servers behind an adapter as a pure function from a state and an event to an [`Outcome`]. The adapter is asked
 //! only once for each pair, however often a search needs the result.
 
+mod judge;
 mod largest_field;
 pub(crate) mod node;
 mod sample;
@@ -15,6 +16,7 @@ use base::line_process::{Line, excerpt};
 use checker::fingerprint::{Fingerprint, fingerprint};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::judge::Judged;
 pub use self::largest_field::LargestField;
 use self::node::{Node, Origin, Outcome, Status, Step, print_of};
 use self::session::{Launcher, Session, Trouble, died};
@@ -49,6 +51,7 @@ pub(crate) struct Servers {
     pub(crate) capacity: OnceLock<u64>,
     idle: Mutex<Vec<Session>>,
     known: Mutex<Known>,
+    judged: Arc<Mutex<Judged>>,
 }
 
 #[derive(Default)]
@@ -121,6 +124,7 @@ impl Servers {
             capacity: OnceLock::new(),
             idle: Mutex::default(),
             known: Mutex::default(),
+            judged: Arc::default(),
         }
     }
 
@@ -131,6 +135,7 @@ impl Servers {
             first: self.first.clone(),
             reports_hangs: self.reports_hangs,
             is_live: self.is_live,
+            judged: Arc::clone(&self.judged),
             ..new
         }
     }
@@ -145,6 +150,7 @@ impl Servers {
     /// Ends the adapters that are running, and forgets their answers.
     pub(crate) fn close(&self) {
         *lock(&self.known) = Known::default();
+        *lock(&self.judged) = Judged::default();
         lock(&self.idle).clear();
     }
 
@@ -162,6 +168,10 @@ impl Servers {
             outcome: outcome.clone(),
         };
         lock(&self.known).steps.iter().map(step).collect()
+    }
+
+    pub(crate) fn has_synced(&self) -> bool {
+        self.launcher.has_synced.load(Relaxed)
     }
 
     pub(crate) fn start(&self, server: usize) -> Result<Outcome, NoOutcome> {
@@ -188,7 +198,7 @@ impl Servers {
         {
             let message = format!(
                 "the adapter itself has failed: {error}\nthe last question was: {}",
-                excerpt(&input.question(from.server))
+                excerpt(&from.question(input))
             );
             return Err(Error::adapter(
                 message,
@@ -208,11 +218,8 @@ impl Servers {
 
     /// Returns the result of an event without asking the adapter.
     pub(crate) fn known_outcome(&self, from: &Node, input: &Input) -> Option<Outcome> {
-        if *input == Input::Crash && (self.is_live || self.hides_disk.load(Relaxed)) {
-            return Some(Outcome {
-                node: from.followed_by(input, Status::Down),
-                sent: Arc::new([]),
-            });
+        if input.is_crash() && (self.is_live || self.hides_disk.load(Relaxed)) {
+            return Some(from.followed_by(input, Status::Down));
         }
         lock(&self.known).steps.get(&(from.clone(), input.clone())).cloned()
     }
@@ -242,8 +249,8 @@ impl Servers {
             Err(Trouble::Died { how, hangs }) => (how, hangs),
             other => return other.map_err(|trouble| self.explain(trouble, &from.way())),
         };
-        if matches!(input, Input::Start | Input::Crash) {
-            return Err(died(&how, hangs, &input.question(from.server)).into());
+        if *input == Input::Start || input.is_crash() {
+            return Err(died(&how, hangs, &from.question(input)).into());
         }
         if !(hangs && is_brief) {
             match self.ask_in(None, (from, input), patience) {
@@ -254,7 +261,7 @@ impl Servers {
         }
         self.has_hung.fetch_or(hangs, Relaxed);
         let error = if hangs { "the step hangs".to_owned() } else { format!("the adapter {how}") };
-        Ok(Outcome { node: from.followed_by(input, Status::Failed(error)), sent: Arc::new([]) })
+        Ok(from.followed_by(input, Status::Failed(error)))
     }
 
     /// Takes an adapter that nobody uses. A thread keeps to its own if the servers are live, because they are in its run.
@@ -273,7 +280,7 @@ impl Servers {
     ) -> Result<Outcome, Trouble> {
         let mut session = session.map_or_else(|| self.new_session(), Ok)?;
         let line = session.ask((from, input), &self.declaration, patience)?;
-        let answer = session.read(&line, &|| input.question(from.server))?;
+        let answer = session.read(&line, &|| from.question(input), &self.declaration)?;
         let outcome = self.outcome((from, input), answer, &line)?;
         session.has_taken(&Step {
             from: from.clone(),
@@ -297,10 +304,10 @@ impl Servers {
         answer: Answer,
         line: &Line,
     ) -> Result<Outcome, Error> {
-        let question = || input.question(from.server);
-        let without_messages = |node| Outcome { node, sent: Arc::new([]) };
+        let question = || from.question(input);
+
         match (&answer.error, input) {
-            (Some(_), Input::Start | Input::Crash) => {
+            (Some(_), Input::Start | Input::Crash | Input::CrashWithin { .. }) => {
                 return Err(Error::adapter(
                     format!(
                         "the adapter cannot {} a server{}",
@@ -311,59 +318,46 @@ impl Servers {
                 ));
             }
             (Some(error), _) => {
-                return Ok(without_messages(
-                    from.followed_by(input, Status::Failed(error.clone())),
-                ));
+                return Ok(from.followed_by(input, Status::Failed(error.clone())));
             }
-            (None, Input::Crash) if answer.dump.text() == "null" => {
+            (None, _) if input.is_crash() && answer.dump.text() == "null" => {
                 // A disk that is `null` only while it is empty says nothing about the other disks.
                 self.hides_disk
                     .fetch_or(!line.text.windows(6).any(|bytes| bytes == b"\"dump\""), Relaxed);
-                return Ok(without_messages(from.followed_by(input, Status::Down)));
+                return Ok(from.followed_by(input, Status::Down));
             }
             (None, _) => {}
         }
+        let wrong = |reason: String| malformed(&reason, &question(), &line.text);
+        let calls = from.calls.after(input, &answer.effects).map_err(wrong)?;
         let print = if self.is_live {
             fingerprint(&(from.print, input))
         } else {
-            print_of(from.server, input, &answer)
+            print_of(from.server, input, &answer, &calls)
         };
-        let (shown, sent): (_, node::Sent) = match input {
-            Input::Crash => (Arc::default(), Arc::from([])),
-            _ => {
-                let shown = self.shown(&answer, &from.shown).and_then(|shown| {
-                    self.look_for_mistakes(from, (&answer, &shown), line).map(|()| shown)
-                });
-                (
-                    shown.map_err(|reason| malformed(&reason, &question(), &line.text))?,
-                    Arc::from(&*answer.sent),
-                )
-            }
+        let (shown, effects) = if input.is_crash() {
+            Default::default()
+        } else {
+            let shown = self.shown(&answer, &from.shown).map_err(wrong)?;
+            self.look_for_mistakes(from, (&answer, &shown), line).map_err(wrong)?;
+            (shown, Arc::clone(&answer.effects))
         };
-        if self.declaration.has_clients {
-            let mut replies = sent.iter().filter(|(to, _)| *to == self.count);
-            if replies.any(|(_, reply)| input::Reply::read(reply).is_none()) {
-                let reason = concat!(
-                    r#"a message to `client` is neither {"ClientReply":{"command":N}} "#,
-                    r#"nor {"ClientReply":{"read":K,"value":N}}"#
-                );
-                return Err(malformed(reason, &question(), &line.text));
-            }
+        if !effects.syncs.is_empty() {
+            self.launcher.has_synced.store(true, Relaxed);
+        }
+        if !effects.started.is_empty() {
+            self.launcher.has_timed.store(true, Relaxed);
         }
         let new = || {
             let (from, input, line) = (from.clone(), input.clone(), fingerprint(&line.text));
-            Node::answered(
-                Origin { from, input, sent: Arc::clone(&sent), line },
-                print,
-                shown,
-                answer,
-            )
+            let origin = Origin { from, input, effects: Arc::clone(&effects), line };
+            Node::answered(origin, print, shown, (answer, calls))
         };
         let node = match self.is_live {
             true => new(),
             false => lock(&self.known).nodes.entry(print).or_insert_with(new).clone(),
         };
-        Ok(Outcome { node, sent })
+        Ok(Outcome { node, effects })
     }
 
     fn look_for_mistakes(
@@ -376,6 +370,16 @@ impl Servers {
             return Err(
                 "`log` has lost its first entries, and no `snapshot_index` counts them".to_owned()
             );
+        }
+        let mut replies = answer.effects.sent.iter().filter(|sent| sent.to == self.count);
+        if self.declaration.has_clients
+            && replies.any(|sent| input::Reply::read(&sent.content).is_none())
+        {
+            let reason = concat!(
+                r#"a message to `client` is neither {"ClientReply":{"command":N}} "#,
+                r#"nor {"ClientReply":{"read":K,"value":N}}"#
+            );
+            return Err(reason.to_owned());
         }
         let form = fingerprint(&(
             answer.unknown_print,

@@ -10,7 +10,9 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use crate::adapter::answer::Answer;
-use crate::adapter::input::{Input, name};
+use crate::adapter::effects::{Effects, Outgoing};
+use crate::adapter::input::Input;
+use crate::adapter::open_calls::OpenCalls;
 use crate::adapter::shown::Shown;
 use crate::json::{Json, difference};
 
@@ -18,6 +20,7 @@ use crate::json::{Json, difference};
 #[derive(Clone)]
 pub(crate) struct Node(pub(super) Arc<Content>);
 
+#[derive(Clone)]
 pub(crate) struct Content {
     pub(crate) server: usize,
     pub(crate) print: Fingerprint,
@@ -27,6 +30,8 @@ pub(crate) struct Content {
     pub(crate) timers: Vec<Json>,
     pub(crate) invariants: Json,
     pub(crate) dump: Json,
+    /// The ids of these calls are those on the first way to this state.
+    pub(crate) calls: OpenCalls,
     /// Fingerprint of the answer without its messages. Unlike `print`, it does not depend on the past of a live server.
     pub(crate) look: Fingerprint,
     pub(crate) has_dump: bool,
@@ -48,26 +53,24 @@ pub(crate) enum Status {
     Unknown,
 }
 
+#[derive(Clone)]
 pub(super) struct Origin {
     pub(super) from: Node,
     pub(super) input: Input,
-    pub(super) sent: Sent,
+    pub(super) effects: Arc<Effects>,
     /// Fingerprint of the answer's text, by which a repeated answer is recognised without parsing it.
     pub(super) line: Fingerprint,
 }
 
-/// Messages, each with the index of its receiver.
-pub(crate) type Sent = Arc<[(usize, Json)]>;
-
 /// The result of an event at a server.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Outcome {
     pub(crate) node: Node,
-    pub(crate) sent: Sent,
+    pub(crate) effects: Arc<Effects>,
 }
 
 /// An event in a state, with the result that the adapter first gave for it.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Step {
     pub(crate) from: Node,
     pub(crate) input: Input,
@@ -79,12 +82,21 @@ impl Node {
         Node::bare(server, fingerprint(&server), Status::Down, None)
     }
 
-    /// Returns a state that no answer describes, which follows from this one by `input`.
-    pub(crate) fn followed_by(&self, input: &Input, status: Status) -> Node {
+    /// Returns the result of an event that no answer describes.
+    pub(super) fn followed_by(&self, input: &Input, status: Status) -> Outcome {
+        static NOTHING: LazyLock<Arc<Effects>> = LazyLock::new(Arc::default);
         let origin =
-            Origin { from: self.clone(), input: input.clone(), sent: Arc::new([]), line: 0 };
-        let print = fingerprint(&(self.print, input, status == Status::Unknown));
-        Node::bare(self.server, print, status, Some(origin))
+            Origin { from: self.clone(), input: input.clone(), effects: NOTHING.clone(), line: 0 };
+        let print = fingerprint(&(self.print, input, "no answer"));
+        Outcome {
+            node: Node::bare(self.server, print, status, Some(origin)),
+            effects: NOTHING.clone(),
+        }
+    }
+
+    /// Returns the state after an event whose answer was not waited for.
+    pub(crate) fn unanswered(&self) -> Node {
+        Node::bare(self.server, fingerprint(&self.print), Status::Unknown, None)
     }
 
     fn bare(server: usize, print: Fingerprint, status: Status, origin: Option<Origin>) -> Node {
@@ -99,6 +111,7 @@ impl Node {
             timers: Vec::new(),
             invariants: NULL.clone(),
             dump: NULL.clone(),
+            calls: OpenCalls::default(),
             look: print,
             has_dump: false,
             is_silent: false,
@@ -112,34 +125,45 @@ impl Node {
         origin: Origin,
         print: Fingerprint,
         shown: Arc<Shown>,
-        answer: Answer,
+        (answer, calls): (Answer, OpenCalls),
     ) -> Node {
         let (from, Answer { state, timers, invariants, dump, dump_print, .. }) =
             (&origin.from, answer);
-        let look = fingerprint(&(from.server, state, &timers, &invariants, dump_print));
-        let is_silent = origin.sent.is_empty()
+        let look = fingerprint(&(from.server, state, &timers, &invariants, dump_print, &calls));
+        let is_silent = origin.effects.sent.is_empty()
             && from.status == Status::Running
             && (&from.timers, &from.invariants) == (&timers, &invariants)
             && (Arc::ptr_eq(&from.shown, &shown) || from.shown.state == shown.state);
         Node(Arc::new(Content {
             server: from.server,
             print,
-            status: if origin.input == Input::Crash { Status::Down } else { Status::Running },
+            status: if origin.input.is_crash() { Status::Down } else { Status::Running },
             shown,
             timers,
             invariants,
             dump,
+            calls,
             look,
             has_dump: dump_print.is_some(),
             is_silent,
-            is_idle: is_silent && from.look == look,
+            is_idle: is_silent && from.look == look && origin.effects.started.is_empty(),
             origin: Some(origin),
         }))
     }
 
     /// Returns the messages of the step that first led here.
-    pub(crate) fn sent(&self) -> &[(usize, Json)] {
-        self.origin.as_ref().map_or(&[], |origin| &origin.sent)
+    pub(crate) fn sent(&self) -> &[Outgoing] {
+        self.origin.as_ref().map_or(&[], |origin| &origin.effects.sent)
+    }
+
+    /// Whether the step that first led here has started this timer.
+    pub(crate) fn has_started(&self, timer: &Json) -> bool {
+        self.origin.iter().flat_map(|origin| &origin.effects.started).any(|(one, _)| one == timer)
+    }
+
+    /// Returns the question for an event at a server that has come here by the first way.
+    pub(crate) fn question(&self, input: &Input) -> String {
+        self.calls.question(self.server, input)
     }
 
     /// Whether the server differs from a new one.
@@ -156,8 +180,8 @@ impl Node {
     }
 
     pub(super) fn last_step(&self) -> Option<Step> {
-        let Origin { from, input, sent, .. } = self.origin.as_ref()?;
-        let outcome = Outcome { node: self.clone(), sent: Arc::clone(sent) };
+        let Origin { from, input, effects, .. } = self.origin.as_ref()?;
+        let outcome = Outcome { node: self.clone(), effects: Arc::clone(effects) };
         Some(Step { from: from.clone(), input: input.clone(), outcome })
     }
 
@@ -170,16 +194,40 @@ impl Node {
 }
 
 /// Returns the fingerprint of the state that an answer describes.
-pub(super) fn print_of(server: usize, input: &Input, answer: &Answer) -> Fingerprint {
-    match input {
-        Input::Crash => fingerprint(&(server, "disk", &answer.dump)),
-        _ => {
-            fingerprint(&(server, &answer.state, &answer.timers, &answer.invariants, &answer.dump))
-        }
+pub(super) fn print_of(
+    server: usize,
+    input: &Input,
+    answer: &Answer,
+    calls: &OpenCalls,
+) -> Fingerprint {
+    let Answer { state, timers, invariants, dump, .. } = answer;
+    match calls.is_empty() {
+        _ if input.is_crash() => fingerprint(&(server, "disk", dump)),
+        true => fingerprint(&(server, state, timers, invariants, dump)),
+        false => fingerprint(&(server, state, timers, invariants, dump, calls)),
     }
 }
 
 impl Step {
+    pub(crate) fn question(&self) -> String {
+        self.from.question(&self.input)
+    }
+
+    /// Returns the state after this step, as one that only this step leads to. A crash within a step depends on more than
+    /// the state in which the step would have ended.
+    pub(crate) fn end(&self) -> Node {
+        let print = fingerprint(&(self.from.print, &self.input));
+        // That is how live servers are identified anyway.
+        if self.outcome.node.print == print {
+            return self.outcome.node.clone();
+        }
+        let Step { from, input, outcome: Outcome { node, effects } } = self.clone();
+        let mut content = Content::clone(&node);
+        content.print = print;
+        content.origin = Some(Origin { from, input, effects, line: 0 });
+        Node(Arc::new(content))
+    }
+
     /// Whether the step leaves the server as it is.
     pub(super) fn is_loop(&self) -> bool {
         self.from == self.outcome.node
@@ -210,35 +258,28 @@ impl Step {
             }
             (None, None) => {}
         }
-        if self.input == Input::Crash {
+        if self.input.is_crash() {
             return difference("dump", &node.dump.value(), &answer.dump.value());
         }
-        let normal = |sent: &[(usize, Json)]| {
-            let mut sent = sent.to_vec();
-            if !is_ordered {
-                sent.sort();
-            }
-            sent
-        };
-        let (first, second) = (normal(&self.outcome.sent), normal(&answer.sent));
-        if first == second && node.print == print_of(node.server, &self.input, answer) {
+        let (first, second) = (&self.outcome.effects, &answer.effects);
+        if first.is_same(second)
+            && node.print == print_of(node.server, &self.input, answer, &node.calls)
+        {
             return None;
         }
         let whole = |state: Value,
-                     sent: &[(usize, Json)],
-                     timers: &[Json],
-                     invariants: &Json,
-                     dump: &Json| {
-            let to = |to: usize| if to < servers { name(to) } else { "client".to_owned() };
-            let sent =
-                sent.iter().map(|(index, message)| json!({"to": to(*index), "message": message}));
-            let sent: Vec<_> = sent.collect();
-            json!({"state": state, "sent": sent, "timers": timers, "invariants": invariants, "dump": dump})
+                     effects: &Effects,
+                     (timers, invariants, dump): (&[Json], &Json, &Json)| {
+            let [sent, syncs, started] = effects.written(servers, is_ordered);
+            json!({
+                          "state": state, "sent": sent, "syncs": syncs, "timers": timers, "started_timers": started,
+                          "invariants": invariants, "dump": dump,
+            })
         };
         let first =
-            whole(node.shown.state.clone(), &first, &node.timers, &node.invariants, &node.dump);
+            whole(node.shown.state.clone(), first, (&node.timers, &node.invariants, &node.dump));
         let second =
-            whole(answer.state.value(), &second, &answer.timers, &answer.invariants, &answer.dump);
+            whole(answer.state.value(), second, (&answer.timers, &answer.invariants, &answer.dump));
         difference("", &first, &second)
     }
 }

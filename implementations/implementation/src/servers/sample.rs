@@ -58,7 +58,8 @@ impl Graph {
         states.into_iter().filter_map(|steps| {
             let loops: Vec<_> =
                 steps.iter().copied().filter(|step| self.steps[*step].is_loop()).collect();
-            let sending = loops.iter().filter(|step| !self.steps[**step].outcome.sent.is_empty());
+            let sending =
+                loops.iter().filter(|step| !self.steps[**step].outcome.effects.sent.is_empty());
             let path: Vec<_> = loops.iter().chain(sending).copied().collect();
             (!path.is_empty()).then(|| self.probe(path, loops.len()))
         })
@@ -75,7 +76,7 @@ impl Graph {
                 step.from.shown.is_leader,
                 step.is_loop(),
                 shows_more,
-                step.outcome.sent.is_empty(),
+                step.outcome.effects.sent.is_empty(),
             ))
         };
         let kinds = self
@@ -104,7 +105,7 @@ impl Graph {
     fn probe(&self, mut path: Vec<usize>, trusted: usize) -> Probe {
         for _ in 0..FURTHER_STEPS {
             let acts = |step: &&usize| {
-                !self.steps[**step].is_loop() || !self.steps[**step].outcome.sent.is_empty()
+                !self.steps[**step].is_loop() || !self.steps[**step].outcome.effects.sent.is_empty()
             };
             let choices: Vec<_> = self.after(path[path.len() - 1]).iter().filter(acts).collect();
             path.extend(choices.get(fingerprint(&path) as usize % choices.len().max(1)).copied());

@@ -18,6 +18,7 @@ use crate::adapter::answer::{self, Answer, malformed, text_of};
 use crate::adapter::connection::{Connection, Launch};
 use crate::adapter::declaration::Declaration;
 use crate::adapter::input::{self, Input};
+use crate::adapter::open_calls::OpenCalls;
 use crate::error::Error;
 use crate::json::Parser;
 
@@ -45,6 +46,9 @@ pub(crate) struct Launcher {
     /// Set if the wait for an answer was stopped after far more time than any other answer has taken.
     pub(crate) may_hang: AtomicBool,
     pub(crate) requests: Arc<AtomicU64>,
+    /// Set once an answer has had a sync, and a timer with a duration.
+    pub(crate) has_synced: AtomicBool,
+    pub(crate) has_timed: AtomicBool,
     /// Sentences about fields that look misplaced or misspelt.
     pub(crate) remarks: Mutex<BTreeSet<String>>,
 }
@@ -65,6 +69,8 @@ impl Launcher {
             slowest,
             may_hang,
             requests: Arc::default(),
+            has_synced: AtomicBool::new(false),
+            has_timed: AtomicBool::new(false),
             remarks: Mutex::default(),
         }
     }
@@ -157,11 +163,7 @@ impl Session {
             user: THREAD.with(Arc::downgrade),
         };
         let question = input::begin(servers);
-        let line =
-            session.receive(&question, launcher.patience).map_err(|trouble| match trouble {
-                Trouble::Died { how, hangs } => died(&how, hangs, &question).into(),
-                other => other,
-            })?;
+        let line = session.receive_aside(&question)?;
         let answer: Value = serde_json::from_str(text_of(&line, &question)?).unwrap_or_default();
         if [&answer["error"], &answer["adapter_error"]]
             .into_iter()
@@ -208,11 +210,10 @@ impl Session {
         let mut questions: Vec<_> =
             base.map(|node| (about_copy("load", node), None)).into_iter().collect();
         questions.extend(
-            (first..way.len())
-                .map(|index| (way[index].input.repeated_question(server), Some(index))),
+            (first..way.len()).map(|index| (input::repeated(way[index].question()), Some(index))),
         );
         questions.extend(saves.then(|| (about_copy("save", from), None)));
-        let last = input.question(server);
+        let last = from.question(input);
         let lines: Vec<&str> =
             questions.iter().map(|(question, _)| &**question).chain([&*last]).collect();
         self.send_ahead(&lines.join("\n"));
@@ -222,8 +223,10 @@ impl Session {
         }
         for (question, step) in &questions {
             match step {
-                Some(index) => self.expect((*index, &way[*index]), question, declaration)?,
-                None => self.expect_nothing(question)?,
+                Some(index) => {
+                    self.expect_first_way((*index, &way[*index]), question, declaration)?
+                }
+                None => self.expect_nothing(question, declaration)?,
             }
         }
         let began = Instant::now();
@@ -236,6 +239,14 @@ impl Session {
         })?;
         self.launcher.slowest.fetch_max(began.elapsed().as_micros() as u64, Relaxed);
         self.finish(&line, &last)?;
+        Ok(line)
+    }
+
+    /// Asks a question that changes no server.
+    pub(crate) fn ask_aside(&mut self, question: &str) -> Result<Line, Trouble> {
+        self.send_ahead(question);
+        let line = self.receive_aside(question)?;
+        self.finish(&line, question)?;
         Ok(line)
     }
 
@@ -255,15 +266,30 @@ impl Session {
     ) -> Result<(), Trouble> {
         self.live.fill(None);
         let question = |(index, step): (usize, &Step)| match index < trusted {
-            true => step.input.repeated_question(step.from.server),
-            false => step.input.question(step.from.server),
+            true => input::repeated(step.question()),
+            false => step.question(),
         };
-        let questions: Vec<_> = steps.iter().enumerate().map(question).collect();
-        self.send_ahead(&questions.join("\n"));
-        for (index, (step, question)) in steps.iter().zip(&questions).enumerate() {
-            match self.expect((index, step), question, declaration) {
+        let mut questions: Vec<_> = steps.iter().enumerate().map(question).collect();
+        // On another way than the first, only the answers tell the ids of the calls.
+        match declaration.has_calls {
+            true => self.has_sent_ahead = false,
+            false => self.send_ahead(&questions.join("\n")),
+        }
+        let mut calls =
+            vec![OpenCalls::default(); if declaration.has_calls { self.live.len() } else { 0 }];
+        for (index, (step, question)) in steps.iter().zip(&mut questions).enumerate() {
+            let calls = calls.get_mut(step.from.server);
+            if let Some(calls) = &calls {
+                *question = calls.question(step.from.server, &step.input);
+            }
+            let line = match self.expect((index, step), question, declaration) {
                 Err(Trouble::Died { .. }) => break,
                 other => other?,
+            };
+            if let Some(calls) = calls {
+                let answer = self.read(&line, &|| question.clone(), declaration)?;
+                let open = calls.after(&step.input, &answer.effects);
+                *calls = open.map_err(|reason| malformed(&reason, question, &line.text))?;
             }
         }
         self.write_transcript();
@@ -276,7 +302,7 @@ impl Session {
         (index, step): (usize, &Step),
         question: &str,
         declaration: &Declaration,
-    ) -> Result<(), Trouble> {
+    ) -> Result<Line, Trouble> {
         let node = &step.outcome.node;
         let line =
             self.receive(question, self.launcher.patience).map_err(|trouble| match trouble {
@@ -291,21 +317,42 @@ impl Session {
         let first_line = node.origin.as_ref().filter(|_| step.is_first()).map(|origin| origin.line);
         let is_left_out = line.text == b"{}" && question.ends_with(r#""repeated":true}"#);
         if is_left_out || first_line == Some(fingerprint(&line.text)) {
+            return Ok(line);
+        }
+        let answer = self.read(&line, &|| question.to_owned(), declaration)?;
+        let difference = step.difference(&answer, self.live.len(), declaration.is_ordered);
+        difference.map_or(Ok(line), |what| Err(Trouble::Differs(index, what)))
+    }
+
+    /// Like [`Session::expect`], but the ids of calls have to be the same too, because later questions have them.
+    fn expect_first_way(
+        &mut self,
+        (index, step): (usize, &Step),
+        question: &str,
+        declaration: &Declaration,
+    ) -> Result<(), Trouble> {
+        let (line, first) =
+            (self.expect((index, step), question, declaration)?, &step.outcome.effects.call_ids);
+        if first.is_empty() || line.text == b"{}" {
             return Ok(());
         }
-        let answer = self.read(&line, &|| question.to_owned())?;
-        let difference = step.difference(&answer, self.live.len(), declaration.is_ordered);
-        difference.map_or(Ok(()), |what| Err(Trouble::Differs(index, what)))
+        match &self.read(&line, &|| question.to_owned(), declaration)?.effects.call_ids {
+            second if second == first => Ok(()),
+            second => Err(Trouble::Differs(
+                index,
+                format!(
+                    "the ids in `call` are {first:?} after the first, and {second:?} after the second"
+                ),
+            )),
+        }
     }
 
     /// Reads the answer to `save` or `load`.
-    fn expect_nothing(&mut self, question: &str) -> Result<(), Trouble> {
-        let line =
-            self.receive(question, self.launcher.patience).map_err(|trouble| match trouble {
-                Trouble::Died { how, hangs } => died(&how, hangs, question).into(),
-                other => other,
-            })?;
-        if line.text == b"{}" || self.read(&line, &|| question.to_owned())?.error.is_none() {
+    fn expect_nothing(&mut self, question: &str, declaration: &Declaration) -> Result<(), Trouble> {
+        let line = self.receive_aside(question)?;
+        if line.text == b"{}"
+            || self.read(&line, &|| question.to_owned(), declaration)?.error.is_none()
+        {
             return Ok(());
         }
         let message =
@@ -317,12 +364,14 @@ impl Session {
         &mut self,
         line: &Line,
         question: &dyn Fn() -> String,
+        declaration: &Declaration,
     ) -> Result<Answer, Error> {
         let text = str::from_utf8(&line.text).ok().filter(|_| !line.is_cut).unwrap_or_default();
-        Answer::read(text, self.live.len(), self.reads_dumps, &mut self.parser).or_else(|reason| {
-            text_of(line, &question())?;
-            Err(malformed(&reason, &question(), &line.text))
-        })
+        Answer::read(text, (self.live.len(), declaration), self.reads_dumps, &mut self.parser)
+            .or_else(|reason| {
+                text_of(line, &question())?;
+                Err(malformed(&reason, &question(), &line.text))
+            })
     }
 
     fn send_ahead(&mut self, questions: &str) {
@@ -330,6 +379,14 @@ impl Session {
         if self.has_sent_ahead {
             self.connection.send(questions);
         }
+    }
+
+    /// Receives the answer to a question that is no step, so that the end of the adapter is its own fault.
+    fn receive_aside(&mut self, question: &str) -> Result<Line, Trouble> {
+        self.receive(question, self.launcher.patience).map_err(|trouble| match trouble {
+            Trouble::Died { how, hangs } => died(&how, hangs, question).into(),
+            other => other,
+        })
     }
 
     fn receive(&mut self, question: &str, patience: Duration) -> Result<Line, Trouble> {

@@ -324,8 +324,10 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
     }
 
     fn execute(&self, state: &AnyState, event: &AnyEvent) -> Option<ExecutedEvent> {
-        let event = downcast(&event.0);
-        Some(self.executed(event, self.system.transition(downcast(&state.0), event)?))
+        let (state, event) = (downcast(&state.0), downcast(&event.0));
+        let mut executed = self.executed(event, self.system.transition(state, event)?);
+        executed.event.label.extend(self.protocol().remark(state, event));
+        Some(executed)
     }
 
     fn execute_scripted(&self, state: &AnyState, event: &AnyEvent) -> ExecutedEvent {

@@ -15,6 +15,7 @@ use fastrand::Rng;
 use self::habits::Habits;
 use super::cast::Cast;
 use super::pick;
+use super::syncs::Syncs;
 use super::walk::{GoesOn, LATE, Walk};
 
 /// A number of hops after which most protocols are quiescent.
@@ -49,6 +50,7 @@ struct Reigns<'a, 'm> {
     began: usize,
     /// The variants of the messages so far.
     seen: Vec<u32>,
+    syncs: Syncs,
 }
 
 pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on: GoesOn<'_, 'm>) {
@@ -72,6 +74,7 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
         began: 0,
         has_decided: false,
         seen: Vec::new(),
+        syncs: Syncs::default(),
     };
     let _ = (0..habits.reigns).try_for_each(|_| {
         let next = reigns.random.usize(1..rivals.len().max(2)) % rivals.len();
@@ -83,7 +86,7 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
 impl Reigns<'_, '_> {
     fn reign(&mut self, leader: u16) -> Flow {
         (self.leader, self.began) = (leader, self.walk.steps.len());
-        self.take(|offer| offer.act == Act::Restart)?;
+        self.take(|offer| offer.act == Act::Restart || offer.purpose == Purpose::Sync)?;
         self.regroup();
         let comes_back = self.leads().unwrap_or(self.have_ruled.contains(&leader))
             && self.happens(self.habits.comeback);

@@ -79,12 +79,28 @@ impl Reigns<'_, '_> {
                 && cast.is_initial(offer) == is_election
                 && !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect)
         };
+        self.wait_for(is_wanted)?;
         // Without roles, a leader shows only in that it cannot stand.
         if is_election && self.leads().is_none() && !self.walk.run.offers().iter().any(is_wanted) {
             if self.random.bool() { self.straggle(actor)? } else { self.reboot(actor)? }
         }
-        for _ in 0..pick(&mut self.random, &[2, MOST_TICKS]) {
+        let ticks =
+            if cast.has_clocks { MOST_TICKS } else { pick(&mut self.random, &[2, MOST_TICKS]) };
+        for _ in 0..ticks {
+            self.wait_for(is_wanted)?;
             if !self.act(is_wanted)?.is_some_and(|effect| effect.is_silent) {
+                break;
+            }
+        }
+        Continue(())
+    }
+
+    /// Lets time pass until a wanted timer is due, by firing those that expire earlier.
+    fn wait_for(&mut self, is_wanted: impl Fn(&Offer) -> bool) -> Flow {
+        let is_timer =
+            |offer: &Offer| matches!(offer.purpose, Purpose::Election | Purpose::Heartbeat);
+        for _ in 0..if self.cast.has_clocks { 2 * self.cast.actors } else { 0 } {
+            if self.walk.run.offers().iter().any(&is_wanted) || self.take(is_timer)?.is_none() {
                 break;
             }
         }
@@ -115,8 +131,9 @@ impl Reigns<'_, '_> {
 
     /// Takes a step like [`Reigns::take`], and then what the habits add to it.
     pub(super) fn act(&mut self, is_wanted: impl Fn(&Offer) -> bool) -> Flow<Option<Effect>> {
+        let first = self.walk.steps.len();
         let Some(effect) = self.take(is_wanted)? else { return Continue(None) };
-        let taken = self.walk.steps[self.walk.steps.len() - 1].offer;
+        let taken = self.walk.steps[first].offer;
         self.has_decided |=
             effect.history && (taken.act, taken.actor) == (Act::Deliver, self.leader);
         // A follower may have written only a part of what it was told.
@@ -145,11 +162,13 @@ impl Reigns<'_, '_> {
             let offer = self.walk.run.offers()[index];
             if let Some(effect) = self.duplicate(index).or_else(|| self.walk.take(index, offer.act))
             {
-                return if (self.goes_on)(self.walk, effect) {
-                    Continue(Some(effect))
-                } else {
-                    Break(())
-                };
+                if !(self.goes_on)(self.walk, effect) {
+                    return Break(());
+                }
+                let Reigns { syncs, cast, walk, random, goes_on, .. } = self;
+                return syncs
+                    .finish((offer.actor, effect), cast, walk, random, goes_on)
+                    .map_continue(Some);
             }
             self.walk.run.offers()[index].marks |= if offer.act == Act::Deliver { LATE } else { 0 };
         }

@@ -15,6 +15,9 @@ const LONGEST_LOOP: usize = 16;
 
 /// Returns the steps of the first pass through what repeats. Terms and logs may grow in each pass.
 pub(super) fn first_pass(run: &HealedRun<'_>, end: End) -> Range<usize> {
+    if let (End::Unmet(_), Some(last)) = (end, run.turns.get(run.state.locals.len())) {
+        return run.turns[1].steps.start..last.steps.end;
+    }
     let Some(turn) = run
         .turns
         .iter()
@@ -60,6 +63,9 @@ fn kind(step: &Taken) -> String {
 pub(super) fn symptom(run: &HealedRun<'_>, end: End) -> String {
     let what = match end {
         End::Storm => return "the servers do not stop answering each other".to_owned(),
+        End::Unmet(goal) => {
+            return format!("`{goal}` is not reached in {} rounds of timeouts", run.turns.len());
+        }
         End::Behind(server) => &format!("{} does not catch up with the leader", name(server)),
         End::NoLeader => "no leader is elected",
         _ if run.nodes().any(|node| node.shown.applied.is_some()) => "nothing new is applied",
@@ -81,11 +87,11 @@ pub(super) fn details<'a>(pass: &[Taken], stuck: impl Iterator<Item = &'a Node>)
             fields(node).into_iter().map(|(name, value)| format!("{name} {value}")).collect();
         format!("{} is left with {}", name(node.server), fields.join(", "))
     };
-    format!(
-        "This repeats: {}. {}",
-        kinds.join("; "),
-        stuck.map(state).collect::<Vec<_>>().join(". ")
-    )
+    let repeats = match kinds.is_empty() {
+        true => "Nothing happens".to_owned(),
+        false => format!("This repeats: {}", kinds.join("; ")),
+    };
+    format!("{repeats}. {}", stuck.map(state).collect::<Vec<_>>().join(". "))
 }
 
 /// Whether a step is a timeout that has had no effect.

@@ -5,11 +5,11 @@ use std::ops::Range;
 
 use checker::fingerprint::Fingerprint;
 use checker::system::{Envelope, Event, Protocol, Quiesce, Restless, System, SystemState};
-use stateright::Model;
 use stateright::actor::Id;
 
 use crate::adapter::input::{Input, Operation};
-use crate::model::actor::{Message, RealServer, Sent, Timer};
+use crate::model::actor::RealServer;
+use crate::model::events::{Message, Timer};
 use crate::model::protocol::RealCode;
 use crate::servers::node::Node;
 
@@ -20,6 +20,10 @@ const MOST_HEARTBEATS: usize = 40;
 /// Limit on the timeouts without any message that count as one, because a timer may be the tick of a clock.
 const MOST_TICKS: usize = 32;
 const MOST_STEPS: usize = 5_000;
+/// Limit on the timeouts that come before a timer with a long duration is due.
+const LONGEST_WAIT: usize = 256;
+/// How often [`TIMEOUTS`] repeats for a goal, because gossip with random peers takes many rounds.
+const CYCLES: usize = 4;
 /// A state counts up to 255 commands: those within the bounds, those that a report shows, and those that judge its end.
 const MOST_COMMANDS: u8 = 80;
 /// A state counts up to 255 losses, and as many copies of a message.
@@ -38,6 +42,8 @@ pub(super) enum End {
     NothingNew,
     /// This server does not follow the progress of the others.
     Behind(usize),
+    /// This goal of the adapter was never true.
+    Unmet(&'static str),
 }
 
 impl From<Restless> for End {
@@ -78,6 +84,10 @@ pub(super) struct HealedRun<'a> {
     /// The steps of the last round of heartbeats.
     beat: Range<usize>,
     beats: usize,
+    /// The goals that were not true yet. While there are any, the run seeks them in place of progress, without commands.
+    goals: Vec<&'static str>,
+    /// Whether a timer was left out because it was not due for too long. The run is then not fair.
+    is_impatient: bool,
 }
 
 impl<'a> HealedRun<'a> {
@@ -95,29 +105,47 @@ impl<'a> HealedRun<'a> {
             deliveries: 0,
             beat: 0..0,
             beats: 0,
+            goals: Vec::new(),
+            is_impatient: false,
         }
     }
 
     /// Restarts the servers that are down, and takes turns until there is progress.
     pub(super) fn run(&mut self) -> End {
-        self.take_turns().unwrap_or_else(|end| end)
+        self.revive().and_then(|()| self.take_turns(1)).unwrap_or_else(|end| end)
+    }
+
+    /// Like [`HealedRun::run`], but ends once each of these goals has been true.
+    pub(super) fn seek(&mut self, goals: &[&'static str]) -> End {
+        // A token that goes round for ever is no obstacle to a goal.
+        if let Err(end @ (End::Undecided | End::Violation(_))) = self.revive() {
+            return end;
+        }
+        self.goals = goals.to_vec();
+        self.judge_goals().and_then(|()| self.take_turns(CYCLES)).unwrap_or_else(|end| end)
     }
 
     pub(super) fn nodes(&self) -> impl Iterator<Item = &Node> {
-        self.state.running().map(|(_, node)| node)
+        self.state.running().map(|(_, state)| &state.node)
     }
 
-    fn take_turns(&mut self) -> Result<End, End> {
-        let servers = self.state.locals.len();
-        for id in (0..servers).map(Id::from) {
+    /// Lets all servers run, and all messages arrive.
+    fn revive(&mut self) -> Result<(), End> {
+        for id in (0..self.state.locals.len()).map(Id::from) {
             if self.state.state_of(id).is_none() {
                 self.take(Event::Restart(id))?;
             }
+            self.finish_syncs(id, false)?;
         }
         self.in_flight = self.state.network.in_flight().into();
-        self.deliver()?;
+        self.deliver()
+    }
+
+    fn take_turns(&mut self, cycles: usize) -> Result<End, End> {
+        let servers = self.state.locals.len();
         self.before = super::highest_progress(&self.state);
         let candidates = TIMEOUTS
+            .repeat(cycles)
             .into_iter()
             .flat_map(|times| (0..servers).flat_map(move |server| vec![Some(server); times]));
         let commands = self.state.spent.commands;
@@ -127,10 +155,23 @@ impl<'a> HealedRun<'a> {
                 break;
             }
             self.turn(candidate)?;
+            if self.is_at_rest() {
+                break;
+            }
         }
-        let later = self.turns.get(servers + 1..).filter(|turns| turns.len() >= servers);
+        let later = self
+            .turns
+            .get(servers + 1..)
+            .filter(|turns| turns.len() >= servers && !self.is_impatient);
         let mut ends = later.ok_or(End::Undecided)?.iter().map(|turn| turn.end);
         Ok(ends.rfind(|end| *end != End::NoLeader).unwrap_or(End::NoLeader))
+    }
+
+    /// Whether no dump has changed in a whole cycle of timeouts.
+    fn is_at_rest(&self) -> bool {
+        let cycle = TIMEOUTS.iter().sum::<usize>() * self.state.locals.len();
+        let equal = self.turns.chunk_by(|one, other| one.looks == other.looks).next_back();
+        equal.is_some_and(|turns| turns.len() > cycle) && self.nodes().all(|node| node.has_dump)
     }
 
     fn turn(&mut self, candidate: Option<usize>) -> Result<(), End> {
@@ -148,7 +189,7 @@ impl<'a> HealedRun<'a> {
         // Without roles, the leader shows only in that it takes the command.
         let tries = if leader.is_some() || lacks_leader { 1 } else { servers };
         for server in (leader.or(candidate).unwrap_or(0)..).take(tries) {
-            if self.command(server % servers)? {
+            if !self.goals.is_empty() || self.command(server % servers)? {
                 break;
             }
         }
@@ -173,6 +214,9 @@ impl<'a> HealedRun<'a> {
     }
 
     fn standing(&self) -> End {
+        if let Some(goal) = self.goals.first() {
+            return End::Unmet(goal);
+        }
         let is_ahead = |node: &Node| node.shown.progress() > Some(self.before);
         // A removed leader may still write to other removed servers.
         let follows = |node: &Node| {
@@ -205,17 +249,20 @@ impl<'a> HealedRun<'a> {
         }
     }
 
-    /// Fires those timers of a server that are due, and delivers what follows from each.
-    fn fire(&mut self, server: usize, is_due: impl Fn(&Timer) -> bool) -> Result<(), End> {
-        let set = |run: &Self| {
-            run.state.locals[server].running.as_ref().map_or(Vec::new(), |up| up.timers.clone())
-        };
-        for timer in set(self).into_iter().filter(is_due) {
-            if self.is_reconfiguration(server, &timer) {
+    fn timers(&self, server: usize) -> &[Timer] {
+        self.state.locals[server].running.as_ref().map_or(&[], |up| &up.timers)
+    }
+
+    /// Fires the wanted timers of a server, and delivers what follows from each.
+    fn fire(&mut self, server: usize, is_wanted: impl Fn(&Timer) -> bool) -> Result<(), End> {
+        let mut wanted = self.timers(server).to_vec();
+        wanted.retain(is_wanted);
+        for timer in wanted {
+            if self.is_reconfiguration(server, &timer) || self.may_get_reply(&timer) {
                 continue;
             }
             for _ in 0..MOST_TICKS {
-                if !set(self).contains(&timer) {
+                if !self.wait_for(server, &timer)? {
                     break;
                 }
                 let node =
@@ -236,6 +283,43 @@ impl<'a> HealedRun<'a> {
         Ok(())
     }
 
+    /// Fires the timers that expire before this one, and returns whether it can fire then. It cannot if it is cancelled, or
+    /// started again, as an election timer by a heartbeat.
+    fn wait_for(&mut self, server: usize, timer: &Timer) -> Result<bool, End> {
+        for _ in 0..LONGEST_WAIT {
+            let is_set = self.timers(server).contains(timer);
+            if !is_set || self.system.protocol().is_due(&self.state.aux, server.into(), timer) {
+                return Ok(is_set);
+            }
+            let first = self.steps.len();
+            self.take(
+                self.most_urgent().filter(|_| first < 2 * MOST_STEPS).ok_or(End::Undecided)?,
+            )?;
+            self.deliveries = 0;
+            self.deliver()?;
+            let mut own = self.steps[first..].iter().filter(|step| step.node.server == server);
+            if own.any(|step| timer.listed().is_some_and(|timer| step.node.has_started(timer))) {
+                return Ok(false);
+            }
+        }
+        self.is_impatient = true;
+        Ok(false)
+    }
+
+    fn most_urgent(&self) -> Option<Event<RealServer>> {
+        let (server, listed) = self.state.aux.clocks.as_ref()?.most_urgent()?;
+        let timer = self.timers(server).iter().find(|timer| timer.listed() == Some(listed))?;
+        Some(Event::Timeout { actor: server.into(), timer: timer.clone() })
+    }
+
+    /// Whether this is the timeout of a call on which its callee may still work. Such a call gets a whole turn.
+    fn may_get_reply(&self, timer: &Timer) -> bool {
+        let Timer::CallTimeout { ticket } = timer else { return false };
+        let callee = self.state.state_of(ticket.to.into());
+        (self.beats > 0 || !self.is_thorough())
+            && callee.is_some_and(|callee| callee.tickets.holds(ticket))
+    }
+
     /// Whether an own event makes a leader propose other voters. No cluster may rely on its operator for progress.
     fn is_reconfiguration(&mut self, server: usize, timer: &Timer) -> bool {
         let Timer::Event(event) = timer else { return false };
@@ -246,27 +330,67 @@ impl<'a> HealedRun<'a> {
             && let Some(node) = self.state.state_of(server.into())
             && node.shown.is_leading()
             && !node.shown.voters.is_empty()
-            && end(&self.system.protocol().server.next(node, &Input::Own(event)).node) > end(node)
+            && let Some(after) = self.system.protocol().server.next(node, &Input::Own(event))
+            && end(&after.node) > end(node)
         {
             self.reconfigurations.push(event);
         }
         self.reconfigurations.contains(event)
     }
 
-    /// Takes a step, and returns the new state of its server.
+    /// Takes a whole step, and returns the new state of its server.
     fn take(&mut self, event: Event<RealServer>) -> Result<Node, End> {
-        self.state = self.system.next_state(&self.state, event.clone()).ok_or(End::Undecided)?;
-        let node = self.state.state_of(event.actor()).ok_or(End::Undecided)?.clone();
-        let replicates = node.shown.is_leading()
-            && node.shown.commit_index.is_some()
-            && !matches!(event, Event::Deliver(_));
-        for (to, content) in node.sent().iter().filter(|(to, _)| *to < self.state.locals.len()) {
-            self.followers.extend(replicates.then_some((node.server, *to)));
-            let message = Message::Sent(Sent { content: content.clone(), term: None });
-            self.in_flight.push_back(Envelope { from: event.actor(), to: (*to).into(), message });
+        let (server, is_unasked) = (event.actor(), !matches!(event, Event::Deliver(_)));
+        let node = self.execute(event, is_unasked)?;
+        self.finish_syncs(server, is_unasked)?;
+        self.judge_goals()?;
+        Ok(node)
+    }
+
+    fn finish_syncs(&mut self, actor: Id, is_unasked: bool) -> Result<(), End> {
+        while let Some(pause) = self.state.state_of(actor).and_then(|state| state.pause.as_ref()) {
+            self.execute(
+                Event::Timeout { actor, timer: Timer::Sync { of: pause.sync.clone() } },
+                is_unasked,
+            )?;
+        }
+        Ok(())
+    }
+
+    fn execute(&mut self, event: Event<RealServer>, is_unasked: bool) -> Result<Node, End> {
+        let next = self.system.transition(&self.state, &event).ok_or(End::Undecided)?;
+        self.state = next.state;
+        let node = self.state.state_of(event.actor()).ok_or(End::Undecided)?.settled().clone();
+        let replicates = node.shown.is_leading() && node.shown.commit_index.is_some() && is_unasked;
+        for sent in next.sent.into_iter().filter(|sent| sent.arrives.is_none()) {
+            self.followers.extend(replicates.then_some((node.server, sent.envelope.to.into())));
+            self.in_flight.push_back(sent.envelope);
         }
         self.steps.push(Taken { event, node: node.clone() });
-        self.state.aux.violations.keys().next().map_or(Ok(node), |name| Err(End::Violation(name)))
+        let (code, ghost) = (self.system.protocol(), &self.state.aux);
+        let denied =
+            code.invariants.across_servers.iter().filter(|name| code.is_denied(name, ghost));
+        ghost
+            .violations
+            .keys()
+            .chain(denied)
+            .next()
+            .map_or(Ok(node), |name| Err(End::Violation(name)))
+    }
+
+    /// Ends the run if the last of its goals is true.
+    fn judge_goals(&mut self) -> Result<(), End> {
+        if self.goals.is_empty() {
+            return Ok(());
+        }
+        let (code, states) =
+            (self.system.protocol(), self.nodes().map(|node| Some(node.shown.whole().clone())));
+        let verdicts = code
+            .server
+            .answered(code.servers().judge(&Vec::from_iter(states)))
+            .ok_or(End::Undecided)?;
+        self.goals.retain(|goal| verdicts.denies(goal));
+        if self.goals.is_empty() { Err(End::Progress) } else { Ok(()) }
     }
 }
 
@@ -286,6 +410,12 @@ impl Quiesce for HealedRun<'_> {
             next = self.state.network.deliverable();
         }
         for envelope in &next {
+            // The network has removed a reply whose call has ended.
+            if matches!(envelope.message, Message::Reply { .. })
+                && !self.state.network.deliverable().contains(envelope)
+            {
+                continue;
+            }
             self.take(Event::Deliver(envelope.clone()))?;
             let copies = self.in_flight.iter().filter(|one| Some(*one) == self.in_flight.back());
             if copies.count() > MOST_IN_FLIGHT / 2 {
@@ -300,7 +430,7 @@ impl Quiesce for HealedRun<'_> {
         let (first, is_thorough) = (self.steps.len(), self.is_thorough());
         for server in 0..self.state.locals.len() {
             self.fire(server, |timer| {
-                matches!(timer, Timer::Heartbeat(_))
+                matches!(timer, Timer::Heartbeat(_) | Timer::CallTimeout { .. })
                     || is_thorough && matches!(timer, Timer::Event(_))
             })?;
         }

@@ -1,4 +1,5 @@
-//! Proves that no order of events leads a quiescent cluster to progress. Like a search, this relies on complete dumps.
+//! Proves that no order of events leads a quiescent cluster to progress, or to a goal. Like a search, this relies on
+//! complete dumps.
 //!
 //! Each server gets the set of all states that it can reach if every message that is ever sent can arrive at any time.
 //! If these sets are finite and have no progress, every run ends in a loop without any.
@@ -6,61 +7,136 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::healed_run::HealedRun;
+use crate::adapter::effects::{Outgoing, Role};
 use crate::adapter::input::{Input, Operation};
+use crate::json::Json;
 use crate::model::actor::RealServer;
+use crate::servers::Servers;
 use crate::servers::node::{Node, Status};
 
 /// Limit on the steps, each of which may have to repeat the whole past of its server.
 const MOST_STEPS: usize = 300;
+/// Limit on the combinations of states in which a goal is judged.
+const MOST_COMBINATIONS: usize = 1_000;
 
 pub(super) fn is_hopeless(server: &RealServer, run: &HealedRun<'_>) -> bool {
+    let command = Operation::ClientCommand { command: run.state.spent.commands.saturating_add(1) };
+    let is_stuck = |node: &Node| node.shown.progress() <= Some(run.before);
+    reachable(server, run, Some(command), is_stuck).is_some()
+}
+
+/// Whether a goal is false in all combinations of the states that the servers can reach without commands.
+pub(super) fn never_reaches(server: &RealServer, run: &HealedRun<'_>, goal: &str) -> bool {
+    let Some(nodes) = reachable(server, run, None, |_| true) else { return false };
+    let (servers, mut combinations) = (&server.rules.servers, vec![Vec::new()]);
+    for index in 0..servers.count {
+        let own = nodes.iter().filter(|node| node.server == index);
+        let states: FxHashSet<_> = own.map(|node| [Some(node.shown.whole().clone())]).collect();
+        if combinations.len() * states.len() > MOST_COMBINATIONS {
+            return false;
+        }
+        let longer = combinations
+            .iter()
+            .flat_map(|others| states.iter().map(|state| [&others[..], state].concat()));
+        combinations = longer.collect();
+    }
+    // The adapter may fail in a combination that no run has.
+    combinations
+        .iter()
+        .all(|states| servers.judge(states).is_ok_and(|verdicts| verdicts.denies(goal)))
+}
+
+/// Whether the servers have to survive the crashes of a run. Protocols without a disk survive only those of a minority.
+pub(super) fn tolerates_crashes(servers: &Servers, run: &HealedRun<'_>) -> bool {
+    servers.declaration.limits_down
+        || usize::from(run.state.spent.crashes) <= ((servers.count - 1) / 2).max(1)
+}
+
+/// Whether the run has ended in a loop, and the dumps can be trusted.
+fn is_provable(servers: &Servers, run: &HealedRun<'_>) -> bool {
     let Some((last, earlier)) = run.turns.split_last() else { return false };
-    let long_before = &earlier[..earlier.len().saturating_sub(server.servers.count)];
-    // Protocols without a disk promise progress only while a minority has crashed.
-    let tolerated = ((server.servers.count - 1) / 2).max(1);
-    usize::from(run.state.spent.crashes) <= tolerated
+    let long_before = &earlier[..earlier.len().saturating_sub(servers.count)];
+    tolerates_crashes(servers, run)
         && long_before.iter().any(|turn| turn.looks == last.looks)
         && run.nodes().all(|node| node.has_dump && is_explained_by_dumps(node))
-        && is_closed(server, run)
 }
 
 /// Whether equal events in states that look equal have had equal results, in the whole past of a server.
 fn is_explained_by_dumps(node: &Node) -> bool {
     let mut results = FxHashMap::default();
-    node.way().into_iter().filter(|step| step.input != Input::Crash).all(|step| {
-        let result = (step.outcome.node.look, step.outcome.sent);
-        *results.entry((step.from.look, step.input)).or_insert_with(|| result.clone()) == result
+    node.way().into_iter().filter(|step| !step.input.is_crash()).all(|step| {
+        let first =
+            results.entry((step.from.look, step.input)).or_insert_with(|| step.outcome.clone());
+        first.node.look == step.outcome.node.look && first.effects.is_same(&step.outcome.effects)
     })
 }
 
-fn is_closed(server: &RealServer, run: &HealedRun<'_>) -> bool {
-    let command = Operation::ClientCommand { command: run.state.spent.commands.saturating_add(1) };
-    let own = server.servers.declaration.events.iter().map(|event| Input::Own(event.name));
-    let always: Vec<_> = own.chain([Input::Command(command)]).collect();
-    let mut inputs = vec![always; server.servers.count];
+/// A message that was sent, with the index of its sender, and the request that it answers.
+type Posted = (usize, Outgoing, Option<Json>);
+
+/// Returns all states that the servers can reach; `None` if they are many, or one is not stuck.
+fn reachable(
+    server: &RealServer,
+    run: &HealedRun<'_>,
+    command: Option<Operation>,
+    is_stuck: impl Fn(&Node) -> bool,
+) -> Option<Vec<Node>> {
+    is_provable(&server.rules.servers, run).then_some(())?;
+    let own = server.rules.servers.declaration.events.iter().map(|event| Input::Own(event.name));
+    let always: Vec<_> = own.chain(command.map(Input::Command)).collect();
     let (mut nodes, mut tried) = (Vec::from_iter(run.nodes().cloned()), FxHashSet::default());
+    let mut posted = Vec::new();
     while tried.len() < MOST_STEPS {
         let mut steps = nodes.iter().flat_map(|node| {
-            let timeouts = node.timers.iter().cloned().map(Input::Timeout);
-            timeouts.chain(inputs[node.server].clone()).map(move |input| (node, input))
+            inputs(node, &always, &posted).into_iter().map(move |input| (node, input))
         });
         let Some((from, input)) =
             steps.find(|(node, input)| tried.insert((node.look, input.clone())))
         else {
-            return true;
+            return Some(nodes);
         };
-        let outcome = server.next(from, &input);
-        if outcome.node.status != Status::Running
-            || outcome.node.shown.progress() > Some(run.before)
-        {
-            return false;
-        }
-        for (to, message) in outcome.sent.iter().filter(|(to, _)| *to < server.servers.count) {
-            inputs[*to].push(Input::Deliver(outcome.node.server, message.clone()));
+        let outcome = server.next(from, &input)?;
+        (outcome.node.status == Status::Running && is_stuck(&outcome.node)).then_some(())?;
+        for sent in &outcome.effects.sent {
+            let request = match (sent.role, &input) {
+                (Role::Reply(answered), Input::Call { request, number, .. })
+                    if answered == *number =>
+                {
+                    Some(request)
+                }
+                (Role::Reply(number), _) => from.calls.request(number),
+                _ => None,
+            };
+            posted.push((from.server, sent.clone(), request.cloned()));
         }
         if nodes.iter().all(|known| known.look != outcome.node.look) {
             nodes.push(outcome.node);
         }
     }
-    false
+    None
+}
+
+/// Returns the events that can happen in a state. Timers fire whatever their durations, which only adds states.
+fn inputs(node: &Node, always: &[Input], posted: &[Posted]) -> Vec<Input> {
+    let mut inputs: Vec<_> = node.timers.iter().cloned().map(Input::Timeout).collect();
+    inputs.extend(always.iter().cloned().chain(node.calls.made().map(Input::CallTimeout)));
+    for (from, sent, request) in posted.iter().filter(|(_, sent, _)| sent.to == node.server) {
+        let (from, content) = (*from, sent.content.clone());
+        match sent.role {
+            Role::Plain => inputs.push(Input::Deliver(from, content)),
+            Role::Call => inputs.push(Input::Call {
+                from,
+                request: content,
+                number: node.calls.free_number(),
+            }),
+            Role::Reply(_) => {
+                let calls = node
+                    .calls
+                    .made()
+                    .filter(|call| call.to == from && Some(&call.request) == request.as_ref());
+                inputs.extend(calls.map(|call| Input::Reply(call, content.clone())));
+            }
+        }
+    }
+    inputs
 }

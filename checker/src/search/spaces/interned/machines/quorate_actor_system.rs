@@ -36,7 +36,9 @@ impl<'s, P: Protocol> SystemMachine<'s, P> {
     /// Prepares a system for the search that stores states as rows of numbers. Returns `None` if the system's
     /// environment allows events that this search does not support.
     pub(crate) fn new(system: &'s System<P>) -> Option<Self> {
-        let fits = system.environment().fits_rows() && system.unbounded_faults().is_none();
+        let fits = system.environment().fits_rows()
+            && system.unbounded_faults().is_none()
+            && !system.protocol().has_clocks();
         fits.then(|| SystemMachine::decoupled(system))
     }
 

@@ -1,0 +1,71 @@
+//! Ends the steps in which an actor waits for its disk: by the sync, or sometimes by a crash.
+
+use std::ops::ControlFlow::{self, Break, Continue};
+
+use checker::search::stepping::{Act, Effect, Offer, Purpose};
+use fastrand::Rng;
+
+use super::cast::Cast;
+use super::pick;
+use super::walk::{GoesOn, Walk};
+
+#[derive(Default)]
+pub(super) struct Syncs {
+    /// Percentage of the syncs that a crash prevents. A run draws it at its first sync.
+    risk: Option<u8>,
+}
+
+impl Syncs {
+    /// Takes the rest of an actor's step, and adds its effects to `effect`. Breaks when the run has ended.
+    pub(super) fn finish<'m>(
+        &mut self,
+        (actor, mut effect): (u16, Effect),
+        cast: &Cast,
+        walk: &mut Walk<'m>,
+        random: &mut Rng,
+        goes_on: GoesOn<'_, 'm>,
+    ) -> ControlFlow<(), Effect> {
+        while walk.run.is_syncing(actor) {
+            let risk = *self.risk.get_or_insert_with(|| pick(random, &[0, 2, 10, 30]));
+            let is_own = |act| move |offer: &Offer| (offer.act, offer.actor) == (act, actor);
+            if random.u8(..100) < risk {
+                // The crash would lose what the actor has sent on ordered links.
+                while cast.keeps_order
+                    && take(walk, goes_on, |offer| {
+                        (offer.act, offer.from) == (Act::Deliver, actor)
+                    })?
+                    .is_some()
+                {
+                    let receiver = walk.steps[walk.steps.len() - 1].offer.actor;
+                    while sync(walk, goes_on, receiver)?.is_some() {}
+                }
+                if take(walk, goes_on, is_own(Act::Crash))?.is_some() {
+                    take(walk, goes_on, is_own(Act::Restart))?;
+                    continue;
+                }
+            }
+            let Some(rest) = sync(walk, goes_on, actor)? else { break };
+            effect.history |= rest.history;
+        }
+        Continue(effect)
+    }
+}
+
+type Taken = ControlFlow<(), Option<Effect>>;
+
+fn sync<'m>(walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
+    take(walk, goes_on, |offer| (offer.purpose, offer.actor) == (Purpose::Sync, actor))
+}
+
+/// Takes the first of the wanted offers, if it is possible.
+fn take<'m>(
+    walk: &mut Walk<'m>,
+    goes_on: GoesOn<'_, 'm>,
+    is_wanted: impl Fn(&Offer) -> bool,
+) -> Taken {
+    let first = walk.run.offers().iter().copied().enumerate().find(|(_, offer)| is_wanted(offer));
+    match first.and_then(|(index, offer)| walk.take(index, offer.act)) {
+        Some(effect) if !goes_on(walk, effect) => Break(()),
+        taken => Continue(taken),
+    }
+}

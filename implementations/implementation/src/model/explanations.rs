@@ -1,0 +1,96 @@
+//! The words that a counterexample of real code has beyond its events and states.
+
+use checker::system::{Course, Event, Protocol, SystemState, Witness};
+
+use super::actor::RealServer;
+use super::events::Message;
+use super::invariants::ELECTION_SAFETY;
+use super::protocol::RealCode;
+use super::transition::{Transition, Trigger};
+use crate::adapter::input::name;
+
+type State = SystemState<RealCode>;
+
+impl RealCode {
+    /// Says how the last state violates an invariant.
+    pub(super) fn explain(&self, invariant: &str, course: &Course<'_, Self>) -> Option<Witness> {
+        if let Some(explanation) = self.lack_of(invariant, course.last()) {
+            return Some(Witness::default().say(explanation));
+        }
+        if self.is_denied(invariant, course.aux()) {
+            let states = (0..).zip(&course.aux().states).map(|(server, state)| match state {
+                Some(state) => format!("{} has {}", name(server), state.label()),
+                None => format!("{} is down", name(server)),
+            });
+            let place = course.made("made it false", |state| self.is_denied(invariant, &state.aux));
+            return Some(
+                Witness::of(place)
+                    .say(format!(" made it false: {}", Vec::from_iter(states).join("; "))),
+            );
+        }
+        let how = course.aux().violations.get(invariant)?;
+        let place = course.made(how.clone(), |state| state.aux.violations.contains_key(invariant));
+        let advice = match invariant {
+            ELECTION_SAFETY => {
+                r#". If that is by design, answer `begin` with `"several_leaders":true`"#
+            }
+            _ => "",
+        };
+        Some(Witness::of(place).say(format!(" {how}{advice}")))
+    }
+
+    /// Says where in a step an event begins or ends, and what it does to timers with durations.
+    pub(super) fn remark_on(&self, state: &State, event: &Event<RealServer>) -> Option<String> {
+        if let Event::Crash(server) = event {
+            let pause = state.state_of(*server)?.pause.as_ref()?;
+            return Some(format!(
+                " within its step: after {}, before syncing `{}`",
+                pause.done, pause.sync
+            ));
+        }
+        if !self.has_clocks() && !self.servers().has_synced() {
+            return None;
+        }
+        let next = self.transition_of(state, event)?;
+        let mut remark = timing(state, event).unwrap_or_default();
+        for (_, message) in &next.sent {
+            if let Message::Started(timers) = message {
+                remark.extend(
+                    timers
+                        .iter()
+                        .map(|(timer, span)| format!("; starts {} ({span})", timer.title())),
+                );
+            }
+        }
+        remark.extend(next.state.pause.map(|pause| format!("; waits to sync `{}`", pause.sync)));
+        Some(remark)
+    }
+
+    fn transition_of(&self, state: &State, event: &Event<RealServer>) -> Option<Transition> {
+        let command;
+        let trigger = match event {
+            Event::Deliver(sent) | Event::Duplicate(sent) => {
+                Trigger::Message(sent.from.into(), &sent.message)
+            }
+            Event::Timeout { timer, .. } => Trigger::Timer(timer),
+            Event::Client { number, .. } => {
+                command = self.command(*number)?;
+                Trigger::Message(self.servers().count, &command)
+            }
+            Event::Restart(_) => Trigger::Restart,
+            _ => return None,
+        };
+        let disk = state.locals[usize::from(event.actor())].storage.as_ref();
+        self.server.transition(state.state_of(event.actor()).or(disk)?, trigger)
+    }
+}
+
+/// Names the duration of a timer that fires, and the drift without which it could not fire yet.
+fn timing(state: &State, event: &Event<RealServer>) -> Option<String> {
+    let Event::Timeout { actor, timer } = event else { return None };
+    let (clocks, server, timer) =
+        (state.aux.clocks.as_ref()?, usize::from(*actor), timer.listed()?);
+    let drift =
+        clocks.needed_drift(server, timer).map(|drift| format!(", which comes first if {drift}"));
+    Some(format!(" after {}{}", clocks.span(server, timer)?, drift.unwrap_or_default()))
+}

@@ -1,0 +1,100 @@
+//! Records the steps of real servers in the ghost variables.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use checker::system::{Cause, Step};
+
+use super::clocks::Change;
+use super::events::{Message, Timer};
+use super::ghost::{Ghost, Observer};
+use super::invariants::NO_ERROR;
+use super::protocol::RealCode;
+use crate::servers::node::Status;
+
+impl RealCode {
+    /// Records what the invariants need.
+    pub(super) fn record_safety(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        let servers = self.servers().count;
+        let mut observer = Observer {
+            ghost,
+            invariants: &self.invariants,
+            server: step.actor.into(),
+            servers,
+            is_quiet: self.has_unbounded_faults,
+            is_recovering: step.after.is_some_and(|after| after.is_recovering),
+        };
+        if let Cause::Message { message: Message::Command(operation), .. } = step.cause {
+            observer.calls(*operation);
+        }
+        let Some(after) = step.after else { return observer.crashes() };
+        let before = step.before.filter(|before| before.status == Status::Running);
+        // `Shown` is interned, so its address tells.
+        let is_known = before.is_some_and(|before| {
+            before.pause.is_none() && Arc::ptr_eq(&before.shown, &after.shown)
+        });
+        match &after.status {
+            _ if after.pause.is_some() => observer.hides_log(),
+            Status::Failed(error) => observer.violates(NO_ERROR, || format!("failed: {error}")),
+            Status::Running if !is_known => {
+                observer.shows(before.map(|before| &*before.shown), &after.shown)
+            }
+            _ => {}
+        }
+        for sent in step.sent.iter().filter(|sent| usize::from(sent.to) == servers) {
+            if let Message::Sent(reply) = &sent.message {
+                observer.replies(&reply.content);
+            }
+        }
+    }
+
+    /// Records what only the goals and the healed runs need.
+    pub(super) fn record_reach(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        if ghost.is_healed != matches!(step.cause, Cause::Timeout(Timer::Healed)) {
+            ghost.to_mut().is_healed ^= true;
+        }
+        let Some(after) = step.after.filter(|after| !after.settled().is_idle) else { return };
+        if let Cause::Timeout(Timer::Event(event)) = step.cause
+            && let Some(index) = self.servers().declaration.index_of(event)
+        {
+            ghost.to_mut().effective_events |= 1 << index;
+        }
+        if self.servers().is_live
+            && let Some(progress) = after.shown.progress().filter(|now| *now > ghost.progress)
+        {
+            ghost.to_mut().progress = progress;
+        }
+    }
+
+    /// Records what the adapter's invariants across servers need.
+    pub(super) fn record_state(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        let server = usize::from(step.actor);
+        let Some(known) = ghost.states.get(server) else { return };
+        let running = step.after.filter(|after| after.status == Status::Running);
+        let state = running.map(|after| after.shown.whole());
+        let is_syncing = step.after.is_some_and(|after| after.pause.is_some());
+        let syncing = ghost.syncing & !(1 << server) | u16::from(is_syncing) << server;
+        if (known.as_ref(), ghost.syncing) != (state, syncing) {
+            let ghost = ghost.to_mut();
+            (ghost.states[server], ghost.syncing) = (state.cloned(), syncing);
+        }
+    }
+
+    pub(super) fn record_timers(ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        let Some(clocks) = &ghost.clocks else { return };
+        let started = step.sent.iter().find_map(|sent| match &sent.message {
+            Message::Started(timers) => Some(&timers[..]),
+            _ => None,
+        });
+        let change = Change {
+            server: step.actor.into(),
+            fired: if let Cause::Timeout(timer) = step.cause { timer.listed() } else { None },
+            started: started.unwrap_or_default(),
+            set: step.after.map_or(&[], |after| &after.settled().timers),
+            is_first: matches!(step.cause, Cause::Start),
+        };
+        if let Some(changed) = clocks.after(&change) {
+            ghost.to_mut().clocks = Some(Arc::new(changed));
+        }
+    }
+}
