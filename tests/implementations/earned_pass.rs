@@ -10,13 +10,13 @@ use super::real_code::run;
 use crate::common::shell::shell;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
-const ADAPTERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/implementations/adapters");
+pub const ADAPTERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/implementations/adapters");
 
-fn on(verb: &str, options: &str, adapter: &str) -> (i32, Value) {
+pub fn on(verb: &str, options: &str, adapter: &str) -> (i32, Value) {
     run(verb, &format!("{options} -- python3 -B {adapter}"), Path::new(ADAPTERS))
 }
 
-fn violated((code, report): &(i32, Value)) -> (i32, &str) {
+pub fn violated((code, report): &(i32, Value)) -> (i32, &str) {
     (*code, report["counterexample"]["property"].as_str().unwrap_or_default())
 }
 

@@ -2,4 +2,5 @@
 
 mod drive;
 mod earned_pass;
+mod optional_parts;
 pub mod real_code;

@@ -129,8 +129,12 @@ impl<'a> Search<'a> {
         let is_over = || self.batches.is_over(number);
         for run in before + 1..=before.saturating_add(self.size).min(last) {
             let ended = guarded(|| {
-                let is_due = run % self.size.min(HEAL_EVERY) == 0;
-                let ended = batch.run(is_due && number.is_multiple_of(2), &mut random, &is_over);
+                let is_last = run % self.size.min(HEAL_EVERY) == 0;
+                let (is_due, is_cut) = match self.family.hints().heals_each_run {
+                    true => (true, run.is_multiple_of(2)),
+                    false => (is_last, is_last && number.is_multiple_of(2)),
+                };
+                let ended = batch.run(is_cut, &mut random, &is_over);
                 let heals = is_due && ended.violated.is_none() && !is_over();
                 (if heals { self.heal(&ended) } else { ended.violated.map(Goal::Invariant) }, ended)
             });

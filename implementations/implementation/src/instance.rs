@@ -15,6 +15,7 @@ use registry::{
 };
 use stateright::Expectation;
 
+use crate::advice::advice;
 use crate::exported_test::exported_test;
 use crate::model::actor::RealServer;
 use crate::model::bounds::SERVERS;
@@ -104,6 +105,7 @@ impl Listed for Code {
         (hints.scope, hints.is_slow, hints.must_reach_all) = (Some(SIMULATION), true, true);
         hints.excused = self.description.excused();
         hints.healed_scope = self.healed.invariants.judges_healed_runs().then_some(HEALED);
+        hints.heals_each_run = !self.healed.invariants.goals.is_empty();
         hints.requests = Some(Arc::clone(&self.simulated.any_cluster().launcher.requests));
         hints
     }
@@ -367,7 +369,11 @@ impl Instance for Guarded {
     }
 
     fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
-        self.inner.witness(property, actions)
+        let mut witness = self.inner.witness(property, actions)?;
+        let Description { invariants, first, .. } = &self.code.description;
+        let advice = advice((property, actions), &self.servers, invariants, &first.shown);
+        witness.sentence.extend(advice.map(|advice| format!(". {advice}")));
+        Some(witness)
     }
 
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {

@@ -38,6 +38,7 @@
 //! - `tests/implementations/real_code.rs` and `tests/transcripts/9-real-code.txt` run processes, and `.ci/track_record` real libraries.
 
 mod adapter;
+mod advice;
 mod check;
 mod connect;
 mod error;

@@ -163,10 +163,40 @@ fn a_first_run_says_what_is_missing() {
 }
 
 #[test]
+fn a_wrong_sync_duration_or_call_is_refused_with_its_request_and_its_field() {
+    let wrong =
+        |fields: &str| answering(r#"{"state":STATE}"#, &format!(r#"{{"state":STATE,{fields}}}"#));
+    let call = r#"{"to":"S1","message":1,"call":7}"#;
+    for (fields, reason) in [
+        (
+            r#""timers":["t"],"started_timers":{"t":-1}"#,
+            "`started_timers` gives `t` the duration -1",
+        ),
+        (r#""timers":["t"],"started_timers":{"t":[2,1]}"#, "the duration [2,1]"),
+        (r#""timers":["t"],"started_timers":{"t":"5s"}"#, "the duration \"5s\""),
+        (r#""timers":["t"],"started_timers":{"t":1e13}"#, "from 0 to 1e12"),
+        (r#""timers":["t"],"started_timers":["t"]"#, "`started_timers` is not an object"),
+        (r#""started_timers":{"t":1}"#, "`t`, which is not in `timers`"),
+        (r#""sent":[{"sync":1}]"#, "`sync` is 1"),
+        (r#""sent":[{"to":"S1","message":1,"reply":3}]"#, "`reply` is 3, but no call"),
+        (r#""sent":[{"to":"S1","message":1,"reply":"x"}]"#, "`reply` is \"x\""),
+        (r#""sent":[{"to":"S1","message":1,"reply":1,"call":1}]"#, "both `call` and `reply`"),
+        (r#""sent":[{"to":"client","message":1,"call":1}]"#, "a `call` goes to `client`"),
+        (&format!(r#""sent":[{call},{call}]"#), "`call` is 7, like an earlier call"),
+    ] {
+        let message = error(wrong(fields).declare("calls", true).set("drift", 0));
+        assert!(message.contains(reason) && message.contains(r#"→ {"do":"#), "{fields}: {message}");
+    }
+    assert!(error(wrong(r#""timers":["t"],"started_timers":{"t":1}"#)).contains("drift"));
+}
+
+#[test]
 fn damaged_answers_lead_to_a_verdict_or_to_an_error_of_the_adapter() {
     let answer = json!({
-        "sent": [{"to": "S2", "message": {"Ask": {"term": 1}}}, {"to": "client", "message": {"ClientReply": {"read": 1}}}],
+        "sent": [{"to": "S2", "message": {"Ask": {"term": 1}}}, {"to": "client", "message": {"ClientReply": {"read": 1}}},
+            {"sync": "1"}, {"to": "S3", "message": 1, "reply": 0, "call": ""}],
         "timers": ["Election"],
+        "started_timers": {"Election": [0, 1]},
         "state": {
             "current_term": 1, "role": "leader", "log": [{"term": 1}], "commit_index": 1, "snapshot_index": 0,
             "voters": [["S1"]], "applied": [1],
@@ -210,6 +240,7 @@ fn damaged_answers_lead_to_a_verdict_or_to_an_error_of_the_adapter() {
         });
         let limits = Limits { depth: Some(2), ..Limits::default() };
         let options = Options { limits, threads: 1, keep_going: true, ..Options::default() };
+        let check = check.declare("calls", true).set("drift", 255);
         let result = check.declare("clients", "register").options(options).run();
         assert!(matches!(result, Ok(_) | Err(Error::Adapter { .. })), "seed {seed}: {result:?}");
     }

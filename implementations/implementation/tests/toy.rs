@@ -1,5 +1,8 @@
 //! Servers that a test writes as one function from an event to an answer.
 
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+
 use implementation::{Check, Error, Outcome};
 use serde_json::{Value, json};
 
@@ -21,6 +24,7 @@ pub fn unbounded_toy(
                 (question["at"].as_str().unwrap_or_default(), question["copy"].to_string());
             match question["do"].as_str().expect("an action") {
                 "begin" => return declaration.to_string(),
+                "judge" => {}
                 "save" => copies[copy] = servers[at].clone(),
                 "load" => servers[at] = copies[copy].clone(),
                 action => {
@@ -53,4 +57,22 @@ pub fn error(check: Check) -> String {
 pub fn count(memory: &mut Value, name: &str) -> u64 {
     memory[name] = (memory[name].as_u64().unwrap_or(0) + 1).into();
     memory[name].as_u64().expect("a number")
+}
+
+/// Returns each reachable combination of the texts that the servers show as `seen`, joined by `|`.
+pub fn combinations(check: Check) -> BTreeSet<String> {
+    let all = Arc::new(Mutex::new(BTreeSet::new()));
+    let shared = Arc::clone(&all);
+    let check = check.invariant("noted", move |states| {
+        let seen = states.values().map(|state| state["seen"].as_str().unwrap_or_default());
+        shared.lock().expect("no panic").insert(Vec::from_iter(seen).join("|"));
+        true
+    });
+    assert!(check.run().unwrap_or_else(|error| panic!("{error}")).checked.report.complete);
+    all.lock().expect("no panic").clone()
+}
+
+/// Adds to the text `seen` in the memory.
+pub fn see(memory: &mut Value, more: &str) {
+    memory["seen"] = format!("{}{more}", memory["seen"].as_str().unwrap_or_default()).into();
 }

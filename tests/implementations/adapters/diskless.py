@@ -18,8 +18,8 @@ class Server(Base):
         self.disk["has run"] = True
 
     def on(self, kind, m, sender):
-        if kind == "Recover":
-            self.reply("Log", log=self.log) if not self.awaited else self.reply("Busy")
+        if kind == "Recover" and not self.awaited:
+            self.reply("Log", log=self.log)
         elif kind == "Log":
             self.log = max(self.log, m["log"], key=len)
             self.awaited.remove(sender)

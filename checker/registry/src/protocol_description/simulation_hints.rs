@@ -21,6 +21,9 @@ pub struct SimulationHints {
     /// The scope in which a run can go on beyond its bounds, with its faults healed.
     #[doc(hidden)]
     pub healed_scope: Option<&'static str>,
+    /// Whether each run ends with its faults healed, because only that can show what is checked.
+    #[doc(hidden)]
+    pub heals_each_run: bool,
     /// Counts the requests to an adapter.
     #[doc(hidden)]
     pub requests: Option<Arc<AtomicU64>>,

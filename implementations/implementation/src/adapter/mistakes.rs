@@ -97,9 +97,10 @@ pub(crate) fn in_declaration(answer: &Value) -> Vec<String> {
 pub(crate) fn in_answer(answer: &Value) -> Result<Vec<String>, String> {
     let inner = |name| field(answer, name).unwrap_or(&Value::Null);
     let (state, mut remarks) = (inner("state"), Vec::new());
-    let places: [(_, _, &[_], _, _); 5] = [
+    let places: [(_, _, &[_], _, _); 6] = [
         (answer, answer, OF_ANSWER, "", ""),
         (answer, state, OF_STATE, "", " in `state`"),
+        (answer, state, &["recovering"], "", " in `state`"),
         (state, state, OF_STATE, " in `state`", ""),
         (state, answer, &["timers", "started_timers", "invariants"], " in `state`", " beside it"),
         (inner("dump"), answer, &["invariants"], " in `dump`", " beside it"),

@@ -14,7 +14,7 @@ use crate::json::Json;
 pub(crate) struct Shown {
     pub(crate) state: Value,
     whole: OnceLock<Json>,
-    pub(crate) is_recovering: bool,
+    pub(crate) is_recovering: Option<bool>,
     pub(crate) term: Option<u64>,
     pub(crate) is_leader: Option<bool>,
     pub(crate) log: Option<Arc<Log>>,
@@ -119,7 +119,7 @@ impl Shown {
             voters: field(&state, "voters").map_or(Ok(Vec::new()), |sets| voters(sets, servers))?,
             applied: applied.map(|values| Applied::read_all(values, before)).transpose()?,
             invariants: claims(invariants)?,
-            is_recovering: field(&state, "recovering").is_some_and(|value| *value == true),
+            is_recovering: field(&state, "recovering").and_then(Value::as_bool),
             whole: OnceLock::new(),
             state,
         })

@@ -1,10 +1,9 @@
 //! The words that a counterexample of real code has beyond its events and states.
 
-use checker::system::{Course, Event, Protocol, SystemState, Witness};
+use checker::system::{Course, Envelope, Event, Protocol, SystemState, Witness};
 
 use super::actor::RealServer;
 use super::events::Message;
-use super::invariants::ELECTION_SAFETY;
 use super::protocol::RealCode;
 use super::transition::{Transition, Trigger};
 use crate::adapter::input::name;
@@ -19,7 +18,7 @@ impl RealCode {
         }
         if self.is_denied(invariant, course.aux()) {
             let states = (0..).zip(&course.aux().states).map(|(server, state)| match state {
-                Some(state) => format!("{} has {}", name(server), state.label()),
+                Some(state) => format!("{} shows `{}`", name(server), state.label()),
                 None => format!("{} is down", name(server)),
             });
             let place = course.made("made it false", |state| self.is_denied(invariant, &state.aux));
@@ -30,13 +29,7 @@ impl RealCode {
         }
         let how = course.aux().violations.get(invariant)?;
         let place = course.made(how.clone(), |state| state.aux.violations.contains_key(invariant));
-        let advice = match invariant {
-            ELECTION_SAFETY => {
-                r#". If that is by design, answer `begin` with `"several_leaders":true`"#
-            }
-            _ => "",
-        };
-        Some(Witness::of(place).say(format!(" {how}{advice}")))
+        Some(Witness::of(place).say(format!(" {how}")))
     }
 
     /// Says where in a step an event begins or ends, and what it does to timers with durations.
@@ -47,6 +40,11 @@ impl RealCode {
                 " within its step: after {}, before syncing `{}`",
                 pause.done, pause.sync
             ));
+        }
+        if let Event::Deliver(Envelope { to, message: Message::Reply { ticket, .. }, .. }) = event
+            && !state.state_of(*to)?.tickets.open.contains(ticket)
+        {
+            return Some(", too late for its call".to_owned());
         }
         if !self.has_clocks() && !self.servers().has_synced() {
             return None;

@@ -131,6 +131,7 @@ impl Protocol for RealCode {
                     Condition::ActorAndAux(|_, _, node: &ServerState, ghost: &Ghost| {
                         node.status != Status::Running
                             || node.pause.is_some()
+                            || node.is_recovering
                             || ghost.is_complete_leader(&node.shown)
                     })
                 }

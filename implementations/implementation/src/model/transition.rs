@@ -63,7 +63,7 @@ impl Rules {
             }
         }
         let state = &mut next.state;
-        state.is_recovering &= state.pause.is_some() || state.shown.is_recovering;
+        state.is_recovering &= state.pause.is_some() || state.shown.is_recovering == Some(true);
         Ok(next)
     }
 
@@ -90,7 +90,7 @@ impl Rules {
         Some(match trigger {
             Trigger::Start => Input::Start,
             Trigger::Restart => {
-                state.is_recovering = self.servers.declaration.limits_down;
+                state.is_recovering = true;
                 Input::Restart
             }
             Trigger::Message(from, Message::ConnectionClosed) => reconnect(from)?,
