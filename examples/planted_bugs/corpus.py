@@ -3,6 +3,9 @@
 A `bug` has a `name`, a `kind`, a `description`, the `arguments` of its adapter, and its edits. An `edit` replaces the
 text `old`, which must occur exactly once in its `file`, by `new`. There, `$old` stands for the old text, and `$bug` for
 the condition that PLANTED_BUG names this bug. A `repair` is an edit that always applies, usually to remove a real bug.
+
+A bug in the code around the library has no edits, but a `mistake`: the further argument by which the adapter plants it.
+Bugs with a `group` are counted apart, so that the figure of the others stays comparable.
 """
 
 import sys
@@ -26,6 +29,8 @@ class Bug(NamedTuple):
     description: str
     edits: list[Edit]
     arguments: str = ""
+    mistake: str = ""
+    group: str = ""
 
 
 class Library(NamedTuple):
@@ -40,7 +45,7 @@ def libraries() -> list[Library]:
     for path in sorted(HERE.glob("bugs/*.toml")) + sorted(HERE.glob("bugs/held_out/*.toml")):
         data = tomllib.loads(path.read_text())
         repairs = [Edit(**edit) for edit in data.get("repair", [])]
-        bugs = [Bug(edits=[Edit(**edit) for edit in bug.pop("edit")], **bug) for bug in data["bug"]]
+        bugs = [Bug(edits=[Edit(**edit) for edit in bug.pop("edit", [])], **bug) for bug in data["bug"]]
         found.append(Library(path.stem, path.parent.name == "held_out", repairs, bugs))
     return found
 

@@ -2,6 +2,7 @@
 
 Needs `quorate` on the PATH or in QUORATE_PROGRAM, and Debian's packages golang-go and golang-etcd-server-dev.
 Fails unless nine bugs of ten, and every bug of Figure 8, are found within 50,000 requests.
+Bugs with a `group` have their own row in the summary, and do not count for that.
 """
 
 import argparse
@@ -29,7 +30,8 @@ class Case(NamedTuple):
     adapter: list[str]
 
     def planted(self) -> list[str]:
-        return ["env", f"PLANTED_BUG={self.bug.name}", *self.adapter, *self.bug.arguments.split()]
+        arguments = f"{self.bug.arguments} {self.bug.mistake}".split()
+        return ["env", f"PLANTED_BUG={self.bug.name}", *self.adapter, *arguments]
 
     def unplanted(self) -> list[str]:
         return ["env", "-u", "PLANTED_BUG", *self.adapter, *self.bug.arguments.split()]
@@ -51,7 +53,7 @@ def main() -> bool:
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("filters", nargs="*", metavar="FILTER", help="a part of LIBRARY/BUG or of a kind")
+    parser.add_argument("filters", nargs="*", metavar="FILTER", help="a part of LIBRARY/BUG, of a kind or of a group")
     parser.add_argument("--seeds", type=int, default=5, metavar="N", help="seeds for each bug (default: 5)")
     sets = parser.add_mutually_exclusive_group()
     sets.add_argument("--held-out", action="store_true", help="use the bugs on which the simulator is not tuned")
@@ -69,7 +71,8 @@ def build_cases(options: argparse.Namespace) -> list[Case]:
     words = [word.lower() for word in options.filters] or [""]
     cases = []
     for library in libraries():
-        bugs = [bug for bug in library.bugs if any(word in f"{library.name}/{bug.name} {bug.kind}" for word in words)]
+        texts = [(bug, f"{library.name}/{bug.name} {bug.kind} {bug.group}") for bug in library.bugs]
+        bugs = [bug for bug, text in texts if any(word in text for word in words)]
         if bugs and (options.all or library.is_held_out == options.held_out):
             command = adapter(library)
             cases += [Case(library.name, bug, command) for bug in bugs]
@@ -83,11 +86,15 @@ def configurations(cases: list[Case]) -> list[Case]:
 
 def measure(cases: list[Case], seeds: int) -> bool:
     print_head("library", "bug", "kind", "violated", "requests")
-    medians = [measure_bug(case, seeds) for case in cases]
-    figure_8 = [median for case, median in zip(cases, medians, strict=True) if case.bug.kind == "figure 8"]
+    results = [(case.bug, measure_bug(case, seeds)) for case in sorted(cases, key=lambda case: case.bug.group)]
+    figure_8 = [median for bug, median in results if bug.kind == "figure 8"]
+    groups: dict[str, list[float]] = {}
+    for bug, median in results:
+        groups.setdefault(bug.group, []).append(median)
+    medians = groups.pop("", [])
     print()
     print_head("bugs", f"within {BUDGET:,}", f"within {SMALL_BUDGET:,}")
-    for name, group in [("all", medians), ("Figure 8", figure_8)]:
+    for name, group in [("main set", medians), ("Figure 8", figure_8), *groups.items()]:
         print_row(name, *(f"{within(budget, group)} of {len(group)}" for budget in (BUDGET, SMALL_BUDGET)))
     has_enough = 100 * within(BUDGET, medians) >= REQUIRED_PERCENT * len(medians)
     return has_enough and within(BUDGET, figure_8) == len(figure_8)

@@ -2,17 +2,20 @@
 //!
 //! ```sh
 //! cargo rustc --release --example tikv -- -C opt-level=2
-//! quorate check -- target/release/examples/tikv [pre-vote] [events] [one-entry] [MISTAKE]
+//! quorate check -- target/release/examples/tikv [pre-vote] [events] [one-entry] [syncs] [leases] [MISTAKE]
 //! ```
 //!
 //! An argument plants a mistake in the code around the library. With `forgets-vote`, it writes no vote to the disk.
 //! With `saves-with-term`, it writes the vote only together with a new term.
 //!
 //! `events` adds snapshots, changes of one voter, and joint changes of two. `one-entry` sends at most one entry in a
-//! message.
+//! message. `syncs` and `leases` are explained in the folder `tikv`, and do not work with `events`.
 
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod tikv {
+    pub mod leases;
+    mod syncs;
+
     use protobuf::{Message as _, ProtobufEnum};
     use quorate::implementation::{Event, Outbox, Server, Value, json};
     use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2};
@@ -24,13 +27,16 @@ mod tikv {
         node: RawNode<MemStorage>,
         servers: u64,
         arguments: Vec<String>,
+        /// The disk before each sync of the last step.
+        before_syncs: Vec<syncs::Disk>,
     }
 
     impl Node {
         pub fn new(name: &str, servers: &[String], arguments: Vec<String>) -> Node {
             let servers = servers.len() as u64;
             let disk = MemStorage::new_with_conf_state((1..=servers, []));
-            Node { node: start(id(name), disk, &arguments), servers, arguments }
+            let node = start(id(name), disk, &arguments);
+            Node { node, servers, arguments, before_syncs: Vec::new() }
         }
 
         fn has(&self, argument: &str) -> bool {
@@ -39,6 +45,9 @@ mod tikv {
 
         /// Writes everything that the library wants on the disk, and sends its messages.
         fn settle(&mut self, outbox: &mut Outbox<Value>) {
+            if self.has("syncs") {
+                return self.settle_with_syncs(outbox);
+            }
             let disk = self.node.store().clone();
             while self.node.has_ready() {
                 let mut ready = self.node.ready();
@@ -65,8 +74,7 @@ mod tikv {
                     self.apply(rest.committed_entries());
                     self.node.advance_apply();
                 }
-                sent.iter()
-                    .for_each(|message| outbox.send(format!("S{}", message.to), written(message)));
+                send(&sent, outbox);
             }
         }
 
@@ -109,6 +117,14 @@ mod tikv {
             self.node.propose_conf_change(Vec::new(), change).expect("a leader takes proposals");
         }
 
+        fn propose(&mut self, command: u64) {
+            self.node.propose(Vec::new(), vec![command as u8]).expect("a leader takes proposals");
+        }
+
+        fn restart(&mut self) {
+            self.node = start(self.node.raft.id, self.node.store().clone(), &self.arguments);
+        }
+
         fn heartbeat(&mut self) {
             // A leader waits for ever for a lost snapshot, unless it hears that the transfer is over.
             for id in 1..=self.servers {
@@ -139,14 +155,8 @@ mod tikv {
                 Event::Own(name) if is_leader => {
                     self.change_voters(if name == "joint" { 2 } else { 1 })
                 }
-                Event::Command(command) if is_leader => {
-                    self.node
-                        .propose(Vec::new(), vec![command as u8])
-                        .expect("a leader takes proposals");
-                }
-                Event::Restart => {
-                    self.node = start(own, self.node.store().clone(), &self.arguments)
-                }
+                Event::Command(command) if is_leader => self.propose(command),
+                Event::Restart => self.restart(),
                 _ => {}
             }
             self.settle(outbox);
@@ -222,6 +232,10 @@ mod tikv {
                 None => disk,
             }
         }
+
+        fn lose_syncs(&mut self, count: usize) {
+            self.undo_syncs(count);
+        }
     }
 
     fn start(id: u64, disk: MemStorage, arguments: &[String]) -> RawNode<MemStorage> {
@@ -230,9 +244,18 @@ mod tikv {
         let applied = if has_events { disk.rl().hard_state().commit } else { 0 };
         let sends_one_entry = arguments.iter().any(|word| word == "one-entry");
         let max_size_per_msg = if sends_one_entry { 0 } else { u64::MAX };
-        let config = Config { id, pre_vote, applied, max_size_per_msg, ..Config::default() };
+        let mut config = Config { id, pre_vote, applied, max_size_per_msg, ..Config::default() };
+        if arguments.iter().any(|word| word == "leases") {
+            leases::configure(&mut config);
+        }
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         RawNode::new(&config, disk, &logger).expect("a valid configuration")
+    }
+
+    fn send(messages: &[Message], outbox: &mut Outbox<Value>) {
+        for message in messages {
+            outbox.send(format!("S{}", message.to), written(message));
+        }
     }
 
     fn id(name: &str) -> u64 {
@@ -251,12 +274,12 @@ mod tikv {
         let mut fields = json!({
             "term": term, "index": index, "log_term": log_term, "entries": entries, "commit": commit,
             "commit_term": commit_term, "reject": reject, "reject_hint": reject_hint,
-            "changes": changes, "snapshot": snapshot,
+            "changes": changes, "snapshot": snapshot, "context": String::from_utf8_lossy(&message.context),
         });
         fields
             .as_object_mut()
             .expect("an object")
-            .retain(|_, value| ![json!(0), json!(false), json!([])].contains(value));
+            .retain(|_, value| ![json!(0), json!(false), json!([]), json!("")].contains(value));
         json!({format!("{:?}", message.msg_type): fields})
     }
 
@@ -293,6 +316,7 @@ mod tikv {
             reject: fields["reject"] == true,
             reject_hint: number("reject_hint"),
             snapshot: snapshot.into(),
+            context: fields["context"].as_str().unwrap_or_default().to_owned().into(),
             ..Message::default()
         }
     }
@@ -301,14 +325,28 @@ mod tikv {
 fn main() -> std::io::Result<()> {
     #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
     {
-        let mut check = quorate::implementation::Check::of(|name, servers| {
+        use quorate::implementation::{Check, json};
+        use tikv::leases::{DRIFT_PERCENT, Register};
+
+        fn new(name: &str, servers: &[String]) -> tikv::Node {
             tikv::Node::new(name, servers, std::env::args().collect())
-        });
-        if std::env::args().any(|word| word == "events") {
-            let events = serde_json::json!({"snapshot": 1, "membership": 1, "joint": 1});
-            check = check.declare("events", events);
         }
-        check.serve(std::io::stdin().lock(), std::io::stdout().lock())
+        let has = |argument| std::env::args().any(|word| word == argument);
+        if has("events") && (has("syncs") || has("leases")) {
+            return Err(std::io::Error::other("`syncs` and `leases` do not work with `events`"));
+        }
+        let (requests, answers) = (std::io::stdin().lock(), std::io::stdout().lock());
+        if has("leases") {
+            return Check::of(|name, servers| Register::new(new(name, servers)))
+                .declare("clients", json!("register"))
+                .declare("bounds", json!({"drift": DRIFT_PERCENT}))
+                .serve(requests, answers);
+        }
+        let mut check = Check::of(new);
+        if has("events") {
+            check = check.declare("events", json!({"snapshot": 1, "membership": 1, "joint": 1}));
+        }
+        check.serve(requests, answers)
     }
     #[cfg(not(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64"))))]
     Err(std::io::Error::other("the library `raft` cannot be built on this platform"))

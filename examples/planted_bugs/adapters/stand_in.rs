@@ -4,6 +4,7 @@ pub mod implementation {
     use std::collections::BTreeMap;
     use std::io::{self, BufRead, Write};
     use std::panic::{self, AssertUnwindSafe};
+    use std::time::Duration;
 
     pub use serde_json::{Value, json};
 
@@ -17,6 +18,9 @@ pub mod implementation {
         fn disk(&self) -> Value {
             Value::Null
         }
+        fn lose_syncs(&mut self, _count: usize) {
+            unimplemented!()
+        }
     }
 
     pub enum Event<M> {
@@ -24,15 +28,40 @@ pub mod implementation {
         Timeout(String),
         Deliver(String, M),
         Command(u64),
+        Read(u64),
         Own(String),
         Restart,
     }
 
-    pub struct Outbox<M>(Vec<(String, M)>);
+    pub struct Outbox<M> {
+        /// The elements of `sent`, each with the message that it still lacks.
+        sent: Vec<(Value, Option<M>)>,
+        started_timers: Value,
+    }
 
     impl<M> Outbox<M> {
         pub fn send(&mut self, to: impl Into<String>, message: M) {
-            self.0.push((to.into(), message));
+            self.sent.push((json!({"to": to.into()}), Some(message)));
+        }
+
+        pub fn acknowledge(&mut self, command: u64) {
+            self.tell_client(json!({"command": command}));
+        }
+
+        pub fn reply(&mut self, read: u64, value: Option<u64>) {
+            self.tell_client(json!({"read": read, "value": value}));
+        }
+
+        fn tell_client(&mut self, reply: Value) {
+            self.sent.push((json!({"to": "client", "message": {"ClientReply": reply}}), None));
+        }
+
+        pub fn sync(&mut self, what: &str) {
+            self.sent.push((json!({"sync": what}), None));
+        }
+
+        pub fn start_timer(&mut self, timer: &str, duration: Duration) {
+            self.started_timers[timer] = json!(duration.as_secs_f64() * 1e3);
         }
     }
 
@@ -85,24 +114,42 @@ pub mod implementation {
                 ("timeout", _) => Event::Timeout(text("timer")),
                 ("deliver", _) => Event::Deliver(text("from"), message.clone()),
                 ("command", Some(command)) => Event::Command(command),
+                ("command", None) => {
+                    Event::Read(message["ClientRead"]["read"].as_u64().expect("a read"))
+                }
                 ("event", _) => Event::Own(text("event")),
-                ("crash", _) => return json!({"dump": self.servers[&at].disk()}),
+                ("crash", _) => {
+                    let server = self.servers.get_mut(&at).expect("a started server");
+                    if let Some(count) = request["lost_syncs"].as_u64() {
+                        server.lose_syncs(count as usize);
+                    }
+                    return json!({"dump": server.disk()});
+                }
                 ("restart", _) => Event::Restart,
                 _ => return json!({"adapter_error": format!("unsupported request: {request}")}),
             };
             let server = self.servers.get_mut(&at).expect("a started server");
-            let mut outbox = Outbox(Vec::new());
+            let mut outbox = Outbox { sent: Vec::new(), started_timers: Value::Null };
             server.step(event, &mut outbox);
             if request["repeated"] == true {
                 return json!({});
             }
-            let sent = outbox.0.iter().map(|(to, message)| json!({"to": to, "message": message}));
-            Value::from_iter([
+            let sent = outbox.sent.into_iter().map(|(mut item, message)| {
+                if let Some(message) = message {
+                    item["message"] = message;
+                }
+                item
+            });
+            let mut answer = Value::from_iter([
                 ("sent", sent.collect()),
                 ("timers", server.timers().into()),
                 ("state", server.state()),
                 ("dump", server.dump()),
-            ])
+            ]);
+            if !outbox.started_timers.is_null() {
+                answer["started_timers"] = outbox.started_timers;
+            }
+            answer
         }
     }
 }

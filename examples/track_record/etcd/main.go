@@ -2,6 +2,7 @@
 //
 //	GO111MODULE=off GOPATH=/usr/share/gocode go build -o etcd-adapter ./examples/track_record/etcd
 //	quorate check -- ./etcd-adapter [-events | -any-member] [-reads] [-one-entry] [-must-sync] [-forget-vote]
+//	quorate simulate -- ./etcd-adapter [-syncs] [-leases [-lease-based]]
 //
 // The two events together have millions of states. `--set snapshot=0` or `--set membership=0` checks one of them.
 package main
@@ -40,6 +41,20 @@ type question struct {
 	Servers              []string
 	Repeated             bool // Quorate knows the answer.
 	Message              map[string]json.RawMessage
+	LostSyncs            int `json:"lost_syncs"`
+}
+
+func (q question) peerMessage() (message pb.Message) {
+	for _, fields := range q.Message {
+		must(json.Unmarshal(fields, &message))
+	}
+	return message
+}
+
+func (q question) read() []byte {
+	var client struct{ Read json.Number }
+	must(json.Unmarshal(q.Message["ClientRead"], &client))
+	return []byte(client.Read)
 }
 
 type server struct {
@@ -49,10 +64,17 @@ type server struct {
 	applied []json.Number
 	synced  *raft.MemoryStorage // What a crash leaves of the disk.
 	clients clients
+	lease   lease
+
+	beforeSyncs []*raft.MemoryStorage // The disk before each sync of the last step.
 }
 
 func main() {
 	flag.Parse()
+	if (*syncs || *leases) && (*events || *anyMember || *mustSync || *forgetVote) {
+		log.Fatal("-syncs and -leases do not work with -events, -any-member, -must-sync or -forget-vote")
+	}
+	*reads = *reads || *leases
 	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)})
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for in.More() {
@@ -84,12 +106,19 @@ func answer(q question) (result object) {
 		disk := raft.NewMemoryStorage()
 		must(disk.ApplySnapshot(pb.Snapshot{Metadata: first, Data: []byte("null")}))
 		servers[q.At] = start(ids[q.At], disk)
+		servers[q.At].startTicking(false)
 	case "crash":
+		servers[q.At].loseSyncs(q.LostSyncs)
 		return object{"dump": dumpDisk(servers[q.At].synced)}
 	case "restart":
 		servers[q.At] = start(ids[q.At], servers[q.At].synced)
+		servers[q.At].startTicking(true)
 	default:
-		servers[q.At].step(q)
+		if *leases {
+			servers[q.At].stepWithLease(q)
+		} else {
+			servers[q.At].step(q)
+		}
 	}
 	sent := servers[q.At].handleReady()
 	if q.Repeated {
@@ -110,6 +139,9 @@ func declaration() object {
 	if *reads {
 		result["clients"] = "register"
 	}
+	if *leases {
+		result["bounds"] = object{"drift": driftPercent}
+	}
 	return result
 }
 
@@ -118,10 +150,14 @@ func start(id uint64, disk *raft.MemoryStorage) *server {
 	if *oneEntry {
 		size = 0
 	}
-	node, err := raft.NewRawNode(&raft.Config{
+	config := raft.Config{
 		ID: id, Storage: disk, ElectionTick: 10, HeartbeatTick: 1,
 		MaxSizePerMsg: size, MaxInflightMsgs: 256, DisableProposalForwarding: true,
-	})
+	}
+	if *leases {
+		config.ElectionTick, config.CheckQuorum, config.ReadOnlyOption = electionTicks, true, raft.ReadOnlyLeaseBased
+	}
+	node, err := raft.NewRawNode(&config)
 	must(err)
 	s := &server{node: node, disk: disk}
 	s.sync()
@@ -144,9 +180,7 @@ func (s *server) step(q question) {
 		}
 		s.node.Tick()
 	case q.Message["ClientRead"] != nil:
-		var client struct{ Read json.Number }
-		must(json.Unmarshal(q.Message["ClientRead"], &client))
-		s.node.ReadIndex([]byte(client.Read))
+		s.node.ReadIndex(q.read())
 	case q.Do == "command":
 		var client struct{ Command json.Number }
 		must(json.Unmarshal(q.Message["ClientCommand"], &client))
@@ -154,11 +188,7 @@ func (s *server) step(q question) {
 			s.clients.Writes = append(s.clients.Writes, client.Command)
 		}
 	case q.Do == "deliver":
-		for _, fields := range q.Message {
-			var message pb.Message
-			must(json.Unmarshal(fields, &message))
-			s.node.Step(message)
-		}
+		s.node.Step(q.peerMessage())
 	case q.Event == "snapshot":
 		s.compact(s.node.BasicStatus().Applied)
 	case q.Event == "membership" && *anyMember:
@@ -189,26 +219,15 @@ func (s *server) changeAnyMember() {
 
 // handleReady is the loop that the library prescribes: write, send, apply.
 func (s *server) handleReady() (sent []object) {
+	s.beforeSyncs = nil
 	for s.node.HasReady() {
 		ready := s.node.Ready()
-		if !raft.IsEmptySnap(ready.Snapshot) {
-			must(s.disk.ApplySnapshot(ready.Snapshot))
-			s.restore(ready.Snapshot)
-		}
-		must(s.disk.Append(ready.Entries))
-		if hard := ready.HardState; !raft.IsEmptyHardState(hard) {
-			if *forgetVote {
-				hard.Vote = raft.None
-			}
-			must(s.disk.SetHardState(hard))
-		}
-		if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
-			s.sync()
+		if *syncs {
+			sent = append(sent, s.writeAndSendWithSyncs(ready)...)
+		} else {
+			sent = append(sent, s.writeAndSend(ready)...)
 		}
 		s.clients.Reads = append(s.clients.Reads, ready.ReadStates...)
-		for _, message := range ready.Messages {
-			sent = append(sent, object{"to": names[message.To-1], "message": brief(message)})
-		}
 		for _, entry := range ready.CommittedEntries {
 			if entry.Type == pb.EntryConfChange {
 				var change pb.ConfChange
@@ -227,18 +246,49 @@ func (s *server) handleReady() (sent []object) {
 	return append(sent, s.replies()...)
 }
 
+func (s *server) writeAndSend(ready raft.Ready) (sent []object) {
+	if !raft.IsEmptySnap(ready.Snapshot) {
+		must(s.disk.ApplySnapshot(ready.Snapshot))
+		s.restore(ready.Snapshot)
+	}
+	must(s.disk.Append(ready.Entries))
+	if hard := ready.HardState; !raft.IsEmptyHardState(hard) {
+		if *forgetVote {
+			hard.Vote = raft.None
+		}
+		must(s.disk.SetHardState(hard))
+	}
+	if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
+		s.sync()
+	}
+	for _, message := range ready.Messages {
+		sent = append(sent, s.envelope(message))
+	}
+	return sent
+}
+
+func (s *server) envelope(message pb.Message) object {
+	s.lease.stamp(&message)
+	return object{"to": names[message.To-1], "message": brief(message)}
+}
+
 // sync makes all writes so far durable. Without -must-sync, each write is durable at once.
 func (s *server) sync() {
 	if !*mustSync {
 		s.synced = s.disk
 		return
 	}
-	hard, _, _ := s.disk.InitialState()
-	snapshot, _ := s.disk.Snapshot()
-	s.synced = raft.NewMemoryStorage()
-	must(s.synced.ApplySnapshot(snapshot))
-	must(s.synced.Append(entriesOf(s.disk)))
-	must(s.synced.SetHardState(hard))
+	s.synced = copyOf(s.disk)
+}
+
+func copyOf(disk *raft.MemoryStorage) *raft.MemoryStorage {
+	hard, _, _ := disk.InitialState()
+	snapshot, _ := disk.Snapshot()
+	result := raft.NewMemoryStorage()
+	must(result.ApplySnapshot(snapshot))
+	must(result.Append(entriesOf(disk)))
+	must(result.SetHardState(hard))
+	return result
 }
 
 // brief leaves out the empty fields of a message, which would fill the reports.
@@ -267,6 +317,14 @@ func (s *server) restore(snapshot pb.Snapshot) {
 	must(json.Unmarshal(snapshot.Data, &s.applied))
 }
 
+func (s *server) isLeader() bool {
+	return s.node.BasicStatus().RaftState == raft.StateLeader
+}
+
+func (s *server) private() reflect.Value {
+	return reflect.ValueOf(s.node).Elem().FieldByName("raft").Elem()
+}
+
 func (s *server) show(sent []object) object {
 	status := s.node.Status()
 	timer := "Election"
@@ -288,7 +346,7 @@ func (s *server) show(sent []object) object {
 		"vote": status.Vote, "voters": voters, "applied": s.applied,
 	}
 	// Status lacks two fields that influence later steps.
-	private := reflect.ValueOf(s.node).Elem().FieldByName("raft").Elem()
+	private := s.private()
 	dump := object{
 		"disk": dumpDisk(s.disk), "status": status.BasicStatus, "progress": status.Progress,
 		"votes":              fmt.Sprint(private.FieldByName("prs").FieldByName("Votes")),
@@ -299,6 +357,9 @@ func (s *server) show(sent []object) object {
 	}
 	if *reads {
 		dump["clients"], dump["reads"] = s.clients, pendingReads(private)
+	}
+	if *leases {
+		return s.showWithLease(sent, state, dump)
 	}
 	return object{"sent": sent, "timers": []string{timer}, "state": state, "dump": dump}
 }
