@@ -29,6 +29,7 @@ class Row(NamedTuple):
     expected: str  # The violated invariant, or "holds".
     is_quick: bool = False
     options: str = ""
+    runs: int = 4000  # Only for `simulate`.
 
 
 ELECTIONS = "elections=3 heartbeats=0 commands=0"
@@ -57,6 +58,8 @@ ROWS = [
     Row("omnipaxos", "0.2.1", "", "elections=3 commands=2 reads=0", "agreement"),
 ]
 RESTARTS = "servers=3 snapshot=0 commands=0 flush=0"
+# A later insertion can repair a lost deletion, so few commands show it sooner.
+TWO_EDITS = "servers=2 commands=2"
 SIMULATED = [
     Row("PySyncObj", "0.3.17", "large", "", "leader completeness"),
     Row("PySyncObj", "0.3.17", "events", "servers=2 membership=0", QUORUM, False, "--skip progress"),
@@ -68,6 +71,8 @@ SIMULATED = [
     Row("etcd's raft", "3.4", "-events", "crashes=3", "no-violation"),
     Row("etcd's raft", "3.4", "-any-member -reads", "", "linearizability"),
     Row("omnipaxos", "0.2.1", "events", "crashes=3", "agreement"),
+    Row("pycrdt", "0.14.13", "", TWO_EDITS, "no-violation", True, runs=200),
+    Row("pycrdt", "0.14.13", "trusts-vector", TWO_EDITS, "convergence", True, runs=200),
 ]
 
 
@@ -78,11 +83,12 @@ def run(*command: str | Path, **environment: str) -> None:
 @functools.cache
 def adapter(library: str, version: str) -> list[str | Path]:
     """Builds the adapter of a library, and returns its command."""
-    if library == "PySyncObj":
-        folder = BUILT / f"pysyncobj-{version}"
+    if library in ("PySyncObj", "pycrdt"):
+        package = library.lower()
+        folder = BUILT / f"{package}-{version}"
         if not folder.exists():
-            run(sys.executable, "-m", "pip", "install", "--quiet", "--target", folder, f"pysyncobj=={version}")
-        return ["env", f"PYTHONPATH={folder}", sys.executable, HERE / "pysyncobj_adapter.py"]
+            run(sys.executable, "-m", "pip", "install", "--quiet", "--target", folder, f"{package}=={version}")
+        return ["env", f"PYTHONPATH={folder}", sys.executable, HERE / f"{package}_adapter.py"]
     if library == "etcd's raft":
         run("go", "build", "-o", BUILT / "etcd", "./etcd", GO111MODULE="off", GOPATH="/usr/share/gocode")
         return [BUILT / "etcd"]
@@ -103,7 +109,7 @@ def check(verb: str, row: Row) -> bool:
     """Prints a row of the table, and returns whether its verdict is the expected one."""
     options = [f"--set={bound}" for bound in row.bounds.split()] + shlex.split(row.options)
     quorate = [os.environ.get("QUORATE_PROGRAM", "quorate"), verb, "--format=json", *options]
-    quorate += ["--runs=4000"] if verb == "simulate" else []
+    quorate += [f"--runs={row.runs}"] if verb == "simulate" else []
     command = [*quorate, "--", *adapter(row.library, row.version), *row.arguments.split()]
     report = json.loads(subprocess.run(command, stdout=subprocess.PIPE).stdout)
     if "error" in report:
