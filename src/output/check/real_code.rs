@@ -124,6 +124,10 @@ pub(super) fn cost(facts: &Facts) -> String {
     )
 }
 
+fn has_clocks(run: &CheckRun<'_>) -> bool {
+    run.instance.bounds().iter().any(|(name, _)| *name == "drift")
+}
+
 /// Explains a complete search in which the servers have not made enough progress for "holds".
 pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
     let names: Vec<_> = run.judgement.not_reached.iter().map(|name| format!("`{name}`")).collect();
@@ -133,6 +137,10 @@ pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
         .flat_map(|facts| &facts.stages)
         .any(|stage| (stage.result, stage.unit) == ("unfinished", "state"));
     let advice = match run.checked.report.explored {
+        _ if has_clocks(run) => {
+            "A timer has to wait for all that expire before it, and each counts against `elections` or `heartbeats`. \
+             `simulate` respects the durations too, and gets much further."
+        }
         _ if is_cut => {
             "The search of a larger scope has not ended. Raise --time-limit, or trade one bound for another with --set."
         }
@@ -209,7 +217,7 @@ pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
              may not show. `simulate --set servers=5` looks for that.",
         ),
         (
-            run.real.as_ref().is_some_and(|facts| !facts.not_explored.contains(&"clock drift")),
+            has_clocks(run),
             "No timer with a duration was late, and at most one clock had another rate than the rest.",
         ),
         (true, "The verdict relies on complete dumps, which a sample of paths has tested."),

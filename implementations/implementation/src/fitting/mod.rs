@@ -114,7 +114,9 @@ impl Fitting<'_> {
         let unasked = self.declaration.events.iter().filter(|event| !event.is_asked_for);
         let pinned = unasked
             .fold(declared.with(SERVERS.name, servers), |pinned, event| pinned.with(event.name, 0));
-        let mut settings = simulation::Settings::with_runs(RUNS);
+        // Each tick counts against a bound, so a search with clocks often reaches little.
+        let runs = if self.declaration.has_clocks { 4 * RUNS } else { RUNS };
+        let mut settings = simulation::Settings::with_runs(runs);
         (settings.time, settings.memory) = (self.share(5), self.options.limits.memory);
         settings.threads = self.options.threads;
         let outcome = Simulation::new(self.code.listed(), &pinned)?.run(&settings, self.watch);

@@ -23,7 +23,7 @@ use crate::adapter::input::name;
 use crate::adapter::shown::{Applied, Entry, Field, Shown};
 use crate::error::Error;
 use crate::json::{Json, words};
-use crate::servers::node::Node;
+use crate::servers::node::{Node, Status};
 use crate::servers::{Servers, lock};
 
 /// The name that real code has in place of a protocol's, in reports and saved counterexamples.
@@ -185,7 +185,8 @@ impl Describe for Description {
     }
 
     fn fields(&self, node: &ServerState) -> Vec<(String, String)> {
-        fields(node)
+        // A server shows nothing while it syncs within its restart.
+        if node.status == Status::Down { Vec::new() } else { fields(node) }
     }
 
     fn view(&self, _: &RealCode, state: &SystemStateOf<Self>) -> Option<Picture> {
@@ -233,8 +234,15 @@ pub(super) fn fields(node: &Node) -> Vec<(String, String)> {
 fn shown_by_all(
     state: &SystemStateOf<Description>,
 ) -> impl Iterator<Item = (String, Option<&Shown>)> {
-    (0..state.locals.len())
-        .map(|index| (name(index), state.state_of(index.into()).map(|node| &*node.shown)))
+    (0..state.locals.len()).map(|index| {
+        (
+            name(index),
+            state
+                .state_of(index.into())
+                .filter(|node| node.status != Status::Down)
+                .map(|node| &*node.shown),
+        )
+    })
 }
 
 fn role(shown: Option<&Shown>) -> String {

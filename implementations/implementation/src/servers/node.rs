@@ -100,8 +100,9 @@ impl Node {
     }
 
     fn bare(server: usize, print: Fingerprint, status: Status, origin: Option<Origin>) -> Node {
-        let shown =
-            origin.as_ref().map_or_else(Arc::default, |origin| Arc::clone(&origin.from.shown));
+        let before =
+            origin.as_ref().map(|origin| &origin.from).filter(|from| from.status != Status::Down);
+        let shown = before.map_or_else(Arc::default, |from| Arc::clone(&from.shown));
         static NULL: LazyLock<Json> = LazyLock::new(|| Json::of(&Value::Null));
         Node(Arc::new(Content {
             server,

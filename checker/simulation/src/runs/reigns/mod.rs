@@ -6,6 +6,7 @@
 
 mod habits;
 mod moves;
+mod takeover;
 
 use std::ops::ControlFlow::{self, Continue};
 
@@ -76,6 +77,10 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
         seen: Vec::new(),
         syncs: Syncs::default(),
     };
+    if cast.has_clocks && reigns.happens(60) {
+        let _ = (0..pick(&mut reigns.random, &[1, 3])).try_for_each(|_| reigns.takeover());
+        return;
+    }
     let _ = (0..habits.reigns).try_for_each(|_| {
         let next = reigns.random.usize(1..rivals.len().max(2)) % rivals.len();
         rivals.swap(0, next);
