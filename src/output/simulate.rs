@@ -138,6 +138,9 @@ impl Simulated<'_> {
         let (mut drawn, mut fixed) = (Vec::new(), Vec::new());
         for name in self.protocol.bounds().iter().map(|spec| spec.name) {
             match report.drawn.get(name) {
+                // For real code, that means no limit.
+                Some([_, highest])
+                    if self.real.is_some() && (name, highest.number) == ("terms", 0) => {}
                 Some([lowest, highest]) if lowest == highest => {
                     fixed.push(format!("{name}{UNBROKEN}{lowest}"))
                 }

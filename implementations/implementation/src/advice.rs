@@ -31,6 +31,9 @@ pub(crate) fn advice(
         {
             Some("If only some servers may be down or recovering at once, set the bound `down`")
         }
+        _ if has("restart") && servers.declaration.limits_down && first.is_recovering.is_none() => {
+            Some("A restarted server counts against `down` only while its `state` has `recovering`")
+        }
         _ if may_rest_on_lease && has("timeout") && !servers.declaration.has_clocks => {
             Some("If the servers rely on the durations of timers, give these in `started_timers`")
         }

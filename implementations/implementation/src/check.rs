@@ -81,7 +81,7 @@ impl Check {
     }
 
     /// Adds a condition like an [invariant](Check::invariant), which has to become true once the faults and commands of a
-    /// random run have ended. A check with a bound that is [set](Check::set) takes no such runs.
+    /// random run have ended.
     pub fn goal(
         self,
         name: &str,

@@ -66,6 +66,8 @@ pub struct Facts {
     pub stages: Vec<Stage>,
     /// What random runs have seen in place of progress. The verdict is then at best inconclusive.
     pub suspicion: Option<String>,
+    /// The options with which `simulate` repeats that run.
+    pub suspicious_run: Option<String>,
     /// See [`Implementation::timers`].
     pub timers: Vec<CountedTimer>,
     /// See [`Implementation::ignored_fields`].
@@ -185,6 +187,7 @@ impl Implementation {
             violated_by_duplicates: fitted.violated_by_duplicates,
             stages: fitted.stages.clone(),
             suspicion: fitted.suspicion.clone(),
+            suspicious_run: fitted.suspicious_run.clone(),
             timers: self.timers(),
             ignored_fields: self.ignored_fields(),
             not_explored: self.not_explored(fitted.has_healed),

@@ -45,6 +45,14 @@ def before_crash(sent: list[dict[str, Any]], later: list[dict[str, Any]], at: st
     return [one for one in sent[: syncs[-lost] if lost else None] if one.get("to")]
 
 
+def has_durations(answer: dict[str, Any], before: list[Any]) -> bool:
+    started, now = answer.get("startedtimers") or [], []
+    for timer, duration in started.items() if isinstance(started, dict) else started:
+        ends = duration if isinstance(duration, list) else [duration, duration]
+        now.append([timer, *(int(end * 1000 + 0.5) for end in ends)])
+    return len(now) == len(before) and all(one in before for one in now)
+
+
 class Counterexample(unittest.TestCase):
     def setUp(self) -> None:
         self.adapter = subprocess.Popen(COMMAND, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
@@ -83,6 +91,8 @@ class Counterexample(unittest.TestCase):
             answer["sent"] = before_crash(answer["sent"], STEPS[number:], question["at"])
             if not is_as_before(answer, step["shown"]):
                 return
+            if not has_durations(answer, step.get("durations", [])):
+                self.skipTest("other durations may rule this order of events out; run `quorate check` again")
             states[question["at"]] = None if question["do"] == "crash" else answer.get("state")
             for one in answer["sent"]:
                 links.setdefault((question["at"], one["to"]), []).append(one["message"])

@@ -29,7 +29,12 @@ pub(crate) fn exported_test(
         [line(format!("These steps violate `{property}`:"))].into_iter().chain(story).collect();
     let lines = (1..).zip(steps).map(|(next, step)| {
         let next = steps[next..].iter().find(|later| later.from.server == step.from.server);
-        format!(r#"    {{"question":{},"shown":{}}}"#, step.question(), shown(step, next, servers))
+        format!(
+            r#"    {{"question":{},"shown":{}{}}}"#,
+            step.question(),
+            shown(step, next, servers),
+            durations(step)
+        )
     });
     let verdict = json!({"question": {"do": "judge"}, "invariant": property});
     let lines = lines.chain(is_judged.then(|| format!("    {verdict}")));
@@ -71,5 +76,16 @@ fn shown(step: &Step, next: Option<&Step>, servers: usize) -> Value {
         _ => {
             json!({"state": fields, "invariants": node.invariants, "replies": replies.collect::<Vec<_>>()})
         }
+    }
+}
+
+/// Returns the field with the timers that a step has started, each with its range in microseconds.
+fn durations(step: &Step) -> String {
+    let started =
+        step.outcome.effects.started.iter().map(|(timer, span)| json!([timer, span.0, span.1]));
+    if started.len() == 0 {
+        String::new()
+    } else {
+        format!(r#","durations":{}"#, Value::from_iter(started))
     }
 }

@@ -287,7 +287,8 @@ impl Instance for Guarded {
         let invariants = &self.code.description.invariants;
         if self.scope() == HEALED && !invariants.has(property) {
             return Some(Err(
-                "a livelock cannot be exported as a test; use --save and `replay`".to_owned()
+                "a livelock or a missed goal cannot be exported as a test; use --save and `replay`"
+                    .to_owned(),
             ));
         }
         let mut actor = self.code.actor_of(self);

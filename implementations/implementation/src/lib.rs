@@ -13,6 +13,9 @@
 //! - act (`model/actor.rs`): The storage of an actor is the state after `crash`, which is asked for each new state. Own
 //!   events and broken connections are timers with their own bounds. An error is a state in which the server does
 //!   nothing.
+//! - pause (`model/transition.rs`): The adapter answers a whole step. If a crash before one of its syncs matters, the
+//!   server waits there, with only the earlier messages sent. The crash is then an ordinary one, and the sync a timer.
+//!   `model/tickets.rs` leads replies to their calls, and `model/clocks.rs` decides which timers are due.
 //! - check (`model/ghost.rs`): All invariants are decided when a step is recorded in the ghost variables, which hold a
 //!   copy of each log. The engine caches that for each ghost and step. A condition on whole states would run for each
 //!   state.
@@ -35,6 +38,7 @@
 //!   a plain search of the same actors, and the verdicts of their model.
 //! - `invariants.rs` has a violating run for each invariant, and correct runs that look like one. `faults.rs`,
 //!   `second_look.rs` and `answers.rs` cover the network, dishonest dumps, and wrong answers.
+//! - `clocks.rs` and `syncs.rs` compare searches with oracles, and `all_parts.rs` combines the optional parts.
 //! - `tests/implementations/real_code.rs` and `tests/transcripts/9-real-code.txt` run processes, and `.ci/track_record` real libraries.
 
 mod adapter;

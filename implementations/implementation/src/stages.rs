@@ -25,6 +25,7 @@ pub(crate) struct Fitted {
     pub(crate) violated_by_duplicates: Option<&'static str>,
     /// What random runs have seen in place of progress.
     pub(crate) suspicion: Option<String>,
+    pub(crate) suspicious_run: Option<String>,
     /// Whether no search with enough elections for a change of leader has ended.
     pub(crate) lacks_new_leader: bool,
     /// Whether a random run was judged with its faults healed.

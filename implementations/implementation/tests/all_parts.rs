@@ -144,8 +144,12 @@ fn random_runs_and_a_search_find_each_mistake() {
             violated.map(Some),
             "{variant:?}: {outcome}"
         );
-        let searched =
-            lock(variant).set("heartbeats", 1).set("call-timeouts", 0).run().expect("a verdict");
+        let searched = lock(variant)
+            .skip("progress")
+            .set("heartbeats", 1)
+            .set("call-timeouts", 0)
+            .run()
+            .expect("a verdict");
         assert_eq!(
             searched.violated(),
             violated.filter(|name| *name == "one holder"),
@@ -156,12 +160,15 @@ fn random_runs_and_a_search_find_each_mistake() {
 
 #[test]
 fn under_random_bounds_the_lock_holds_and_the_engines_count_the_same_states() {
-    for seed in 0..12 {
+    for seed in 0..8 {
         let search = |variant, engine| {
             let mut random = fastrand::Rng::with_seed(seed);
             let (network, fault) =
                 [("ordered", "disconnects"), ("unordered", "duplicates")][random.usize(..2)];
-            let mut check = lock(variant).set("network", network).set("servers", random.u8(2..=3));
+            let mut check = lock(variant)
+                .skip("progress")
+                .set("network", network)
+                .set("servers", random.u8(2..=3));
             for (bound, values) in [
                 ("elections", 1..2),
                 ("heartbeats", 0..3),

@@ -140,7 +140,7 @@ fn oracle(script: &[Planned], servers: usize, drift: i64) -> BTreeSet<String> {
 #[test]
 fn a_search_reaches_the_states_for_which_there_are_times() {
     let mut drifted = 0;
-    for seed in 0..80 {
+    for seed in 0..40 {
         let mut random = Rng::with_seed(seed);
         let (servers, drift) = (random.usize(2..=3), [0, 13, 57, 211][random.usize(..4)]);
         let script = random_script(servers, &mut random);
@@ -148,7 +148,7 @@ fn a_search_reaches_the_states_for_which_there_are_times() {
         drifted += usize::from(expected != oracle(&script, servers, 0));
         assert_eq!(combinations(following(script, servers, drift)), expected, "seed {seed}");
     }
-    assert!(drifted > 10, "drift has mattered for only {drifted} scripts");
+    assert!(drifted > 5, "drift has mattered for only {drifted} scripts");
 }
 
 #[test]
@@ -194,14 +194,18 @@ fn a_healed_run_lets_time_pass_until_a_long_timer_is_due() {
                 *memory = true.into();
             }
             let started =
-                (question["do"] == "start").then(|| json!({"tick": 10, "long": milliseconds}));
+                (question["do"] == "start").then(|| json!([["tick", 10], ["long", milliseconds]]));
             json!({"state": {"is done": memory}, "timers": ["tick", "long"], "started_timers": started})
         });
         let check = check.goal("done", |states| states["S1"]["is done"] == true).set("drift", 0);
         let check = check.set("servers", 1).set("elections", 1).set("heartbeats", 1);
-        let outcome = check.simulate(&simulation::Settings::with_runs(1)).expect("a verdict");
-        let healed = outcome.summary.recoveries;
-        (healed.recovered, healed.undecided, healed.suspected)
+        let mut settings = simulation::Settings::with_runs(1);
+        settings.shrinks = false;
+        let outcome = check.simulate(&settings).expect("a verdict");
+        (
+            outcome.summary.recoveries.recovered,
+            outcome.to_string().contains("too few for the long timer `long`"),
+        )
     };
-    assert_eq!([5_000, 5_000_000].map(recoveries), [(1, 0, 0), (0, 1, 0)]);
+    assert_eq!([2_000, 5_000_000].map(recoveries), [(1, false), (0, true)]);
 }

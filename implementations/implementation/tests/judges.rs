@@ -57,7 +57,13 @@ fn a_goal_has_to_be_true_once_and_a_check_without_random_runs_says_so() {
     assert_eq!(violated(check(1).set("elections", 0)), None);
     assert_eq!(violated(check(3)), Some(Some("counted")));
     assert_eq!(violated(check(3).skip("counted")), None);
-    let facts = check(3).run().expect("a verdict").facts;
+    assert_eq!(verdict(check(3)).0, "counted");
+    assert_eq!(check(2).run().expect("a verdict").facts.goals_reached, ["counted"]);
+    let facts = check(3)
+        .options(checker::Options { keep_going: true, ..Default::default() })
+        .run()
+        .expect("a verdict")
+        .facts;
     assert!(facts.not_explored.contains(&"goals") && facts.goals_reached.is_empty());
 }
 

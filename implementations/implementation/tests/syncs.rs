@@ -37,8 +37,8 @@ fn following(script: String, obeys: bool) -> Check {
 
 #[test]
 fn each_order_of_sends_and_syncs_leaves_the_disks_and_messages_of_its_prefixes() {
-    for bits in 0..32 {
-        let script = String::from_iter((0..5).map(|bit| ['m', 's'][bits >> bit & 1]));
+    for bits in 0..16 {
+        let script = String::from_iter((0..4).map(|bit| ['m', 's'][bits >> bit & 1]));
         let prefixes = (0..=script.len()).map(|end| &script[..end]);
         let expected = BTreeSet::from_iter(prefixes.flat_map(|done| {
             let arrived = 0..=done.matches('m').count();

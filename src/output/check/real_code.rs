@@ -51,10 +51,16 @@ pub(crate) fn goals(reached: &[&str]) -> String {
     }
 }
 
+/// Limit on the timers that a line names. There are hundreds if their names have numbers in them.
+const MOST_TIMERS: usize = 8;
+
 /// Says against which bound each timer has counted.
 pub(crate) fn timers(timers: &[CountedTimer]) -> String {
     let groups = timers.chunk_by(|one, other| one.bound == other.bound).map(|group| {
-        let names: Vec<_> = group.iter().map(|timer| format!("`{}`", timer.name)).collect();
+        let names = group.iter().take(MOST_TIMERS).map(|timer| format!("`{}`", timer.name));
+        let rest =
+            (group.len() > MOST_TIMERS).then(|| format!("and {} more", group.len() - MOST_TIMERS));
+        let names: Vec<_> = names.chain(rest).collect();
         format!("{} counted as {}", names.join(", "), group[0].bound)
     });
     groups.collect::<Vec<_>>().join("; ")
@@ -101,9 +107,10 @@ pub(super) fn suspicion(run: &CheckRun<'_>) -> Option<String> {
         run.real.as_ref()?.suspicion.as_ref().filter(|_| {
             run.judgement.violated.is_empty() && run.judgement.not_reached.is_empty()
         })?;
+    let options = run.real.as_ref()?.suspicious_run.as_ref()?;
     Some(format!(
-        "After the faults of a random run were healed, {seen}. This is only a suspicion. `simulate` shows such a run, and \
-         `--skip progress` checks safety alone."
+        "After the faults of a random run were healed, {seen}. This is only a suspicion. `simulate {options}` \
+         shows that run, and `--skip progress` checks safety alone."
     ))
 }
 

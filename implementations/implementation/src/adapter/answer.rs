@@ -10,6 +10,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
+use super::LOG_LINE;
 use super::declaration::Declaration;
 use super::effects::Effects;
 use crate::error::Error;
@@ -44,9 +45,6 @@ struct Fields<'a> {
 }
 
 impl spelling::Fields for Fields<'_> {}
-
-/// Reason why a line of a structured logger is refused.
-pub(crate) const LOG_LINE: &str = "it is a line of a log, which belongs on standard error";
 
 /// Returns the text of a line that is one JSON value.
 pub(crate) fn text_of<'a>(line: &'a Line, question: &str) -> Result<&'a str, Error> {

@@ -4,7 +4,7 @@ use base::answers::is_log_line;
 use base::spelling::{self, whole_number};
 use serde_json::Value;
 
-use super::answer::LOG_LINE;
+use super::LOG_LINE;
 
 /// Highest number of an adapter's own events, because a system has a fixed number of bounds.
 pub(crate) const MOST_EVENTS: usize = 16;

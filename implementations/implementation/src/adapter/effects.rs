@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use super::input::{index_of, name};
-use crate::json::{Json, Parser};
+use crate::json::{Json, Parser, words};
 
 /// Limit on a duration in milliseconds, about 30 years, so that sums of drifted microseconds fit into 64 bits.
 const LONGEST: f64 = 1e12;
@@ -119,11 +119,19 @@ impl Effects {
 
     /// Reads `started_timers`, which must be among the `timers` that are set.
     pub(super) fn read_started(&mut self, started: &Value, timers: &[Json]) -> Result<(), String> {
-        let all = started.as_object();
-        for (name, duration) in
-            all.ok_or("`started_timers` is not an object with a duration for each name")?
-        {
-            let timer = Json::of(&json!(name));
+        let pairs: Vec<(Value, Value)> = match started {
+            Value::Object(named) => {
+                named.iter().map(|(name, duration)| (json!(name), duration.clone())).collect()
+            }
+            pairs => Deserialize::deserialize(pairs).map_err(
+                |_| "`started_timers` is neither {TIMER:DURATION} nor [[TIMER,DURATION]]",
+            )?,
+        };
+        for (timer, duration) in &pairs {
+            let (timer, name) = (Json::of(timer), words(timer));
+            if self.started.iter().any(|(known, _)| *known == timer) {
+                return Err(format!("`started_timers` has `{name}` twice"));
+            }
             if !timers.contains(&timer) {
                 return Err(format!("`started_timers` has `{name}`, which is not in `timers`"));
             }
@@ -162,7 +170,7 @@ impl Effects {
             }
             item
         });
-        let started = self.started.iter().map(|(timer, span)| (timer.kind(), span.to_string()));
+        let started = self.started.iter().map(|(timer, span)| (timer.title(), span.to_string()));
         [sent.collect(), json!(self.syncs), started.collect()]
     }
 }

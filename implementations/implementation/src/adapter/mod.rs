@@ -11,3 +11,6 @@ pub(crate) mod open_calls;
 pub(crate) mod server;
 pub(crate) mod shown;
 pub(crate) mod verdicts;
+
+/// Reason why a line of a structured logger is refused.
+const LOG_LINE: &str = "it is a line of a log, which belongs on standard error";

@@ -6,6 +6,9 @@ use super::effects::{Effects, Role};
 use super::input::{Call, Input, name};
 use crate::json::Json;
 
+/// Repeated events need no answers, so other calls in them show only later.
+const OR_RANDOM: &str = ", or because the server is not deterministic";
+
 #[derive(Clone, Default)]
 pub(crate) struct OpenCalls {
     /// Each callee and request with the adapter's id, sorted. Among equal calls, the oldest comes first.
@@ -71,7 +74,7 @@ impl OpenCalls {
         for (sent, id) in calls.zip(&effects.call_ids) {
             if open.made.iter().any(|((to, _), known)| (*to, known) == (sent.to, id)) {
                 return Err(format!(
-                    "`call` is {id:?}, like an earlier call to {} that is still open",
+                    "`call` is {id:?}, like an earlier call to {} that is still open{OR_RANDOM}",
                     name(sent.to)
                 ));
             }
@@ -82,7 +85,7 @@ impl OpenCalls {
             let Role::Reply(number) = sent.role else { continue };
             let index = open.received.iter().position(|call| (call.0, call.1) == (number, sent.to));
             open.received.remove(index.ok_or_else(|| {
-                format!("`reply` is {number}, but no call of its receiver with this number waits for a reply")
+                format!("`reply` is {number}, but no call of its receiver with this number waits for a reply{OR_RANDOM}")
             })?);
         }
         Ok(open)

@@ -79,15 +79,21 @@ fn is_violated((_, checked): &Searched) -> bool {
 impl Fitting<'_> {
     /// Returns `None` if there is nothing to choose.
     fn run(&mut self, asked: &Request) -> Result<Option<Searched>, Error> {
+        let Options { engine, limits, keep_going, .. } = self.options;
+        let is_plain = asked.set.is_empty()
+            && *engine == Engine::Quorate
+            && (limits.states, limits.depth) == (None, None);
+        if !is_plain
+            && !keep_going
+            && let Some(violation) = self.try_goals(asked)?
+        {
+            return Ok(Some(self.shortest(&violation).unwrap_or(violation)));
+        }
         if asked.has_unbounded_faults()
             && let Some(searched) = self.search_unbounded(asked, 1)?
         {
             return Ok(Some(searched));
         }
-        let Options { engine, limits, keep_going, .. } = self.options;
-        let is_plain = asked.set.is_empty()
-            && *engine == Engine::Quorate
-            && (limits.states, limits.depth) == (None, None);
         let asked = &asked.clone().without(UNBOUNDED_FAULTS);
         let growth =
             Growth::new(asked, self.declaration, &self.code.code.description.defaults, is_plain);
@@ -96,7 +102,7 @@ impl Fitting<'_> {
                 growth.is_free(HEARTBEATS) && !engine.is_random() || !self.fitted.stages.is_empty();
             return grows.then(|| self.grow(growth)).transpose();
         }
-        if !keep_going && let Some(violation) = self.simulate()? {
+        if !keep_going && let Some(violation) = self.simulate(&self.declared())? {
             return Ok(Some(self.shortest(&violation).unwrap_or(violation)));
         }
         let largest = self.grow(growth)?;
@@ -107,25 +113,45 @@ impl Fitting<'_> {
         Ok(Some(largest))
     }
 
-    /// Takes random runs within what the adapter has declared, and returns their violation.
-    fn simulate(&mut self) -> Result<Option<Searched>, Error> {
+    /// Takes random runs within the bounds of a search, which could not judge the adapter's goals. Returns their violation.
+    fn try_goals(&mut self, asked: &Request) -> Result<Option<Searched>, Error> {
+        if self.code.goals().is_empty() {
+            return Ok(None);
+        }
+        let instance = self.code.listed().instance(&asked.clone().without(UNBOUNDED_FAULTS))?;
+        let pinned = instance
+            .bounds()
+            .into_iter()
+            .fold(Request::default(), |pinned, (name, value)| pinned.with(name, value));
+        self.simulate(&pinned)
+    }
+
+    /// Returns the bounds that the adapter has declared.
+    fn declared(&self) -> Request {
         let servers = self.code.code.description.defaults.get(SERVERS.name);
         let declared = Request { set: self.declaration.bounds.clone(), ..Request::default() };
         let unasked = self.declaration.events.iter().filter(|event| !event.is_asked_for);
-        let pinned = unasked
-            .fold(declared.with(SERVERS.name, servers), |pinned, event| pinned.with(event.name, 0));
+        unasked
+            .fold(declared.with(SERVERS.name, servers), |pinned, event| pinned.with(event.name, 0))
+    }
+
+    /// Takes random runs, and returns their violation.
+    fn simulate(&mut self, pinned: &Request) -> Result<Option<Searched>, Error> {
         // Each tick counts against a bound, so a search with clocks often reaches little.
         let runs = if self.declaration.has_clocks { 4 * RUNS } else { RUNS };
         let mut settings = simulation::Settings::with_runs(runs);
         (settings.time, settings.memory) = (self.share(5), self.options.limits.memory);
         settings.threads = self.options.threads;
-        let outcome = Simulation::new(self.code.listed(), &pinned)?.run(&settings, self.watch);
+        let outcome = Simulation::new(self.code.listed(), pinned)?.run(&settings, self.watch);
         let outcome = outcome.map_err(|error| self.code.cause_of(error))?;
         self.fitted.stages.push(Stage::of_runs(&outcome));
         self.fitted.has_healed = outcome.summary.recoveries.decided() > 0;
         let Some(finding) = &outcome.finding else { return Ok(None) };
         if let Symptom::Suspicion(seen) = &finding.symptom {
             self.fitted.suspicion = Some(seen.clone());
+            let set = pinned.set.iter().map(|(name, value)| format!("--set {name}={value} "));
+            self.fitted.suspicious_run =
+                Some(format!("{}--run {}", String::from_iter(set), finding.run));
             return Ok(None);
         }
         Ok(Some((Request::of(&*finding.instance), report_of(finding, &outcome, settings.threads))))

@@ -7,6 +7,7 @@ use checker::system::{Event, variant_of};
 use super::healed_run::{End, HealedRun, Taken};
 use crate::adapter::input::name;
 use crate::model::description::fields;
+use crate::model::events::Timer;
 use crate::model::protocol::RealCode;
 use crate::servers::node::Node;
 
@@ -15,8 +16,10 @@ const LONGEST_LOOP: usize = 16;
 
 /// Returns the steps of the first pass through what repeats. Terms and logs may grow in each pass.
 pub(super) fn first_pass(run: &HealedRun<'_>, end: End) -> Range<usize> {
-    if let (End::Unmet(_), Some(last)) = (end, run.turns.get(run.state.locals.len())) {
-        return run.turns[1].steps.start..last.steps.end;
+    if let End::Unmet(_) = end {
+        let after_all =
+            run.turns.get(run.state.locals.len()).map_or(run.steps.len(), |turn| turn.steps.end);
+        return run.revived..after_all.min(run.revived + LONGEST_LOOP);
     }
     let Some(turn) = run
         .turns
@@ -63,15 +66,23 @@ fn kind(step: &Taken) -> String {
 pub(super) fn symptom(run: &HealedRun<'_>, end: End) -> String {
     let what = match end {
         End::Storm => return "the servers do not stop answering each other".to_owned(),
-        End::Unmet(goal) => {
-            return format!("`{goal}` is not reached in {} rounds of timeouts", run.turns.len());
-        }
+        End::Unmet(goal) => &format!("`{goal}` is not reached"),
         End::Behind(server) => &format!("{} does not catch up with the leader", name(server)),
         End::NoLeader => "no leader is elected",
         _ if run.nodes().any(|node| node.shown.applied.is_some()) => "nothing new is applied",
         _ => "nothing new is committed",
     };
-    format!("{what} in {} rounds of timeouts and commands", run.turns.len())
+    let time = match end {
+        End::Unmet(_) if run.steps.len() == run.revived => return what.to_owned(),
+        End::Unmet(_) => format!("{} steps", run.steps.len()),
+        _ => format!("{} rounds of timeouts and commands", run.turns.len()),
+    };
+    match run.distant.first().and_then(Timer::listed) {
+        Some(timer) => {
+            format!("{what} in {time}, which may be too few for the long timer `{}`", timer.title())
+        }
+        None => format!("{what} in {time}"),
+    }
 }
 
 /// Names the events that repeat, and the states in which the servers are stuck.

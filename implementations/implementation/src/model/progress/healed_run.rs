@@ -22,7 +22,7 @@ const MOST_TICKS: usize = 32;
 const MOST_STEPS: usize = 5_000;
 /// Limit on the timeouts that come before a timer with a long duration is due.
 const LONGEST_WAIT: usize = 256;
-/// How often [`TIMEOUTS`] repeats for a goal, because gossip with random peers takes many rounds.
+/// How often [`TIMEOUTS`] repeats for a goal, because servers that talk to random peers take many rounds.
 const CYCLES: usize = 4;
 /// A state counts up to 255 commands: those within the bounds, those that a report shows, and those that judge its end.
 const MOST_COMMANDS: u8 = 80;
@@ -86,8 +86,10 @@ pub(super) struct HealedRun<'a> {
     beats: usize,
     /// The goals that were not true yet. While there are any, the run seeks them in place of progress, without commands.
     goals: Vec<&'static str>,
-    /// Whether a timer was left out because it was not due for too long. The run is then not fair.
-    is_impatient: bool,
+    /// The timers that were not due after the [longest wait](LONGEST_WAIT). The run does not wait for them again.
+    pub(super) distant: Vec<Timer>,
+    /// The number of steps before the first turn.
+    pub(super) revived: usize,
 }
 
 impl<'a> HealedRun<'a> {
@@ -106,7 +108,8 @@ impl<'a> HealedRun<'a> {
             beat: 0..0,
             beats: 0,
             goals: Vec::new(),
-            is_impatient: false,
+            distant: Vec::new(),
+            revived: 0,
         }
     }
 
@@ -143,7 +146,7 @@ impl<'a> HealedRun<'a> {
 
     fn take_turns(&mut self, cycles: usize) -> Result<End, End> {
         let servers = self.state.locals.len();
-        self.before = super::highest_progress(&self.state);
+        (self.before, self.revived) = (super::highest_progress(&self.state), self.steps.len());
         let candidates = TIMEOUTS
             .repeat(cycles)
             .into_iter()
@@ -159,12 +162,14 @@ impl<'a> HealedRun<'a> {
                 break;
             }
         }
-        let later = self
-            .turns
-            .get(servers + 1..)
-            .filter(|turns| turns.len() >= servers && !self.is_impatient);
-        let mut ends = later.ok_or(End::Undecided)?.iter().map(|turn| turn.end);
+        let later = self.turns.get(servers + 1..).filter(|turns| turns.len() >= servers);
+        let mut ends = later.ok_or(self.at_limit())?.iter().map(|turn| turn.end);
         Ok(ends.rfind(|end| *end != End::NoLeader).unwrap_or(End::NoLeader))
+    }
+
+    /// Returns the end of a run that has used up its steps. A goal that takes so long is suspicious.
+    fn at_limit(&self) -> End {
+        self.goals.first().map_or(End::Undecided, |goal| End::Unmet(goal))
     }
 
     /// Whether no dump has changed in a whole cycle of timeouts.
@@ -290,10 +295,12 @@ impl<'a> HealedRun<'a> {
             let is_set = self.timers(server).contains(timer);
             if !is_set || self.system.protocol().is_due(&self.state.aux, server.into(), timer) {
                 return Ok(is_set);
+            } else if self.distant.contains(timer) {
+                return Ok(false);
             }
             let first = self.steps.len();
             self.take(
-                self.most_urgent().filter(|_| first < 2 * MOST_STEPS).ok_or(End::Undecided)?,
+                self.most_urgent().filter(|_| first < 2 * MOST_STEPS).ok_or(self.at_limit())?,
             )?;
             self.deliveries = 0;
             self.deliver()?;
@@ -302,7 +309,7 @@ impl<'a> HealedRun<'a> {
                 return Ok(false);
             }
         }
-        self.is_impatient = true;
+        self.distant.push(timer.clone());
         Ok(false)
     }
 
