@@ -137,7 +137,8 @@ fn reigns_find_figure_8() {
 
 #[test]
 fn drive_starts_servers_that_wait_for_it_and_so_does_its_exported_test() {
-    let lazy = "s/self.servers = .*/self.servers = {}/";
+    // A sync is no message for either of them.
+    let lazy = r#"s/self.servers = .*/self.servers = {}/; s/"sent": sent/"sent": [{"sync": "log"}] + sent/"#;
     assert_eq!(on_edited_example(lazy, "drive raft", "--scope small").1.0, 0);
     let faulty = format!("{lazy}; s/is_free = /is_free = True or /");
     let (folder, (code, _)) =

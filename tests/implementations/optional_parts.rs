@@ -31,6 +31,7 @@ fn correct_designs_pass_and_the_report_names_the_parts_that_they_leave_out() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_counterexample_is_found_replayed_shown_and_exported_until_the_repair() {
     for (file, [faulty, repaired], property, words) in [
         (

@@ -117,15 +117,19 @@ fn a_loop_of_calls_is_a_proven_livelock_and_shows_no_ids() {
 
 #[test]
 fn without_the_declaration_a_call_is_a_plain_message() {
-    let check = toy(|memory, question| {
-        if question["do"] == "deliver" {
-            see(memory, &question.to_string().replace(r#","repeated":true"#, ""));
-        }
-        let sent = (question["do"] == "start")
-            .then(|| json!([{"to": "S1", "message": null, "call": 1, "reply": 2, "sync": 3}]));
-        json!({"state": {"seen": memory["seen"]}, "sent": sent})
-    });
-    let all = combinations(check.set("servers", 1));
+    let check = || {
+        toy(|memory, question| {
+            if question["do"] == "deliver" {
+                see(memory, &question.to_string().replace(r#","repeated":true"#, ""));
+            }
+            let sent = (question["do"] == "start")
+                .then(|| json!([{"to": "S1", "message": null, "call": 1, "reply": 2, "sync": 3}]));
+            json!({"state": {"seen": memory["seen"]}, "sent": sent})
+        })
+    };
+    let outcome = check().invariant("true", |_| true).run().expect("a verdict");
+    assert!(outcome.to_string().contains("`call` in `sent` is ignored"), "{outcome}");
+    let all = combinations(check().set("servers", 1));
     assert_eq!(
         Vec::from_iter(all),
         ["", r#"{"do":"deliver","at":"S1","from":"S1","message":null}"#]

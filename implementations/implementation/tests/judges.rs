@@ -95,7 +95,7 @@ fn a_wrong_verdict_is_refused_with_its_request_and_its_field() {
 
 #[test]
 fn no_more_servers_are_down_or_recovering_than_the_bound_allows() {
-    let fewest_up = |down: usize| {
+    let fewest_up = |down: usize, unbounded: bool| {
         let check = toy(|memory, question| {
             if question["do"] != "command" {
                 *memory = (question["do"] == "restart").into();
@@ -103,10 +103,13 @@ fn no_more_servers_are_down_or_recovering_than_the_bound_allows() {
             let timers = (*memory == true).then_some(["recover"]);
             json!({"state": {"recovering": memory, "seen": timers.map_or("up", |_| "")}, "timers": timers, "dump": {}})
         });
+        let check = if unbounded { check.unbounded_faults() } else { check };
         let all = combinations(check.set("crashes", 3).set("heartbeats", 3).set("down", down));
         all.iter().map(|seen| seen.matches("up").count()).min()
     };
-    assert_eq!([1, 2, 3].map(fewest_up), [2, 1, 0].map(Some));
+    for unbounded in [false, true] {
+        assert_eq!([1, 2, 3].map(|down| fewest_up(down, unbounded)), [2, 1, 0].map(Some));
+    }
 }
 
 #[test]

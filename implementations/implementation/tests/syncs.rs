@@ -45,7 +45,11 @@ fn each_order_of_sends_and_syncs_leaves_the_disks_and_messages_of_its_prefixes()
             arrived.map(|count| format!("{}|{}", done.matches('s').count(), "m".repeat(count)))
         }));
         for network in ["unordered", "ordered"] {
-            let mut all = combinations(following(script.clone(), true).set("network", network));
+            let mut all = combinations(
+                following(script.clone(), true)
+                    .set("network", network)
+                    .declare("copies", bits % 3 == 0),
+            );
             all.retain(|seen| seen.starts_with(char::is_numeric) && seen.contains('|'));
             assert_eq!(all, expected, "{script}, {network}");
         }

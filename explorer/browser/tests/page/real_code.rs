@@ -34,6 +34,33 @@ fn a_counterexample_of_real_code_has_its_logs_and_other_steps() {
 }
 
 #[test]
+fn a_server_within_a_step_can_crash_or_finish_its_sync() {
+    with_browser(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = folder.path().join("found.json").display().to_string();
+        let script = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../tests/implementations/adapters/send_before_sync.py"
+        );
+        let adapter = ["--", "python3", "-B", script];
+        run_program(
+            &[&["check", "--set", "heartbeats=0", "--save", &file][..], &adapter].concat(),
+            folder.path(),
+        );
+        let explorer = Explorer::start(&[&[&*file][..], &adapter].concat());
+        open_trace(browser, &explorer).await;
+        browser
+            .until("document.body.textContent.includes('within its step: after sending Ack')")
+            .await;
+        browser.click("#row-2").await;
+        browser
+            .until("document.querySelector('.next')?.textContent.includes('syncs') ?? false")
+            .await;
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
+
+#[test]
 fn a_difference_from_the_model_opens_without_its_adapter() {
     crate::on_trace(&["drive", "raft", "--bug", "vote-not-persisted"], async |browser, _| {
         assert_eq!(browser.text("h1").await, "The servers differ from the model in step 3.");

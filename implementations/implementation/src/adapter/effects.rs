@@ -18,8 +18,9 @@ const LONGEST: f64 = 1e12;
 pub(crate) struct Effects {
     /// Sorted by receiver, because servers often iterate over a hash map of their peers.
     pub(crate) sent: Vec<Outgoing>,
-    /// The adapter's id of each call in `sent`. They depend on the way to a state, so nothing compares them.
+    /// The adapter's id of each call in `sent`. They depend on the way to a state, so they are no part of it.
     pub(crate) call_ids: Vec<Json>,
+    pub(crate) has_undeclared_call: bool,
     /// What each sync has made durable.
     pub(crate) syncs: Vec<String>,
     pub(crate) started: Vec<(Json, Span)>,
@@ -104,6 +105,7 @@ impl Effects {
             let to = client.or_else(|| index_of(item.to.as_str()?, servers)).ok_or_else(|| {
                 format!("`to` is {}, and neither a name from `begin` nor \"client\"", item.to)
             })?;
+            effects.has_undeclared_call |= !has_calls && item.call.is_some();
             let role = if has_calls { item.role(to < servers)? } else { Role::Plain };
             if let (Role::Call, Some(id)) = (role, item.call) {
                 ids.push((to, Json::verbatim(id.get())));

@@ -35,7 +35,8 @@ const OF_BOUNDS: &[&str] = &[
 ];
 
 /// Other words that libraries have for a field, without separators.
-const SYNONYMS: [(&str, &str); 10] = [
+const SYNONYMS: [(&str, &str); 11] = [
+    ("goals", "judges"),
     ("started", "started_timers"),
     ("durations", "started_timers"),
     ("messages", "sent"),
@@ -47,6 +48,9 @@ const SYNONYMS: [(&str, &str); 10] = [
     ("lastincludedindex", "snapshot_index"),
     ("isleader", "role"),
 ];
+
+pub(crate) const UNDECLARED_CALL: &str =
+    r#"`call` in `sent` is ignored; did you mean to answer `begin` with "calls":true?"#;
 
 /// Returns the known name that a name may stand for.
 fn resembled(name: &str, known: &[&'static str]) -> Option<&'static str> {
@@ -102,7 +106,7 @@ pub(crate) fn in_answer(answer: &Value) -> Result<Vec<String>, String> {
         (answer, state, OF_STATE, "", " in `state`"),
         (answer, state, &["recovering"], "", " in `state`"),
         (state, state, OF_STATE, " in `state`", ""),
-        (state, answer, &["timers", "started_timers", "invariants"], " in `state`", " beside it"),
+        (state, answer, &["timers", "invariants"], " in `state`", " beside it"),
         (inner("dump"), answer, &["invariants"], " in `dump`", " beside it"),
     ];
     for (object, home, known, found, wanted) in places {

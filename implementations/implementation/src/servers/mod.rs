@@ -381,6 +381,9 @@ impl Servers {
             );
             return Err(reason.to_owned());
         }
+        if answer.effects.has_undeclared_call {
+            lock(&self.launcher.remarks).insert(mistakes::UNDECLARED_CALL.to_owned());
+        }
         let form = fingerprint(&(
             answer.unknown_print,
             shown.state.as_object().map(|fields| fields.len()),

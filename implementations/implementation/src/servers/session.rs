@@ -205,7 +205,11 @@ impl Session {
         let first = known.rposition(|node| is_live(node) || has_copy(node));
         let base = first.map(|index| &way[index].outcome.node).filter(|node| !is_live(node));
         let first = first.map_or(0, |index| index + 1);
-        let saves = declaration.copies && from.status == Status::Running && !has_copy(from);
+        // A copy need not have the earlier disks of its last step.
+        let saves = declaration.copies
+            && !matches!(input, Input::CrashWithin { .. })
+            && from.status == Status::Running
+            && !has_copy(from);
 
         let mut questions: Vec<_> =
             base.map(|node| (about_copy("load", node), None)).into_iter().collect();
