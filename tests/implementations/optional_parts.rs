@@ -14,7 +14,7 @@ fn correct_designs_pass_and_the_report_names_the_parts_that_they_leave_out() {
     for (adapter, used) in [
         ("send_before_sync.py swapped", "crashes within a step"),
         ("send_before_sync.py swapped early", "crashes within a step"),
-        ("lease.py", "clock drift"),
+        ("lease.py", "drift"),
         ("one_holder.py", "own invariants across servers"),
         ("diverges.py tie-break", "goals"),
         ("diskless.py", "call timeouts"),

@@ -164,7 +164,7 @@ impl Implementation {
             (self.code.description.any_cluster(), &self.code.description.invariants);
         let all = [
             (servers.has_synced(), "crashes within a step"),
-            (servers.launcher.has_timed.load(Relaxed), "clock drift"),
+            (servers.launcher.has_timed.load(Relaxed), "drift"),
             (servers.declaration.has_calls, "call timeouts"),
             (!invariants.across_servers.is_empty(), "own invariants across servers"),
             (!invariants.goals.is_empty() && has_healed, "goals"),

@@ -70,8 +70,9 @@ class Counterexample(unittest.TestCase):
         return answer | {"sent": [respelled(one) for one in answer.get("sent") or []]}
 
     def test_the_violation_is_gone(self) -> None:
-        self.assertFalse(self.ask(BEGIN).get("error"))
-        links: dict[tuple[str, str], list[Any]] = {}
+        declared = self.ask(BEGIN)
+        self.assertFalse(declared.get("error"))
+        links: dict[tuple[str, str, bool], list[Any]] = {}
         states: dict[str, Any] = {}
         for number, step in enumerate(STEPS, 1):
             question = dict(step["question"])
@@ -80,12 +81,14 @@ class Counterexample(unittest.TestCase):
                 self.assertTrue(self.ask(question)["invariants"][step["invariant"]], question)
                 return
             if question["do"] == "deliver":
-                sent = links.get((question["from"], question["at"]))
+                sent = links.get((question["from"], question["at"], "reply" in question))
                 if not sent:
                     return
                 # Delivers what was really sent, even if the messages have new fields.
                 saved = words(question["message"])
                 question["message"] = max(sent, key=lambda one: len(words(one) & saved) / len(words(one) | saved))
+                if "reply" in question:
+                    sent.remove(question["message"])
             answer = self.ask(question)
             self.assertFalse(answer.get("error"), question)
             answer["sent"] = before_crash(answer["sent"], STEPS[number:], question["at"])
@@ -95,7 +98,8 @@ class Counterexample(unittest.TestCase):
                 self.skipTest("other durations may rule this order of events out; run `quorate check` again")
             states[question["at"]] = None if question["do"] == "crash" else answer.get("state")
             for one in answer["sent"]:
-                links.setdefault((question["at"], one["to"]), []).append(one["message"])
+                is_reply = bool(declared.get("calls") and one.get("reply"))
+                links.setdefault((question["at"], one["to"], is_reply), []).append(one["message"])
         self.fail("the servers still violate the invariant")
 
 

@@ -116,6 +116,33 @@ fn a_loop_of_calls_is_a_proven_livelock_and_shows_no_ids() {
 }
 
 #[test]
+fn a_healed_run_waits_for_a_reply_that_a_timer_of_the_callee_sends() {
+    let check = toy(|memory, question| {
+        let mut sent = Vec::new();
+        match (question["do"].as_str().expect("an action"), question["at"] == "S1") {
+            ("timeout", true) if memory["waits"] != true => {
+                memory["waits"] = true.into();
+                sent.push(json!({"to": "S2", "message": "Write", "call": 0}));
+            }
+            ("deliver", false) => memory["held"] = question["call"].clone(),
+            ("timeout", false) if memory["held"].is_number() => {
+                sent.push(json!({"to": "S1", "message": "Done", "reply": memory["held"].take()}));
+            }
+            (end @ ("deliver" | "call_timeout"), true) => {
+                count(memory, end);
+                memory["waits"] = false.into();
+            }
+            _ => {}
+        }
+        json!({"state": {"replies": memory["deliver"]}, "sent": sent, "timers": ["t"]})
+    });
+    let check = check.declare("calls", true).set("servers", 2).set("elections", 0);
+    let check = check.goal("written", |states| states["S1"]["replies"] == 3);
+    let outcome = check.simulate(&simulation::Settings::with_runs(1)).expect("a verdict");
+    assert_eq!(outcome.summary.recoveries.recovered, 1, "{outcome}");
+}
+
+#[test]
 fn without_the_declaration_a_call_is_a_plain_message() {
     let check = || {
         toy(|memory, question| {

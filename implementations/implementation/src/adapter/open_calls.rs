@@ -18,8 +18,8 @@ pub(crate) struct OpenCalls {
 }
 
 impl OpenCalls {
-    pub(crate) fn is_empty(&self) -> bool {
-        self.made.is_empty() && self.received.is_empty()
+    pub(crate) fn count(&self) -> usize {
+        self.made.len() + self.received.len()
     }
 
     /// Iterates over the calls for whose replies the server waits.

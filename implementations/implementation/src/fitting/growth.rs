@@ -59,7 +59,8 @@ impl<'a> Growth<'a> {
         let free = names.filter(is_free).map(|name| {
             let default = defaults.get(name);
             let begins_lower = [ELECTIONS, "crashes", CALL_TIMEOUTS, HEARTBEATS].contains(&name);
-            Free { name, default, value: default - u8::from(begins_lower) }
+            let value = if begins_lower { default / 2 } else { default };
+            Free { name, default, value }
         });
         Growth { asked, declaration, free: free.collect(), is_plain }
     }
@@ -114,7 +115,8 @@ impl<'a> Growth<'a> {
             (!is_cure, can_wait(free), free.surplus(), !is_cheaper)
         })?;
         next.value += 1;
-        let is_due = !unreached.is_empty() || next.surplus() <= 0 && next.name != HEARTBEATS;
+        let is_vital = next.name != HEARTBEATS || self.declaration.has_clocks;
+        let is_due = !unreached.is_empty() || next.surplus() <= 0 && is_vital;
         Some(if is_due { Need::Due } else { Need::Optional })
     }
 }

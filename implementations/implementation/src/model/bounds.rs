@@ -69,10 +69,12 @@ impl Bounds {
         let ordered = u8::from(declaration.is_ordered);
         let network =
             BoundSpec { values: NETWORKS, ..count("network", "order of messages", ordered, 1) };
+        // Time passes only by timeouts.
+        let heartbeats = if declaration.has_clocks { 3 } else { 1 };
         let mut all = vec![
             (SERVERS, DEFAULT_SERVERS),
             (count(ELECTIONS, "election timeouts in a run", 0, 99), 2),
-            (count(HEARTBEATS, "timeouts of all other timers in a run", 0, 99), 1),
+            (count(HEARTBEATS, "timeouts of all other timers in a run", 0, 99), heartbeats),
             (count("commands", "commands of clients in a run", 0, 30), 1),
             (count("crashes", "crashes in a run, each followed by a restart", 0, 99), 1),
             (network, ordered),

@@ -202,10 +202,10 @@ pub(super) fn print_of(
     calls: &OpenCalls,
 ) -> Fingerprint {
     let Answer { state, timers, invariants, dump, .. } = answer;
-    match calls.is_empty() {
+    match calls.count() {
         _ if input.is_crash() => fingerprint(&(server, "disk", dump)),
-        true => fingerprint(&(server, state, timers, invariants, dump)),
-        false => fingerprint(&(server, state, timers, invariants, dump, calls)),
+        0 => fingerprint(&(server, state, timers, invariants, dump)),
+        _ => fingerprint(&(server, state, timers, invariants, dump, calls)),
     }
 }
 

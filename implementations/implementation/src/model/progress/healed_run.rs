@@ -319,12 +319,14 @@ impl<'a> HealedRun<'a> {
         Some(Event::Timeout { actor: server.into(), timer: timer.clone() })
     }
 
-    /// Whether this is the timeout of a call on which its callee may still work. Such a call gets a whole turn.
+    /// Whether this is the timeout of a call on which its callee may still work. Such calls time out so seldom that all
+    /// timers fire in between.
     fn may_get_reply(&self, timer: &Timer) -> bool {
         let Timer::CallTimeout { ticket } = timer else { return false };
         let callee = self.state.state_of(ticket.to.into());
-        (self.beats > 0 || !self.is_thorough())
-            && callee.is_some_and(|callee| callee.tickets.holds(ticket))
+        let is_overdue =
+            self.beats == 0 && (self.turns.len() + 1).is_multiple_of(4 * self.state.locals.len());
+        !is_overdue && callee.is_some_and(|callee| callee.tickets.holds(ticket))
     }
 
     /// Whether an own event makes a leader propose other voters. No cluster may rely on its operator for progress.

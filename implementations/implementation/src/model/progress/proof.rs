@@ -16,6 +16,8 @@ use crate::servers::node::{Node, Status};
 
 /// Limit on the steps, each of which may have to repeat the whole past of its server.
 const MOST_STEPS: usize = 300;
+/// Limit on the open calls of a server. If a request can arrive again before its reply, they pile up without end.
+const MOST_OPEN_CALLS: usize = 8;
 /// Limit on the combinations of states in which a goal is judged.
 const MOST_COMBINATIONS: usize = 1_000;
 
@@ -97,6 +99,7 @@ fn reachable(
         };
         let outcome = server.next(from, &input)?;
         (outcome.node.status == Status::Running && is_stuck(&outcome.node)).then_some(())?;
+        (outcome.node.calls.count() <= MOST_OPEN_CALLS).then_some(())?;
         for sent in &outcome.effects.sent {
             let request = match (sent.role, &input) {
                 (Role::Reply(answered), Input::Call { request, number, .. })
@@ -107,7 +110,10 @@ fn reachable(
                 (Role::Reply(number), _) => from.calls.request(number),
                 _ => None,
             };
-            posted.push((from.server, sent.clone(), request.cloned()));
+            let new = (from.server, sent.clone(), request.cloned());
+            if !posted.contains(&new) {
+                posted.push(new);
+            }
         }
         if nodes.iter().all(|known| known.look != outcome.node.look) {
             nodes.push(outcome.node);
