@@ -13,10 +13,17 @@ fn polling(id: fn(&mut Value) -> Value) -> Check {
         let mut sent = Vec::new();
         match (question["do"].as_str().expect("an action"), question["at"] == "S1") {
             ("crash", _) => return json!({}),
-            ("deliver", false) => sent.push(json!({"to": "S1", "message": memory["version"].as_u64().unwrap_or(0), "reply": question["call"]})),
+            ("deliver", false) => {
+                let version = memory["version"].as_u64().unwrap_or(0);
+                sent.push(json!({"to": "S1", "message": version, "reply": question["call"]}));
+            }
             ("command", false) => drop(count(memory, "version")),
             ("deliver" | "call_timeout" | "start" | "restart", true) => {
-                if question.get("reply").or(question.get("call")).is_some_and(|id| *id != memory["open"]) {
+                if question
+                    .get("reply")
+                    .or(question.get("call"))
+                    .is_some_and(|id| *id != memory["open"])
+                {
                     return json!({"error": "the end of another call"});
                 } else if let Some(version) = question["message"].as_u64() {
                     if Some(version) < memory["version"].as_u64() {

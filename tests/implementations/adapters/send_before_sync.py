@@ -1,6 +1,6 @@
 """S1 leads for ever, in a new term after each restart. A follower acknowledges first and syncs afterwards, so a crash
-between the two loses a committed entry. "swapped" repairs that. With "early", the leader also sends before its own sync,
-which is correct."""
+between the two loses a committed entry. "swapped" repairs that. With "early", the leader also sends before its own
+sync, which is correct."""
 
 import sys
 

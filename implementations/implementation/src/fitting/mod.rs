@@ -113,7 +113,7 @@ impl Fitting<'_> {
         Ok(Some(largest))
     }
 
-    /// Takes random runs within the bounds of a search, which could not judge the adapter's goals. Returns their violation.
+    /// Takes random runs within the bounds of a search, which cannot judge goals. Returns their violation.
     fn try_goals(&mut self, asked: &Request) -> Result<Option<Searched>, Error> {
         if self.code.goals().is_empty() {
             return Ok(None);

@@ -36,6 +36,7 @@ pub(super) fn probes(mut steps: Vec<Step>) -> Vec<Probe> {
     let wanted = steps.len().clamp(*SECOND_WAYS.start(), *SECOND_WAYS.end()).max(steps.len() / 8);
     steps.retain(|step| step.outcome.node.error().is_none());
     steps.sort_by_cached_key(|step| fingerprint(&(&step.from, &step.input)));
+    #[expect(clippy::mutable_key_type, reason = "only the fingerprint of a node is hashed")]
     let mut next: FxHashMap<Node, Vec<usize>> = FxHashMap::default();
     (0..steps.len())
         .for_each(|index| next.entry(steps[index].from.clone()).or_default().push(index));

@@ -288,8 +288,8 @@ impl<'a> HealedRun<'a> {
         Ok(())
     }
 
-    /// Fires the timers that expire before this one, and returns whether it can fire then. It cannot if it is cancelled, or
-    /// started again, as an election timer by a heartbeat.
+    /// Fires the timers that expire before this one, and returns whether it can fire then. It cannot if it is
+    /// cancelled, or started again, as an election timer by a heartbeat.
     fn wait_for(&mut self, server: usize, timer: &Timer) -> Result<bool, End> {
         for _ in 0..LONGEST_WAIT {
             let is_set = self.timers(server).contains(timer);
