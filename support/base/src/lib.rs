@@ -11,3 +11,4 @@ pub mod shrink;
 pub mod sort;
 pub mod spelling;
 pub mod strong_components;
+pub mod terminal;

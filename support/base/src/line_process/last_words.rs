@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use super::{CHUNK, excerpt};
 use crate::answers::error_text;
+use crate::terminal::escaped;
 
 const QUOTED_LINES: usize = 3;
 
@@ -24,9 +25,11 @@ impl LastWords {
         let shared = Arc::clone(&tail);
         std::thread::spawn(move || {
             let (_reading, mut buffer) = (reading, [0; CHUNK]);
+            let mut unprinted = Vec::new();
             while let Ok(length @ 1..) = stream.read(&mut buffer) {
                 if !is_quiet {
-                    let _ = io::stderr().write_all(&buffer[..length]);
+                    unprinted.extend(&buffer[..length]);
+                    let _ = io::stderr().write_all(escaped(&take_text(&mut unprinted)).as_bytes());
                 }
                 let mut tail = shared.lock().unwrap_or_else(PoisonError::into_inner);
                 let excess = tail.len().saturating_sub(CHUNK);
@@ -48,6 +51,12 @@ impl LastWords {
     }
 }
 
+/// Takes all bytes except for the beginning of a character whose rest is still to come.
+fn take_text(bytes: &mut Vec<u8>) -> String {
+    let begun = bytes.utf8_chunks().last().map_or(0, |chunk| chunk.invalid().len());
+    String::from_utf8_lossy(bytes.drain(..bytes.len() - begun).as_slice()).into_owned()
+}
+
 fn quote(text: &str) -> Option<String> {
     if let Some(traceback) = text.rfind("Traceback") {
         return error_text(&text[traceback..].into());
@@ -63,6 +72,14 @@ fn quote(text: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_character_between_two_reads_stays_whole() {
+        let mut bytes = b"a\xc3".to_vec();
+        assert_eq!(take_text(&mut bytes), "a");
+        bytes.push(0xa9);
+        assert_eq!(take_text(&mut bytes), "é");
+    }
 
     #[test]
     fn the_cause_is_quoted_and_not_the_end_of_the_stack() {

@@ -1,0 +1,25 @@
+//! Makes text from files and adapters harmless for a terminal.
+
+/// Replaces control characters by their escapes in JSON, so that a report in JSON keeps its meaning. Line breaks and
+/// tabs stay.
+pub fn escaped(text: &str) -> String {
+    let mut safe = String::with_capacity(text.len());
+    for character in text.replace("\r\n", "\n").chars() {
+        let reorders_text = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if reorders_text || character.is_control() && !matches!(character, '\n' | '\t') {
+            safe += &format!("\\u{:04x}", u32::from(character));
+        } else {
+            safe.push(character);
+        }
+    }
+    safe
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_characters_that_command_a_terminal_are_escaped() {
+        let text = "é\t\x1b[2J\ra\u{9b}\u{202e}\r\n";
+        assert_eq!(super::escaped(text), "é\t\\u001b[2J\\u000da\\u009b\\u202e\n");
+    }
+}
