@@ -3,13 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use serde::Deserialize;
 use tempfile::TempDir;
 
-use super::layouts::{CALLS, RECORDED, RUN, plain_name, there};
-use crate::passwords::Passwords;
-use crate::revisions::Counter;
-use crate::{Error, Notice, Source, TextLines};
+use super::layouts::{CALLS, plain_name};
+use crate::{Error, Source};
 
 /// The recordings that some paths lead to.
 #[derive(Debug, Default)]
@@ -42,6 +39,7 @@ pub struct RecordingFiles {
     /// Whether the recording cannot be a part of a larger one.
     pub(super) is_whole: bool,
     pub(super) completed_from: Option<String>,
+    pub(super) parts: Vec<RecordingFiles>,
 }
 
 /// A file of a recording.
@@ -93,45 +91,19 @@ impl RecordingFiles {
         self.files.iter().map(open).collect()
     }
 
-    /// Returns the history of `quorate record`, and the lines and fields of the file `run.json` beside it.
-    fn run(&self) -> Option<(&FoundFile, TextLines, serde_json::Value)> {
-        let history = self.files.iter().find(|file| plain_name(&file.path) == RECORDED[0])?;
-        let run = Source::open(&there(history.path.parent()?, RUN)?).ok()?;
-        let lines = TextLines::new(run).ok()?;
-        let text = lines.beginning().into_owned();
-        let fields: serde_json::Value = serde_json::from_str(&text).ok()?;
-        Some((history, lines, fields))
+    /// Returns each path as a recording of its own, if the caller named several that were taken for parts of this one.
+    #[must_use]
+    pub fn parts(&self) -> &[RecordingFiles] {
+        &self.parts
     }
 
-    /// Returns the counter of the system that `run.json` names. Earlier recorders did not write it into the header.
+    /// Removes a directory from the beginning of the names in messages.
     #[doc(hidden)]
-    #[must_use]
-    pub fn counter(&self) -> Option<Counter> {
-        match self.run()?.2["system"].as_str()? {
-            "etcd" => Some(Counter::Revision),
-            "zookeeper" => Some(Counter::Zxid),
-            _ => None,
-        }
-    }
-
-    /// Returns a notice if the file `run.json` beside the history has a password. Earlier versions of `quorate record`
-    /// wrote their command line into this file without masking anything.
-    #[must_use]
-    pub fn password_notice(&self) -> Option<Notice> {
-        let (history, mut lines, fields) = self.run()?;
-        let words = |name: &str| Vec::<String>::deserialize(&fields[name]).unwrap_or_default();
-        let mut passwords = Passwords::default();
-        passwords.add_from_arguments(&words("command"));
-        words("endpoints").iter().for_each(|address| passwords.add_from_address(address));
-        let line = loop {
-            let (number, line, _) = lines.next_line().ok()??;
-            if passwords.masked(&line) != line {
-                break number;
+    pub fn strip_prefix(&mut self, directory: &Path) {
+        for file in &mut self.files {
+            if let Ok(rest) = Path::new(&file.name).strip_prefix(directory) {
+                file.name = rest.display().to_string();
             }
-        };
-        let message =
-            "this file has a password; remove it before you pass the recording on".to_owned();
-        let file = Path::new(&history.name).with_file_name(RUN).display().to_string();
-        Some(Notice { message, file, line, count: 1 })
+        }
     }
 }

@@ -9,7 +9,9 @@ use crate::error::Problem;
 const ENDINGS: [&str; 6] = ["jsonl", "ndjson", "json", "edn", "log", "txt"];
 
 /// Names of the files that `quorate record` writes.
-pub(super) const RECORDED: [&str; 4] = ["history.jsonl", "faults.jsonl", CALLS, "watches.jsonl"];
+pub(super) const RECORDED: [&str; 4] = ["history.jsonl", "faults.jsonl", CALLS, WATCHES];
+
+pub(super) const WATCHES: &str = "watches.jsonl";
 
 /// Name of the file to which `quorate record` writes the calls of writes before they return. The recorder
 /// deletes this file at the end, unless the recorder is killed.

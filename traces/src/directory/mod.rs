@@ -18,6 +18,7 @@
 mod archive;
 mod found;
 mod layouts;
+mod run_file;
 mod walk;
 
 use std::io;
@@ -27,6 +28,8 @@ use crate::error::Problem;
 use crate::{Error, Source};
 pub use archive::Unpacked;
 pub use found::{Found, RecordingFiles, Skipped};
+#[doc(hidden)]
+pub use run_file::Missing;
 
 /// Finds the recordings that some paths lead to: files, directories, tar archives, or `-` for the standard input.
 ///
@@ -48,8 +51,9 @@ pub fn find(
     }
     let mut found = walk.found;
     if found.recordings.len() > 1 && !found.recordings.iter().any(|one| one.is_whole) {
-        let files = found.recordings.drain(..).flat_map(|part| part.files).collect();
-        found.recordings = vec![RecordingFiles { files, ..RecordingFiles::default() }];
+        let parts = found.recordings;
+        let files = parts.iter().flat_map(|part| part.files.clone()).collect();
+        found.recordings = vec![RecordingFiles { files, parts, ..RecordingFiles::default() }];
     }
     Ok(found)
 }

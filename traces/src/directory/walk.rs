@@ -186,7 +186,7 @@ impl Walk {
             |path: PathBuf| FoundFile { name: self.name(&path), path, _archive: archive.cloned() };
         let files: Vec<FoundFile> = paths.into_iter().map(file).collect();
         if !files.is_empty() {
-            self.found.recordings.push(RecordingFiles { files, is_whole, completed_from: None });
+            self.found.recordings.push(RecordingFiles { files, is_whole, ..Default::default() });
         }
     }
 
