@@ -58,6 +58,8 @@ pub struct Logs<'a, L> {
     pub(crate) skipped: u64,
     /// Remarks of the reader for the user.
     pub(crate) notes: Vec<String>,
+    /// Evidence that the files lack.
+    pub(crate) missing: Vec<String>,
     pub(crate) census: Census,
     /// The reason why the lines get no verdict even if the model explains them all.
     pub(crate) doubt: Option<String>,
@@ -92,6 +94,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             servers: Vec::new(),
             skipped: 0,
             notes: Vec::new(),
+missing: Vec::new(),
             census: Census::default(),
             doubt: None,
             obstacle: None,
@@ -179,6 +182,12 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         self.notes.push(note);
     }
 
+    /// Adds a remark about evidence that the files lack.
+    pub(crate) fn note_missing(&mut self, note: String) {
+        self.missing.push(note.clone());
+        self.note(note);
+    }
+
     /// Calls `read` for each line of a text file that is not blank. `read` returns whether the line was about the
     /// protocol, or a description of its mistake. A wrong last line without a line break is left out with a note,
     /// because a server that is killed leaves such a line.
@@ -200,7 +209,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
                 Ok(true) => {}
                 Ok(false) => self.skip()?,
                 Err(Mistake::Unfinished(_)) if !is_whole && line > 1 => {
-                    self.note(format!(
+                    self.note_missing(format!(
                         "{}:{line}: the last line is unfinished, and was left out",
                         file.name
                     ));

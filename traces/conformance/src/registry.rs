@@ -156,7 +156,10 @@ impl<P: Protocol> Listed for P {
                 }
             }
         }
-        reports.last_mut().into_iter().for_each(|report| report.notes.extend(found.left_out()));
+        if let Some(report) = reports.last_mut() {
+report.notes.extend(found.left_out());
+report.missing.extend(found.left_out());
+}
         Ok(reports)
     }
 }

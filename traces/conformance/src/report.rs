@@ -54,6 +54,8 @@ pub struct Report {
     pub coverage: Coverage,
     /// Sentences about everything that was believed, left out, or not judged.
     pub notes: Vec<String>,
+    /// Sentences about evidence that the logs lack, such as a file that is cut off. Some are also in `notes`.
+    pub missing: Vec<String>,
     /// For each version that the caller has asked for: how the servers committed it.
     pub commits: Vec<Commit>,
     /// Who led when, and why; `None` if the logs show neither leaders nor elections.

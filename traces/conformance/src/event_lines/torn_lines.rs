@@ -73,7 +73,7 @@ pub(crate) fn each_event<'a, L: Serialize + DeserializeOwned>(
         ));
     }
     torn.iter().try_for_each(|one| {
-        logs.note(format!(
+        logs.note_missing(format!(
             "{}:{}: the last line is unfinished, and was left out",
             file.name, one.line
         ));

@@ -121,7 +121,7 @@ impl Reader<'_> {
             }
             batch.lines.drain(..).try_for_each(|(place, line)| logs.push(server, place, &line))?;
             if records.is_torn {
-                logs.note(format!(
+                logs.note_missing(format!(
                     "{}: the last record is unfinished, and was left out",
                     file.name
                 ));

@@ -129,7 +129,7 @@ impl History<'_, '_> {
                 return Err(damaged("its length is impossible"));
             }
             if !fill(&mut bytes, length as usize + 1)? || bytes.last() == Some(&0) {
-                logs.note(format!(
+                logs.note_missing(format!(
                     "{}: the last record is unfinished, and was left out",
                     file.name
                 ));
