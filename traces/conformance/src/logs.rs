@@ -94,7 +94,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             servers: Vec::new(),
             skipped: 0,
             notes: Vec::new(),
-missing: Vec::new(),
+            missing: Vec::new(),
             census: Census::default(),
             doubt: None,
             obstacle: None,

@@ -157,9 +157,9 @@ impl<P: Protocol> Listed for P {
             }
         }
         if let Some(report) = reports.last_mut() {
-report.notes.extend(found.left_out());
-report.missing.extend(found.left_out());
-}
+            report.notes.extend(found.left_out());
+            report.missing.extend(found.left_out());
+        }
         Ok(reports)
     }
 }
