@@ -60,6 +60,10 @@ pub struct Logs<'a, L> {
     pub(crate) notes: Vec<String>,
     /// Evidence that the files lack.
     pub(crate) missing: Vec<String>,
+    /// Numbers of the files that are cut off.
+    cut_files: Vec<u32>,
+    /// Whether any file is cut off, even before it shows whose log it is.
+    pub(crate) is_cut: bool,
     pub(crate) census: Census,
     /// The reason why the lines get no verdict even if the model explains them all.
     pub(crate) doubt: Option<String>,
@@ -95,6 +99,8 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             skipped: 0,
             notes: Vec::new(),
             missing: Vec::new(),
+            cut_files: Vec::new(),
+            is_cut: false,
             census: Census::default(),
             doubt: None,
             obstacle: None,
@@ -188,6 +194,18 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         self.note(note);
     }
 
+    /// Notes a file that is cut off. If it is of no cluster, it may be the log of any server.
+    pub(crate) fn note_cut(&mut self, file: &File, unit: &str) {
+        self.missing.push(file.cut.sentence(&file.name, unit));
+        self.is_cut = true;
+        self.is_complete = false;
+        match self.files.iter().position(|name| *name == file.name) {
+            Some(number) => self.cut_files.push(number as u32),
+            None if self.gaps == Gaps::None => self.gaps = Gaps::Quorums("a file is cut off"),
+            None => {}
+        }
+    }
+
     /// Calls `read` for each line of a text file that is not blank. `read` returns whether the line was about the
     /// protocol, or a description of its mistake. A wrong last line without a line break is left out with a note,
     /// because a server that is killed leaves such a line.
@@ -201,6 +219,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     ) -> Result<(), Error> {
         let (mut lines, start) = (file.text()?, self.begin(file));
         while let Some((line, text, is_whole)) = lines.next_line()? {
+            file.cut.lies_after(line);
             let text = text.trim_ascii();
             if text.is_empty() {
                 continue;
@@ -229,16 +248,15 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         if stops { Err(Error::Stopped) } else { Ok(()) }
     }
 
-    /// Returns whether the names of each server's files show their order, and that none is missing between them.
+    /// Returns whether the names of each server's files show their order, and that nothing is missing between them.
     pub(crate) fn has_all_files(&self) -> bool {
         let name = |file: u32| &*self.files[file as usize];
         // Readers that separate clusters also check the order themselves.
         self.label.is_some()
-            || self
-                .servers
-                .iter()
-                .flat_map(|log| log.files.windows(2))
-                .all(|pair| rotation::is_next(name(pair[0]), name(pair[1])))
+            || self.servers.iter().flat_map(|log| log.files.windows(2)).all(|pair| {
+                !self.cut_files.contains(&pair[0])
+                    && rotation::is_next(name(pair[0]), name(pair[1]))
+            })
     }
 
     /// Returns the servers that have at least one line.
@@ -250,8 +268,8 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             .collect()
     }
 
-    /// Returns whether all lines are in one file, in which the servers take turns. The logs then end together, and
-    /// the order of the lines shows which of several refused lines came first.
+    /// Returns whether all lines are in one file, in which the servers take turns. The logs then end together unless
+    /// it is cut, and the order of the lines shows which of several refused lines came first.
     pub(crate) fn is_one_sequence(&self) -> bool {
         self.files.len() == 1 && self.switches >= self.logged().len() as u64
     }

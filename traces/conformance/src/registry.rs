@@ -4,6 +4,9 @@ use std::io::Read;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
 use crate::account;
 use crate::error::Error;
 use crate::input::files::{self, File};
@@ -66,10 +69,9 @@ impl Found {
 
     /// Returns notes on the files that look like logs, and were left out.
     fn left_out(&self) -> Vec<String> {
-        let quiet = self
-            .files
-            .iter()
-            .filter(|(file, format)| format.is_none() && file.is_named_like_a_log());
+        let quiet = self.files.iter().filter(|(file, format)| {
+            format.is_none() && file.is_named_like_a_log() && !file.cut.is_found()
+        });
         let quiet = quiet.map(|(file, _)| format!("{} has no line of a known format", file.name));
         let mut notes: Vec<_> = self
             .unreadable
@@ -85,12 +87,20 @@ impl Found {
         notes
     }
 
-    /// Iterates over the files that the user has named, each with whether it is a log.
+    /// Iterates over the files that are cut off before they show a format.
+    fn cut_unknown(&self) -> impl Iterator<Item = &File> {
+        let unknown = self.files.iter().filter(|(_, format)| format.is_none());
+        unknown.map(|(file, _)| file).filter(|file| file.cut.is_found())
+    }
+
+    /// Iterates over the files that the user has named, each with whether it is a log. Beside other logs, a file that is
+    /// cut off within its first line counts as one.
     pub fn named(&self) -> impl Iterator<Item = (&File, bool)> {
+        let has_logs = self.logs().next().is_some();
         self.files
             .iter()
             .filter(|(file, _)| file.is_named)
-            .map(|(file, format)| (file, format.is_some()))
+            .map(move |(file, format)| (file, format.is_some() || has_logs && file.is_stump()))
     }
 }
 
@@ -149,9 +159,9 @@ impl<P: Protocol> Listed for P {
             }
             if !files.is_empty() {
                 let mut logs = Logs::new(options.stop);
-                logs.is_complete = options.is_complete;
+                logs.is_complete = options.is_complete && found.cut_unknown().next().is_none();
                 (format.read)(&files, &mut logs)?;
-                for logs in std::mem::take(&mut logs.earlier).into_iter().chain([logs]) {
+                for logs in clusters(logs, (format, &files), found) {
                     reports.push(report::<P>((format, &files), logs, options)?);
                 }
             }
@@ -162,6 +172,24 @@ impl<P: Protocol> Listed for P {
         }
         Ok(reports)
     }
+}
+
+/// Returns the logs of each cluster, with the cuts that concern it.
+fn clusters<'a, L: Serialize + DeserializeOwned>(
+    mut last: Logs<'a, L>,
+    (format, files): (&Format<L>, &[&File]),
+    found: &Found,
+) -> Vec<Logs<'a, L>> {
+    let mut all = std::mem::take(&mut last.earlier);
+    all.push(last);
+    let cut = files.iter().copied().filter(|file| file.cut.is_found());
+    for file in cut.chain(found.cut_unknown()) {
+        let has_cluster = all.iter().any(|logs| logs.files.contains(&file.name));
+        for logs in all.iter_mut().filter(|logs| !has_cluster || logs.files.contains(&file.name)) {
+            logs.note_cut(file, format.unit);
+        }
+    }
+    all
 }
 
 fn recognise<P: Protocol>(file: &mut File) -> Result<Option<usize>, Error> {

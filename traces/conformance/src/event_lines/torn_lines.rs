@@ -35,6 +35,7 @@ pub(crate) fn each_event<'a, L: Serialize + DeserializeOwned>(
     let (mut torn, mut left_out) = (Vec::<Torn>::new(), Vec::new());
     let refused = |one: &Torn| Error::at(&file.name, one.line, one.problem.clone());
     while let Some((line, text, is_whole)) = lines.next_line()? {
+        file.cut.lies_after(line);
         // After a loss of power, a file can have zeros where its last lines were.
         let (mut part, mut rest) = (text.trim_matches('\0').trim_ascii(), "");
         while !part.is_empty() {
@@ -77,7 +78,8 @@ pub(crate) fn each_event<'a, L: Serialize + DeserializeOwned>(
             "{}:{}: the last line is unfinished, and was left out",
             file.name, one.line
         ));
-        if one.is_last { Ok(()) } else { Err(refused(one)) }
+        // The restart may be behind the cut.
+        if one.is_last || file.cut.is_found() { Ok(()) } else { Err(refused(one)) }
     })
 }
 

@@ -10,10 +10,14 @@ use traces::directory::Unpacked;
 use traces::{Source, TextLines};
 
 use crate::error::Error;
+use crate::input::cuts::{Cut, UpToCut};
 use crate::input::rotation;
 
 /// Greatest number of bytes that are unpacked from archives, because a small archive can fill a disk.
 const MOST_UNPACKED: u64 = 8 << 30;
+
+/// The first bytes of a compressed file.
+const GZIP: [u8; 2] = [0x1f, 0x8b];
 
 /// A file that may contain a log.
 #[derive(Debug)]
@@ -26,6 +30,7 @@ pub struct File {
     pub is_named: bool,
     /// No earlier line is known to any format, so readers need not search them again.
     pub(crate) first_known: u32,
+    pub(crate) cut: Cut,
     /// Copy of a stream, such as standard input, which can be read only once.
     _copy: Option<TempPath>,
     /// The directory into which its archive was unpacked.
@@ -33,25 +38,29 @@ pub struct File {
 }
 
 impl File {
-    /// Opens the file as text.
+    /// Opens the file as text. If it is compressed and cut off, the text ends with its last whole line.
     ///
     /// # Errors
     /// The file cannot be read.
     pub fn text(&self) -> Result<TextLines, Error> {
-        Ok(TextLines::new(Source::new(&self.name, self.open()?))?)
+        let source = Source::new(&self.name, self.bytes()?);
+        Ok(TextLines::new(source.whole_lines_if(Arc::clone(&self.cut.is_found)))?)
     }
 
-    /// Opens the file as bytes, which are decompressed if they begin as gzip does.
+    /// Opens the file as bytes, which are decompressed if they begin as gzip does. Those end at a cut without an error.
     ///
     /// # Errors
     /// The file cannot be read.
     pub fn bytes(&self) -> Result<Box<dyn Read>, Error> {
         let mut reader = BufReader::with_capacity(1 << 16, self.open()?);
         let first = reader.fill_buf().map_err(|error| Error::unreadable(&self.name, &error))?;
-        Ok(match first.starts_with(&[0x1f, 0x8b]) {
-            true => Box::new(BufReader::with_capacity(1 << 16, MultiGzDecoder::new(reader))),
-            false => Box::new(reader),
-        })
+        let is_stump = self.name.ends_with(".gz") && GZIP.starts_with(first);
+        if !first.starts_with(&GZIP) && !is_stump {
+            return Ok(Box::new(reader));
+        }
+        let is_found = Arc::clone(&self.cut.is_found);
+        let bytes = UpToCut { decoder: MultiGzDecoder::new(reader), is_found };
+        Ok(Box::new(BufReader::with_capacity(1 << 16, bytes)))
     }
 
     /// Returns whether the name is one that logs of text usually have.
@@ -59,6 +68,11 @@ impl File {
         ["log", ".out", ".txt", "messages"]
             .iter()
             .any(|end| rotation::family(&self.name).ends_with(end))
+    }
+
+    /// Returns whether the file is cut off within its first line.
+    pub(crate) fn is_stump(&self) -> bool {
+        self.cut.is_found() && self.text().is_ok_and(|text| text.beginning().is_empty())
     }
 
     fn open(&self) -> Result<std::fs::File, Error> {
@@ -71,6 +85,7 @@ impl File {
             path: path.to_owned(),
             is_named,
             first_known: 0,
+            cut: Cut::default(),
             _copy: None,
             _archive: None,
         }
@@ -90,6 +105,7 @@ impl File {
             path: copy.to_path_buf(),
             is_named: true,
             first_known: 0,
+            cut: Cut::default(),
             _copy: Some(copy),
             _archive: None,
         })

@@ -70,10 +70,13 @@ impl Dialect {
         let read = sources::read(self, files, logs.stop)?;
         let names: Vec<_> = files.iter().map(|file| file.name.clone()).collect();
         let (mut skipped, mut notes) = (read.lines, read.notes);
+        let mut gaps = read.gaps;
+        logs.is_complete &= !files.iter().any(|file| file.cut.is_found());
         logs.files.clone_from(&names);
         for mut cluster in clusters::separate(self, read.streams, read.glossary, &names)? {
             logs.begin_cluster(cluster.label.join(", "));
             logs.files.clone_from(&names);
+            gaps.drain(..).for_each(|gap| logs.note_missing(gap));
             logs.notes.append(&mut notes);
             logs.notes.extend(ordering::align_clocks(&mut cluster));
             logs.gaps = Gaps::Lines;

@@ -27,6 +27,8 @@ pub(super) struct Read {
     pub glossary: Glossary,
     pub lines: u64,
     pub notes: Vec<String>,
+    /// Notes about lines that a collector has dropped.
+    pub gaps: Vec<String>,
 }
 
 /// The lines of one file that have the same prefix and group.
@@ -63,7 +65,8 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
             ControlFlow::Continue(())
         })?;
         read.lines += u64::from(lines);
-        read.notes
+        file.cut.lies_after(lines);
+        read.gaps
             .extend(gap.map(|line| format!("{}:{line}: journald has dropped lines", file.name)));
     }
     let times = || sources.values().map(|source| source.lines[0].time);

@@ -174,8 +174,12 @@ impl<'a, P: Protocol> Case<'a, P> {
                     Gaps::Lines if unit == "line" => "lines may be missing",
                     _ => "files may be missing or out of order",
                 };
+                let excuse = match self.logs.is_cut {
+                    true => "a file is cut off".to_owned(),
+                    false => format!("{missing} (if not, give --complete)"),
+                };
                 return Some(format!(
-                    "the model has no step for {at}, where {server} {label}{why}, but {missing} (if not, give --complete)"
+                    "the model has no step for {at}, where {server} {label}{why}, but {excuse}"
                 ));
             }
             let lack = match blocked.lacks.except(self.logs.logged()) {
@@ -252,7 +256,9 @@ impl<'a, P: Protocol> Case<'a, P> {
     fn is_refused(&self, blocked: &Blocked) -> bool {
         let is_certain = match self.logs.gaps {
             Gaps::None => self.logs.is_complete || self.logs.has_all_files(),
-            Gaps::Quorums(_) => self.logs.is_complete || blocked.invariant.is_some(),
+            Gaps::Quorums(_) => {
+                self.logs.is_complete || blocked.invariant.is_some() && self.logs.has_all_files()
+            }
             Gaps::Lines => self.logs.is_complete && self.logs.obstacle.is_none(),
             Gaps::Origin => false,
         };

@@ -35,6 +35,7 @@ pub(crate) struct Pass<'a, R, L> {
     cursors: Vec<Cursor<'a, L>>,
     logged: Servers,
     is_one_sequence: bool,
+    end_together: bool,
     order: Order,
     attempts: u64,
     stop: Stop<'a>,
@@ -71,6 +72,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
             cursors,
             logged,
             is_one_sequence,
+            end_together: is_one_sequence && !logs.is_cut,
             order,
             attempts: 0,
             stop,
@@ -182,7 +184,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
             let is_cut = |other: &Server| {
                 let has_ended = self.next[usize::from(*other)].is_none()
                     && self.run.stage(*other, None).term <= term;
-                has_ended && !(self.is_one_sequence && self.logged.contains(*other))
+                has_ended && !(self.end_together && self.logged.contains(*other))
             };
             let lacks = mismatch.waits_for.iter().filter(is_cut).collect();
             blocked.push((term, Blocked { server, place: *place, mismatch, invariant, lacks }));

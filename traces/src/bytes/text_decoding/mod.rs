@@ -1,6 +1,7 @@
 //! Reads text piece by piece from a file or stream. Decompresses gzip and converts other encodings to
 //! UTF-8. Removes the colours of a terminal. The module knows no format of histories.
 
+mod gzip;
 pub(crate) mod markdown_fences;
 mod spreadsheet_quotes;
 mod terminal_colours;
@@ -9,8 +10,8 @@ mod utf16;
 use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::Path;
-
-use flate2::read::MultiGzDecoder;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::error::{Problem, ProblemAtLine};
 use markdown_fences::FirstProse;
@@ -41,13 +42,13 @@ pub struct Source {
     name: String,
     reader: Box<dyn Read>,
     /// Whether an unfinished last line is left out.
-    is_cut: bool,
+    is_cut: Arc<AtomicBool>,
 }
 
 impl Source {
     /// Returns a source that reads from `reader`. Error messages call it `name`.
     pub fn new(name: impl Into<String>, reader: impl Read + 'static) -> Source {
-        Source { name: name.into(), reader: Box::new(reader), is_cut: false }
+        Source { name: name.into(), reader: Box::new(reader), is_cut: Arc::default() }
     }
 
     /// Opens a file. Error messages name its path.
@@ -84,7 +85,13 @@ impl Source {
     /// Returns the source without the text after its last line break. The program that wrote this text was
     /// killed before it finished the line.
     pub(crate) fn whole_lines(self) -> Source {
-        Source { is_cut: true, ..self }
+        self.whole_lines_if(Arc::new(true.into()))
+    }
+
+    /// Returns the source without the text after its last line break, if `is_cut` is set when its reader ends.
+    #[must_use]
+    pub fn whole_lines_if(self, is_cut: Arc<AtomicBool>) -> Source {
+        Source { is_cut, ..self }
     }
 
     /// Returns the source with another name for messages.
@@ -130,7 +137,7 @@ pub(crate) struct Input {
     end: usize,
     is_at_end: bool,
     /// Whether an unfinished last line is left out, see [`Source::whole_lines`].
-    is_cut: bool,
+    is_cut: Arc<AtomicBool>,
     /// Number of lines that were consumed.
     lines: u32,
 }
@@ -140,7 +147,7 @@ impl Input {
     pub fn new(source: Source) -> Result<Input, ProblemAtLine> {
         let mut input = Input::begun(source.reader)?;
         if input.window().starts_with(&[0x1f, 0x8b]) {
-            input = Input::begun(Box::new(MultiGzDecoder::new(input.rest())))?;
+            input = Input::begun(Box::new(gzip::Decoder::new(input.rest())))?;
         }
         let foreign = FOREIGN.iter().find(|(begin, _)| input.window().starts_with(begin));
         if let Some((_, name)) = foreign {
@@ -202,7 +209,7 @@ impl Input {
         self,
         decoder: impl FnOnce(Box<dyn Read>) -> Box<dyn Read>,
     ) -> Result<Input, ProblemAtLine> {
-        let is_cut = self.is_cut;
+        let is_cut = Arc::clone(&self.is_cut);
         let mut input = Input::begun(decoder(Box::new(self.rest())))?;
         input.is_cut = is_cut;
         input.cut();
@@ -217,7 +224,7 @@ impl Input {
             start: 0,
             end: 0,
             is_at_end: false,
-            is_cut: false,
+            is_cut: Arc::default(),
             lines: 0,
         };
         while input.window().len() < 8 && input.fill()? {}
@@ -231,7 +238,7 @@ impl Input {
 
     /// Removes an unfinished last line from the window, if `is_cut` is set and the stream has ended.
     fn cut(&mut self) {
-        if self.is_at_end && self.is_cut {
+        if self.is_at_end && self.is_cut.load(Ordering::Relaxed) {
             let last = memchr::memrchr(b'\n', self.window());
             self.end = self.start + last.map_or(0, |last| last + 1);
         }
@@ -317,7 +324,9 @@ impl Input {
             }
             seen = self.window().len();
             if !self.fill()? {
-                return Ok((seen > 0).then_some((seen, seen)));
+                // The end of the stream may have removed an unfinished line.
+                let rest = self.window().len();
+                return Ok((rest > 0).then_some((rest, rest)));
             }
         }
     }
@@ -407,6 +416,8 @@ mod tests {
             ["a", "b"]
         );
         assert_eq!(lines(Source::bytes("x", "c").whole_lines()), [""; 0]);
+        let long = "a\n".repeat(PIECE) + "c";
+        assert_eq!(lines(Source::bytes("x", long).whole_lines()).len(), PIECE);
     }
 
     #[test]

@@ -33,6 +33,9 @@ pub(super) fn by_member<'a>(files: &[&'a File]) -> Result<Vec<Member<'a>>, Error
         let mut records = Records::of(file)?;
         records.next()?;
         let Some(Record::Member { id, cluster }) = records.next()? else {
+            if file.cut.is_found() {
+                continue;
+            }
             return Err(Error::at(
                 &file.name,
                 2,

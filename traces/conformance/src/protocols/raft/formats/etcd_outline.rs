@@ -62,6 +62,9 @@ impl Outline {
                     return Err(Error::Stopped);
                 }
             }
+            if source.cut.is_found() {
+                break;
+            }
         }
         Ok(outline)
     }

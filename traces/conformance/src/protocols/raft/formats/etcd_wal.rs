@@ -101,6 +101,7 @@ impl Reader<'_> {
             let places = (1..).map(|line| Place { file: number, line });
             for place in places.take_while(|place| end.is_none_or(|end| *place < end)) {
                 let Some(record) = records.next()? else { break };
+                file.cut.lies_after(place.line);
                 let line = follow(&mut self.last, &record)
                     .and_then(|()| self.line(record, &mut logs.names));
                 match line.map_err(|problem| Error::at(&file.name, place.line, problem))? {
@@ -120,6 +121,13 @@ impl Reader<'_> {
                 }
             }
             batch.lines.drain(..).try_for_each(|(place, line)| logs.push(server, place, &line))?;
+            if file.cut.is_found() {
+                // The search would take the lost records for hidden steps.
+                let later = member.files[(number - first) as usize + 1..].iter();
+                logs.missing
+                    .extend(later.map(|file| format!("left out: {} follows a cut", file.name)));
+                break;
+            }
             if records.is_torn {
                 logs.note_missing(format!(
                     "{}: the last record is unfinished, and was left out",

@@ -129,10 +129,12 @@ impl History<'_, '_> {
                 return Err(damaged("its length is impossible"));
             }
             if !fill(&mut bytes, length as usize + 1)? || bytes.last() == Some(&0) {
-                logs.note_missing(format!(
-                    "{}: the last record is unfinished, and was left out",
-                    file.name
-                ));
+                if !file.cut.is_found() {
+                    logs.note_missing(format!(
+                        "{}: the last record is unfinished, and was left out",
+                        file.name
+                    ));
+                }
                 break;
             }
             if bytes.pop() != Some(END) || adler2::adler32_slice(&bytes) != checksum {
@@ -143,6 +145,7 @@ impl History<'_, '_> {
                 .get(12..)
                 .and_then(|rest| rest.first_chunk())
                 .ok_or_else(|| damaged("it has no zxid"))?;
+            file.cut.lies_after(place.line);
             self.add(Zxid::of(u64::from_be_bytes(*zxid)), &bytes, (logs, place))?;
             if word(&bytes, HEADER - 4) == Some(RECONFIG) {
                 logs.push(self.server, place, &Line::new(Event::Reconfigured, Seen::default()))?;
