@@ -63,9 +63,21 @@ impl Census {
             self.name.clear();
             self.name.extend([group, if group.is_empty() { "" } else { "." }]);
             self.name.extend(name.as_ref().chars().filter(|c| !c.is_control()).take(60));
-            if self.unknown.len() < MOST_UNKNOWN && !self.unknown.contains(&self.name) {
+            if !self.unknown.contains(&self.name) {
                 self.unknown.insert(self.name.clone());
             }
+            // Keeps the first names of the alphabet, so that the order of keys has no effect.
+            if self.unknown.len() > MOST_UNKNOWN {
+                self.unknown.pop_last();
+            }
+        }
+    }
+
+    /// Notes the fields that a line shows, and that the format reads only elsewhere.
+    pub(crate) fn add_unread(&mut self, group: &str, fields: &[(&str, bool)], read: &[&str]) {
+        for (name, _) in fields.iter().filter(|(name, is_shown)| *is_shown && !read.contains(name))
+        {
+            self.add_unknown(group, &[name]);
         }
     }
 

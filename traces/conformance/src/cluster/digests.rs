@@ -4,6 +4,8 @@
 use std::hash::Hasher;
 
 use rustc_hash::{FxHashMap, FxHasher};
+use serde_json::Value;
+use serde_json::value::RawValue;
 
 /// Number of consecutive entries whose digests are stored together.
 const BUCKET: u64 = 16;
@@ -14,6 +16,17 @@ pub(crate) fn digest(payload: &[u8]) -> u32 {
     hasher.write(payload);
     let hash = hasher.finish();
     ((hash >> 32) as u32 ^ hash as u32).max(1)
+}
+
+/// Returns the digest of a payload in JSON. Servers may write the fields of an object in different orders.
+pub(crate) fn digest_of_json(payload: &RawValue) -> u32 {
+    match payload.get().as_bytes() {
+        [b'{' | b'[', ..] => serde_json::from_str::<Value>(payload.get()).map_or(0, |mut value| {
+            value.sort_all_objects();
+            digest(value.to_string().as_bytes())
+        }),
+        text => digest(text.strip_suffix(b".0").unwrap_or(text)),
+    }
 }
 
 /// The first digest that was seen for each term and index; 0 where none was seen.

@@ -6,6 +6,7 @@ use base::spelling::{self, Spelled};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
+use crate::census::Census;
 use crate::cluster::servers::{Names, Server, Servers};
 use crate::logs::{GREATEST_NUMBER, Mistake};
 
@@ -27,10 +28,30 @@ pub(crate) fn mentions(text: &str, words: &[&str]) -> bool {
     words.iter().any(|word| text.contains(word))
 }
 
-/// Finds the text or number of the first field with this name, also in a line that is not valid JSON.
+/// Finds the text or number of an outer field, also in a line that is not valid JSON.
 pub(super) fn value_of<'a>(line: &'a str, field: &str) -> Option<&'a str> {
-    let end = line.to_ascii_lowercase().find(&format!("\"{field}\""))? + field.len() + 2;
-    Some(line[end..].trim_start().strip_prefix(':')?.split_once([',', '}'])?.0.trim())
+    let mut depth = 0;
+    let mut opening = None;
+    let mut bytes = line.bytes().enumerate();
+    while let Some((at, byte)) = bytes.next() {
+        match (byte, opening) {
+            (b'\\', Some(_)) => _ = bytes.next(),
+            (b'"', Some(start)) => {
+                if depth == 1
+                    && line[start..at].eq_ignore_ascii_case(field)
+                    && let Some(rest) = line[at + 1..].trim_start().strip_prefix(':')
+                {
+                    return Some(rest.split_once([',', '}'])?.0.trim());
+                }
+                opening = None;
+            }
+            (b'"', None) => opening = Some(at + 1),
+            (b'{', None) => depth += 1,
+            (b'}', None) => depth -= 1,
+            _ => {}
+        }
+    }
+    None
 }
 
 /// A line with an event, whose state has the type `S`.
@@ -79,6 +100,18 @@ impl<'a, S: Deserialize<'a>> EventLine<'a, S> {
             Err(error) if error.is_data() && !is_event() => Ok(None),
             Err(error) => Err(error.into()),
         }
+    }
+
+    /// Notes the outer fields that mean nothing in this kind of event, which has only those in `read`.
+    pub(crate) fn count_unread(&self, read: &[&str], census: &mut Census) {
+        let fields = [
+            ("to", self.to.is_some()),
+            ("from", self.from.is_some()),
+            ("message", self.message.is_some()),
+            ("term", self.term.is_some()),
+            ("value", self.value.is_some()),
+        ];
+        census.add_unread("", &fields, read);
     }
 
     /// Returns the name of the event, in the documented spelling if it has one.
@@ -184,5 +217,10 @@ pub(crate) fn variant(value: &RawValue) -> Option<(&str, Option<&str>)> {
     };
     let (name, rest) = inner.trim_start().strip_prefix('"')?.split_once('"')?;
     let fields = rest.trim_start().strip_prefix(':')?.strip_suffix('}')?.trim();
-    fields.starts_with('{').then_some((name, Some(fields)))
+    // Most messages have no inner object, and need not be parsed to see that no other key follows.
+    let is_alone = || {
+        fields.find('}') == Some(fields.len() - 1)
+            || serde_json::from_str::<serde::de::IgnoredAny>(fields).is_ok()
+    };
+    (fields.starts_with('{') && is_alone()).then_some((name, Some(fields)))
 }

@@ -7,6 +7,7 @@
 mod clusters;
 mod contradictions;
 mod eras;
+mod key_order;
 mod ordering;
 mod scanning;
 mod sentence;
@@ -51,7 +52,9 @@ impl Dialect {
 
     pub(crate) fn has_sentence(&self, text: &str) -> bool {
         let (marks, glossary) = (self.searcher(), &mut Glossary::default());
-        text.lines().any(|line| sources::parse(self, marks, line, glossary).is_some())
+        text.lines()
+            .filter(|line| marks.find(line.as_bytes(), 0).is_some())
+            .any(|line| sources::parse(self, marks, &key_order::ordered(line), glossary).is_some())
     }
 
     /// Returns the search for the rules, and for the line with which journald admits a gap.

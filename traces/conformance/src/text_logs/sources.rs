@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use super::{Dialect, Marks, Sentence, wrappers};
+use super::{Dialect, Marks, Sentence, key_order, wrappers};
 use crate::error::Error;
 use crate::input::files::File;
 use crate::input::rotation;
@@ -45,7 +45,8 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
     for (number, file) in (0..).zip(files) {
         let mut gap = None;
         let lines = marks.scan(file, stop, &mut |line, text| {
-            let (text, glossary) = (whole_words(text), &mut read.glossary);
+            let text = &*key_order::ordered(whole_words(text));
+            let glossary = &mut read.glossary;
             if let Some((seen, position)) = parse(dialect, marks, text, glossary) {
                 let stamp = timestamps::of_line(text, position);
                 glossary.has_zones |= stamp.is_some_and(|stamp| stamp.has_zone);

@@ -4,10 +4,12 @@
 //! writes the state to the disk afterwards. The reader therefore takes a `Ready` as written only when the next one
 //! comes.
 
+use base::spelling::{self, Spelled};
 use serde::Deserialize;
 
 use super::super::line::{Change, Entry, Envelope, Event, Line, Message, Role, Seen};
 use super::library_messages::{self, Fields, envelope};
+use crate::census::{Census, STATE};
 use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
 use crate::event_lines::{Name, Number, servers};
@@ -21,7 +23,7 @@ const MOST_HELD: usize = 1000;
 #[derive(Deserialize)]
 struct Logged<'a> {
     #[serde(borrow)]
-    event: Raw<'a>,
+    event: Spelled<'a, Raw<'a>>,
 }
 
 #[derive(Deserialize)]
@@ -30,15 +32,15 @@ struct Raw<'a> {
     #[serde(borrow)]
     nid: Name<'a>,
     #[serde(borrow)]
-    state: Option<RawState<'a>>,
+    state: Option<Spelled<'a, RawState<'a>>>,
     role: Option<&'a str>,
     log: Option<Number>,
     #[serde(borrow, default)]
     conf: Vec<Vec<Name<'a>>>,
     #[serde(borrow)]
-    msg: Option<RawMessage<'a>>,
+    msg: Option<Spelled<'a, RawMessage<'a>>>,
     #[serde(borrow)]
-    prop: Option<Properties<'a>>,
+    prop: Option<Spelled<'a, Properties<'a>>>,
 }
 
 #[derive(Deserialize)]
@@ -55,13 +57,13 @@ type RawMessage<'a> = library_messages::RawMessage<'a, Number>;
 #[derive(Deserialize)]
 struct Properties<'a> {
     #[serde(borrow)]
-    cc: Option<RawChange<'a>>,
+    cc: Option<Spelled<'a, RawChange<'a>>>,
 }
 
 #[derive(Deserialize)]
 struct RawChange<'a> {
     #[serde(borrow, default)]
-    changes: Vec<SingleChange<'a>>,
+    changes: Vec<Spelled<'a, SingleChange<'a>>>,
     #[serde(borrow)]
     newconf: Option<Vec<Name<'a>>>,
 }
@@ -73,19 +75,38 @@ struct SingleChange<'a> {
     action: &'a str,
 }
 
+impl spelling::Fields for Logged<'_> {}
+impl spelling::Fields for Raw<'_> {}
+impl spelling::Fields for RawState<'_> {}
+impl spelling::Fields for Properties<'_> {}
+impl spelling::Fields for RawChange<'_> {}
+impl spelling::Fields for SingleChange<'_> {}
+
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {
     let is_event = |line: &str| {
         line.contains("\"nid\"") && (line.contains("\"event\"") || line.contains("\"conf\""))
     };
-    text.lines().any(|line| is_event(line) && raw(line.trim()).is_ok())
+    text.lines().any(|line| is_event(line) && raw(line.trim(), &mut Census::default()).is_ok())
 }
 
-/// Parses an event, with or without the object of the logger around it.
-fn raw(text: &str) -> Result<Raw<'_>, serde_json::Error> {
-    match text.contains("\"event\"") {
-        true => serde_json::from_str::<Logged<'_>>(text).map(|logged| logged.event),
-        false => serde_json::from_str(text),
+/// Parses an event, with or without the object of the logger around it, and notes its unknown fields.
+fn raw<'a>(text: &'a str, census: &mut Census) -> Result<Raw<'a>, serde_json::Error> {
+    let raw = if text.contains("\"event\"") {
+        let logged = Spelled::<Logged<'_>>::parse(text)?;
+        census.add_unknown("", &logged.unknown);
+        logged.fields.event
+    } else {
+        Spelled::parse(text)?
+    };
+    census.add_unknown("event", &raw.unknown);
+    raw.state.iter().for_each(|state| census.add_unknown(STATE, &state.unknown));
+    raw.msg.iter().for_each(|message| census.add_unknown("msg", &message.unknown));
+    raw.prop.iter().for_each(|properties| census.add_unknown("prop", &properties.unknown));
+    if let Some(change) = raw.prop.as_ref().and_then(|properties| properties.cc.as_ref()) {
+        census.add_unknown("cc", &change.unknown);
+        change.changes.iter().for_each(|single| census.add_unknown("changes", &single.unknown));
     }
+    Ok(raw.fields)
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
@@ -97,7 +118,7 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             if !is_event {
                 return Ok(false);
             }
-            let raw = raw(text)?;
+            let raw = raw(text, &mut logs.census)?;
             let (server, line) = parse(&raw, &mut logs.names)?;
             held.resize_with(held.len().max(usize::from(server) + 1), Held::default);
             Ok(held[usize::from(server)].add(logs, server, raw.name, (place, line))?)

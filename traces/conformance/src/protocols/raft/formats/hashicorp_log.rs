@@ -92,10 +92,17 @@ fn server(s: &mut Sentence<'_>, text: &str) -> Option<Id> {
         let name = text.split([' ', '"', '\\', ',', '}', ')']).next()?.trim_end_matches(':');
         return (!name.is_empty()).then(|| s.glossary.id(name));
     };
-    let words = both.split_once('}')?.0.rsplit([' ', '"', '\\', ',']);
-    let words = words.map(|word| word.trim_start_matches("Address:").trim_start_matches("ID:"));
-    let mut words = words.filter(|word| !matches!(*word, "" | ":" | "Address"));
-    let (address, id) = (s.glossary.id(words.next()?), s.glossary.id(words.next()?));
+    let both = both.split_once('}')?.0;
+    let words = both.split([' ', '"', '\\', ',']).filter(|word| !matches!(*word, "" | ":"));
+    let of_json = |key| words.clone().skip_while(|word| *word != key).nth(1);
+    let mut last = words
+        .clone()
+        .rev()
+        .map(|word| word.trim_start_matches("Address:").trim_start_matches("ID:"))
+        .filter(|word| !word.is_empty());
+    let (address, id) =
+        of_json("Address").zip(of_json("ID")).or_else(|| last.next().zip(last.next()))?;
+    let (address, id) = (s.glossary.id(address), s.glossary.id(id));
     // Vault sets a cluster up with the ID as the address.
     s.glossary.aliases.extend((id != address).then_some((id, address)));
     Some(address)

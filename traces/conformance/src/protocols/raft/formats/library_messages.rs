@@ -25,6 +25,8 @@ pub(super) struct RawMessage<'a, Entries> {
     pub entries: Entries,
 }
 
+impl<Entries> base::spelling::Fields for RawMessage<'_, Entries> {}
+
 /// The fields that all messages of the libraries have.
 pub(super) struct Fields<'a> {
     pub kind: &'a str,

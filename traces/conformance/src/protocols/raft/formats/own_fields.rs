@@ -154,6 +154,50 @@ impl RawMessage<'_> {
             _ => {}
         }
     }
+
+    /// Notes the fields that only other kinds of messages have, such as `success` in a `VoteReply`.
+    pub(super) fn count_unread(&self, kind: &str, census: &mut Census) {
+        let read: &[_] = match kind {
+            "RequestVote" | "TransferVote" | "PreVote" => &["last_log_index", "last_log_term"],
+            "VoteReply" | "PreVoteReply" => &["granted"],
+            "AppendEntries" => &["prev_log_index", "prev_log_term", "entries", "leader_commit"],
+            "AppendReply" => &["success", "match_index"],
+            "Heartbeat" => &["leader_commit"],
+            "InstallSnapshot" => &["index", "last_term"],
+            _ => &[],
+        };
+        let fields = [
+            ("last_log_index", self.last_log_index.is_some()),
+            ("last_log_term", self.last_log_term.is_some()),
+            ("granted", self.granted.is_some()),
+            ("prev_log_index", self.prev_log_index.is_some()),
+            ("prev_log_term", self.prev_log_term.is_some()),
+            ("entries", self.entries.is_some()),
+            ("leader_commit", self.leader_commit.is_some()),
+            ("success", self.success.is_some()),
+            ("match_index", self.match_index.is_some()),
+            ("index", self.index.is_some()),
+            ("last_term", self.last_term.is_some()),
+        ];
+        census.add_unread(kind, &fields, read);
+        count_entries(self.entries.iter().flatten().flatten(), census);
+    }
+}
+
+/// Notes the fields of entries that are not read.
+pub(super) fn count_entries<'a>(
+    entries: impl IntoIterator<Item = &'a Spelled<'a, RawEntry<'a>>>,
+    census: &mut Census,
+) {
+    for entry in entries {
+        census.add_unknown("entry", &entry.unknown);
+        let Some(members) = &entry.members else { continue };
+        census.add_unknown("members", &members.unknown);
+        let lists =
+            [("outgoing", &members.outgoing), ("add", &members.add), ("remove", &members.remove)];
+        let read: &[_] = if members.voters.is_some() { &["outgoing"] } else { &["add", "remove"] };
+        census.add_unread("members", &lists.map(|(name, list)| (name, !list.is_empty())), read);
+    }
 }
 
 /// Returns the model's name for a kind of message, such as `VoteReply` for `request_vote_response`.

@@ -1,16 +1,19 @@
 //! Reads Quorate's own lines, which engineers write from their servers. Messages and variables have the names of the
 //! model; `docs/server-log-formats.md` describes them.
 
+use std::collections::BTreeMap;
+
 use base::spelling::{Spelled, is_same};
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
 use super::super::line::{
     Change, Detail, Entry, Envelope, Event, Line, Members, Message, Role, Seen,
 };
 use super::empty_values::{Evidence, Habits};
-use super::own_fields::{RawEntry, RawMessage, RawState, RawStored, kind_named};
+use super::own_fields::{RawEntry, RawMessage, RawState, RawStored, count_entries, kind_named};
 use crate::census::{Census, STATE};
-use crate::cluster::digests::digest;
+use crate::cluster::digests::digest_of_json;
 use crate::cluster::log_tree::Term;
 use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
@@ -102,6 +105,16 @@ fn parse(
         raw.state.as_ref().map(|state| seen(state, reader)).transpose()?.unwrap_or_default(),
     );
     let (event, term) = (raw.kind(), number(raw.term));
+    let read: &[_] = match event {
+        "send" => &["to", "message", "term", "value"],
+        "receive" => &["from", "message", "term", "value"],
+        "persist" if raw.value.is_some_and(|value| value.get().starts_with('{')) => {
+            &["term", "value"]
+        }
+        "apply" => &["value"],
+        _ => &["term"],
+    };
+    raw.count_unread(read, reader.census);
     if !matches!(event, "send" | "receive" | "apply") {
         line.seen.term = line.seen.term.or(term);
     }
@@ -128,7 +141,9 @@ fn parse(
             let value = raw
                 .value
                 .ok_or_else(|| "the field `value` with the applied entry is missing".to_owned())?;
-            line.entries.push(entry(&serde_json::from_str(value.get())?, None, reader)?);
+            let applied = serde_json::from_str(value.get())?;
+            count_entries([&applied], reader.census);
+            line.entries.push(entry(&applied, None, reader)?);
             line.event = Event::Apply(line.entries[0].index);
         }
         other => {
@@ -165,6 +180,14 @@ fn role(raw: &RawValue) -> Result<Role, String> {
 
 fn seen(state: &Spelled<'_, RawState<'_>>, reader: &mut Reader<'_>) -> Result<Seen, String> {
     reader.census.add_unknown(STATE, &state.unknown);
+    count_entries(state.log.iter().flatten(), reader.census);
+    if state.role.is_some() && state.state.is_some() {
+        reader.census.add_unknown(STATE, &["state"]);
+    }
+    let inner = state.role.or(state.state).and_then(variant).and_then(|(_, fields)| fields);
+    if let Some(Ok(fields)) = inner.map(serde_json::from_str::<BTreeMap<String, IgnoredAny>>) {
+        reader.census.add_unknown("role", &Vec::from_iter(fields.keys()));
+    }
     let as_state =
         || role(state.state?).inspect_err(|_| reader.census.add_unknown(STATE, &["state"])).ok();
     let role = state.role.map(role).transpose()?.or_else(as_state);
@@ -195,8 +218,6 @@ fn entry(
     implied: Option<u64>,
     reader: &mut Reader<'_>,
 ) -> Result<Entry, String> {
-    reader.census.add_unknown("entry", &raw.unknown);
-    raw.members.iter().for_each(|members| reader.census.add_unknown("members", &members.unknown));
     let index = number(raw.index).or(implied).ok_or("an entry lacks the field `index`")?;
     let change = raw.members.as_ref().map(|members| match &members.voters {
         _ if raw.term.is_none() => Err("an entry with `members` lacks the field `term`".to_owned()),
@@ -210,16 +231,7 @@ fn entry(
             is_joint: false,
         }),
     });
-    let payload = raw.command.map(|command| match command.get().as_bytes() {
-        // Servers may write the fields of an object in different orders.
-        [b'{' | b'[', ..] => {
-            serde_json::from_str::<serde_json::Value>(command.get()).map_or(0, |mut value| {
-                value.sort_all_objects();
-                digest(value.to_string().as_bytes())
-            })
-        }
-        text => digest(text.strip_suffix(b".0").unwrap_or(text)),
-    });
+    let payload = raw.command.map(digest_of_json);
     Ok(Entry { index, term: number(raw.term), digest: payload, change: change.transpose()? })
 }
 
@@ -231,6 +243,10 @@ fn persisted(
     let value = value.map(RawValue::get).filter(|value| value.starts_with('{'));
     let stored = value.map(Spelled::<RawStored<'_>>::parse).transpose()?.unwrap_or_default();
     reader.census.add_unknown("persist", &stored.unknown);
+    count_entries(&stored.entries, reader.census);
+    if stored.last_log_term.is_some() && stored.last_log_index.is_none() {
+        reader.census.add_unknown("persist", &["last_log_term"]);
+    }
     for raw in &stored.entries {
         line.entries.push(entry(raw, line.entries.last().map(|before| before.index + 1), reader)?);
     }
@@ -283,6 +299,7 @@ fn message(
     }
     raw.term = raw.term.or(line.term);
     raw.count(kind, reader.census);
+    raw.count_unread(kind, reader.census);
     reader.census.add_unknown(kind, &unknown);
     let Some(term) = number(raw.term) else { return only_term(Detail::Unknown) };
     envelope((kind, &raw), (peer, term), entries, reader)

@@ -1,10 +1,12 @@
 //! Reads traces of servers on TiKV's `raft`: a line of JSON for each event, with the state of its server.
 
+use base::spelling::{self, Spelled};
 use serde::Deserialize;
 
 use super::super::line::{Entry, Event, Line, Role, Seen};
 use super::library_messages::{self, Fields, envelope};
-use crate::cluster::digests::digest;
+use crate::census::{Census, STATE};
+use crate::cluster::digests::digest_of_json;
 use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::event_lines::{Name, Number, number};
@@ -17,14 +19,17 @@ struct Raw<'a> {
     #[serde(borrow)]
     nid: Name<'a>,
     #[serde(borrow, default)]
-    state: RawState<'a>,
+    state: Spelled<'a, RawState<'a>>,
     #[serde(borrow)]
-    msg: Option<RawMessage<'a>>,
+    msg: Option<Spelled<'a, RawMessage<'a>>>,
     /// For `Apply`: the index, the term and the payload of the entry.
     index: Option<Number>,
     eterm: Option<Number>,
     #[serde(borrow)]
     value: Option<&'a serde_json::value::RawValue>,
+    /// The number of the line, which its position gives, too.
+    #[serde(default, rename = "seq")]
+    _seq: serde::de::IgnoredAny,
 }
 
 #[derive(Default, Deserialize)]
@@ -42,6 +47,9 @@ struct RawState<'a> {
 /// A message with the term and the index of each of its entries.
 type RawMessage<'a> = library_messages::RawMessage<'a, Vec<(Number, Number)>>;
 
+impl spelling::Fields for Raw<'_> {}
+impl spelling::Fields for RawState<'_> {}
+
 pub(super) fn recognises(_: &[u8], text: &str) -> bool {
     text.lines()
         .any(|line| line.contains("\"nid\"") && serde_json::from_str::<Raw<'_>>(line).is_ok())
@@ -53,15 +61,35 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             if !text.starts_with('{') && !text.contains("\"nid\"") {
                 return Ok(false);
             }
-            let (server, line) = parse(text, &mut logs.names)?;
+            let raw = Spelled::parse(text)?;
+            count_unread(&raw, &mut logs.census);
+            let (server, line) = parse(raw.fields, &mut logs.names)?;
             logs.push(server, place, &line)?;
             Ok(true)
         })
     })
 }
 
-fn parse(text: &str, names: &mut Names) -> Result<(Server, Line), Mistake> {
-    let Raw { name, nid, state, msg, index, eterm, value } = serde_json::from_str(text)?;
+fn count_unread(raw: &Spelled<'_, Raw<'_>>, census: &mut Census) {
+    census.add_unknown("", &raw.unknown);
+    census.add_unknown(STATE, &raw.state.unknown);
+    raw.msg.iter().for_each(|message| census.add_unknown("msg", &message.unknown));
+    let read: &[_] = match raw.name {
+        "Apply" => &["index", "eterm", "value"],
+        "Send" | "Receive" => &["msg"],
+        _ => &[],
+    };
+    let fields = [
+        ("msg", raw.msg.is_some()),
+        ("index", raw.index.is_some()),
+        ("eterm", raw.eterm.is_some()),
+        ("value", raw.value.is_some()),
+    ];
+    census.add_unread("", &fields, read);
+}
+
+fn parse(raw: Raw<'_>, names: &mut Names) -> Result<(Server, Line), Mistake> {
+    let Raw { name, nid, state, msg, index, eterm, value, .. } = raw;
     let server = nid.server(names)?;
     let role = state.role.map(|role| match role {
         "F" | "P" => Ok(Role::Follower),
@@ -79,13 +107,13 @@ fn parse(text: &str, names: &mut Names) -> Result<(Server, Line), Mistake> {
         voters: None,
     };
     let mut line = Line::new(Event::State, seen);
-    line.event = match (name, msg) {
+    line.event = match (name, msg.map(|message| message.fields)) {
         ("InitState", _) => Event::Start,
         ("Crash", _) => Event::Crash,
         ("Ready", _) => Event::Persist { vote: true, log: seen.last },
         ("Apply", _) => {
             let index = number(index).ok_or_else(|| "the field `index` is missing".to_owned())?;
-            let digest = value.map(|value| digest(value.get().as_bytes()));
+            let digest = value.map(digest_of_json);
             line.entries.push(Entry { index, term: number(eterm), digest, change: None });
             Event::Apply(index)
         }

@@ -10,7 +10,7 @@ use serde_json::value::RawValue;
 
 use super::super::line::{Event, Line, Message, Seen, Standing, Zxid};
 use crate::census::{Census, STATE};
-use crate::cluster::digests::digest;
+use crate::cluster::digests::digest_of_json;
 use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::event_lines::{self, EventLine, Name, Whole, required, servers, variant};
@@ -43,9 +43,18 @@ struct RawRole<'a> {
 }
 
 /// An identifier: its two parts, or ZooKeeper's number, also in hexadecimal digits.
-#[derive(Clone, Copy, Deserialize)]
+#[derive(Deserialize)]
 #[serde(try_from = "Value")]
-struct RawZxid(Zxid);
+struct RawZxid {
+    zxid: Zxid,
+    unknown: Vec<String>,
+}
+
+impl RawZxid {
+    fn count(&self, census: &mut Census) {
+        census.add_unknown("zxid", &self.unknown);
+    }
+}
 
 impl TryFrom<Value> for RawZxid {
     type Error = &'static str;
@@ -55,16 +64,21 @@ impl TryFrom<Value> for RawZxid {
         let number = (whole_number(&raw).and_then(|number| number.try_into().ok()))
             .or_else(|| u64::from_str_radix(raw.as_str()?.strip_prefix("0x")?, 16).ok())
             .or_else(|| Some(part("epoch")? << 32 | part("counter")?));
+        let keys = raw.as_object().into_iter().flat_map(|fields| fields.keys());
+        let unknown = keys
+            .filter(|key| resolve(key, &["epoch", "counter"], &[]).is_none())
+            .cloned()
+            .collect();
         number
             .map(Zxid::of)
-            .map(RawZxid)
+            .map(|zxid| RawZxid { zxid, unknown })
             .ok_or("expected a zxid: a number, or an object with `epoch` and `counter`")
     }
 }
 
-impl From<RawZxid> for Zxid {
-    fn from(raw: RawZxid) -> Zxid {
-        raw.0
+impl From<&RawZxid> for Zxid {
+    fn from(raw: &RawZxid) -> Zxid {
+        raw.zxid
     }
 }
 
@@ -176,8 +190,19 @@ fn parse(
     names: &mut Names,
     census: &mut Census,
 ) -> Result<Line, Mistake> {
-    let mut line =
-        raw.state.as_ref().map(|state| state_line(state, names)).transpose()?.unwrap_or_default();
+    let mut line = raw
+        .state
+        .as_ref()
+        .map(|state| state_line(state, names, census))
+        .transpose()?
+        .unwrap_or_default();
+    let read: &[_] = match raw.kind() {
+        "send" => &["to", "value"],
+        "receive" => &["from", "value"],
+        "lead" => &["term"],
+        _ => &[],
+    };
+    raw.count_unread(read, census);
     match raw.kind() {
         "state" | "persist" => {}
         "start" => line.event = Event::Start,
@@ -205,37 +230,59 @@ fn parse(
     Ok(line)
 }
 
-fn payload(transaction: &Spelled<'_, RawTransaction<'_>>) -> Option<(Zxid, u32)> {
-    Some((transaction.zxid.into(), digest(transaction.command?.get().as_bytes())))
+fn count_transactions(all: &[Spelled<'_, RawTransaction<'_>>], census: &mut Census) {
+    for transaction in all {
+        census.add_unknown("transaction", &transaction.unknown);
+        transaction.zxid.count(census);
+    }
 }
 
-fn state_line(state: &RawState<'_>, names: &mut Names) -> Result<Line, Mistake> {
+fn payload(transaction: &Spelled<'_, RawTransaction<'_>>) -> Option<(Zxid, u32)> {
+    Some((Zxid::from(&transaction.zxid), digest_of_json(transaction.command?)))
+}
+
+fn state_line(
+    state: &RawState<'_>,
+    names: &mut Names,
+    census: &mut Census,
+) -> Result<Line, Mistake> {
     servers(&state.voters, names)?;
     let history = state.history.as_deref();
+    count_transactions(history.unwrap_or_default(), census);
+    state.last_zxid.iter().chain(&state.delivered_zxid).for_each(|zxid| zxid.count(census));
+    if state.delivered.is_some() && history.is_none() {
+        census.add_unknown(STATE, &["delivered"]);
+    }
     let end = |length: usize| {
         history
             .and_then(|history| history.get(..length))
-            .map(|part| part.last().map_or(Zxid::default(), |last| last.zxid.into()))
+            .map(|part| part.last().map_or(Zxid::default(), |last| Zxid::from(&last.zxid)))
     };
     let seen = Seen {
         accepted: state.accepted_epoch.map(|epoch| epoch.0.into()),
         current: state.current_epoch.map(|epoch| epoch.0.into()),
-        last: state.last_zxid.map(Zxid::from).or(history.and_then(|history| end(history.len()))),
+        last: state
+            .last_zxid
+            .as_ref()
+            .map(Zxid::from)
+            .or(history.and_then(|history| end(history.len()))),
         delivered: state
             .delivered_zxid
+            .as_ref()
             .map(Zxid::from)
             .or(state.delivered.and_then(|count| end(count.0))),
-        role: state.role.map(|role| standing(role, names)).transpose()?,
+        role: state.role.map(|role| standing(role, names, census)).transpose()?,
     };
     let before = history.and_then(|history| end(history.len().checked_sub(1)?));
     let event = before.map_or(Event::State, |before| Event::Stored(Some(before)));
     Ok(Line { event, seen, digests: history.into_iter().flatten().filter_map(payload).collect() })
 }
 
-fn standing(role: &RawValue, names: &mut Names) -> Result<Standing, Mistake> {
+fn standing(role: &RawValue, names: &mut Names, census: &mut Census) -> Result<Standing, Mistake> {
     let (name, fields) = variant(role).unwrap_or((role.get(), None));
-    let RawRole { leader, phase } =
-        fields.map(Spelled::<RawRole<'_>>::parse).transpose()?.unwrap_or_default().fields;
+    let Spelled { fields: RawRole { leader, phase }, unknown } =
+        fields.map(Spelled::<RawRole<'_>>::parse).transpose()?.unwrap_or_default();
+    census.add_unknown("role", &unknown);
     Ok(match (&*name.to_lowercase(), phase) {
         ("looking", _) => Standing::Looking,
         ("following", _) => {
@@ -268,10 +315,21 @@ fn message(
     };
     let raw = fields.map(Spelled::<RawMessage<'_>>::parse).transpose()?.unwrap_or_default();
     line.digests.extend(raw.transaction.as_ref().and_then(payload));
-    let zxid =
-        raw.transaction.as_ref().map(|transaction| transaction.zxid).or(raw.zxid).map(Zxid::from);
+    let zxid = raw
+        .transaction
+        .as_ref()
+        .map(|transaction| &transaction.zxid)
+        .or(raw.zxid.as_ref())
+        .map(Zxid::from);
     census.add_unknown(kind, &raw.unknown);
-    raw.transaction.iter().for_each(|one| census.add_unknown("transaction", &one.unknown));
+    count_transactions(raw.transaction.as_slice(), census);
+    raw.zxid.iter().for_each(|zxid| zxid.count(census));
+    let read = if kind.starts_with("New") { "epoch" } else { "zxid" };
+    census.add_unread(
+        kind,
+        &[("epoch", raw.epoch.is_some()), ("zxid", raw.zxid.is_some())],
+        &[read],
+    );
     let message = match kind {
         "NewEpoch" => raw.epoch.map(|epoch| Message::NewEpoch(epoch.0.into())),
         "NewLeader" => raw.epoch.map(|epoch| Message::NewLeader(epoch.0.into())),
@@ -279,9 +337,6 @@ fn message(
         "Propose" => zxid.map(Message::Propose),
         _ => zxid.map(Message::Commit),
     };
-    census.count(
-        kind,
-        &[(if kind.starts_with("New") { "epoch" } else { "zxid" }, message.is_some())],
-    );
+    census.count(kind, &[(read, message.is_some())]);
     Ok(message.unwrap_or(Message::Other))
 }

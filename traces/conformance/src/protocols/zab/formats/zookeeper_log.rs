@@ -74,7 +74,7 @@ fn author(s: &mut Sentence<'_>) -> Option<Id> {
         .before
         .rmatch_indices("myid")
         .map(|(at, _)| &s.line[at + 4..])
-        .chain(Sentence::rest(s.after, "myid"));
+        .chain(s.after.match_indices("myid").map(|(at, _)| &s.after[at + 4..]));
     ids.filter_map(|rest| rest.strip_prefix(['=', ':']))
         .find_map(|rest| server(s, Sentence::word(rest, "")))
 }
