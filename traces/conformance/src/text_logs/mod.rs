@@ -7,6 +7,7 @@
 mod clusters;
 mod contradictions;
 mod eras;
+mod key_order;
 mod ordering;
 mod scanning;
 mod sentence;
@@ -51,7 +52,9 @@ impl Dialect {
 
     pub(crate) fn has_sentence(&self, text: &str) -> bool {
         let (marks, glossary) = (self.searcher(), &mut Glossary::default());
-        text.lines().any(|line| sources::parse(self, marks, line, glossary).is_some())
+        text.lines()
+            .filter(|line| marks.find(line.as_bytes(), 0).is_some())
+            .any(|line| sources::parse(self, marks, &key_order::ordered(line), glossary).is_some())
     }
 
     /// Returns the search for the rules, and for the line with which journald admits a gap.
@@ -70,10 +73,13 @@ impl Dialect {
         let read = sources::read(self, files, logs.stop)?;
         let names: Vec<_> = files.iter().map(|file| file.name.clone()).collect();
         let (mut skipped, mut notes) = (read.lines, read.notes);
+        let mut gaps = read.gaps;
+        logs.is_complete &= !files.iter().any(|file| file.cut.is_found());
         logs.files.clone_from(&names);
         for mut cluster in clusters::separate(self, read.streams, read.glossary, &names)? {
             logs.begin_cluster(cluster.label.join(", "));
             logs.files.clone_from(&names);
+            gaps.drain(..).for_each(|gap| logs.note_missing(gap));
             logs.notes.append(&mut notes);
             logs.notes.extend(ordering::align_clocks(&mut cluster));
             logs.gaps = Gaps::Lines;
