@@ -5,6 +5,7 @@
 use std::time::{Duration, Instant};
 
 use checker::linearize::Limits;
+use histories::guarantees;
 use histories::judge::{Answer, Decision, Judge, JudgeOptions, KeyStates, states_of_key};
 use serde::Serialize;
 use traces::{History, Key};
@@ -45,12 +46,23 @@ impl HistoryPage {
         decision: &Decision,
         words: &Words,
     ) -> HistoryPage {
+        HistoryPage::of_decision(history, object, decision, words, &guarantees::check(history))
+    }
+
+    /// Like [`HistoryPage::new`], for a caller that has already checked the guarantees.
+    pub fn of_decision(
+        history: &History,
+        object: &dyn Judge,
+        decision: &Decision,
+        words: &Words,
+        guarantees: &guarantees::Report,
+    ) -> HistoryPage {
         let explanation = Explanation::of(history, decision, words);
         let rows = explanation.iter().flat_map(|explanation| &explanation.rows);
         let named: Vec<u32> = rows.flat_map(|row| row.operations.iter().copied()).collect();
         let mut view = view_around(history, object, &decision.judgement, words, &named);
         view.core = view.core.map(|core| core.with_reason(decision.reason.as_ref()));
-        HistoryPage::surveyed(history, view, explanation)
+        HistoryPage::surveyed(history, view, explanation, guarantees)
     }
 
     /// Completes a page. A broken guarantee becomes its verdict, unless the level is broken, too.
@@ -58,14 +70,26 @@ impl HistoryPage {
         history: &History,
         mut view: HistoryView,
         explanation: Option<Explanation>,
+        guarantees: &guarantees::Report,
     ) -> HistoryPage {
-        let survey = SurveyView::of(history);
+        let survey = SurveyView::of(history, guarantees);
         if let Some(guarantee) =
             survey.broken().filter(|_| !["broken", "not-linearizable"].contains(&view.verdict))
         {
             (view.verdict, view.level, view.reason) = ("broken", guarantee, None);
         }
         HistoryPage { view, explanation, states: Vec::new(), survey }
+    }
+
+    /// Returns a copy that contains only the operations that contradict each other.
+    #[cfg(feature = "server")]
+    pub(crate) fn brief(&self) -> HistoryPage {
+        HistoryPage {
+            view: self.view.brief(),
+            explanation: self.explanation.clone(),
+            states: Vec::new(),
+            survey: self.survey.clone(),
+        }
     }
 
     /// Adds the states for a file, which has no server to ask: those of the key with the violation, or else of the

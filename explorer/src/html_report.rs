@@ -6,7 +6,7 @@
 use serde::Serialize;
 
 use crate::assets::asset;
-use crate::{HistoryPage, HistoryView, MeasuredView, Problem, Trace};
+use crate::{HistoryPage, HistoryView, MeasuredView, Page, Problem, Trace};
 
 /// The data that a report shows. The page selects its view by `kind`.
 #[derive(Serialize)]
@@ -25,6 +25,14 @@ enum Content<'a> {
     Measured {
         measured: &'a MeasuredView,
     },
+}
+
+/// Builds a report that shows the outcome of a command with its evidence.
+///
+/// # Errors
+/// The page that is compiled into the program is incomplete, which is a mistake in the program.
+pub fn report_on_page(shown: &Page) -> Result<String, Problem> {
+    page(&shown.view())
 }
 
 /// Builds a report that shows a trace.

@@ -18,6 +18,7 @@ mod html_report;
 mod instance_description;
 mod latency;
 mod measured;
+mod page;
 mod problem;
 mod reached_state;
 #[cfg(feature = "server")]
@@ -38,20 +39,21 @@ pub use history::{
 pub use history_page::{Arrow, Explanation, ExplanationRow, HistoryPage, StatesView};
 pub use html_report::{
     MOST_STEPS_WITH_EVENTS, report_on_history, report_on_history_page, report_on_measured,
-    report_on_trace,
+    report_on_page, report_on_trace,
 };
 pub use instance_description::{Action, Registry, Subject};
 pub use measured::{
     CaseView, CurveView, ExperimentView, MeasuredView, ParameterView, QuantityView, TableView,
     Texts, ValueView, experiments,
 };
+pub use page::Page;
 pub use problem::Problem;
 pub use reached_state::{ImpossibleStep, Possibilities, ReachedState, Verdict, explore};
 #[cfg(feature = "server")]
 pub use recording_in_parts::Recording;
 pub use saved_counterexample::saved_trace;
 #[cfg(feature = "server")]
-pub use server::{Config, Opened, Server, Stop, listen};
+pub use server::{Config, Opened, Server, Stop, Upload, listen};
 pub use trace::{Trace, TraceRequest, minimised, trace};
 
 // Earlier names of these types, which programs that use this crate may still contain.

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use histories::guarantees;
 use histories::isolation::{Level, Report};
 use histories::judge::{Answer, Judge, JudgeOptions, Judgement};
 use serde::Serialize;
@@ -92,7 +93,7 @@ impl Recording {
     }
 
     pub(crate) fn survey(&self) -> SurveyView {
-        SurveyView::of(&self.history)
+        SurveyView::of(&self.history, &guarantees::check(&self.history))
     }
 
     fn object(&self) -> Result<&'static dyn Judge, Problem> {

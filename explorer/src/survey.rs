@@ -29,7 +29,7 @@ struct RowView {
 }
 
 impl SurveyView {
-    pub(crate) fn of(history: &History) -> SurveyView {
+    pub(crate) fn of(history: &History, guarantees: &guarantees::Report) -> SurveyView {
         let row = |Row { text, whereabouts, origin, .. }: Row| {
             let mut all = history.operations.iter();
             let id = all.position(|one| {
@@ -44,7 +44,7 @@ impl SurveyView {
             rows: rows.into_iter().map(row).collect(),
         };
         SurveyView {
-            findings: guarantees::check(history).findings.into_iter().map(finding).collect(),
+            findings: guarantees.findings.iter().cloned().map(finding).collect(),
             not_checked: history.annotations.revisions.unchecked.iter().copied().collect(),
             latency: LatencyView::of(history, &Timeline::of(history)),
         }

@@ -1,5 +1,6 @@
 //! The page of a recording of transactions: the verdicts for the isolation levels, and the cycle of an anomaly.
 
+use histories::guarantees;
 use histories::isolation::{Dependency, Finding, Level, OBJECT, Report};
 use traces::{History, Timeline};
 
@@ -13,6 +14,17 @@ impl HistoryPage {
         report: &Report,
         level: Level,
         words: &Words,
+    ) -> HistoryPage {
+        HistoryPage::of_isolation(history, report, level, words, &guarantees::check(history))
+    }
+
+    /// Like [`HistoryPage::of_transactions`], for a caller that has already checked the guarantees.
+    pub fn of_isolation(
+        history: &History,
+        report: &Report,
+        level: Level,
+        words: &Words,
+        guarantees: &guarantees::Report,
     ) -> HistoryPage {
         let (finding, verdict) = (report.main_finding(level), report.verdict(level));
         let core = finding.map_or(&[][..], |finding| &finding.transactions);
@@ -35,7 +47,8 @@ impl HistoryPage {
             orders: places_in_order(history, report, level),
         };
         let explanation = finding.map(|finding| explanation(history, finding, level));
-        HistoryPage::surveyed(history, view_of(history, judged, words, &timeline, &[]), explanation)
+        let view = view_of(history, judged, words, &timeline, &[]);
+        HistoryPage::surveyed(history, view, explanation, guarantees)
     }
 }
 

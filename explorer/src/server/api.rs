@@ -21,7 +21,7 @@ use super::answer::{
 use super::catalogue::catalogue;
 use super::guard::guard;
 use super::runs::{CheckRequest, ProgressView, Run};
-use super::{Opened, Shared};
+use super::{Opened, Shared, pages_api};
 use crate::assets::asset;
 use crate::export::file_name as export_name;
 use crate::graph::graph;
@@ -62,7 +62,8 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/graph", post(state_graph))
         .route("/export/{form}", post(exported))
         .route("/report", post(report))
-        .route("/logs", post(super::logs_api::upload))
+        .route("/logs", post(pages_api::upload_logs))
+        .route("/pages", post(pages_api::upload))
         .merge(super::measuring_api::router())
         .merge(super::simulation_api::router())
         .merge(super::recording_api::router());
@@ -417,6 +418,9 @@ struct OpenedOptions {
 
 async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> Answer {
     on_own_thread(move || {
+        if let Some(page) = &all.page {
+            return pages_api::answer(page, how.brief != 0);
+        }
         let brief;
         let mut view = OpenedView {
             schema: SCHEMA,

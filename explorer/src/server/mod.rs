@@ -9,8 +9,8 @@ mod api;
 mod catalogue;
 mod guard;
 mod liveness;
-mod logs_api;
 mod measuring_api;
+mod pages_api;
 mod recording_api;
 mod runs;
 mod simulation_api;
@@ -24,10 +24,11 @@ use std::sync::Arc;
 use histories::judge::Judge;
 use tokio::sync::Notify;
 
-use self::logs_api::LogJudge;
+use self::pages_api::{LogJudge, UploadJudge};
 use self::stored_recordings::StoredRecordings;
 use self::stored_traces::StoredTraces;
-use crate::{HistoryView, Recording, Registry, Subject, Trace, Words};
+use crate::{HistoryView, Page, Problem, Recording, Registry, Subject, Trace, Words};
+pub use pages_api::Upload;
 pub(crate) use runs::Runs;
 
 /// Configuration of a server.
@@ -63,6 +64,9 @@ struct Shared {
     network: Option<String>,
     runs: Runs,
     logs: Option<Box<LogJudge>>,
+    uploads: Option<Box<UploadJudge>>,
+    /// Shown in place of [`Config::opened`].
+    page: Option<Page>,
     simulation: simulation_api::Latest,
     traces: StoredTraces,
     recordings: StoredRecordings,
@@ -79,6 +83,8 @@ pub struct Server {
     stop: Stop,
     network: Option<String>,
     logs: Option<Box<LogJudge>>,
+    uploads: Option<Box<UploadJudge>>,
+    page: Option<Page>,
 }
 
 /// Stops a server from another thread.
@@ -114,7 +120,38 @@ impl Server {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         let (recordings, stop) = (StoredRecordings::default(), Stop::default());
-        Ok(Server { listener, address, config, recordings, stop, network: None, logs: None })
+        Ok(Server {
+            listener,
+            address,
+            config,
+            recordings,
+            stop,
+            network: None,
+            logs: None,
+            uploads: None,
+            page: None,
+        })
+    }
+
+    /// Shows this page first, in place of [`Config::opened`]. `recording` is the whole of the page's history.
+    #[must_use]
+    pub fn showing(self, mut page: Page, recording: Option<Recording>) -> Server {
+        if let Some((history, recording)) = page.history.as_mut().zip(recording) {
+            history.view.handle = Some(self.recordings.store_forever(recording));
+        }
+        Server { page: Some(page), ..self }
+    }
+
+    /// Lets `judge` check the files that a visitor chooses. It returns the arguments of [`Server::showing`].
+    #[must_use]
+    pub fn judging_uploads(
+        self,
+        judge: impl Fn(&Upload<'_>) -> Result<(Page, Option<Recording>), Problem>
+        + Send
+        + Sync
+        + 'static,
+    ) -> Server {
+        Server { uploads: Some(Box::new(judge)), ..self }
     }
 
     /// Stores the whole recording that [`Opened::History`] shows, so that the page can request any part of it.
@@ -159,12 +196,27 @@ impl Server {
     /// # Errors
     /// The operating system refuses the connections or the threads that the server needs.
     pub fn serve(self) -> io::Result<()> {
-        let Server { listener, address, mut config, recordings, stop, network, logs } = self;
+        let Server {
+            listener,
+            address,
+            mut config,
+            recordings,
+            stop,
+            network,
+            logs,
+            uploads,
+            mut page,
+        } = self;
         let port = address.port();
         let hosts = ["127.0.0.1", "localhost"].map(|name| format!("{name}:{port}"));
         let runs = Runs::new(config.registry, config.memory);
         let traces = StoredTraces::default();
-        if let Opened::Trace(trace) = &mut config.opened
+        let opened = match (&mut page, &mut config.opened) {
+            (Some(page), _) => page.trace.as_mut(),
+            (None, Opened::Trace(trace)) => Some(&mut **trace),
+            (None, _) => None,
+        };
+        if let Some(trace) = opened
             && trace.initial["observed"].is_null()
             && let Ok(instance) = trace.subject.instance_with(config.registry, trace.property)
         {
@@ -175,6 +227,8 @@ impl Server {
             network,
             runs,
             logs,
+            uploads,
+            page,
             simulation: Default::default(),
             traces,
             recordings,

@@ -36,10 +36,10 @@ pub(super) fn router() -> Router<Arc<Shared>> {
 }
 
 #[derive(Deserialize)]
-struct UploadOptions {
-    format: Option<String>,
-    object: Option<String>,
-    name: Option<String>,
+pub(super) struct UploadOptions {
+    pub(super) format: Option<String>,
+    pub(super) object: Option<String>,
+    pub(super) name: Option<String>,
 }
 
 async fn upload(
@@ -51,7 +51,11 @@ async fn upload(
     on_own_thread(move || json(&judged(&all, &recording, &bytes)?)).await
 }
 
-fn judged(all: &Shared, recording: &UploadOptions, bytes: &[u8]) -> Result<HistoryPage, Problem> {
+pub(super) fn judged(
+    all: &Shared,
+    recording: &UploadOptions,
+    bytes: &[u8],
+) -> Result<HistoryPage, Problem> {
     let format = recording.format.as_deref().filter(|name| !name.is_empty());
     let is_plume = format == Some(traces::Format::PLUME);
     let format = format

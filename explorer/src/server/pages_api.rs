@@ -1,0 +1,122 @@
+//! The API for whole pages: that of the command line, and those of uploaded files, which the program checks.
+
+use std::sync::Arc;
+
+use axum::extract::{Query, State};
+use serde::Serialize;
+
+use super::Shared;
+use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread};
+use super::recording_api::{UploadOptions, judged};
+use crate::page::PageView;
+use crate::{HistoryPage, Page, Problem, Recording, SCHEMA, Trace};
+
+/// The files that a visitor has chosen: histories, logs of servers, or both.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Upload<'a> {
+    /// The name and the content of each file. There is at least one.
+    pub files: Vec<(String, &'a [u8])>,
+    /// Name of the format, if the visitor has chosen one.
+    pub format: Option<String>,
+    /// Name of the object, if the visitor has chosen one.
+    pub object: Option<String>,
+}
+
+/// Checks an upload. The recording is the whole history of the page.
+pub(super) type UploadJudge =
+    dyn Fn(&Upload<'_>) -> Result<(Page, Option<Recording>), Problem> + Send + Sync;
+
+/// Judges files, given by name and content. Returns `None` if none is the log of a server.
+pub(super) type LogJudge =
+    dyn Fn(&[(String, &[u8])]) -> Result<Option<Trace>, String> + Send + Sync;
+
+#[derive(Serialize)]
+struct NamedPage<'a> {
+    schema: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<&'a str>,
+    #[serde(flatten)]
+    view: PageView<'a>,
+}
+
+/// Answers with a page. `is_brief` leaves out the operations of a large history, which can be requested in parts.
+pub(super) fn answer(page: &Page, is_brief: bool) -> Answer {
+    let history = page.history.as_ref();
+    let brief = history
+        .filter(|history| is_brief && history.view.omitted > 0 && history.view.handle.is_some())
+        .map(HistoryPage::brief);
+    let mut view = page.view();
+    view.history = brief.as_ref().or(history);
+    let protocol = page.trace.as_ref().map(|trace| trace.subject.protocol.as_str());
+    let name = protocol.or(history.map(|history| history.view.file.as_str()));
+    json(&NamedPage { schema: SCHEMA, name, view })
+}
+
+/// Answers with the page of the uploaded files.
+pub(super) async fn upload(
+    State(all): State<Arc<Shared>>,
+    Query(options): Query<UploadOptions>,
+    body: RequestBody,
+) -> Answer {
+    let bytes = body_bytes(body)?;
+    on_own_thread(move || {
+        let chosen = |name: Option<String>| name.filter(|name| !name.is_empty());
+        let upload = Upload {
+            files: files_in(&bytes)?,
+            format: chosen(options.format),
+            object: chosen(options.object),
+        };
+        if upload.files.is_empty() {
+            return Err(Problem::Malformed("the request contains no file".to_owned()));
+        }
+        let Some(judge) = &all.uploads else { return answer(&own_page(&all, upload)?, true) };
+        let (mut page, recording) = judge(&upload)?;
+        if let Some((history, recording)) = page.history.as_mut().zip(recording) {
+            history.view.handle = Some(all.recordings.store(recording));
+        }
+        answer(&page, true)
+    })
+    .await
+}
+
+/// Answers with the trace of the uploaded logs, or with null if there are none.
+pub(super) async fn upload_logs(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
+    let bytes = body_bytes(body)?;
+    on_own_thread(move || json(&logs_in(&all, &files_in(&bytes)?)?)).await
+}
+
+fn logs_in(all: &Shared, files: &[(String, &[u8])]) -> Result<Option<Trace>, Problem> {
+    match (&all.logs, &all.uploads) {
+        (Some(judge), _) => judge(files).map_err(Problem::Malformed),
+        (None, Some(judge)) if !files.is_empty() => {
+            let (page, _) = judge(&Upload { files: files.to_vec(), format: None, object: None })?;
+            Ok(page.trace)
+        }
+        (None, _) => Ok(None),
+    }
+}
+
+/// Builds a page without an outcome, for a program that does not check uploads itself.
+fn own_page(all: &Shared, Upload { files, format, object }: Upload<'_>) -> Result<Page, Problem> {
+    if let Some(trace) = logs_in(all, &files)? {
+        return Ok(Page { trace: Some(trace), ..Page::default() });
+    }
+    let [(name, bytes)] = &files[..] else {
+        return Err(Problem::Malformed("this server opens one history at a time".to_owned()));
+    };
+    let options = UploadOptions { format, object, name: Some(name.clone()) };
+    Ok(Page { history: Some(judged(all, &options, bytes)?), ..Page::default() })
+}
+
+/// The body is a line of JSON with the name and the length of each file, and then their contents.
+fn files_in(body: &[u8]) -> Result<Vec<(String, &[u8])>, Problem> {
+    let message = "the list of files does not fit their contents";
+    split(body).ok_or_else(|| Problem::Malformed(message.to_owned()))
+}
+
+fn split(bytes: &[u8]) -> Option<Vec<(String, &[u8])>> {
+    let (list, mut rest) = bytes.split_at(bytes.iter().position(|byte| *byte == b'\n')? + 1);
+    let list: Vec<(String, usize)> = serde_json::from_slice(list).ok()?;
+    list.into_iter().map(|(name, length)| Some((name, rest.split_off(..length)?))).collect()
+}
