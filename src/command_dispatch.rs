@@ -17,9 +17,9 @@ use crate::commands::explore;
 use crate::commands::record;
 use crate::commands::{
     check, compare, completions, drive, generate, list, manual, measure, replay, simulate,
-    skeleton, validate,
+    skeleton, telling, validate,
 };
-use crate::files::junit;
+use crate::output::style::trusted;
 use crate::runtime::command_context::{Context, Registry, Systems};
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::{missing_features, panics, waiting};
@@ -74,20 +74,9 @@ fn run_main(
     let command = std::env::args_os().collect();
     let context = Context { registry, objects, systems, suite, began: Instant::now(), command };
     panics::remember();
-    // The format is read from the raw arguments, because errors are printed in this format even if parsing
-    // fails.
-    let format = args::requested_format(&context.command);
-    let outcome = catch_unwind(AssertUnwindSafe(|| run(&context)));
-    let outcome = outcome.unwrap_or_else(|_| Err(internal_error()));
-    match outcome {
-        Ok(exit) => ExitCode::from(exit.code()),
-        Err(failure) => {
-            let exit =
-                if failure.kind == Kind::Stopped { Exit::Inconclusive } else { Exit::Failed };
-            output::failure(&failure.masked(&context.command), format);
-            ExitCode::from(exit.code())
-        }
-    }
+    let result = catch_unwind(AssertUnwindSafe(|| run(&context)));
+    let result = result.unwrap_or_else(|_| Err(internal_error()));
+    result.unwrap_or_else(|failure| telling::tell_failure(&context, failure)).code().into()
 }
 
 fn run(context: &Context) -> Result<Exit, Failure> {
@@ -95,34 +84,23 @@ fn run(context: &Context) -> Result<Exit, Failure> {
     let cli = match args::parse(context.registry, context.systems, context.suite, &context.command)
     {
         Ok(cli) => cli,
-        Err(error) => {
-            let junit = args::requested_junit(&context.command);
-            return junit::with_failure(context, junit.as_deref(), unparsed(context, &error));
-        }
+Err(error) => return unparsed(context, &error),
     };
     waiting::limit_to(time_limit(&cli.verb));
     match cli.verb {
         Verb::List(args) => list::run(context, &args),
-        Verb::Check(args) => {
-            junit::with_failure(context, args.junit.as_deref(), check::run(context, &args))
-        }
-        Verb::Simulate(args) => {
-            junit::with_failure(context, args.junit.as_deref(), simulate::run(context, &args))
-        }
+        Verb::Check(args) => check::run(context, &args),
+        Verb::Simulate(args) => simulate::run(context, &args),
         Verb::Skeleton(args) => skeleton::run(&args),
         Verb::Compare(args) => compare::run(context, &args),
         Verb::Measure(args) => measure::run(context, &args),
         Verb::Replay(args) => replay::run(context, &args),
-        Verb::Drive(args) => {
-            junit::with_failure(context, args.junit.as_deref(), drive::run(context, &args))
-        }
+        Verb::Drive(args) => drive::run(context, &args),
         #[cfg(feature = "explore")]
         Verb::Explore(args) => explore::run(context, &args),
         #[cfg(feature = "record")]
         Verb::Record(args) => record::run(context, &args),
-        Verb::Validate(args) => {
-            junit::with_failure(context, args.junit.as_deref(), validate::run(context, &args))
-        }
+        Verb::Validate(args) => validate::run(context, &args),
         Verb::Generate(args) => generate::run(&args),
         #[cfg(feature = "bench")]
         Verb::Bench(args) => bench::run(context, &args),
@@ -142,7 +120,8 @@ fn time_limit(verb: &Verb) -> Option<Duration> {
         Verb::Simulate(args) => args.time.limit,
         Verb::Measure(args) => args.time.limit,
         Verb::Drive(args) => args.time.limit,
-        Verb::Validate(args) => args.time.limit,
+        Verb::Replay(args) => args.time.limit,
+Verb::Validate(args) => args.judging.time.limit,
         _ => None,
     }
 }
@@ -152,11 +131,11 @@ fn time_limit(verb: &Verb) -> Option<Duration> {
 /// a usage error.
 fn unparsed(context: &Context, error: &clap::Error) -> Result<Exit, Failure> {
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
-        output::print(&error.render().ansi().to_string())?;
+        output::print(&trusted(&error.render().ansi().to_string()))?;
         return Ok(Exit::Holds);
     }
     if error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
-        output::help(&error.render().ansi().to_string());
+        output::help(&trusted(&error.render().ansi().to_string()));
         return Ok(Exit::Failed);
     }
     let failure = Failure::usage(error);

@@ -11,6 +11,7 @@ use checker::{Limits, Options, SearchError, Watch};
 use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 use models::registry::{CheckReport, Instance};
 
+use crate::output::style::for_terminal;
 use crate::output::formatting::{bytes, rounded};
 use crate::runtime::memory;
 
@@ -137,52 +138,11 @@ pub(crate) fn judging<T>(name: &str, attention: &Attention, work: impl FnOnce() 
     })
 }
 
-/// Judges transactions with `work`, and shows the elapsed time and the memory meanwhile.
-pub(crate) fn judging_transactions<T>(work: impl FnOnce() -> T) -> T {
+/// Does `work`, and shows meanwhile what it is `doing`, and for how long.
+pub(crate) fn during<T>(doing: &str, work: impl FnOnce() -> T) -> T {
     with_spinner(work, |elapsed| {
-        format!(
-            "judging transactions for {} s, {} in use",
-            elapsed.as_secs(),
-            bytes(memory::resident())
-        )
-    })
-}
-
-/// Looks for the reason of a verdict with `work`, and shows the elapsed time meanwhile.
-pub(crate) fn explaining<T>(work: impl FnOnce() -> T) -> T {
-    with_spinner(work, |elapsed| {
-        format!("explaining the verdict for {} s; Ctrl-C ends it early", elapsed.as_secs())
-    })
-}
-
-/// Holds logs against a model with `work`, and shows the elapsed time meanwhile.
-pub(crate) fn conforming<T>(work: impl FnOnce() -> T) -> T {
-    with_spinner(work, |elapsed| {
-        format!(
-            "checking the logs against the model for {} s; Ctrl-C ends it early",
-            elapsed.as_secs()
-        )
-    })
-}
-
-/// Drives servers with `work`, and shows the elapsed time meanwhile.
-pub(crate) fn driving<T>(work: impl FnOnce() -> T) -> T {
-    with_spinner(work, |elapsed| {
-        format!("driving the servers for {} s; Ctrl-C ends it early", elapsed.as_secs())
-    })
-}
-
-/// Chooses the bounds for real code with `work`, and shows the elapsed time meanwhile.
-pub(crate) fn fitting<T>(work: impl FnOnce() -> T) -> T {
-    with_spinner(work, |elapsed| {
-        format!("sampling and searching for {} s; Ctrl-C ends it early", elapsed.as_secs())
-    })
-}
-
-/// Simulates a protocol with `work`, and shows the elapsed time meanwhile.
-pub(crate) fn measuring<T>(work: impl FnOnce() -> T) -> T {
-    with_spinner(work, |elapsed| {
-        format!("measuring for {} s; Ctrl-C ends it early", elapsed.as_secs())
+        let (seconds, used) = (elapsed.as_secs(), bytes(memory::resident()));
+        format!("{doing} for {seconds} s, {used} in use; Ctrl-C ends it early")
     })
 }
 
@@ -212,7 +172,7 @@ fn with_spinner<T>(work: impl FnOnce() -> T, line: impl Fn(Duration) -> String +
             let bar = if let Ok(style) = style { bar.with_style(style) } else { bar };
             while finished.recv_timeout(REFRESH) == Err(RecvTimeoutError::Timeout) {
                 bar.tick();
-                bar.set_message(line(began.elapsed()));
+                bar.set_message(for_terminal(&line(began.elapsed())));
             }
             bar.finish_and_clear();
         });
@@ -242,7 +202,7 @@ impl StepBar {
     /// Shows that the next step begins, which is called `what`.
     pub(crate) fn next(&self, what: &str) {
         self.0.inc(1);
-        self.0.set_message(what.to_owned());
+        self.0.set_message(for_terminal(what));
     }
 
     pub(crate) fn finish(&self) {

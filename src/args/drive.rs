@@ -6,7 +6,7 @@ use clap::Args;
 use driver::Walks;
 
 use super::adapter::AdapterArgs;
-use super::shared::{InstanceArgs, MemoryArg, OutputArg, TimeArg};
+use super::shared::{InstanceArgs, MemoryArg, OutputArg, ReportArgs, TimeArg};
 
 #[derive(Debug, Args)]
 #[command(mut_arg("scope", |arg| arg.help(
@@ -29,12 +29,8 @@ pub(crate) struct DriveArgs {
     /// Write the steps to a difference to this file; `replay` can run them again
     #[arg(long, value_name = "FILE")]
     pub(crate) save: Option<PathBuf>,
-    /// Write the steps to a difference to this file, as a page for a browser
-    #[arg(long, value_name = "FILE")]
-    pub(crate) report: Option<PathBuf>,
-    /// Write the verdict to this file as JUnit XML, which CI systems can read
-    #[arg(long, value_name = "FILE")]
-    pub(crate) junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) reports: ReportArgs,
     /// Also deliver every message that becomes stale, ask the timeouts and commands that the model ignores, and crash
     /// a server behind each local transition
     #[arg(long)]

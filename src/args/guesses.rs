@@ -27,8 +27,8 @@ const OPTIONS: &[(&[&str], &str, &str)] = &[
         "all invariants are checked; `--example PROPERTY` shows the path for one property",
     ),
     (&["workers", "jobs"], "threads", "did you mean `--threads`?"),
+    (&["duration"], "seconds", "did you mean `--seconds`?"),
     (&["timeout", "duration"], "time-limit", "did you mean `--time-limit`?"),
-    (&["time-limit", "duration"], "seconds", "did you mean `--seconds`?"),
     (&["json"], "format", "`--format` chooses the output, such as JSON"),
     (&["html"], "report", "`--report FILE` writes a page for a browser"),
     (&["mutant"], "bug", "did you mean `--bug`?"),
@@ -74,7 +74,7 @@ pub(crate) fn hint(context: &Context, error: &clap::Error) -> Option<String> {
         (Some((.., hint)), ..) => (*hint).to_owned(),
         _ if !is_option => return None,
         (_, Some(option), _) => format!("did you mean `--{option}`?"),
-        (_, _, Some(value)) if protocol.is_none() && options.contains(&"set") => {
+        (_, _, Some(value)) if protocol.is_none() && options.contains(&"set") && first != "record" => {
             format!("a bound is written `--set {name}={value}`")
         }
         _ => format!("`{program} {first} --help` lists the options"),

@@ -50,7 +50,7 @@ pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
 pub(crate) use record::{RecordArgs, all_demonstrations, all_systems, fault_names, object_names};
 pub(crate) use scale::ScaleArgs;
-pub(crate) use shared::{TimeArg, limits};
+pub(crate) use shared::{ReportArgs, TimeArg, limits};
 pub(crate) use simulate::SimulateArgs;
 
 /// The parsed command line: one verb with its arguments.
@@ -184,12 +184,8 @@ pub(crate) struct CheckArgs {
     /// Write the counterexample, or the path of --example, to this file; `replay` can execute it again
     #[arg(long, value_name = "FILE")]
     pub(crate) save: Option<PathBuf>,
-    /// Write the counterexample to this file, as a page for a browser
-    #[arg(long, value_name = "FILE")]
-    pub(crate) report: Option<PathBuf>,
-    /// Write the verdict on each property to this file, as a JUnit report for CI systems
-    #[arg(long, value_name = "FILE")]
-    pub(crate) junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) reports: ReportArgs,
     #[command(flatten)]
     pub(crate) output: OutputArg,
     #[command(flatten, next_help_heading = "Large searches")]
@@ -222,6 +218,8 @@ pub(crate) struct CompareArgs {
     #[command(flatten)]
     pub(crate) memory: MemoryArg,
     #[command(flatten)]
+    pub(crate) reports: ReportArgs,
+    #[command(flatten)]
     pub(crate) output: OutputArg,
 }
 
@@ -250,20 +248,24 @@ pub(crate) struct MeasureArgs {
     pub(crate) threads: ThreadsArg,
     #[command(flatten)]
     pub(crate) time: TimeArg,
-    /// Write the results to this file, as a page for a browser
-    #[arg(long, value_name = "FILE")]
-    pub(crate) report: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) reports: ReportArgs,
     #[command(flatten)]
     pub(crate) output: OutputArg,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct ReplayArgs {
-    /// A file that `check --save` or `drive --save` wrote, or the JSON report of one of these commands
+    /// A file that `check --save` or `drive --save` wrote, or the JSON report of one of these commands; `-` for
+    /// standard input
     pub(crate) file: PathBuf,
-    /// Write the counterexample to this file, as a page for a browser
+    #[command(flatten)]
+    pub(crate) time: TimeArg,
+    /// Write the steps to this file as they were executed now
     #[arg(long, value_name = "FILE")]
-    pub(crate) report: Option<PathBuf>,
+    pub(crate) save: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) reports: ReportArgs,
     #[command(flatten)]
     pub(crate) output: OutputArg,
     #[command(flatten, next_help_heading = "For a file of `drive`, or of `check -- COMMAND`")]
@@ -272,16 +274,34 @@ pub(crate) struct ReplayArgs {
     pub(crate) kit: KitArg,
 }
 
-#[derive(Debug, Default, Args)]
-#[command(mut_arg("time_limit", |arg| arg.help(
-    "Stop reading and checking a recording after this time, for example 60s or 5min"
-)))]
+#[derive(Debug, Args)]
 pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read
     /// as parts of one recording. A directory or a tar archive can contain one recording, as `record` writes it, or
     /// several at any depth, such as Jepsen's `store`, which are checked separately
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
+    /// Check each file as a recording of its own
+#[arg(long, conflicts_with = "protocol")]
+pub(crate) separately: bool,
+    /// The object that clients used, for example `register`; `list` shows all objects [default: the object
+    /// that the recording names, or else the first one in `list` that has all functions that the clients
+    /// called]
+    #[arg(long, value_name = "OBJECT")]
+    pub(crate) object: Option<String>,
+#[command(flatten)]
+pub(crate) judging: JudgingArgs,
+    /// Print text for people, or JSON for programs [default: human]
+    #[arg(long, value_name = "FORMAT", value_parser = output_or_recorded_formats())]
+    pub(crate) format: Vec<String>,
+}
+
+// The options of every command that checks a recording.
+#[derive(Clone, Debug, Default, PartialEq, Args)]
+#[command(mut_arg("time_limit", |arg| arg.help(
+    "Stop reading and checking a recording after this time, for example 60s or 5min"
+)))]
+pub(crate) struct JudgingArgs {
     /// Trace validation: read the files as logs of servers, and check that the model of this protocol allows them. A
     /// history of clients among them is checked as usual
     #[arg(long, value_name = "PROTOCOL")]
@@ -289,17 +309,9 @@ pub(crate) struct ValidateArgs {
     /// The logs of stock servers lack no line or file, so refuse every line that no step of the model explains
     #[arg(long, requires = "protocol")]
     pub(crate) complete: bool,
-    /// The object that clients used, for example `register`; `list` shows all objects [default: the object
-    /// that the recording names, or else the first one in `list` that has all functions that the clients
-    /// called]
-    #[arg(long, value_name = "OBJECT")]
-    pub(crate) object: Option<String>,
     /// The format of the recording [default: recognised from the content]
     #[arg(long, value_name = "FORMAT", value_parser = recorded_formats())]
     pub(crate) input_format: Option<String>,
-    /// Print text for people, or JSON for programs [default: human]
-    #[arg(long, value_name = "FORMAT", value_parser = output_or_recorded_formats())]
-    pub(crate) format: Vec<String>,
     /// Meaning of a read that returned nil [default: as the recording states, or else as usual in its format]
     #[arg(long, value_name = "MEANING", value_enum)]
     pub(crate) nil_read: Option<NilReadArg>,
@@ -347,12 +359,8 @@ pub(crate) struct ValidateArgs {
     /// Write an order of the operations to this file, if there is one that explains all their results
     #[arg(long, value_name = "FILE")]
     pub(crate) witness: Option<PathBuf>,
-    /// Write the recording and its verdict to this file, as a page for a browser
-    #[arg(long, value_name = "FILE")]
-    pub(crate) report: Option<PathBuf>,
-    /// Write the verdict on each recording to this file, as a JUnit report for CI systems
-    #[arg(long, value_name = "FILE")]
-    pub(crate) junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) reports: ReportArgs,
 }
 
 const LEVEL_HELP: &str = "Check whether the recording satisfies this consistency or isolation level [default: \
@@ -500,12 +508,11 @@ pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
     size.ok_or_else(|| "expected a size, for example 8GiB or 500MB".to_owned())
 }
 
-/// Returns the file that `--junit` names in the raw arguments. Errors in the arguments are reported in this
-/// file, too, so its name must be known before the arguments are parsed.
-pub(crate) fn requested_junit(command: &[OsString]) -> Option<PathBuf> {
+/// Returns the file that an option names in the raw arguments, which may have an error.
+pub(crate) fn requested_file(command: &[OsString], option: &str) -> Option<PathBuf> {
     let command = without_adapter(command);
-    let joined = command.iter().find_map(|arg| arg.to_str()?.strip_prefix("--junit="));
-    let apart = command.windows(2).find(|pair| pair[0] == "--junit").map(|pair| &pair[1]);
+    let joined = command.iter().find_map(|arg| arg.to_str()?.strip_prefix(option)?.strip_prefix('='));
+    let apart = command.windows(2).find(|pair| pair[0] == option).map(|pair| &pair[1]);
     joined.map(PathBuf::from).or_else(|| apart.map(PathBuf::from))
 }
 

@@ -7,11 +7,18 @@ use std::time::Duration;
 use clap::Args;
 use recorder::{Demonstration, Fault, Program, System};
 
+use super::JudgingArgs;
 use super::credentials::CredentialArgs;
 use super::shared::OutputArg;
 use crate::runtime::command_context::Systems;
 
+/// Options of `validate` that only the files of other tools need.
+const HIDDEN: [&str; 7] =
+    ["input_format", "nil_read", "failed_cas", "put_returns", "op_numbers", "keys", "clock"];
+
 #[derive(Clone, Debug, Args)]
+#[command(mut_args(|arg| if HIDDEN.contains(&arg.get_id().as_str()) { arg.hide(true) } else { arg }))]
+#[command(mut_arg("time_limit", |arg| arg.help("Stop checking after this time [default: a minute]")))]
 pub(crate) struct RecordArgs {
     /// The system to record, one of those listed below
     #[arg(required_unless_present_any = ["demonstrations", "cost"])]
@@ -113,6 +120,8 @@ pub(crate) struct RecordArgs {
     pub(crate) client: Vec<OsString>,
     #[command(flatten)]
     pub(crate) credentials: CredentialArgs,
+    #[command(flatten, next_help_heading = "With --validate")]
+    pub(crate) judging: JudgingArgs,
 }
 
 impl RecordArgs {

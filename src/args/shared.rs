@@ -1,5 +1,6 @@
 //! Options that several commands have. A command with another default rewrites the help with `mut_arg`.
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use checker::{Limits, Options};
@@ -28,14 +29,14 @@ impl InstanceArgs {
     }
 }
 
-#[derive(Clone, Copy, Debug, Default, Args)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Args)]
 pub(crate) struct TimeArg {
     /// Stop after this time, for example 60s or 5min
     #[arg(id = "time_limit", long = "time-limit", value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(crate) limit: Option<Duration>,
 }
 
-#[derive(Clone, Copy, Debug, Default, Args)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Args)]
 pub(crate) struct MemoryArg {
     /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
     /// the available memory]
@@ -70,4 +71,14 @@ pub(crate) struct OutputArg {
     /// Print text for people, or JSON for programs
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: Format,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Args)]
+pub(crate) struct ReportArgs {
+    /// Write the verdict and its evidence to this file, as a page for a browser
+    #[arg(long, value_name = "FILE")]
+    pub(crate) report: Option<PathBuf>,
+    /// Write the verdict of each check to this file, as a JUnit report for CI systems
+    #[arg(long, value_name = "FILE")]
+    pub(crate) junit: Option<PathBuf>,
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::adapter::{AdapterArgs, KitArg, SkipArg};
-use super::shared::{MemoryArg, OutputArg, ThreadsArg, TimeArg};
+use super::shared::{MemoryArg, OutputArg, ReportArgs, ThreadsArg, TimeArg};
 use super::{parse_bound, parse_positive};
 
 #[derive(Debug, Args)]
@@ -40,12 +40,8 @@ pub(crate) struct SimulateArgs {
     /// Write the counterexample to this file; `replay` can execute it again
     #[arg(long, value_name = "FILE")]
     pub(crate) save: Option<PathBuf>,
-    /// Write the counterexample to this file, as a page for a browser
-    #[arg(long, value_name = "FILE")]
-    pub(crate) report: Option<PathBuf>,
-    /// Write the verdict to this file, as a JUnit report for CI systems
-    #[arg(long, value_name = "FILE")]
-    pub(crate) junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) reports: ReportArgs,
     #[command(flatten)]
     pub(crate) output: OutputArg,
     #[command(flatten, next_help_heading = "Your own code")]

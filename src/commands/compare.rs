@@ -4,6 +4,8 @@ use checker::search::Cut;
 use checker::{Limits, Options};
 use models::registry::{Request, find};
 
+use super::telling::Teller;
+use crate::output::outcome::{Check, Outcome};
 use super::check::DEFAULT_TIME_LIMIT;
 use crate::args::{CompareArgs, limits};
 use crate::output::compare::ComparedScope;
@@ -29,6 +31,7 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
     };
     // The search continues after a violation, because the table needs a verdict on every property.
     let options = Options { keep_going: true, limits, ..Options::default() };
+let teller = Teller::new(args.output.format, &args.reports, &[])?;
     let watches = Watches::new()?;
     let mut compared = Vec::new();
     for instance in instances {
@@ -44,21 +47,29 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
     let set: String =
         args.set.iter().map(|(name, value)| format!(" --set {name}={value}")).collect();
     let check = format!("{} check {}{set}", context.program(), protocol.name());
-    let text = match args.output.format.is_json() {
-        true => output::compare::json(protocol, &compared)?,
-        false => output::compare::table(protocol, &compared, &check),
-    };
-    output::print_report(&text, args.output.format)?;
-    Ok(exit(&compared, args.scopes.len()))
+    let table = output::compare::table(protocol, &compared, &check);
+    let outcome = outcome(args, &compared, format!("\n{table}"));
+    let json = output::compare::json(protocol, &compared);
+    Ok(teller.tell(outcome, &json, || Ok(explorer::Page::default())))
 }
 
-fn exit(compared: &[ComparedScope], scopes: usize) -> Exit {
-    if compared.iter().any(|one| one.instance.is_wrong(&one.checked)) {
-        return Exit::Violated;
+/// Each scope is a check.
+fn outcome(args: &CompareArgs, compared: &[ComparedScope], details: String) -> Outcome {
+    let (name, mut outcome) = (&args.protocol, Outcome { details, ..Outcome::default() });
+    for (index, scope) in args.scopes.iter().enumerate() {
+        let (verdict, summary) = match compared.get(index) {
+            Some(one) if one.instance.is_wrong(&one.checked) => {
+                (Exit::Violated, format!("a property is violated in the scope {scope}"))
+            }
+            Some(one) if one.checked.report.complete => {
+                (Exit::Holds, "no unexpected violation".to_owned())
+            }
+            _ => (Exit::Inconclusive, format!("inconclusive, the scope {scope} was not exhausted")),
+        };
+        if index == 0 || verdict > outcome.exit() {
+            outcome.headline = format!("{name}: {summary}");
+        }
+        outcome.checks.push(Check { summary, ..Check::new(name, name, scope, Some(verdict)) });
     }
-    let is_complete = |one: &ComparedScope| one.checked.report.complete;
-    match compared.len() == scopes && compared.iter().all(is_complete) {
-        true => Exit::Holds,
-        false => Exit::Inconclusive,
-    }
+    outcome
 }

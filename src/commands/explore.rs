@@ -3,14 +3,15 @@
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use explorer::{Config, Opened, Recording, Server, Subject};
-use models::registry::{Request, find, instance_in_network};
+use explorer::{Config, Opened, Page, Recording, Server, Subject};
+use models::registry::{Request, SCHEMA, find, instance_in_network};
 
 use super::real_code::{self, RealCode};
 use super::validate;
-use crate::args::ExploreArgs;
-use crate::files::{ResultFile, Saved, file_kinds, html_report};
+use crate::args::{ExploreArgs, JudgingArgs, ReportArgs};
+use crate::files::{ResultFile, Saved, file_kinds};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::{interrupt, memory, waiting};
@@ -19,12 +20,22 @@ use crate::{files, output};
 /// Default port. A fixed number keeps links working after a restart of the server.
 const PORT: u16 = 4747;
 
+/// Time for the work after the verdict on a recording. Longer than in `validate`, because people look at a page
+/// for a while.
+const EXPLAIN_TIME: Duration = Duration::from_secs(5);
+
 pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure> {
     // The port is opened first: if it is in use, the user should not have to wait for the verdict on a file.
     let listener = listener(args.port)?;
     if args.adapter.export.is_some() {
         return Err(Failure::new(Kind::Usage, "--export is for `check` and `replay`")
             .hint("the page has a menu for exports"));
+    }
+    let (judging, is_recording) = (&args.judging, is_recording(context, args));
+    let has_files = judging.witness.is_some() || judging.reports != ReportArgs::default();
+    if !is_recording && (has_files || judging.protocol.is_some() || args.what.len() > 1) {
+        let message = "--protocol, --report, --junit, --witness and several files need a recording";
+        return Err(Failure::new(Kind::Usage, message).hint("the page has a menu for exports"));
     }
     if args.adapter.command.is_empty() {
         if !args.skip.invariants.is_empty() || args.adapter.transcript.is_some() {
@@ -33,12 +44,15 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
                 "--skip and --transcript need the command of an adapter",
             ));
         }
+if is_recording {
+return serve(context, args, listener, (Opened::Nothing, Some(recording(context, args)?)));
+}
         let opened = opened(context, args)?;
         interrupt::on_first_ctrl_c(|| {})?;
-        return serve(context, args, listener, opened);
+        return serve(context, args, listener, (opened, None));
     }
     let file =
-        args.what.as_deref().filter(|what| !real_code::is_named(context, what)).map(Path::new);
+        args.what.first().filter(|what| !real_code::is_named(context, what)).map(Path::new);
     let request = match file.map(files::read_counterexample).transpose()? {
         None => args.instance.request(),
         Some(saved) if real_code::is_named(context, &saved.protocol) => {
@@ -71,23 +85,27 @@ fn serve(
     context: &Context,
     args: &ExploreArgs,
     listener: TcpListener,
-    (opened, recording): ToShow,
+    (opened, recording): (Opened, Option<Validated>),
 ) -> Result<Exit, Failure> {
     let config = Config {
         registry: context.registry,
         objects: context.objects,
-        words: html_report::WORDS,
+        words: output::validate::WORDS,
         opened,
-        memory: memory::limit(args.memory.limit),
+        memory: memory::limit(args.judging.memory.limit),
     };
     let internal = |error| Failure::new(Kind::Internal, format!("the server failed: {error}"));
-    let (program, memory) = (context.program().to_string(), config.memory);
+    // The options for one recording need not fit another.
+    let mut judging = if args.what.is_empty() { args.judging.clone() } else { JudgingArgs::default() };
+    judging.memory = args.judging.memory;
+    judging.explain_time.get_or_insert(EXPLAIN_TIME);
+    let owned = context.clone();
     let mut server = Server::new(listener, config)
         .map_err(internal)?
         .in_network(args.network.clone())
-        .judging_logs(move |files| validate::uploads::judge(&program, files, memory));
-    if let Some(recording) = recording {
-        server = server.holding(recording);
+.judging_uploads(move |files| validate::uploads::validate(&owned, judging.clone(), files));
+    if let Some((page, recording)) = recording {
+        server = server.showing(page, recording);
     }
     let stop = server.stop();
     std::thread::spawn(move || {
@@ -98,7 +116,7 @@ fn serve(
     });
     let address = format!("http://{}/", server.address());
     let text = if args.output.format.is_json() {
-        output::json::address(&address)?
+        output::json::text(&serde_json::json!({ "schema": SCHEMA, "address": address }))?
     } else {
         format!("{address}\n")
     };
@@ -120,21 +138,22 @@ fn listener(port: Option<u16>) -> Result<TcpListener, Failure> {
     })
 }
 
-/// The view that the page opens, and the complete recording if the view shows one.
-type ToShow = (Opened, Option<Recording>);
+/// The page of a recording, and its whole history.
+type Validated = (Page, Option<Recording>);
 
-fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
-    let Some(what) = &args.what else {
+fn is_recording(context: &Context, args: &ExploreArgs) -> bool {
+    let Some(what) = args.what.first().filter(|_| args.adapter.command.is_empty()) else { return false };
+    let is_file = what == "-" || Path::new(what).exists() && !file_kinds::is_saved(Path::new(what));
+    args.judging.protocol.is_some() || is_file && context.registry.iter().all(|one| one.name() != what)
+}
+
+fn opened(context: &Context, args: &ExploreArgs) -> Result<Opened, Failure> {
+    let Some(what) = args.what.first() else {
         no_protocol(args, "the command names no protocol")?;
-        return Ok((Opened::Nothing, None));
+        return Ok(Opened::Nothing);
     };
-    if let Some(protocol) = &args.protocol {
-        no_protocol(args, "the command names logs")?;
-        let plan = validate::Plan::new(context, &args.of_recording(PathBuf::from(what)));
-        return Ok((Opened::Trace(Box::new(validate::servers::open(&plan, protocol)?)), None));
-    }
     if context.registry.iter().any(|protocol| protocol.name() == what) {
-        return Ok((protocol(context, args, what)?, None));
+        return protocol(context, args, what);
     }
     let path = Path::new(what);
     if !path.exists() {
@@ -148,11 +167,7 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<ToShow, Failure> {
         });
     }
     no_protocol(args, "the command names a file")?;
-    if file_kinds::is_saved(path) {
-        Ok((counterexample(context, path)?, None))
-    } else {
-        history(context, args, path)
-    }
+counterexample(context, path)
 }
 
 /// Fails if the user gave options that are only possible with a protocol. `why` completes the error with the
@@ -193,8 +208,20 @@ fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
     Ok(Opened::Trace(Box::new(trace)))
 }
 
-fn history(context: &Context, args: &ExploreArgs, path: &Path) -> Result<ToShow, Failure> {
-    let plan = validate::Plan::new(context, &args.of_recording(PathBuf::from(path)));
-    let (view, recording) = validate::open(&plan)?;
-    Ok((Opened::History(Box::new(view)), Some(recording)))
+fn recording(context: &Context, args: &ExploreArgs) -> Result<Validated, Failure> {
+    no_protocol(args, "the command names a file")?;
+    let mut judging = args.judging.clone();
+    judging.explain_time.get_or_insert(EXPLAIN_TIME);
+    let mut plan = validate::Plan::new(context, &judging, args.what.iter().map(PathBuf::from).collect())?;
+    (plan.object, plan.has_page) = (args.object.clone(), true);
+    let mut teller = plan.teller()?;
+    interrupt::end_judging_on_ctrl_c(&plan.attention)?;
+    let validation = validate::validate(&plan)?;
+    let (outcome, _) = validation.report();
+    if interrupt::is_requested() || !validation.has_verdict() {
+        return Err(Failure::new(Kind::Stopped, outcome.headline));
+    }
+    validate::write_witness(&plan, &validation, &mut teller);
+    teller.write(outcome, || Ok(validate::page(&plan, &validation, true)));
+    Ok(validate::for_server(&plan, validation))
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use models::registry::{Instance, SavedCounterexample};
 
+use crate::output::outcome::Outcome;
 use crate::files::{self, ResultFile, html_report};
 use crate::runtime::command_context::Registry;
 use crate::runtime::error::Failure;
@@ -34,6 +35,7 @@ pub(super) fn write(
     registry: Registry,
     (instance, saved): (&dyn Instance, &SavedCounterexample),
     requests: &[String],
+outcome: &Outcome,
 ) -> Result<(), Failure> {
     let unwritable = |error| files::unwritable(folder, error);
     if !folder.exists() {
@@ -42,7 +44,9 @@ pub(super) fn write(
     }
     let explained = instance.explained(saved);
     files::write_json(&folder.join(COUNTEREXAMPLE), ResultFile::Counterexample, &explained)?;
-    html_report::write_counterexample(&folder.join(PAGE), registry, saved)?;
+    let mut page = html_report::counterexample(registry, Some(saved))?;
+    page.outcome = outcome.json();
+    files::write_text(&folder.join(PAGE), ResultFile::Page, &explorer::report_on_page(&page)?)?;
     fs::write(folder.join(REQUESTS), requests.join("\n") + "\n").map_err(unwritable)
 }
 

@@ -6,8 +6,8 @@ use explorer::MeasuredView;
 use models::registry::find;
 use models::registry::measure::{self, Plan, WrongSetting};
 
+use super::telling::Teller;
 use crate::args::MeasureArgs;
-use crate::files::{self, ResultFile};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::interrupt;
@@ -37,7 +37,7 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
         );
         return Err(Failure::new(Kind::Usage, message).hint("leave out `--published`"));
     }
-    files::check_all_writable(&[(&args.report, ResultFile::Page)])?;
+    let teller = Teller::new(args.output.format, &args.reports, &[])?.with_whole_lines();
     let began = Instant::now();
     let plan = Plan {
         runs: args.runs,
@@ -46,27 +46,11 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
         until: began.checked_add(args.time.limit.unwrap_or(DEFAULT_TIME_LIMIT)),
     };
     let stop = interrupt::flag()?;
-    let measured = progress::measuring(|| measure::measure_each(experiment, &cases, &plan, &stop))?;
+    let measured = progress::during("measuring", || measure::measure_each(experiment, &cases, &plan, &stop))?;
     let view = MeasuredView::new(protocol.name(), experiment, &plan, &cases, &measured);
-    output::print(&match args.output.format.is_json() {
-        true => output::json::text(&view)?,
-        false => output::measure::table(&view, &plan, began.elapsed()),
-    })?;
-    if let Some(path) = &args.report {
-        files::write_text(path, ResultFile::Page, &explorer::report_on_measured(&view)?)?;
-    }
-    Ok(exit(&view))
-}
-
-/// Returns the exit code. A number that differs from the published one is a violation, but only if all runs
-/// were made.
-fn exit(view: &MeasuredView) -> Exit {
-    let mut values = view.cases.iter().flat_map(|case| &case.values);
-    match view.complete {
-        false => Exit::Inconclusive,
-        true if values.any(|value| value.agrees == Some(false)) => Exit::Violated,
-        true => Exit::Holds,
-    }
+    let mut page = explorer::Page::default();
+    page.measured = Some(view.clone());
+    Ok(teller.tell(output::measure::outcome(&view, &plan, began.elapsed()), &view, || Ok(page)))
 }
 
 impl From<WrongSetting> for Failure {

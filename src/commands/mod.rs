@@ -20,3 +20,4 @@ pub(crate) mod replay;
 pub(crate) mod simulate;
 pub(crate) mod skeleton;
 pub(crate) mod validate;
+pub(crate) mod telling;

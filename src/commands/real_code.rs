@@ -1,7 +1,7 @@
 //! Connects the commands to real code behind an adapter, which they then treat like a protocol of the registry.
 
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -9,6 +9,7 @@ use checker::Watch;
 use implementation::{Implementation, NAME, Settings};
 use models::registry::{Instance, Request, SavedCounterexample};
 
+use crate::output::outcome::Outcome;
 use super::kit;
 use crate::args::AdapterArgs;
 use crate::files::{ResultFile, Stream};
@@ -25,7 +26,7 @@ pub(crate) struct RealCode<'a> {
     pub(crate) context: Context,
     pub(crate) watch: Arc<Watch>,
     args: &'a AdapterArgs,
-    kit: Option<&'a Path>,
+    pub(crate) kit: Option<&'a Path>,
     unwritten: Arc<OnceLock<io::Error>>,
 }
 
@@ -64,7 +65,7 @@ impl<'a> RealCode<'a> {
     /// Ends the adapter after a command. A failure that the adapter has caused is replaced by its own error.
     pub(crate) fn finish<T>(self, result: Result<T, Failure>) -> Result<T, Failure> {
         if let Some((path, error)) = self.args.transcript.as_ref().zip(self.unwritten.get()) {
-            output::note(&files::unwritable(path, error).message);
+            output::note(&files::unwritable(path, error.to_string()).message);
         }
         result.map_err(|failure| self.code.take_error().map_or(failure, Failure::from))
     }
@@ -75,16 +76,19 @@ impl<'a> RealCode<'a> {
         format!(" -- {}", words.collect::<Vec<_>>().join(" "))
     }
 
-    /// Writes a counterexample into the folder of `--kit`; `None` without either.
+    /// Writes a counterexample into the folder of `--kit`, and names its page in the report; `None` without either.
     pub(crate) fn keep_for_kit(
         &self,
         found: Option<(&dyn Instance, &SavedCounterexample)>,
+        outcome: &mut Outcome,
     ) -> Option<Result<(), Failure>> {
         let (folder, (instance, saved)) = self.kit.zip(found)?;
         let requests = self.code.requests(instance, saved).map_err(Failure::from);
-        Some(requests.and_then(|requests| {
-            kit::write(folder, self.context.registry, (instance, saved), &requests)
-        }))
+        let written = requests.and_then(|requests| {
+            kit::write(folder, self.context.registry, (instance, saved), &requests, outcome)
+        });
+        outcome.details.extend(self.advice_for_kit());
+        Some(written)
     }
 
     /// Returns the end of a report for a kit, whose users have no command of an adapter to go on with.
@@ -97,14 +101,8 @@ impl<'a> RealCode<'a> {
         &self,
         violation: Option<(&dyn Instance, &SavedCounterexample)>,
     ) -> Option<Result<(), Failure>> {
-        let path: &PathBuf = self.args.export.as_ref()?;
-        let Some((instance, saved)) = violation else {
-            output::note(&format!(
-                "there is no counterexample, so {} is not written",
-                path.display()
-            ));
-            return None;
-        };
+        let file = (&self.args.export, ResultFile::CodeTest);
+        let (path, (instance, saved)) = files::with_content(file, violation, "there is no counterexample")?;
         let actions: Vec<_> = saved.steps.iter().map(|step| step.action.clone()).collect();
         let text = instance.python_test(&saved.property, &actions)?;
         let text = text.map_err(|reason| Failure::new(Kind::Adapter, reason));

@@ -1,6 +1,8 @@
 //! `replay`: executes a saved counterexample, and reports whether it shows the violation that it claims.
 
-use checker::Verdict;
+use std::sync::Arc;
+
+use checker::Watch;
 use checker::system::Kind;
 use models::registry::{
     Instance, LassoView, ReplayError, Replayed, Request, SavedCounterexample, find,
@@ -8,29 +10,45 @@ use models::registry::{
 };
 
 use super::real_code::{self, RealCode};
-use super::{check, drive};
+use super::drive;
+use super::telling::Teller;
+use crate::output::outcome::{Check, Outcome};
 use crate::args::{AdapterArgs, ReplayArgs};
 use crate::files::{ResultFile, Saved};
 use crate::files::{file_kinds, html_report};
 use crate::output::formatting::shell_word;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
-use crate::runtime::{error, interrupt};
+use crate::runtime::{error, interrupt, waiting};
 use crate::{files, output};
 
 pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
-    if let Some(path) = &args.report {
-        files::check_writable(path, ResultFile::Page)?;
-    }
+    let watch = interrupt::watch()?;
+    waiting::watching(&watch, || replay(context, args, &watch))
+}
+
+fn replay(context: &Context, args: &ReplayArgs, watch: &Arc<Watch>) -> Result<Exit, Failure> {
     let program = context.program();
     let advised = |failure| file_kinds::with_advice_on_recording(failure, &args.file, &program);
     let saved = match files::read_saved(&args.file).map_err(advised)? {
-        Saved::Difference(saved) => return drive::replay(context, args, &saved),
+        Saved::Difference(saved) => return drive::replay(context, args, &saved, watch),
         Saved::Counterexample(saved) => saved,
     };
     let AdapterArgs { command, export, transcript, .. } = &args.adapter;
+    let others = [
+        (&args.save, ResultFile::Counterexample),
+        (export, ResultFile::CodeTest),
+        (transcript, ResultFile::Transcript),
+    ];
+    let mut teller = Teller::new(args.output.format, &args.reports, &others)?;
     if real_code::is_named(context, &saved.protocol) {
-        return on_real_code(context, args, &saved);
+        if command.is_empty() {
+            return Err(real_code::lacks_command("replay", &args.file));
+        }
+        let adapter = (&args.adapter, &[][..], args.kit.folder.as_deref());
+        let real = RealCode::connect(context, adapter, &Request::of_saved(&saved), watch.clone())?;
+        let result = rerun(&real, args, &saved, teller);
+        return real.finish(result);
     }
     if !command.is_empty() || export.is_some() || transcript.is_some() {
         let message = "is a counterexample of a model, for which no adapter is needed";
@@ -38,8 +56,9 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
             .in_file(&args.file)
             .hint("a command, --export and --transcript are for files of `drive` and of `check -- COMMAND`"));
     }
-    let (instance, replayed, lasso) =
-        execute(context, &saved).map_err(|failure| failure.in_file(&args.file))?;
+    let (owned, steps) = (context.clone(), saved.clone());
+    let done = waiting::until(|| waiting::given_up("the steps"), move || execute(&owned, &steps))?;
+    let (instance, replayed, lasso) = done.map_err(|failure| failure.in_file(&args.file))?;
     let repeats = lasso.as_ref().map(|lasso| &lasso.repeats);
 
     let executed = instance.save(replayed.property.name, replayed.prefix_steps, &replayed.path);
@@ -50,49 +69,41 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
             args.file.display()
         ));
     }
-    if let Some(path) = &args.report {
-        html_report::write_counterexample(path, context.registry, &executed)?;
-    }
-    let file = shell_word(&args.file.to_string_lossy());
-    let next = output::next_steps::in_browser(&program, (&file, ""), args.report.is_some());
-    let text = match &lasso {
-        _ if args.output.format.is_json() => {
-            output::json::replay(&args.file, &*instance, (&replayed, repeats), (&executed, None))?
-        }
-        Some(lasso) => output::liveness::text::replay_report(&*instance, lasso) + &next,
-        None => output::check::replay_report(&*instance, &replayed) + &next,
+    let report = match &lasso {
+        Some(lasso) => output::liveness::text::replay_report(&*instance, lasso),
+        None => output::check::replay_report(&*instance, &replayed),
     };
-    output::print_report(&text, args.output.format)?;
     // An example that was confirmed is no violation: a `sometimes` property should be reached. Nor is a loop
     // with a way out.
-    Ok(match replayed.property.kind {
+    let verdict = match replayed.property.kind {
         _ if repeats.is_some_and(|repeats| repeats.has_way_out == Some(true)) => Exit::Holds,
         Kind::Always => Exit::Violated,
         Kind::Sometimes => Exit::Holds,
-    })
+    };
+    let mut outcome = decided(report, (&*instance, &executed), verdict);
+    outcome.details += &in_browser(context, args, "");
+    teller.wrote(files::save_counterexample(&args.save, Some((&*instance, &executed))));
+    let json = output::json::replay(&args.file, &*instance, (&replayed, repeats), (&executed, None));
+    Ok(teller.tell(outcome, &json, || html_report::counterexample(context.registry, Some(&executed))))
 }
 
-fn on_real_code(
-    context: &Context,
-    args: &ReplayArgs,
-    saved: &SavedCounterexample,
-) -> Result<Exit, Failure> {
-    if args.adapter.command.is_empty() {
-        return Err(real_code::lacks_command("replay", &args.file));
+fn decided(
+    mut report: Outcome,
+    (instance, executed): (&dyn Instance, &SavedCounterexample),
+    verdict: Exit,
+) -> Outcome {
+    let (suite, class) = (output::check::subject(instance), output::check::class(instance));
+    report.not_checked.extend((verdict == Exit::Holds).then(|| "all other schedules".to_owned()));
+    report.with(Check::new(&suite, &class, &executed.property, Some(verdict)))
+}
+
+/// Says how to look at the steps, unless they came from standard input.
+fn in_browser(context: &Context, args: &ReplayArgs, adapter: &str) -> String {
+    let has_page = args.reports.report.is_some();
+    match &*shell_word(&args.file.to_string_lossy()) {
+        "-" => String::new(),
+        file => output::next_steps::in_browser(&context.program(), (file, adapter), has_page),
     }
-    files::check_all_writable(&[
-        (&args.report, ResultFile::Page),
-        (&args.adapter.export, ResultFile::CodeTest),
-        (&args.adapter.transcript, ResultFile::Transcript),
-    ])?;
-    let real = RealCode::connect(
-        context,
-        (&args.adapter, &[], args.kit.folder.as_deref()),
-        &Request::of_saved(saved),
-        interrupt::watch()?,
-    )?;
-    let result = rerun(&real, args, saved);
-    real.finish(result)
 }
 
 /// Runs the steps on code that may have been repaired since. It is no failure if they show no violation any more.
@@ -100,12 +111,14 @@ fn rerun(
     real: &RealCode<'_>,
     args: &ReplayArgs,
     saved: &SavedCounterexample,
+mut teller: Teller<'_>,
 ) -> Result<Exit, Failure> {
     let upgraded = real.code.listed().upgraded(saved);
     let saved = upgraded.as_ref().unwrap_or(saved);
     let instance = real.code.listed().instance(&Request::of_saved(saved));
     let instance = instance.map_err(|error| Failure::from(error).in_file(&args.file))?;
-    let rerun = real.code.rerun(&*instance, saved, &real.watch)?;
+    let rerun = real.code.rerun(&*instance, saved, &real.watch);
+let rerun = real.watch.stopped().and(waiting::given_up("the adapter")).map_or_else(|| Ok(rerun?), Err)?;
     let Replayed { property, path, .. } = &rerun.replayed;
     if property.kind == Kind::Sometimes && !rerun.is_shown {
         let error = ReplayError::NotShown { property: saved.property.clone(), sometimes: true };
@@ -113,36 +126,27 @@ fn rerun(
     }
     let executed = instance.save(property.name, 0, path);
     let is_violated = rerun.is_shown && property.kind == Kind::Always;
-    if let Some(path) = &args.report {
-        html_report::write_counterexample(path, real.context.registry, &executed)?;
-    }
-    let exported = real.export(is_violated.then_some((&*instance, &executed)));
-    let text = if args.output.format.is_json() {
-        output::json::replay(
-            &args.file,
-            &*instance,
-            (&rerun.replayed, None),
-            (&executed, Some(&rerun)),
-        )?
-    } else if rerun.is_shown {
-        output::check::real_code::deviations(&rerun)
-            .iter()
-            .for_each(|sentence| output::note(sentence));
-        let (program, file) = (real.context.program(), shell_word(&args.file.to_string_lossy()));
-        let advice = real.advice_for_kit().unwrap_or_else(|| {
-            output::next_steps::in_browser(&program, (&file, &real.suffix()), args.report.is_some())
-        });
-        output::check::replay_report(&*instance, &rerun.replayed) + &advice
-    } else {
-        output::check::real_code::repaired(&*instance, &rerun)
-    };
-    output::print_report(&text, args.output.format)?;
     let verdict = match is_violated {
-        true if property.name == implementation::PROMPT_PROGRESS => Verdict::Inconclusive,
-        true => Verdict::Violated,
-        false => Verdict::Holds,
+        true if property.name == implementation::PROMPT_PROGRESS => Exit::Inconclusive,
+        true => Exit::Violated,
+        false => Exit::Holds,
     };
-    Ok(check::exit(verdict, [exported]))
+    let (found, context) = ((&*instance, &executed), &real.context);
+    teller.wrote(real.export(is_violated.then_some(found)));
+    teller.wrote(files::save_counterexample(&args.save, rerun.is_shown.then_some(found)));
+    let report = match rerun.is_shown {
+        true => output::check::replay_report(&*instance, &rerun.replayed),
+        false => output::check::real_code::repaired(&*instance, &rerun),
+    };
+    let mut outcome = decided(report, found, verdict);
+    if rerun.is_shown && !args.output.format.is_json() {
+        output::check::real_code::deviations(&rerun).iter().for_each(|text| output::note(text));
+        outcome.details +=
+            &real.advice_for_kit().unwrap_or_else(|| in_browser(context, args, &real.suffix()));
+    }
+    let steps = (&executed, Some(&rerun));
+    let json = output::json::replay(&args.file, &*instance, (&rerun.replayed, None), steps);
+    Ok(teller.tell(outcome, &json, || html_report::counterexample(context.registry, Some(&executed))))
 }
 
 /// An instance, the executed path, and its loop if the path is about liveness.

@@ -4,36 +4,35 @@ use checker::{Verdict, Watch};
 use models::registry::{Listed, Request, find};
 use simulation::{Settings, Simulation};
 
-use super::check::{exit, save_counterexample, write_page};
+use super::telling::Teller;
 use super::kit;
 use super::real_code::RealCode;
 use crate::args::SimulateArgs;
-use crate::files::{ResultFile, junit};
+use crate::files::{ResultFile, html_report};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::{SavedPath, simulate_command};
 use crate::output::simulate::{OfAdapter, Simulated};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::{interrupt, memory};
-use crate::{files, output, progress};
+use crate::{files, progress};
 
 pub(crate) fn run(context: &Context, args: &SimulateArgs) -> Result<Exit, Failure> {
-    files::check_all_writable(&[
+    let others = [
         (&args.save, ResultFile::Counterexample),
-        (&args.report, ResultFile::Page),
-        (&args.junit, ResultFile::Junit),
         (&args.adapter.export, ResultFile::CodeTest),
         (&args.adapter.transcript, ResultFile::Transcript),
-    ])?;
+    ];
+    let teller = Teller::new(args.output.format, &args.reports, &others)?;
     let watch = interrupt::watch()?;
     if let Some(name) = &args.protocol {
-        return simulate(context, args, (find(context.registry, name)?, None), &watch);
+        return simulate(context, args, (find(context.registry, name)?, None), &watch, teller);
     }
     let folder = args.kit.folder.as_deref();
     folder.map_or(Ok(()), kit::clear)?;
     let adapter = (&args.adapter, &*args.skip.invariants, folder);
     let real = RealCode::connect(context, adapter, &request(args), watch)?;
-    let result = simulate(&real.context, args, (real.code.listed(), Some(&real)), &real.watch);
+    let result = simulate(&real.context, args, (real.code.listed(), Some(&real)), &real.watch, teller);
     real.finish(result)
 }
 
@@ -55,6 +54,7 @@ fn simulate(
     args: &SimulateArgs,
     (protocol, real): (&'static dyn Listed, Option<&RealCode<'_>>),
     watch: &Watch,
+mut teller: Teller<'_>,
 ) -> Result<Exit, Failure> {
     let (simulation, mut settings) = (Simulation::new(protocol, &request(args))?, settings(args));
     settings.time = real.map_or(settings.time, |real| real.time_left(settings.time));
@@ -63,10 +63,8 @@ fn simulate(
     let saved = finding.and_then(|finding| finding.saved().or_else(|| finding.saved_suspicion()));
     let found = finding.map(|finding| &*finding.instance).zip(saved.as_ref());
     let counterexample = found.filter(|_| outcome.verdict == Verdict::Violated);
-    let stored = save_counterexample(args.save.as_deref(), found);
-    let reported = write_page(args.report.as_deref(), context.registry, saved.as_ref());
-    let exported = real.and_then(|real| real.export(counterexample));
-    let kept = real.and_then(|real| real.keep_for_kit(found));
+let is_stored = teller.wrote(files::save_counterexample(&args.save, found));
+teller.wrote(real.and_then(|real| real.export(counterexample)));
 
     let (program, adapter) = (context.program(), real.map(RealCode::suffix).unwrap_or_default());
     let command = simulate_command(&program, args.protocol.as_deref(), &request(args));
@@ -80,10 +78,10 @@ fn simulate(
     let file = args
         .save
         .as_ref()
-        .filter(|_| stored.is_ok())
+        .filter(|_| is_stored)
         .map(|path| shell_word(&path.to_string_lossy()));
-    let for_kit = real.and_then(RealCode::advice_for_kit);
-    let path = SavedPath { program, check, file, adapter, for_kit };
+    let is_for_kit = real.is_some_and(|real| real.kit.is_some());
+    let path = SavedPath { program, check, file, adapter, is_for_kit };
     let simulated = Simulated {
         protocol,
         outcome: &outcome,
@@ -92,12 +90,9 @@ fn simulate(
         real: real.map(|real| OfAdapter::of(&real.code, &outcome)),
         peak_memory_bytes: memory::peak(),
     };
-    let text = match args.output.format.is_json() {
-        true => output::json::text(&simulated)?,
-        false => simulated.text() + &simulated.advice(&path, args.report.is_some()),
-    };
-    output::print_report(&text, args.output.format)?;
-    let told =
-        args.junit.as_ref().map(|path| junit::write(path, &output::junit::simulation(&simulated)));
-    Ok(exit(outcome.verdict, [Some(stored), Some(reported), exported, kept, told]))
+    let mut told = simulated.outcome();
+    told.details += &simulated.advice(&path, args.reports.report.is_some());
+    teller.wrote(real.and_then(|real| real.keep_for_kit(found, &mut told)));
+    let page = || html_report::counterexample(context.registry, saved.as_ref());
+    Ok(teller.tell(told, &simulated, page))
 }

@@ -3,16 +3,16 @@
 
 pub(crate) mod file_kinds;
 pub(crate) mod html_report;
-pub(crate) mod junit;
 mod stamp;
 mod stream;
 
 use std::fs::{self, File};
-use std::io::{Read, Write};
+use std::io::{self, ErrorKind, Read, Write};
+use std::sync::OnceLock;
 use std::path::{Path, PathBuf};
 
 use driver::SavedFailure;
-use models::registry::{SCHEMA, SavedCounterexample};
+use models::registry::{Instance, SCHEMA, SavedCounterexample};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, from_str};
@@ -20,6 +20,8 @@ use serde_json::{Value, from_str};
 use self::stamp::Origin;
 pub(crate) use self::stamp::{ResultFile, checksum};
 pub(crate) use self::stream::Stream;
+use crate::output;
+use crate::runtime::waiting;
 use crate::runtime::error::{Failure, Kind};
 
 /// Largest size of a counterexample in bytes. Larger files are refused without parsing them.
@@ -155,13 +157,60 @@ fn temporary_file(path: &Path) -> Result<tempfile::NamedTempFile, Failure> {
     builder.prefix(".quorate-").tempfile_in(directory).map_err(|error| {
         // Removes the path of the temporary file from the error, because it would only confuse the user.
         let reason = error.to_string();
-        unwritable(path, reason.split(" at path ").next().unwrap_or_default())
+        let reason = reason.split(" at path ").next().unwrap_or_default();
+unwritable(path, io::Error::new(error.kind(), reason))
     })
 }
 
-pub(crate) fn unwritable(path: &Path, reason: impl std::fmt::Display) -> Failure {
-    Failure::new(Kind::File, format!("{}: cannot be written: {reason}", path.display()))
-        .hint("name another file, in a directory that exists")
+/// `reason` is a text, or an error of the system, whose kind decides the hint.
+pub(crate) fn unwritable(path: &Path, reason: impl Into<Box<dyn std::error::Error>>) -> Failure {
+    let reason = reason.into();
+    let hint = match reason.downcast_ref().map(io::Error::kind) {
+        Some(ErrorKind::StorageFull | ErrorKind::QuotaExceeded) => {
+            "free some space, or name a file on another disk"
+        }
+        Some(ErrorKind::FileTooLarge) => "raise the limit on the size of files (ulimit -f)",
+        Some(ErrorKind::NotFound | ErrorKind::NotADirectory) => {
+            "name another file, in a directory that exists"
+        }
+        Some(ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem) => {
+            "name another file, in a directory that you may write to"
+        }
+        _ => "name another file",
+    };
+    Failure::new(Kind::File, format!("{}: cannot be written: {reason}", path.display())).hint(hint)
+}
+
+/// Pairs the file of an option with its content. Without content, prints a note that begins with `why`.
+pub(crate) fn with_content<'a, T>(
+    (path, kind): (&'a Option<PathBuf>, ResultFile),
+    content: Option<T>,
+    why: &str,
+) -> Option<(&'a Path, T)> {
+    let path = path.as_deref()?;
+    if content.is_none() {
+        output::note(&format!("{why}, so {} is not written", path.display()));
+        note_old(path, kind);
+    }
+    Some((path, content?))
+}
+
+/// Prints a note if an earlier run has left a result, which could be taken for that of this run.
+pub(crate) fn note_old(path: &Path, kind: ResultFile) {
+    let has_content = path.metadata().is_ok_and(|meta| meta.is_file() && meta.len() > 0);
+    if has_content && matches!(kind.origin(path), Ok(Origin::Own)) {
+        output::note(&format!("{} is an old file, from an earlier run", path.display()));
+    }
+}
+
+/// Writes the file of `--save`, if there is anything to save.
+pub(crate) fn save_counterexample(
+    file: &Option<PathBuf>,
+    found: Option<(&dyn Instance, &SavedCounterexample)>,
+) -> Option<Result<(), Failure>> {
+    let (kind, why) = (ResultFile::Counterexample, "there is no counterexample or example");
+    let (path, (instance, saved)) = with_content((file, kind), found, why)?;
+    Some(write_json(path, kind, &instance.explained(saved)))
 }
 
 /// A saved path.
@@ -204,18 +253,28 @@ pub(crate) fn read_counterexample(path: &Path) -> Result<SavedCounterexample, Fa
     }
 }
 
+fn unreadable(error: io::Error) -> Failure {
+    Failure::new(Kind::File, format!("cannot be read: {error}"))
+        .hint("expected a file that `check --save` wrote")
+}
+
+/// Reads a file, or standard input for `-`, which can be read again.
 pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
-    let unreadable = |error: std::io::Error| {
-        Failure::new(Kind::File, format!("cannot be read: {error}"))
-            .hint("expected a file that `check --save` wrote")
-    };
+    static INPUT: OnceLock<String> = OnceLock::new();
+    if path == Path::new("-") {
+        let text = waiting::until(|| waiting::given_up("standard input"), || text_of(io::stdin()))??;
+        return Ok(INPUT.get_or_init(|| text).clone());
+    }
     let metadata = fs::metadata(path).map_err(unreadable)?;
     // Only regular files are read, because reading from a pipe could block forever.
     if !metadata.is_file() && !metadata.is_dir() {
         return Err(Failure::new(Kind::File, "is not a regular file")
             .hint("expected a file that `check --save` wrote"));
     }
-    let file = File::open(path).map_err(unreadable)?;
+    text_of(File::open(path).map_err(unreadable)?)
+}
+
+fn text_of(file: impl Read) -> Result<String, Failure> {
     let mut bytes = Vec::new();
     file.take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(unreadable)?;
     if bytes.len() as u64 > MOST_BYTES {

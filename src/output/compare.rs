@@ -8,7 +8,6 @@ use serde::Serialize;
 use super::check::{ignored, warnings};
 use super::formatting::{BOLD, OPEN, counted, fitted_table, paragraph, shell_word, width};
 use super::{json, next_steps};
-use crate::runtime::error::Failure;
 
 /// A scope that was explored, with its result.
 pub(crate) struct ComparedScope {
@@ -175,7 +174,7 @@ struct Row<'a> {
     steps: Option<usize>,
 }
 
-pub(crate) fn json(protocol: &dyn Listed, compared: &[ComparedScope]) -> Result<String, Failure> {
+pub(crate) fn json(protocol: &dyn Listed, compared: &[ComparedScope]) -> impl Serialize {
     let scopes = compared.iter().map(|one| {
         let answers = one.instance.properties().into_iter().filter_map(|asked| {
             let Answer { verdict, steps } = one.answer(asked.name)?;
@@ -196,9 +195,9 @@ pub(crate) fn json(protocol: &dyn Listed, compared: &[ComparedScope]) -> Result<
             ignored: ignored(&*one.instance),
         }
     });
-    json::text(&Report {
+    Report {
         schema: models::registry::SCHEMA,
         protocol: protocol.name(),
         scopes: scopes.collect(),
-    })
+    }
 }

@@ -1,7 +1,6 @@
 //! Draws a counterexample as a table with a row for each step and a column for each actor. Cells have only
 //! the fields that the step changed.
 
-use anstyle::Style;
 use checker::search::Path;
 use checker::system::Kind;
 use models::registry::{
@@ -9,6 +8,7 @@ use models::registry::{
 };
 use textwrap::core::display_width;
 
+use crate::output::style::Style;
 use super::formatting::{BAD, BOLD, DIM, counted, padded, paragraph, wrapped};
 
 /// A path, with the property that it violates or reaches.
@@ -321,7 +321,7 @@ fn style(rows: &[Row], index: usize) -> Style {
     match index + 1 == rows.len() {
         true => BAD,
         false if rows[index].scripted => DIM,
-        false => Style::new(),
+        false => Style::default(),
     }
 }
 

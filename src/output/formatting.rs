@@ -2,16 +2,18 @@
 
 use std::io::IsTerminal;
 
-use anstyle::{AnsiColor, Style};
+use anstyle::AnsiColor;
 use textwrap::core::display_width;
 
-pub(crate) const BOLD: Style = Style::new().bold();
-pub(crate) const DIM: Style = Style::new().dimmed();
-pub(crate) const GOOD: Style = AnsiColor::Green.on_default().bold();
-pub(crate) const BAD: Style = AnsiColor::Red.on_default().bold();
-pub(crate) const OPEN: Style = AnsiColor::Yellow.on_default().bold();
+use super::style::{Style, one_line};
+
+pub(crate) const BOLD: Style = Style(anstyle::Style::new().bold());
+pub(crate) const DIM: Style = Style(anstyle::Style::new().dimmed());
+pub(crate) const GOOD: Style = Style(AnsiColor::Green.on_default().bold());
+pub(crate) const BAD: Style = Style(AnsiColor::Red.on_default().bold());
+pub(crate) const OPEN: Style = Style(AnsiColor::Yellow.on_default().bold());
 pub(crate) const ERROR: Style = BAD;
-pub(crate) const HINT: Style = AnsiColor::Cyan.on_default().bold();
+pub(crate) const HINT: Style = Style(AnsiColor::Cyan.on_default().bold());
 
 /// Formats 1234567 as `1,234,567`.
 pub(crate) fn thousands(number: u64) -> String {
@@ -132,6 +134,11 @@ pub(crate) fn paragraph(first: &str, text: &str, width: usize) -> String {
     textwrap::fill(text, options).replace(UNBROKEN, " ") + "\n"
 }
 
+/// Formats one of the facts below a verdict, or nothing if `text` is empty.
+pub(crate) fn fact(label: &str, text: &str) -> String {
+    paragraph(&format!("  {label:<12}"), text, width())
+}
+
 /// A space at which [`paragraph`] does not break the line, and which it prints as an ordinary space.
 pub(crate) const UNBROKEN: char = '\u{a0}';
 
@@ -183,7 +190,7 @@ fn table_rows(rows: &[Vec<String>], width: usize) -> Vec<String> {
     }
     let lines = |row: &Vec<String>| {
         let fit = |(cell, width): (&String, &usize)| match display_width(cell) <= *width {
-            true => vec![cell.clone()],
+            true => vec![one_line(cell)],
             false => {
                 let lines = textwrap::wrap(cell, wrapping(*width).subsequent_indent(CONTINUED));
                 lines.into_iter().map(|line| line.into_owned()).collect()

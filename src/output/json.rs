@@ -3,7 +3,6 @@
 
 use std::path::Path;
 
-use checker::Verdict;
 use checker::search::PropertyReport;
 use models::judge::Judge;
 use models::registry::{
@@ -11,6 +10,7 @@ use models::registry::{
     SCHEMA, SavedCounterexample, StateView,
 };
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::check::result_data::{CheckRun, ImpossibleScope};
 use super::check::scale as check_scale;
@@ -24,7 +24,7 @@ use crate::runtime::error::Failure;
 use crate::runtime::memory;
 
 #[derive(Serialize)]
-struct Check<'a> {
+pub(crate) struct Check<'a> {
     schema: u32,
     protocol: &'a str,
     scope: &'a str,
@@ -86,9 +86,6 @@ struct Property<'a> {
     steps: Option<usize>,
 }
 
-pub(crate) fn check(run: &CheckRun<'_>) -> Result<String, Failure> {
-    text(&checked(run))
-}
 
 /// Report on all scopes of a protocol.
 #[derive(Serialize)]
@@ -111,21 +108,20 @@ struct NotExplored<'a> {
     reason: &'a str,
 }
 
-pub(crate) fn scopes(
-    protocol: &str,
-    verdict: Verdict,
-    (runs, simulation): (&[CheckRun<'_>], Option<&Simulated<'_>>),
-    impossible: &[ImpossibleScope],
-    never_fired: &[Covered],
-) -> Result<String, Failure> {
-    let scopes = runs.iter().map(checked).collect();
+pub(crate) fn scopes<'a>(
+    protocol: &'a str,
+    verdict: &'a str,
+    (runs, simulation): (&'a [CheckRun<'a>], Option<&'a Simulated<'a>>),
+    impossible: &'a [ImpossibleScope],
+    never_fired: &'a [Covered],
+) -> impl Serialize {
+    let scopes = runs.iter().map(check).collect();
     let impossible = impossible.iter().map(|(scope, reason)| NotExplored { scope, reason });
     let (schema, impossible) = (SCHEMA, impossible.collect());
-    let verdict = verdict.name();
-    text(&Scopes { schema, protocol, verdict, scopes, impossible, never_fired, simulation })
+Scopes { schema, protocol, verdict, scopes, impossible, never_fired, simulation }
 }
 
-fn checked<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
+pub(crate) fn check<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
     let (instance, report) = (run.instance, &run.checked.report);
     let kinds = instance.properties();
     let kind =
@@ -202,14 +198,14 @@ struct Replay<'a> {
     skipped_steps: Option<&'a [usize]>,
 }
 
-pub(crate) fn replay(
+pub(crate) fn replay<'a>(
     file: &Path,
-    instance: &dyn Instance,
-    (replayed, repeats): (&Replayed, Option<&LoopView>),
-    (executed, rerun): (&SavedCounterexample, Option<&implementation::Rerun>),
-) -> Result<String, Failure> {
+    instance: &'a dyn Instance,
+    (replayed, repeats): (&Replayed, Option<&'a LoopView>),
+    (executed, rerun): (&'a SavedCounterexample, Option<&'a implementation::Rerun>),
+) -> impl Serialize {
     let is_shown = rerun.is_none_or(|rerun| rerun.is_shown);
-    text(&Replay {
+    Replay {
         schema: SCHEMA,
         file: file.display().to_string(),
         protocol: instance.protocol(),
@@ -225,20 +221,7 @@ pub(crate) fn replay(
         counterexample: is_shown.then(|| instance.explained(executed)),
         changed_steps: rerun.map(|rerun| &*rerun.changed_steps),
         skipped_steps: rerun.map(|rerun| &*rerun.skipped_steps),
-    })
-}
-
-#[cfg(feature = "explore")]
-#[derive(Serialize)]
-struct Address<'a> {
-    schema: u32,
-    address: &'a str,
-}
-
-/// Returns the JSON with the address of the explorer.
-#[cfg(feature = "explore")]
-pub(crate) fn address(address: &str) -> Result<String, Failure> {
-    text(&Address { schema: SCHEMA, address })
+    }
 }
 
 #[derive(Serialize)]
@@ -416,35 +399,11 @@ fn named_values(bound: &'static BoundSpec) -> Vec<NamedValue<'static>> {
     values.map(|value| NamedValue { name: value.name, summary: value.summary }).collect()
 }
 
-#[derive(Serialize)]
-struct Failed<'a> {
-    schema: u32,
-    error: Error<'a>,
+/// Returns the reason why there is no result.
+pub(super) fn error(failure: &Failure) -> Value {
+    json!({ "kind": failure.kind.name(), "message": failure.message, "hint": failure.hint })
 }
 
-/// The reason why there is no result.
-#[derive(Serialize)]
-pub(super) struct Error<'a> {
-    kind: &'a str,
-    message: &'a str,
-    hint: Option<&'a str>,
-}
-
-pub(super) fn error(failure: &Failure) -> Error<'_> {
-    Error { kind: failure.kind.name(), message: &failure.message, hint: failure.hint.as_deref() }
-}
-
-pub(crate) fn failure(failure: &Failure) -> String {
-    let error = error(failure);
-    // This cannot fail, because there are only strings and a number to write.
-    text(&Failed { schema: SCHEMA, error }).unwrap_or_default()
-}
-
-/// Parses a report in JSON, so that it can be part of another report.
-#[cfg(feature = "record")]
-pub(super) fn raw(report: &str) -> Result<Box<serde_json::value::RawValue>, Failure> {
-    let value: Result<serde_json::Value, _> = serde_json::from_str(report);
-    let raw = value.and_then(|value| serde_json::value::to_raw_value(&value));
-    let kind = crate::runtime::error::Kind::Internal;
-    raw.map_err(|error| Failure::new(kind, format!("the report is not JSON: {error}")))
+pub(crate) fn failure(failure: &Failure) -> Value {
+    json!({ "schema": SCHEMA, "error": error(failure) })
 }

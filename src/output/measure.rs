@@ -5,13 +5,29 @@ use std::time::Duration;
 use explorer::{CaseView, MeasuredView, TableView, ValueView};
 use models::registry::measure::Plan;
 
+use super::outcome::{Check, Outcome};
+use crate::runtime::error::Exit;
 use super::formatting::{
     BAD, BOLD, DIM, GOOD, OPEN, counted, paragraph, seconds, table as columns, thousands, width,
 };
 
-pub(crate) fn table(view: &MeasuredView, plan: &Plan, took: Duration) -> String {
-    let title = format!("{BOLD}{}, {}{BOLD:#}: ", view.protocol, view.experiment);
-    let mut text = paragraph("", &(title + view.summary), width());
+/// A number that differs from the published one is a violation, but only if all runs were made.
+pub(crate) fn outcome(view: &MeasuredView, plan: &Plan, took: Duration) -> Outcome {
+    let mut values = view.cases.iter().flat_map(|case| &case.values);
+    let (verdict, words) = match view.complete {
+        false => (Exit::Inconclusive, "inconclusive, not all runs were made"),
+        true if values.any(|value| value.agrees == Some(false)) => {
+            (Exit::Violated, "the results differ from the published ones")
+        }
+        true => (Exit::Holds, view.summary),
+    };
+    let headline = format!("{}, {}: {words}", view.protocol, view.experiment);
+    let check = Check::new(view.protocol, view.protocol, view.experiment, Some(verdict));
+    Outcome::new(headline, tables(view, plan, took)).with(Check { took, ..check })
+}
+
+fn tables(view: &MeasuredView, plan: &Plan, took: Duration) -> String {
+    let mut text = String::new();
     let mut rest = &view.cases[..];
     while let Some(first) = rest.first() {
         let together = rest.iter().take_while(|case| case.table == first.table).count();

@@ -2,6 +2,7 @@
 //! left out if the output does not go to a terminal.
 
 pub(crate) mod check;
+pub(crate) mod check_outcome;
 pub(crate) mod compare;
 pub(crate) mod counterexample;
 pub(crate) mod drive;
@@ -16,6 +17,8 @@ pub(crate) mod next_steps;
 #[cfg(feature = "record")]
 pub(crate) mod record;
 pub(crate) mod simulate;
+pub(crate) mod style;
+pub(crate) mod outcome;
 pub(crate) mod validate;
 
 use std::io::{self, IsTerminal, Write};
@@ -28,7 +31,7 @@ use formatting::{ERROR, HINT, OPEN};
 
 /// Prints a result on stdout. If a reader such as `head` closes the pipe early, that is no failure.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
-    let (text, began) = (text.to_owned(), Instant::now());
+    let (text, began) = (style::for_terminal(text), Instant::now());
     // The time limit does not apply, because the reader may be a person with a pager.
     let stop = || (interrupt::is_requested() && began.elapsed() > waiting::GRACE).then_some(());
     let written = waiting::until(stop, move || {
@@ -77,21 +80,10 @@ pub(crate) fn diagnose(failure: &Failure) {
     to_stderr(&text);
 }
 
-/// Reports a failure instead of a result, in the output format.
-pub(crate) fn failure(failure: &Failure, format: Format) {
-    match format {
-        Format::Human => diagnose(failure),
-        Format::Json => {
-            // If stdout is broken, the failure is printed on stderr.
-            if print(&json::failure(failure)).is_err() {
-                diagnose(failure);
-            }
-        }
-    }
-}
 
 /// Writes to stderr. An error is ignored, because there is no other place to report it.
 fn to_stderr(text: &str) {
     let fitted = io::stderr().is_terminal().then(|| formatting::within_terminal(text));
-    let _ = anstream::stderr().lock().write_all(fitted.as_deref().unwrap_or(text).as_bytes());
+    let text = style::for_terminal(fitted.as_deref().unwrap_or(text));
+    let _ = anstream::stderr().lock().write_all(text.as_bytes());
 }

@@ -17,8 +17,8 @@ pub(crate) struct SavedPath {
     pub(crate) file: Option<String>,
     /// The end of every command, which names the adapter of real code; empty for a model.
     pub(crate) adapter: String,
-    /// What a kit shows in place of all commands.
-    pub(crate) for_kit: Option<String>,
+    /// Whether a kit has started the check, whose users have no command to go on with.
+    pub(crate) is_for_kit: bool,
 }
 
 /// Name of the file in the commands that are suggested.
@@ -38,8 +38,8 @@ impl SavedPath {
 
     /// Says how to execute the path again, and how to look at it. `has_page` says that a page is already written.
     pub(crate) fn advice(&self, has_page: bool) -> String {
-        if let Some(text) = &self.for_kit {
-            return text.clone();
+        if self.is_for_kit {
+ return String::new();
         }
         commands("To execute these steps again", &self.replay())
             + &in_browser(&self.program, (self.file(), &self.adapter), has_page)

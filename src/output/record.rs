@@ -11,7 +11,7 @@ use serde_json::json;
 use super::formatting::{
     BAD, BOLD, counted, paragraph, seconds, shell_word, table as columns, thousands, width,
 };
-use super::json::{raw, text};
+use super::json::text;
 use super::validate::mostly_refused;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::Failure;
@@ -27,8 +27,8 @@ pub(crate) struct RecordReport<'a> {
     /// Number of operations that were refused, with the most common error, if there was any error.
     pub(crate) refusals: Option<(u64, String)>,
     pub(crate) final_reads: Option<&'a FinalReads>,
-    /// The report of `validate`, in the output format of this command. Only with the option `--validate`.
-    pub(crate) judged: Option<String>,
+    /// Whether the report of `validate` follows.
+    pub(crate) is_validated: bool,
 }
 
 /// Row of the table of demonstrations: the results of one demonstration that was recorded several times.
@@ -137,7 +137,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     );
     line("operations", operations);
     // Leaves the warning to the report of `validate`, if there is one, which begins with it.
-    let refusals = shown.refusals.as_ref().filter(|_| shown.judged.is_none());
+    let refusals = shown.refusals.as_ref().filter(|_| !shown.is_validated);
     if let Some(warning) =
         refusals.and_then(|(refused, error)| mostly_refused(*refused, counts.operations, error))
     {
@@ -153,9 +153,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
             format!("the keys that begin with {prefix}/ could not be deleted: {why}"),
         );
     }
-    match &shown.judged {
-        Some(report) => format!("{text}\n{report}"),
-        None => {
+    if shown.is_validated { return text + "\n"; }
             let place = shell_word(&place.to_string());
             let command = format!("{} validate", context.program());
             text += &format!("\n{BOLD}To check it:{BOLD:#}\n  {command} {place}\n");
@@ -163,9 +161,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
                 text += &format!("\n{BOLD}To check what its servers did, too:{BOLD:#}\n");
                 text += &format!("  {command} --protocol {protocol} {place}\n");
             }
-            text
-        }
-    }
+text
 }
 
 fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
@@ -182,10 +178,9 @@ fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
     }
 }
 
-pub(crate) fn json(shown: &RecordReport<'_>) -> Result<String, Failure> {
+pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
     let RecordReport { system, plan, recorded, .. } = shown;
-    let judged = shown.judged.as_deref().map(raw).transpose()?;
-    text(&json!({
+    json!({
         "schema": 1,
         "system": system.name(),
         "version": recorded.ran.version,
@@ -209,8 +204,8 @@ pub(crate) fn json(shown: &RecordReport<'_>) -> Result<String, Failure> {
         "interrupted": recorded.is_interrupted,
         "prefix": recorded.ran.prefix,
         "left_behind": recorded.ran.left_behind,
-        "validation": judged,
-    }))
+        "validation": null,
+    })
 }
 
 // ---- Time to record an operation ---------------------------------------------------------------

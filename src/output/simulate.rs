@@ -4,12 +4,13 @@ use checker::Verdict;
 use implementation::{CountedTimer, Implementation, Unchecked};
 use models::registry::{Explained, Listed};
 use serde::Serialize;
-use simulation::{Finding, Outcome, Report, Symptom};
+use simulation::{Finding, Report, Symptom};
 
+use super::outcome::{Check, Outcome};
 use super::check::{bounds, real_code, scope_all};
 use super::counterexample::{self, ShownPath};
 use super::formatting::{
-    BAD, GOOD, OPEN, UNBROKEN, bytes, counted, paragraph, seconds, thousands, width,
+    UNBROKEN, bytes, counted, paragraph, seconds, thousands, width,
 };
 use super::liveness;
 use super::next_steps::{SavedPath, commands};
@@ -19,7 +20,7 @@ pub(crate) struct Simulated<'a> {
     #[serde(skip)]
     pub(crate) protocol: &'static dyn Listed,
     #[serde(skip)]
-    pub(crate) outcome: &'a Outcome,
+    pub(crate) outcome: &'a simulation::Outcome,
     #[serde(flatten)]
     pub(crate) report: Report,
     pub(crate) peak_memory_bytes: u64,
@@ -40,7 +41,7 @@ pub(crate) struct OfAdapter<'a> {
 }
 
 impl<'a> OfAdapter<'a> {
-    pub(crate) fn of(code: &'a Implementation, outcome: &Outcome) -> Self {
+    pub(crate) fn of(code: &'a Implementation, outcome: &simulation::Outcome) -> Self {
         let has_healed = outcome.summary.recoveries.decided() > 0;
         OfAdapter {
             unchecked: code.unchecked(),
@@ -62,12 +63,25 @@ fn quoted(names: &[&str]) -> String {
 }
 
 impl Simulated<'_> {
-    pub(super) fn subject(&self) -> String {
+    /// The simulation is one check, because the properties differ between runs.
+    pub(crate) fn outcome(&self) -> Outcome {
         let bug = self.report.bug.as_ref().map(|bug| format!(" with the bug `{bug}`"));
-        format!("{}{}", self.report.protocol, bug.unwrap_or_default())
+        let subject = format!("{}{}", self.report.protocol, bug.unwrap_or_default());
+        let mut outcome = Outcome::new(format!("{subject}: {}", self.headline()), self.details());
+        if self.outcome.verdict != Verdict::Violated {
+            let gaps = &mut outcome.not_checked;
+            gaps.push("all other runs: random runs are no proof".to_owned());
+            gaps.extend(self.report.not_checked.iter().map(|name| format!("`{name}`")));
+            if let Some(real) = &self.real {
+                gaps.extend(real_code::not_checked(real.unchecked, &real.not_explored));
+            }
+        }
+        let verdict = Some(self.outcome.verdict.into());
+        let check = Check::new(&subject, self.report.protocol, "simulation", verdict);
+        outcome.with(Check { took: self.outcome.summary.elapsed, ..check })
     }
 
-    pub(super) fn headline(&self) -> String {
+    fn headline(&self) -> String {
         let runs = format!("no violation in {}", counted(self.report.runs, "run"));
         match &self.outcome.finding {
             Some(Finding { symptom: Symptom::Invariant(name), path, prefix_steps, .. }) => {
@@ -89,14 +103,9 @@ impl Simulated<'_> {
         }
     }
 
-    pub(crate) fn text(&self) -> String {
+    fn details(&self) -> String {
         let verdict = self.outcome.verdict;
-        let style = match verdict {
-            Verdict::Holds => GOOD,
-            Verdict::Violated => BAD,
-            Verdict::Inconclusive => OPEN,
-        };
-        let mut text = format!("{style}{}: {}{style:#}\n\n", self.subject(), self.headline());
+let mut text = "\n".to_owned();
         text.extend(
             self.real.iter().map(|real| real_code::remarks(&real.ignored_fields, &real.remarks)),
         );
@@ -130,7 +139,7 @@ impl Simulated<'_> {
         let Some(finding) = &self.outcome.finding else { return String::new() };
         let repeat = |title| commands(title, &[format!("{}{}", path.check, path.adapter)]);
         match (finding.violated().or(finding.suspected), finding.is_shrunk) {
-            _ if path.for_kit.is_some() => path.advice(has_page),
+            _ if path.is_for_kit => path.advice(has_page),
             (None, true) => repeat("To repeat this run"),
             (None, false) => repeat("To shrink these steps further"),
             (Some(_), true) => path.advice(has_page),

@@ -19,6 +19,7 @@ pub(crate) type Systems = &'static [&'static dyn recorder::System];
 pub(crate) type Systems = &'static [()];
 
 /// The context of a verb: the protocols and objects of the program, and how the program was called.
+#[derive(Clone)]
 pub(crate) struct Context {
     pub(crate) registry: Registry,
     /// The objects, such as a register or a queue, by which `validate` can judge recordings.

@@ -6,20 +6,29 @@ use checker::SearchError;
 use models::registry::{RequestError, SHORT_LIST};
 use traces::passwords::Passwords;
 
-/// Exit code of the process. Scripts depend on the numbers, so they never change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A verdict, from the best to the worst, with its exit code. Scripts depend on the numbers, so they never change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Exit {
     /// Everything holds, or the verb judges nothing.
     Holds,
+    /// The work ended without a verdict, for example at a limit.
+    Inconclusive,
     /// A violation was found.
     Violated,
     /// There is no result, because of wrong usage, wrong input, or a bug in this program.
     Failed,
-    /// The work ended without a verdict, for example at a limit.
-    Inconclusive,
 }
 
 impl Exit {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Exit::Holds => "holds",
+            Exit::Inconclusive => "inconclusive",
+            Exit::Violated => "violated",
+            Exit::Failed => "error",
+        }
+    }
+
     pub(crate) fn code(self) -> u8 {
         match self {
             Exit::Holds => 0,

@@ -26,19 +26,19 @@ use checker::system::Kind as PropertyKind;
 use checker::{Limits, Options, Verdict, Watch};
 use models::registry::{
     CheckReport, EventView, Instance, Listed, Network, PropertyInfo, Request, RequestError,
-    SavedCounterexample, StateView, instance_with_property, nearest, shrink_paths, within_bounds,
+    StateView, instance_with_property, nearest, shrink_paths, within_bounds,
 };
 
 use self::plan::{Plan, Task};
+use super::telling::Teller;
 use super::kit;
 use super::real_code::RealCode;
 use crate::args::CheckArgs;
-use crate::files::ResultFile;
-use crate::files::{html_report, junit};
+use crate::files::{ResultFile, html_report};
 use crate::output::check::result_data::{Added, CheckRun, NetworkRun};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::SavedPath;
-use crate::runtime::command_context::{Context, Registry};
+use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::{interrupt, memory};
 use crate::{files, output, progress};
@@ -49,8 +49,8 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
     }
     files::check_all_writable(&[
         (&args.save, ResultFile::Counterexample),
-        (&args.report, ResultFile::Page),
-        (&args.junit, ResultFile::Junit),
+        (&args.reports.report, ResultFile::Page),
+        (&args.reports.junit, ResultFile::Junit),
         (&args.adapter.export, ResultFile::CodeTest),
         (&args.adapter.transcript, ResultFile::Transcript),
     ])?;
@@ -64,7 +64,7 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
         let fit = || real.code.fit(&plan.asked.request, &mut plan.options, &real.watch);
         let unit = if plan.asked.request.has_unbounded_faults() { "set-states" } else { "states" };
         let request = match plan.asked.request.set.is_empty() {
-            true => progress::fitting(fit)?,
+            true => progress::during("sampling and searching", fit)?,
             false => progress::counting(unit, &real.watch, &limits, fit)?,
         };
         let code = real.code.listed();
@@ -88,8 +88,7 @@ fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
             check_one(plan, protocol, (&*instance, Some(network)))
         }
         Task::Table(ref protocols, ref networks) => {
-            let (verdict, written) = network_table::run(plan, protocols, networks.clone())?;
-            Ok(exit(verdict, [written]))
+network_table::run(plan, protocols, networks.clone())
         }
     }
 }
@@ -108,7 +107,7 @@ fn check_one(
     let is_expected = instance.known_violation().is_some();
     options.keep_going |=
         example.is_some_and(|one| is_expected || one.kind == PropertyKind::Always);
-    check_output_files(plan)?;
+let teller = plan.teller()?;
     note_endless_walks(plan, &options);
 
     let began = Instant::now();
@@ -120,10 +119,6 @@ fn check_one(
     }
     let judgement = instance.judge(&checked);
     if scaled.as_ref().is_some_and(|scaled| !scaled.is_first) {
-        output::note(&format!(
-            "the verdict is `{}`; process 1 has the report",
-            judgement.verdict.name()
-        ));
         return Ok(judgement.verdict.into());
     }
     let judged = match network.filter(|_| judgement.verdict == Verdict::Holds) {
@@ -162,24 +157,24 @@ fn check_one(
         added: added.as_ref(),
         within: within.as_ref(),
     };
-    publish(plan, run)
+    Ok(publish(plan, run, teller))
 }
 
-/// Saves the shown path, prints the report, and writes the other result files.
-fn publish(plan: &Plan<'_>, run: CheckRun<'_>) -> Result<Exit, Failure> {
+/// Saves the shown path, and tells the outcome.
+fn publish(plan: &Plan<'_>, run: CheckRun<'_>, mut teller: Teller<'_>) -> Exit {
     let (instance, prefix_steps) = run.shown_in();
     let saved = run.shown.map(|(name, path)| instance.save(name, prefix_steps, path));
     let found = saved.as_ref().map(|saved| (instance, saved));
-    let stored = save_counterexample(plan.save.as_deref(), found);
-    let reported = write_page(plan.report.as_deref(), plan.context.registry, saved.as_ref());
-    let violation = found.filter(|(_, saved)| run.judgement.violated.contains(&&*saved.property));
-    let exported = plan.real.and_then(|real| real.export(violation));
-    let kept = plan.real.and_then(|real| real.keep_for_kit(violation));
-    let run =
-        CheckRun { saved: saved.as_ref(), replay: Some(saved_path(plan, stored.is_ok())), ..run };
-    print(plan, &run)?;
-    let told = plan.junit.as_ref().map(|path| junit::write(path, &output::junit::check(&run)));
-    Ok(exit(run.verdict(), [Some(stored), Some(reported), exported, kept, told]))
+    let is_stored = teller.wrote(files::save_counterexample(&plan.save, found));
+    let run = CheckRun { saved: saved.as_ref(), replay: Some(saved_path(plan, is_stored)), ..run };
+    let mut outcome = output::check_outcome::of_scope(&run);
+    if let Some(real) = plan.real {
+        let violation = found.filter(|(_, one)| run.judgement.violated.contains(&&*one.property));
+        teller.wrote(real.export(violation));
+        teller.wrote(real.keep_for_kit(violation, &mut outcome));
+    }
+    let page = || html_report::counterexample(plan.context.registry, run.saved);
+    teller.tell(outcome, &output::json::check(&run), page)
 }
 
 /// The result of the search for violations of safety.
@@ -239,14 +234,6 @@ fn search(
     Ok(Searched { other: Some(other), ..Searched::of(checked, watch) })
 }
 
-fn print(plan: &Plan<'_>, run: &CheckRun<'_>) -> Result<(), Failure> {
-    let text = match run.liveness {
-        _ if plan.format.is_json() => output::json::check(run)?,
-        Some(judged) => output::liveness::text::report(run, judged),
-        None => output::check::report(run),
-    };
-    output::print_report(&text, plan.format)
-}
 
 /// Tells the user if a random walk may never end because the user set no limit. The default memory limit is ignored
 /// here, because random walks hardly ever reach it.
@@ -259,26 +246,7 @@ fn note_endless_walks(plan: &Plan<'_>, options: &Options) {
     }
 }
 
-/// Returns the exit code after the verdict was printed, and reports the files that could not be written. If
-/// there is such a file, the exit code is that of a failure, whatever the verdict. `written` has the result
-/// for each file, or `None` if the user did not ask for the file.
-pub(crate) fn exit<const N: usize>(
-    verdict: Verdict,
-    written: [Option<Result<(), Failure>>; N],
-) -> Exit {
-    let failed: Vec<Failure> = written.into_iter().flatten().filter_map(Result::err).collect();
-    failed.iter().for_each(output::diagnose);
-    if failed.is_empty() { verdict.into() } else { Exit::Failed }
-}
 
-/// Checks that the result files can be written, before a long search.
-fn check_output_files(plan: &Plan<'_>) -> Result<(), Failure> {
-    files::check_all_writable(&[
-        (&plan.save, ResultFile::Counterexample),
-        (&plan.report, ResultFile::Page),
-        (&plan.junit, ResultFile::Junit),
-    ])
-}
 
 /// Finds the property or question for `--example`.
 fn find_example(
@@ -326,44 +294,7 @@ fn path_to_example(
     Some((name, path?))
 }
 
-/// Writes the file of `--save`, or prints a note if there is nothing to save.
-pub(super) fn save_counterexample(
-    file: Option<&std::path::Path>,
-    saved: Option<(&dyn Instance, &SavedCounterexample)>,
-) -> Result<(), Failure> {
-    match (file, saved) {
-        (Some(path), Some((instance, saved))) => {
-            files::write_json(path, ResultFile::Counterexample, &instance.explained(saved))
-        }
-        (Some(path), None) => {
-            output::note(&format!(
-                "there is no counterexample or example, so {} is not written",
-                path.display()
-            ));
-            Ok(())
-        }
-        (None, _) => Ok(()),
-    }
-}
 
-/// Writes the page of `--report`, or prints a note if there is nothing to show.
-pub(super) fn write_page(
-    file: Option<&std::path::Path>,
-    registry: Registry,
-    saved: Option<&SavedCounterexample>,
-) -> Result<(), Failure> {
-    match (file, saved) {
-        (Some(path), Some(saved)) => html_report::write_counterexample(path, registry, saved),
-        (Some(path), None) => {
-            output::note(&format!(
-                "there is no counterexample or example, so {} is not written",
-                path.display()
-            ));
-            Ok(())
-        }
-        (None, _) => Ok(()),
-    }
-}
 
 /// Says where the path of this check is saved. `stored` says whether the file of `--save` could be written.
 fn saved_path(plan: &Plan<'_>, stored: bool) -> SavedPath {
@@ -374,8 +305,8 @@ fn saved_path(plan: &Plan<'_>, stored: bool) -> SavedPath {
     let adapter = plan.real.map(RealCode::suffix).unwrap_or_default();
     let file = plan.save.as_ref().filter(|_| stored);
     let file = file.map(|path| shell_word(&path.to_string_lossy()));
-    let for_kit = plan.real.and_then(RealCode::advice_for_kit);
-    SavedPath { check: format!("{program} {arguments}"), program, file, adapter, for_kit }
+    let is_for_kit = plan.real.is_some_and(|real| real.kit.is_some());
+    SavedPath { check: format!("{program} {arguments}"), program, file, adapter, is_for_kit }
 }
 
 /// Options that only affect where and how the result is written. Each of them has a value.

@@ -9,20 +9,17 @@ use models::registry::{
 use super::liveness::{instance_and_network, judge};
 use super::plan::Plan;
 use super::without_purge;
-use crate::files::ResultFile;
-use crate::files::junit;
 use crate::output::check::result_data::{Cell, NetworkTable, TableRow};
-use crate::runtime::error::Failure;
+use crate::runtime::error::{Exit, Failure};
 use crate::runtime::interrupt::Watches;
-use crate::{files, output, progress};
+use crate::{output, progress};
 
-/// Prints the table, and returns the worst verdict in it with the result of writing the file of `--junit`.
 pub(super) fn run(
     plan: &Plan<'_>,
     protocols: &[&'static dyn Listed],
     networks: Vec<&str>,
-) -> Result<(Verdict, Option<Result<(), Failure>>), Failure> {
-    files::check_all_writable(&[(&plan.junit, ResultFile::Junit)])?;
+) -> Result<Exit, Failure> {
+    let teller = plan.teller()?;
     let (mut planned, mut refusal) = (Vec::new(), None);
     for protocol in protocols {
         for (title, request) in rows(*protocol, plan) {
@@ -48,15 +45,10 @@ pub(super) fn run(
         table.rows.push(TableRow { title, cells });
     }
     table.seconds = plan.context.began.elapsed().as_secs_f64();
-    let text = match plan.format.is_json() {
-        true => output::liveness::json::table(&table)?,
-        false => output::liveness::table::text(&table, &plan.asked, &plan.context.program()),
-    };
-    output::print_report(&text, plan.format)?;
-    Ok((
-        table.verdict(),
-        plan.junit.as_ref().map(|path| junit::write(path, &output::junit::networks(&table))),
-    ))
+    let text = output::liveness::table::text(&table, &plan.asked, &plan.context.program());
+    let outcome = output::check_outcome::of_networks(&table, text);
+    let json = output::liveness::json::table(&table, outcome.exit().name());
+    Ok(teller.tell(outcome, &json, || Ok(explorer::Page::default())))
 }
 
 /// Returns the title and the request of each row of a protocol. If the user chooses a scope, bounds or a bug, this

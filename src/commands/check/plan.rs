@@ -7,7 +7,9 @@ use models::registry::{
     Listed, NETWORKS, Request, RequestError, UNBOUNDED_FAULTS, find, nearest, network_of_bug,
 };
 
-use crate::args::{CheckArgs, Format};
+use crate::commands::telling::Teller;
+use crate::files::ResultFile;
+use crate::args::{CheckArgs, Format, ReportArgs};
 use crate::commands::real_code::{self, RealCode};
 use crate::output::check::result_data::Asked;
 use crate::runtime::command_context::Context;
@@ -30,8 +32,7 @@ pub(super) struct Plan<'a> {
     pub(super) asked: Asked,
     pub(super) format: Format,
     pub(super) save: Option<PathBuf>,
-    pub(super) report: Option<PathBuf>,
-    pub(super) junit: Option<PathBuf>,
+    reports: &'a ReportArgs,
 }
 
 /// The kind of a check.
@@ -64,7 +65,7 @@ impl<'a> Plan<'a> {
                 request: request(args, options.engine)?,
                 example: args.example.clone(),
                 coverage: args.coverage,
-                has_page: args.report.is_some(),
+                has_page: args.reports.report.is_some(),
                 memory_limit: args.memory.limit,
                 scale: args.scale.clone(),
                 liveness: args.liveness.clone(),
@@ -72,9 +73,12 @@ impl<'a> Plan<'a> {
             options,
             format: args.output.format,
             save: args.save.clone(),
-            report: args.report.clone(),
-            junit: args.junit.clone(),
+reports: &args.reports,
         })
+    }
+
+    pub(super) fn teller(&self) -> Result<Teller<'a>, Failure> {
+        Teller::new(self.format, self.reports, &[(&self.save, ResultFile::Counterexample)])
     }
 
     pub(super) fn is_for_all_scopes(&self) -> bool {
@@ -175,9 +179,9 @@ pub(super) fn is_real_code(context: &Context, args: &CheckArgs) -> Result<bool, 
 }
 
 fn table<'a>(protocols: &[&'static dyn Listed], args: &'a CheckArgs) -> Result<Task<'a>, Failure> {
-    if args.save.is_some() || args.report.is_some() || args.coverage {
+    if args.save.is_some() || args.coverage {
         let message =
-            "--save, --report and --coverage need one protocol and one network, and not a table";
+            "--save and --coverage need one protocol and one network, and not a table";
         return Err(Failure::new(Kind::Usage, message).hint("name the network with --network"));
     }
     let networks = match args.liveness.network.as_deref() {

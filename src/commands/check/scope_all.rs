@@ -4,18 +4,17 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use checker::search::Cut;
-use checker::{Limits, Options, Verdict};
+use checker::{Limits, Options};
 use models::registry::{
     self, CheckReport, Covered, Instance, Listed, Request, RequestError, SavedCounterexample,
 };
 
 use super::plan::Plan;
 use super::random_runs::RandomRuns;
-use super::{
-    check_output_files, exit, save_counterexample, saved_path, unbounded_faults, without_purge,
-    write_page,
-};
-use crate::files::junit;
+use super::{saved_path, unbounded_faults, without_purge};
+use crate::commands::telling::Teller;
+use crate::files::{self, html_report};
+use crate::output::outcome::Outcome;
 use crate::output::check::result_data::{Added, CheckRun, ImpossibleScope};
 use crate::output::next_steps::simulate_command;
 use crate::runtime::error::{Exit, Failure, Kind};
@@ -38,7 +37,7 @@ struct Explored {
 }
 
 pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit, Failure> {
-    check_output_files(plan)?;
+let teller = plan.teller()?;
     let options = &plan.options;
     let time = options.limits.time.or(Some(DEFAULT_TIME_LIMIT));
     let limits = Limits { time, ..options.limits.clone() };
@@ -106,6 +105,7 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
                 plan.format,
             )?;
         }
+        output::print("\n")?;
     }
     let goes_on = !explored.iter().any(Explored::is_wrong)
         && is_bounded
@@ -113,7 +113,8 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
         && options.limits.states.is_none()
         && options.limits.depth.is_none();
     let random = goes_on.then(|| RandomRuns::take((plan, &options), protocol, &watches.next()));
-    finish(plan, &options, (protocol, &explored, &impossible), random.transpose()?.flatten())
+let random = random.transpose()?.flatten();
+Ok(finish(plan, &options, (protocol, &explored, &impossible), random, teller))
 }
 
 type Instances = Vec<Box<dyn Instance>>;
@@ -178,7 +179,8 @@ fn finish(
     options: &Options,
     (protocol, explored, impossible): (&dyn Listed, &[Explored], &[ImpossibleScope]),
     random: Option<RandomRuns>,
-) -> Result<Exit, Failure> {
+mut teller: Teller<'_>,
+) -> Exit {
     let wrong = explored.iter().position(Explored::is_wrong);
     let found = match (wrong.map(|index| &explored[index]), &random) {
         (Some(one), _) => Some(&*one.instance).zip(one.saved.as_ref()),
@@ -190,61 +192,33 @@ fn finish(
     let (saved, random) =
         (found.map(|(_, saved)| saved), random.as_ref().map(RandomRuns::simulated));
     let scopes = protocol.scopes().len();
-    let stored = save_counterexample(plan.save.as_deref(), found);
-    let reported = write_page(plan.report.as_deref(), plan.context.registry, saved);
+    let is_stored = teller.wrote(files::save_counterexample(&plan.save, found));
     let mut runs: Vec<CheckRun<'_>> =
         explored.iter().map(|one| one.run(plan, options, scopes)).collect();
-    let never_fired = never_fired(explored, scopes);
-    let alarming = random.as_ref().filter(|random| random.outcome.finding.is_some());
-    let verdict = alarming
-        .map_or_else(|| verdict(explored, scopes, &never_fired), |random| random.outcome.verdict);
-    let text = match (plan.format.is_json(), alarming) {
-        (true, _) => output::json::scopes(
-            protocol.name(),
-            verdict,
-            (&runs, random.as_ref()),
-            impossible,
-            &never_fired,
-        )?,
-        (false, Some(random)) => {
-            let mut path = saved_path(plan, stored.is_ok());
-            let run = random.outcome.finding.as_ref().map_or(1, |finding| finding.run);
-            let command =
-                simulate_command(&path.program, Some(protocol.name()), &plan.asked.request);
-            path.check = format!("{command} --run {run}");
-            format!("\n{}{}", random.text(), random.advice(&path, plan.asked.has_page))
-        }
-        (false, None) => {
-            if let Some(index) = wrong {
-                runs[index].replay = Some(saved_path(plan, stored.is_ok()));
-            }
-            output::check::scope_all::summary(
-                (&plan.context.program(), protocol),
-                verdict,
-                &runs,
-                wrong,
-                &never_fired,
-            ) + &random.as_ref().map(output::simulate::Simulated::after_scopes).unwrap_or_default()
-        }
-    };
-    output::print_report(&text, plan.format)?;
-    let junit =
-        |path| junit::write(path, &output::junit::checks(&runs, &never_fired, random.as_ref()));
-    let told = plan.junit.as_deref().map(junit);
-    Ok(exit(verdict, [Some(stored), Some(reported), told]))
-}
-
-/// Returns the verdict on all scopes together. `never_fired` has the kinds of events that had no effect in any scope.
-fn verdict(explored: &[Explored], scopes: usize, never_fired: &[Covered]) -> Verdict {
-    let is_open =
-        |one: &Explored| one.instance.judge(&one.checked).verdict == Verdict::Inconclusive;
-    match () {
-        () if explored.iter().any(Explored::is_wrong) => Verdict::Violated,
-        () if explored.len() < scopes || explored.iter().any(is_open) => Verdict::Inconclusive,
-        // Nothing is known about a rule that never acts, so the verdict cannot be "holds".
-        () if !never_fired.is_empty() => Verdict::Inconclusive,
-        () => Verdict::Holds,
+    if let Some(index) = wrong {
+        runs[index].replay = Some(saved_path(plan, is_stored));
     }
+    let (never_fired, program) = (never_fired(explored, scopes), plan.context.program());
+    let mut outcome =
+        output::check_outcome::of_scopes((&program, protocol), &runs, impossible, &never_fired);
+    if let Some(random) = &random {
+        let mut simulated = random.outcome();
+        if let Some(finding) = &random.outcome.finding {
+            let mut path = saved_path(plan, is_stored);
+            let command = simulate_command(&program, Some(protocol.name()), &plan.asked.request);
+            path.check = format!("{command} --run {}", finding.run);
+            simulated.details += &random.advice(&path, plan.asked.has_page);
+            outcome = Outcome { checks: [outcome.checks, simulated.checks].concat(), ..simulated };
+        } else {
+            // These runs are an extra, so it does not count if they have reached little.
+            simulated.checks.retain(|check| check.verdict == Some(Exit::Holds));
+            outcome.checks.extend(simulated.checks);
+            outcome.details += &random.after_scopes();
+        }
+    }
+    let (verdict, results) = (outcome.exit().name(), (&*runs, random.as_ref()));
+    let json = output::json::scopes(protocol.name(), verdict, results, impossible, &never_fired);
+    teller.tell(outcome, &json, || html_report::counterexample(plan.context.registry, saved))
 }
 
 impl Explored {

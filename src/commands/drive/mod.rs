@@ -3,18 +3,20 @@
 mod broken_adapter;
 mod transcript;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use checker::Watch;
 use driver::{Adapter, Allowed, ModelAdapter, Process, Report, Rule, SavedFailure};
-use models::registry::{Instance, Request, find};
+use models::registry::{Instance, Request, SCHEMA, find};
+use serde_json::json;
 use traces::{Source, TextLines};
 
 use self::broken_adapter::explain;
 use self::transcript::Transcribed;
-use super::check;
-use crate::args::{AdapterArgs, DriveArgs, Format, ReplayArgs, limits};
-use crate::files::{ResultFile, html_report, junit};
+use super::telling::Teller;
+use crate::output::outcome::{Check, Outcome};
+use crate::args::{AdapterArgs, DriveArgs, ReplayArgs, limits};
+use crate::files::{ResultFile, html_report};
 use crate::output::drive::DriveRun;
 use crate::output::formatting::{listed, shell_word};
 use crate::runtime::command_context::Context;
@@ -36,19 +38,14 @@ pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> 
     (options.suggest, options.walks, options.seed) =
         (args.suggest.is_some(), args.walks, args.seed);
     options.thorough = args.thorough;
-    check_output_files(args)?;
+let mut teller = teller(args)?;
 
     let report = models.with_adapter(&args.adapter, &watch, |adapter| {
         options.limits.time =
             args.time.limit.map(|time| time.saturating_sub(context.began.elapsed()));
-        progress::driving(|| driver::drive(&*models.correct, adapter, &options, &watch))
+        progress::during("driving the servers", || driver::drive(&*models.correct, adapter, &options, &watch))
     })?;
     let mut run = models.describe(context, &report, &options.allowed);
-    let saved = args.save.as_deref().zip(run.saved.as_ref());
-    let stored = saved.map(|(path, saved)| files::write_json(path, ResultFile::Difference, saved));
-    if let Some((path, _)) = saved.filter(|_| matches!(stored, Some(Ok(())))) {
-        run.replay = Some(replay_command(context, path, &args.adapter));
-    }
     let text = report.suggestions.text(&options.allowed);
     // Keeps earlier suggestions if the run was stopped before it had any.
     let is_of_use = report.cut.is_none() || report.suggestions.count() > 0;
@@ -57,14 +54,11 @@ pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> 
         .as_deref()
         .filter(|_| is_of_use)
         .map(|path| files::write_text(path, ResultFile::Rules, &text));
-    run.suggested = args.suggest.as_deref().filter(|_| matches!(suggested, Some(Ok(()))));
+    run.suggested = args.suggest.as_deref().filter(|_| teller.wrote(suggested));
     run.seed = args.walks.map(|_| args.seed);
-    let exported = export(&report, &args.adapter);
-    print(&run, args.output.format)?;
+    let exit = publish(context, run, (&args.save, &args.adapter), teller);
     warn_of_ignored_fields(context, &report, &args.adapter);
-    let reported = write_page(context, args.report.as_deref(), &run);
-    let told = args.junit.as_ref().map(|path| junit::write(path, &output::junit::drive(&run)));
-    Ok(check::exit(report.verdict(), [stored, suggested, exported, reported, told]))
+    Ok(exit)
 }
 
 /// Runs the steps of a saved difference against an adapter.
@@ -72,36 +66,32 @@ pub(crate) fn replay(
     context: &Context,
     args: &ReplayArgs,
     saved: &SavedFailure,
+    watch: &Watch,
 ) -> Result<Exit, Failure> {
-    if let Some(path) =
-        args.report.as_ref().filter(|_| args.adapter.command.is_empty() && saved.bug.is_none())
-    {
-        html_report::write_difference(
-            path,
-            context.registry,
-            &files::read_difference(&args.file)?,
-        )?;
-        output::note(
-            "the page shows the saved difference; to run its steps again, name the adapter behind `--`",
+    let others = [
+        (&args.save, ResultFile::Difference),
+        (&args.adapter.export, ResultFile::Test),
+        (&args.adapter.transcript, ResultFile::Transcript),
+    ];
+    let teller = Teller::new(args.output.format, &args.reports, &others)?;
+    if args.reports.report.is_some() && args.adapter.command.is_empty() && saved.bug.is_none() {
+        let page = html_report::difference(context.registry, Some(files::read_difference(&args.file)?))?;
+        let file = args.file.display().to_string();
+        let outcome = Outcome::new(
+            format!("{file}: inconclusive, the saved difference was not run again"),
+            "The page shows it. To run its steps, name the adapter behind `--`.\n".to_owned(),
         );
-        return Ok(Exit::Inconclusive);
+        let check = Check::new(&file, &saved.protocol, "replay", Some(Exit::Inconclusive));
+        let json = json!({ "schema": SCHEMA, "verdict": "inconclusive" });
+        return Ok(teller.tell(outcome.with(check), &json, || Ok(page)));
     }
     let models = Models::new(context, &saved.protocol, saved.request());
     let models = models.map_err(|failure| failure.in_file(&args.file))?;
-    let AdapterArgs { export: test, transcript, .. } = &args.adapter;
-    files::check_all_writable(&[
-        (test, ResultFile::Test),
-        (&args.report, ResultFile::Page),
-        (transcript, ResultFile::Transcript),
-    ])?;
-    let watch = interrupt::watch()?;
-    let report = models.with_adapter(&args.adapter, &watch, |adapter| {
-        driver::replay(&*models.correct, adapter, (&saved.steps, &saved.allowed), &watch)
+    let report = models.with_adapter(&args.adapter, watch, |adapter| {
+        driver::replay(&*models.correct, adapter, (&saved.steps, &saved.allowed), watch)
     })?;
     let run = DriveRun { is_replay: true, ..models.describe(context, &report, &saved.allowed) };
-    let exported = export(&report, &args.adapter);
-    print(&run, args.output.format)?;
-    Ok(check::exit(report.verdict(), [exported, write_page(context, args.report.as_deref(), &run)]))
+    Ok(publish(context, run, (&args.save, &args.adapter), teller))
 }
 
 /// The model that the servers are held against, and the one with a seeded bug, if that plays the servers.
@@ -191,43 +181,27 @@ fn read_rules(path: &Path) -> Result<Allowed, Failure> {
 }
 
 /// Checks that the result files can be written, and that none of them would replace the rules that a person has edited.
-fn check_output_files(args: &DriveArgs) -> Result<(), Failure> {
-    let real = |path: &Option<std::path::PathBuf>| path.as_ref()?.canonicalize().ok();
+fn teller(args: &DriveArgs) -> Result<Teller<'_>, Failure> {
+    let real = |path: &Option<PathBuf>| path.as_ref()?.canonicalize().ok();
     if let Some(path) = args.allow.as_ref().filter(|_| real(&args.allow) == real(&args.suggest)) {
         let message = format!("{}: --allow and --suggest name this file", path.display());
         return Err(Failure::new(Kind::Usage, message)
             .hint("name another file for --suggest; it will also have the rules of --allow"));
     }
-    files::check_all_writable(&[
+let others = [
         (&args.save, ResultFile::Difference),
         (&args.suggest, ResultFile::Rules),
-        (&args.report, ResultFile::Page),
-        (&args.junit, ResultFile::Junit),
         (&args.adapter.export, ResultFile::Test),
         (&args.adapter.transcript, ResultFile::Transcript),
-    ])
+    ];
+Teller::new(args.output.format, &args.reports, &others)
 }
 
 fn words(args: &AdapterArgs) -> Vec<String> {
     args.command.iter().map(|word| word.to_string_lossy().into_owned()).collect()
 }
 
-fn export(report: &Report, args: &AdapterArgs) -> Option<Result<(), Failure>> {
-    let (path, failure) = args.export.as_deref().zip(report.failure.as_ref())?;
-    Some(files::write_text(path, ResultFile::Test, &driver::exported_test(failure, &words(args))))
-}
 
-fn write_page(
-    context: &Context,
-    path: Option<&Path>,
-    run: &DriveRun<'_>,
-) -> Option<Result<(), Failure>> {
-    let Some(saved) = &run.saved else {
-        output::note(&format!("there is no difference, so {} is not written", path?.display()));
-        return None;
-    };
-    Some(html_report::write_difference(path?, context.registry, &serde_json::json!(saved)))
-}
 
 /// Warns of the rules, suggested or used, under which a field may have any value.
 fn warn_of_ignored_fields(context: &Context, report: &Report, args: &AdapterArgs) {
@@ -252,15 +226,30 @@ fn replay_command(context: &Context, path: &Path, args: &AdapterArgs) -> String 
     all.iter().map(|word| shell_word(word)).collect::<Vec<_>>().join(" ")
 }
 
-fn print(run: &DriveRun<'_>, format: Format) -> Result<(), Failure> {
+/// Saves and exports the difference, and tells the outcome.
+fn publish(
+    context: &Context,
+    mut run: DriveRun<'_>,
+    (save, adapter): (&Option<PathBuf>, &AdapterArgs),
+    mut teller: Teller<'_>,
+) -> Exit {
+    let (kind, why) = (ResultFile::Difference, "there is no difference");
+    if let Some((path, saved)) = files::with_content((save, kind), run.saved.as_ref(), why)
+        && teller.wrote(Some(files::write_json(path, kind, saved)))
+    {
+        run.replay = Some(replay_command(context, path, adapter));
+    }
+    let (kind, failure) = (ResultFile::Test, run.report.failure.as_ref());
+    if let Some((path, failure)) = files::with_content((&adapter.export, kind), failure, why) {
+        let test = driver::exported_test(failure, &words(adapter));
+        teller.wrote(Some(files::write_text(path, kind, &test)));
+    }
     if let Some(error) = &run.report.broken {
         output::note(&format!("the suggested rules are incomplete, because {error}"));
     }
     if run.suggested.is_some() && run.report.cut.is_some() {
         output::note("the suggested rules are incomplete, because the run was stopped");
     }
-    match format {
-        Format::Human => output::print(&output::drive::report(run)),
-        Format::Json => output::print(&output::drive::json(run)?),
-    }
+    let page = || html_report::difference(context.registry, run.saved.as_ref().map(|it| json!(it)));
+    teller.with_whole_lines().tell(output::drive::outcome(&run), &output::drive::json(&run), page)
 }

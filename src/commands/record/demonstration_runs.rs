@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use recorder::{Demonstration, System, Watch};
 
-use super::{judge, plan, progress};
+use crate::commands::validate::validate;
+use super::{judging, plan, progress};
 use crate::args::{RecordArgs, all_demonstrations};
 use crate::output;
 use crate::output::record::DemonstrationRow;
@@ -95,8 +96,8 @@ fn repeat(
         if recorded.is_interrupted {
             break;
         }
-        let (exit, _) = judge(context, &directory, true)?;
-        let place = match exit {
+        let (outcome, _) = validate(&judging(context, args, &directory)?)?.report();
+let place = match outcome.exit() {
             Exit::Holds => 0,
             Exit::Violated => 1,
             _ => 2,

@@ -10,20 +10,26 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use checker::linearize::Attention;
 use recorder::{Program, System, Watch};
 
 use super::validate;
-use crate::args::{RecordArgs, TimeArg, ValidateArgs, all_systems};
+use crate::args::{JudgingArgs, RecordArgs, all_systems};
 use crate::output;
 use crate::output::record::RecordReport;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::interrupt;
 
-/// Time limit for judging the recording. To wait longer for a verdict, the user can run `validate`.
+/// Time limit for judging the recording, unless the user sets one.
 const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
 
 pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure> {
+    if args.judging != JudgingArgs::default() && (!args.validate || args.demonstrations.is_some()) {
+        let message = "the options of `validate` need --validate, and a single recording";
+        let hint = args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
+        return Err(Failure::new(Kind::Usage, message).hint(hint));
+    }
     if args.cost {
         return cost(args);
     }
@@ -47,17 +53,17 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
                 args,
                 &systems,
                 times.unwrap_or(1),
-                &watch_until_ctrl_c()?,
+                &watch_until_ctrl_c(Arc::default())?,
             )
         }
     }
 }
 
-/// Returns a watch that the first Ctrl-C stops.
-fn watch_until_ctrl_c() -> Result<Arc<Watch>, Failure> {
+/// Returns a watch that the first Ctrl-C stops, as it stops `judging`.
+fn watch_until_ctrl_c(judging: Arc<Attention>) -> Result<Arc<Watch>, Failure> {
     let watch = Arc::new(Watch::default());
     let interrupted = Arc::clone(&watch);
-    interrupt::on_first_ctrl_c(move || interrupted.stop.store(true, Ordering::Relaxed))?;
+    interrupt::on_first_ctrl_c(move || { judging.interrupt.store(true, Ordering::Relaxed); interrupted.stop.store(true, Ordering::Relaxed); })?;
     Ok(watch)
 }
 
@@ -66,21 +72,25 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let (plan, left_out) = plan::plan(system, args)?;
     // Asks for the password first, so that Ctrl-C still ends the program at the prompt.
     let credentials = credentials::credentials(system, args)?;
-    let watch = watch_until_ctrl_c()?;
     let default = || PathBuf::from(format!("recording-{}-{}", system.name(), plan.seed));
     let directory = args.out.clone().unwrap_or_else(default);
+    let judging = judging(context, args, &directory)?;
+    // The reports may go into the directory of the recording. If it cannot be made, preparing says so.
+    let is_new = !directory.exists() && std::fs::create_dir_all(&directory).is_ok();
+    let teller = judging.teller();
+    if is_new {
+        drop(std::fs::remove_dir(&directory));
+    }
+    let mut teller = teller?;
+    let watch = watch_until_ctrl_c(Arc::clone(&judging.attention))?;
     let prepared = plan::prepare(system, &plan, args, &directory)?.with_credentials(credentials);
     output::record::print_beginning(system, &plan, &left_out, &directory);
     let recorded =
         progress::with_faults_and_bar(&watch, system, &plan, || prepared.record(&watch))?;
     got_through(&watch, &directory)?;
-    let (exit, judged) = match args.validate {
-        false => (Exit::Holds, None),
-        true => {
-            let (exit, report) = judge(context, &directory, args.output.format.is_json())?;
-            (exit, Some(report))
-        }
-    };
+    if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
+return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
+}
     let object = if plan::has_transactions(system, args) {
         recorder::TRANSACTIONS
     } else {
@@ -94,15 +104,24 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         recorded: &recorded,
         refusals: watch.refusals(),
         final_reads: watch.final_reads(),
-        judged,
+is_validated: args.validate,
     };
-    let text = if args.output.format.is_json() {
-        output::record::json(&shown)?
-    } else {
-        output::record::human(&shown)
-    };
-    output::print(&text)?;
-    Ok(exit)
+    let mut json = output::record::json(&shown);
+    if !args.output.format.is_json() {
+        output::print(&output::record::human(&shown))?;
+    } else if !args.validate {
+        output::print(&output::json::text(&json)?)?;
+    }
+    if !args.validate {
+        return Ok(Exit::Holds);
+    }
+    // A Ctrl-C that has ended the recording leaves its part to be checked.
+    judging.attention.interrupt.store(false, Ordering::Relaxed);
+    let validation = validate::validate(&judging)?;
+    validate::write_witness(&judging, &validation, &mut teller);
+    let (outcome, report) = validation.report();
+    json["validation"] = report;
+    Ok(teller.tell(outcome, &json, || Ok(validate::page(&judging, &validation, true))))
 }
 
 /// Fails if no operation was executed, because such a recording says nothing about the system.
@@ -130,18 +149,12 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
     Ok(Exit::Holds)
 }
 
-/// Judges the recording in a directory. Returns the exit code and the report of `validate`.
-fn judge(context: &Context, directory: &Path, is_json: bool) -> Result<(Exit, String), Failure> {
-    let format = if is_json { vec!["json".to_owned()] } else { Vec::new() };
-    let (files, time_limit) = (vec![directory.to_owned()], Some(JUDGING_TIME_LIMIT));
-    let args = ValidateArgs {
-        files,
-        format,
-        time: TimeArg { limit: time_limit },
-        ..ValidateArgs::default()
-    };
-    let judged = validate::judge_all(&validate::Plan::new(context, &args))?;
-    Ok((judged.exit, judged.text))
+/// Returns the plan for checking the recording in a directory.
+fn judging<'a>(context: &'a Context, args: &'a RecordArgs, directory: &Path) -> Result<validate::Plan<'a>, Failure> {
+    let mut plan = validate::Plan::new(context, &args.judging, vec![directory.to_owned()])?;
+    plan.format = args.output.format;
+    plan.time_limit.get_or_insert(JUDGING_TIME_LIMIT);
+    Ok(plan)
 }
 
 /// Returns the system with this name.

@@ -1,16 +1,43 @@
-//! Finds the recordings that the paths of a plan lead to.
+//! Finds the histories and the logs that the paths of a plan lead to.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use checker::linearize::Reason;
+use conformance::Listed;
 use traces::directory::{Found, RecordingFiles};
 
 use super::plan::Plan;
+use crate::files::file_kinds;
 use crate::runtime::error::{Failure, Kind};
+use crate::runtime::waiting;
 
-/// Finds the recordings, and checks that the plan is possible for them.
-pub(super) fn find(plan: &Plan<'_>) -> Result<Found, Failure> {
+/// A protocol with its logs, or with the reason why the search for them has stopped.
+pub(super) type Logs = (&'static dyn Listed, Result<conformance::Found, Reason>);
+
+/// Finds the files, and checks that the plan is possible for them.
+pub(super) fn find(plan: &Plan<'_>) -> Result<(Found, Option<Logs>), Failure> {
+    let Some(protocol) = plan.protocol else {
+        let program = plan.context.program();
+        plan.paths.iter().try_for_each(|path| file_kinds::refuse_counterexample(path, &program))?;
+        return Ok((histories(plan, &plan.paths)?, None));
+    };
+    let (began, paths) = (Instant::now(), plan.paths.clone());
+    let mut logs = match waiting::until(|| plan.stops_reading(began), move || protocol.find(&paths)) {
+        Ok(logs) => logs.map_err(|error| Failure::new(Kind::File, error.to_string()))?,
+        Err(reason) => return Ok((Found::default(), Some((protocol, Err(reason))))),
+    };
+    if logs.logs().next().is_none() {
+        return Err(no_logs(protocol, &plan.paths));
+    }
+    logs.strip_prefix(&plan.hidden_folder);
+    let paths = beside_logs(plan, &logs);
+    let found = if paths.is_empty() { Found::default() } else { histories(plan, &paths)? };
+    Ok((found, Some((protocol, Ok(logs)))))
+}
+
+fn histories(plan: &Plan<'_>, paths: &[PathBuf]) -> Result<Found, Failure> {
     // Limits the size of unpacked archives, because a small archive can fill a disk.
     let (mut unpacked, mut stopped, began) = (0_u64, None, Instant::now());
     let mut go_on = |bytes: u64| {
@@ -22,34 +49,91 @@ pub(super) fn find(plan: &Plan<'_>) -> Result<Found, Failure> {
         stopped = plan.stops_reading(began);
         stopped.map_or(Ok(()), |_| Err(io::Error::other("stopped")))
     };
-    let found = traces::directory::find(&plan.paths, &mut go_on);
+    let found = traces::directory::find(paths, &mut go_on);
     if let Some(reason) = stopped {
         return Err(Failure::new(
             Kind::Stopped,
             format!("{}: nothing was judged", plan.why_stopped(reason)),
         ));
     }
-    let found = found.map_err(|error| Failure::new(Kind::File, error.to_string()))?;
+    let mut found = found.map_err(|error| Failure::new(Kind::File, error.to_string()))?;
     if found.recordings.is_empty() {
         return Err(nothing(&found));
     }
-    for (option, path) in [("--witness", &plan.witness), ("--report", &plan.report)] {
-        if let Some(path) = path {
-            refuse_input(path, only(&found, &format!("{option} is for a single recording"))?)?;
-        }
+    if plan.is_separate && !found.recordings[0].parts().is_empty() {
+        found.recordings = found.recordings[0].parts().to_vec();
     }
-    Ok(found)
+    found.recordings.iter_mut().for_each(|files| files.strip_prefix(&plan.hidden_folder));
+    let (witness, report) = (&plan.args.witness, &plan.args.reports.report);
+    for path in witness.iter().chain(report) {
+        refuse_input(path, &found.recordings[0])?;
+    }
+    let rule = match found.recordings.len() {
+        2.. if plan.protocol.is_some() => "--protocol is for the logs and the history of a single run",
+        2.. if witness.is_some() => "--witness is for a single recording",
+        2.. if report.is_some() => "--report is for a single recording",
+        2.. if plan.has_page => "only one recording can be opened",
+        _ => return Ok(found),
+    };
+    let message = format!("{rule}, but there are {}", found.recordings.len());
+    Err(Failure::new(Kind::Usage, message).hint("name the file of one of them"))
 }
 
-/// Returns the only recording. If there are several, fails with a message that begins with `rule`.
-pub(super) fn only<'a>(found: &'a Found, rule: &str) -> Result<&'a RecordingFiles, Failure> {
-    match &found.recordings[..] {
-        [only] => Ok(only),
-        all => {
-            let message = format!("{rule}, but there are {}", all.len());
-            Err(Failure::new(Kind::Usage, message).hint("name the file of one of them"))
-        }
-    }
+/// Returns where the history of the clients is: in the directory of a recording, or in named files with operations.
+fn beside_logs(plan: &Plan<'_>, found: &conformance::Found) -> Vec<PathBuf> {
+    let is_recording = |path: &&PathBuf| {
+        ["history.jsonl", "history.jsonl.gz"].iter().any(|name| path.join(name).is_file())
+    };
+    let has_operations = |file: &conformance::File| {
+        file.text().is_ok_and(|text| text.beginning().contains("\"process\""))
+    };
+    // A pattern such as `*.log*` also names rotated files in which nothing happens.
+    let is_quiet_log = |file: &conformance::File| {
+        file.is_named_like_a_log()
+            && file.text().is_ok_and(|text| !text.beginning().contains(":invoke"))
+    };
+    let named = found.named().filter(|(file, is_log)| {
+        !is_log && !is_quiet_log(file) || has_operations(file) && plan.paths.contains(&file.path)
+    });
+    plan.paths.iter().filter(is_recording).chain(named.map(|(file, _)| &file.path)).cloned().collect()
+}
+
+/// Fails if the user has named a file that is no log. The caller knows that it is no history either.
+pub(super) fn refuse_other_files((protocol, found): &Logs) -> Result<(), Failure> {
+    let other = found.iter().flat_map(|found| found.named()).find(|(_, is_log)| !is_log);
+    other.map_or(Ok(()), |(file, _)| Err(no_logs(*protocol, &[file.name.clone().into()])))
+}
+
+fn no_logs(protocol: &dyn Listed, paths: &[PathBuf]) -> Failure {
+    let names: Vec<_> = paths.iter().map(|path| path.display().to_string()).collect();
+    let message =
+        format!("{}: found no log of {} in a known format", names.join(", "), protocol.name());
+    let formats = format!("the formats are {}", protocol.formats().join(", "));
+    Failure::new(Kind::File, message).hint(advice(paths).unwrap_or(formats))
+}
+
+/// Event lines do not say to which protocol they belong, so there may be several.
+pub(super) fn protocols_with_logs(paths: &[PathBuf]) -> Vec<&'static str> {
+    // Leaves out streams, which have been read already, and large trees of directories, such as stores of Jepsen.
+    let paths = paths.iter().filter(|path| path.is_file() || path.join("run.json").is_file());
+    let paths = Vec::from_iter(paths.cloned());
+    let has_logs = |protocol: &&&dyn Listed| {
+        protocol.find(&paths).is_ok_and(|found| found.logs().next().is_some())
+    };
+    conformance::PROTOCOLS.iter().filter(has_logs).map(|protocol| protocol.name()).collect()
+}
+
+/// Returns the advice to use `--protocol`, if there are logs of servers at some paths.
+pub(super) fn advice(paths: &[PathBuf]) -> Option<String> {
+    let names = protocols_with_logs(paths).join(" or --protocol ");
+    (!names.is_empty())
+        .then(|| format!("there are logs of servers, which --protocol {names} checks against the model"))
+}
+
+/// Adds that advice to the failure to read a history.
+pub(super) fn advised(plan: &Plan<'_>, failure: Failure) -> Failure {
+    let applies = failure.kind == Kind::File && plan.protocol.is_none();
+    Failure { hint: applies.then(|| advice(&plan.paths)).flatten().or(failure.hint), ..failure }
 }
 
 /// Returns the error for paths that lead only to things that are left out.

@@ -6,6 +6,7 @@ use checker::linearize::Reason;
 use models::judge::{Answer, Decision, FirstValues, Judge, Misuse, Refusal, decide_as, fitting};
 use traces::History;
 
+use crate::output::validate::{Operations, Remarks};
 use super::initial_values;
 use super::other_conventions::Retrial;
 use super::plan::Plan;
@@ -13,25 +14,11 @@ use crate::progress;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
 
-/// A recording with its verdict.
-pub(super) struct Judged {
-    /// The recording. After the recorded operations come writes that stand for assumed initial values of keys.
-    pub history: History,
-    /// Number of recorded operations.
-    pub recorded: usize,
-    pub object: &'static dyn Judge,
-    pub decision: Decision,
-    /// Number of keys for which `--any-initial` has assumed another initial value than the usual one.
-    pub first_values: usize,
-    /// Time of this step.
-    pub took: Duration,
-}
-
-pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Judged, Failure> {
+pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Operations, Failure> {
     let began = Instant::now();
     let recorded = history.operations.len();
     let name = history.files.first().map(|span| span.name.clone()).unwrap_or_default();
-    let mut values = plan.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
+    let mut values = plan.args.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
     let (object, decision) = progress::judging(&name, &plan.attention, || {
         let (object, decision) = by_object(plan, &mut history, plan.time_limit)?;
         let Some(values) = &mut values else { return Ok((object, decision)) };
@@ -40,7 +27,8 @@ pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Judged, Fai
             .map(|decision| (object, decision))
     })?;
     let first_values = values.map_or(0, |values| values.count());
-    Ok(Judged { history, recorded, object, decision, first_values, took: began.elapsed() })
+    let remarks = Remarks { first_values, ..Remarks::default() };
+Ok(Operations { history, recorded, object, decision, remarks })
 }
 
 /// Assumes other initial values for keys whose operations cannot be explained, and judges again after each

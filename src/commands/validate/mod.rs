@@ -1,135 +1,158 @@
-//! `validate`: judges whether recordings of real operations are linearizable, or satisfy another consistency
-//! level.
+//! `validate`: checks what a real cluster did, in the histories of its clients and in the logs of its servers.
 //!
-//! The options are worked out once, into a [`Plan`]. Five steps follow, each of which takes the plan and the
-//! result of the step before it: `finding`, and for each recording `reading`, `judging`, `reasoning` and `telling`.
-//! For transactions, `verdict` takes `transactions` instead of `judging` and `reasoning`.
-//! With `--protocol`, `servers` holds the logs of servers against a model.
+//! There is one way, which `explore` and `record` take too. The options become a [`Plan`], and [`validate`] goes through
+//! `finding`, for each history `reading` and `checking`, and for logs `servers`. Its result has one outcome to tell.
 
+mod checking;
 mod finding;
+mod independence;
 mod initial_values;
 mod judging;
 mod other_conventions;
 mod plan;
 mod reading;
 mod reasoning;
-pub(crate) mod servers;
-mod telling;
+mod servers;
 mod transactions;
 #[cfg(feature = "explore")]
 pub(crate) mod uploads;
-mod verdict;
 
-use std::sync::atomic::Ordering;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use checker::linearize::Reason;
+use explorer::Page;
 use traces::directory::RecordingFiles;
 
-use crate::args::ValidateArgs;
+use super::telling::Teller;
+use crate::args::{Format, ValidateArgs};
 use crate::files::ResultFile;
-use crate::files::{file_kinds, junit};
+use crate::output::validate::{LeftOut, MOST_IN_FULL, Section, Validation};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::interrupt;
 use crate::{files, output};
 pub(crate) use plan::Plan;
 use reading::Read;
-use telling::{Outcome, Verdicts};
 
 pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failure> {
-    let plan = Plan::new(context, args);
-    files::check_all_writable(&[
-        (&plan.witness, ResultFile::Witness),
-        (&plan.report, ResultFile::Page),
-        (&plan.junit, ResultFile::Junit),
-    ])?;
-    if args.any_initial && args.level.is_some() && plan.isolation.is_none() {
-        let message = "the argument '--any-initial' cannot be used with a consistency level of single operations";
-        return Err(Failure::new(Kind::Usage, message).hint("leave --level out, or give --initial"));
+    let mut plan = Plan::new(context, &args.judging, args.files.clone())?;
+    (plan.object, plan.is_separate) = (args.object.clone(), args.separately);
+    if args.format.iter().any(|format| format == "json") {
+        plan.format = Format::Json;
     }
-    if args.protocol.is_none() {
-        plan.paths
-            .iter()
-            .try_for_each(|path| file_kinds::refuse_counterexample(path, &context.program()))?;
-    }
+    // Earlier versions had no `--input-format`, and used `--format` for the recording, too.
+    let format = args.format.iter().find_map(|name| traces::Format::named(name));
+    plan.reading.format = plan.reading.format.or(format);
+    let mut teller = plan.teller()?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
-    let advised = |failure: Failure| match servers::advice(&plan.paths) {
-        Some(advice) if failure.kind == Kind::File => failure.hint(advice),
-        _ => failure,
-    };
-    let Verdicts { exit, text, cases } = match &args.protocol {
-        Some(protocol) => servers::judge_all(&plan, protocol)?,
-        None => judge_all(&plan).map_err(advised)?,
-    };
-    output::print(&text)?;
-    if exit == Exit::Violated
-        && args.protocol.is_none()
-        && plan.paths.iter().all(|path| path.is_dir())
-    {
-        servers::advice(&plan.paths).inspect(|advice| output::note(advice));
-    }
-    if let Some(path) = &plan.junit {
-        // The verdict is already printed. The failure is only reported, and does not replace the verdict.
-        if let Err(failure) = junit::write(path, &output::junit::recordings(cases)) {
-            output::diagnose(&failure);
-            return Ok(Exit::Failed);
-        }
+    let validation = validate(&plan)?;
+    write_witness(&plan, &validation, &mut teller);
+    let (outcome, json) = validation.report();
+    let exit = teller.tell(outcome, &json, || Ok(page(&plan, &validation, true)));
+    let has_unread_logs = plan.protocol.is_none() && plan.paths.iter().all(|path| path.is_dir());
+    if exit == Exit::Violated && has_unread_logs && !interrupt::is_requested() {
+        finding::advice(&plan.paths).inspect(|advice| output::note(advice));
     }
     Ok(exit)
 }
 
-/// Takes all recordings of a plan through all steps.
-pub(crate) fn judge_all(plan: &Plan<'_>) -> Result<Verdicts, Failure> {
-    let found = finding::find(plan)?;
-    let is_brief = telling::is_brief(plan, &found);
-    let outcome = |files: &RecordingFiles| {
-        if plan.attention.interrupt.load(Ordering::Relaxed) {
-            return Outcome::Stopped(Reason::Interrupt);
-        }
-        // A recording that cannot be judged does not prevent the verdicts on the others.
-        judge_one(plan, files, is_brief).unwrap_or_else(Outcome::Failed)
-    };
-    let outcomes = found.recordings.iter().map(outcome).collect();
-    telling::all(plan, &found, outcomes)
-}
-
-/// Takes one recording through all steps. `is_brief` says that its report will be a single line.
-fn judge_one(plan: &Plan<'_>, files: &RecordingFiles, is_brief: bool) -> Result<Outcome, Failure> {
+/// Checks all that a plan names. Fails only if nothing has a verdict.
+pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
     let began = Instant::now();
-    let history = match reading::read(plan, files)? {
-        Read::Recorded(history) => *history,
-        Read::NotARecording(failure) => return Ok(Outcome::NotARecording(failure)),
-        Read::Stopped(reason) => return Ok(Outcome::Stopped(reason)),
-    };
-    telling::one(plan, files, &verdict::decide(&plan.since(began), history, !is_brief)?)
+    let (found, logs) = finding::find(plan).map_err(|failure| finding::advised(plan, failure))?;
+    let mut all = Validation::default();
+    all.left_out.extend(found.skipped.iter().map(|one| LeftOut::new(&one.name, &one.reason)));
+    all.errors.extend(found.errors.iter().map(|error| Failure::new(Kind::File, error.to_string())));
+    let has_reports = plan.format.is_json() || plan.args.reports.junit.is_some();
+    let is_in_full = has_reports || found.recordings.len() <= MOST_IN_FULL;
+    let mut unknown = None;
+    for files in &found.recordings {
+        match add_history(plan, files, is_in_full, &mut all) {
+            Ok(failure) => unknown = unknown.or(failure),
+            Err(failure) if files.parts().is_empty() || logs.is_some() => all.errors.push(failure),
+            Err(failure) => {
+                let hints = failure.hint.as_deref().into_iter().chain([independence::ADVICE]);
+                all.errors.push(Failure { hint: Some(Vec::from_iter(hints).join("\n")), ..failure });
+            }
+        }
+    }
+    if let Some(logs) = logs {
+        if unknown.is_some() {
+            finding::refuse_other_files(&logs)?;
+        }
+        servers::check(&plan.since(began), logs, &mut all);
+    }
+    let first = (!all.has_verdict() && !all.errors.is_empty()).then(|| all.errors.remove(0));
+    all.errors.iter().for_each(output::diagnose);
+    match first.or(unknown.filter(|_| all.histories.is_empty() && all.logs.is_none())) {
+        Some(failure) => Err(finding::advised(plan, failure)),
+        None => Ok(all),
+    }
 }
 
-/// Takes the only recording of a plan through all steps, and returns it with its page instead of a report.
-#[cfg(feature = "explore")]
-pub(crate) fn open(
+/// Reads and checks one history. If the files are something else, leaves them out and returns the reason.
+fn add_history(
     plan: &Plan<'_>,
-) -> Result<(explorer::HistoryView, explorer::Recording), Failure> {
-    let found = finding::find(plan)?;
-    let files = finding::only(&found, "only one recording can be opened")?;
-    let history = match reading::read(plan, files)? {
-        Read::Recorded(history) => *history,
-        Read::NotARecording(failure) => return Err(failure),
-        Read::Stopped(reason) => return Err(Failure::new(Kind::File, plan.why_stopped(reason))),
+    files: &RecordingFiles,
+    is_in_full: bool,
+    all: &mut Validation,
+) -> Result<Option<Failure>, Failure> {
+    let began = Instant::now();
+    // Frees the memory of the history before.
+    all.last = None;
+    let read = match plan.stops_reading(began) {
+        Some(_) => Read::Stopped(Reason::Interrupt),
+        None => reading::read(plan, files)?,
     };
-    let decided = verdict::decide(plan, history, true)?;
-    let (page, words) = (telling::page(plan, files, &decided), crate::files::html_report::WORDS);
-    let recording = match decided {
-        verdict::Decided::Operations(reasoned) => {
-            let judging::Judged { history, object, decision, .. } = reasoned.judged;
-            explorer::Recording::new(history, object, &decision.judgement, words)
+    match read {
+        Read::NotARecording(failure) => {
+            let reason = "contains no operations in a known format";
+            all.left_out.push(LeftOut::new(&files.name(), reason));
+            return Ok(Some(failure));
         }
-        verdict::Decided::Transactions(judged) => explorer::Recording::of_transactions(
-            judged.history,
-            &judged.report,
-            judged.options.level,
-            words,
-        ),
-    };
-    Ok((page.view, recording.explained_by(page.explanation)))
+        Read::Stopped(reason) => {
+            all.histories.push(Section::unread(files.name(), reason, plan.why_stopped(reason)));
+        }
+        Read::Recorded(history) => {
+            let recording = checking::check(&plan.since(began), (files, *history), is_in_full)?;
+            let mut section = recording.section(plan.format.is_json());
+            let warning = independence::warning(plan, &recording, section.outcome.exit(), began.elapsed());
+            section.outcome.warnings.splice(..0, warning);
+            all.histories.push(section);
+            all.last = Some(recording);
+        }
+    }
+    Ok(None)
+}
+
+pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &mut Teller<'_>) {
+    let judged = validation.last.as_ref().filter(|_| plan.args.witness.is_some()).map(|one| &one.judged);
+    let witness = judged.ok_or("no history was checked").and_then(|judged| {
+        Ok(output::validate::witness(judged.history(), &judged.witness()?))
+    });
+    let (kind, why) = (ResultFile::Witness, witness.as_ref().err().copied().unwrap_or_default());
+    let file = files::with_content((&plan.args.witness, kind), witness.ok(), why);
+    teller.wrote(file.map(|(path, witness)| files::write_json(path, kind, &witness)));
+}
+
+/// Returns the page with the history and the logs, for a file or for a server.
+pub(crate) fn page(plan: &Plan<'_>, validation: &Validation, is_file: bool) -> Page {
+    let mut page = Page::default();
+    if let Some(recording) = &validation.last {
+        let limits = plan.limits(recording.judged.history().operations.len(), None);
+        let options = plan.options(&limits, Duration::ZERO);
+        page.history.insert(recording.page(is_file.then_some(&options))).view.file = plan.title();
+        page.logs_clock = recording.files.logs_clock();
+    }
+    page.trace = validation.logs.as_ref().and_then(output::validate::page);
+    page.begins_with_trace = validation.logs.as_ref().is_some_and(|logs| logs.is_refused());
+    page
+}
+
+/// Returns the page of a validation with its outcome, and the whole history for the server.
+#[cfg(feature = "explore")]
+pub(crate) fn for_server(plan: &Plan<'_>, validation: Validation) -> (Page, Option<explorer::Recording>) {
+    let mut page = page(plan, &validation, false);
+    page.outcome = validation.report().0.json();
+    (page, validation.last.map(|recording| recording.judged.for_server()))
 }

@@ -1,18 +1,22 @@
 //! Works out the options of `validate` once, so that no later step has to interpret the command line.
 
-use std::borrow::Cow;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use base::limits::{Meter, Resource};
+use conformance::Listed;
 use checker::linearize::{Attention, Level, Limits, Reason};
 use models::isolation::{self, Assumption};
 use models::judge::JudgeOptions;
 use traces::{Clock, Dialect, FailedCas, Keys, NilRead, PutReturns};
 
+use crate::commands::telling::Teller;
+use crate::files::ResultFile;
+use crate::runtime::error::{Failure, Kind};
 use crate::args::{
-    ClockArg, FailedCasArg, Format, KeysArg, NilReadArg, PutReturnsArg, ValidateArgs,
+    ClockArg, FailedCasArg, Format, KeysArg, NilReadArg, PutReturnsArg, JudgingArgs,
 };
 use crate::runtime::command_context::Context;
 use crate::runtime::{memory, waiting};
@@ -31,37 +35,40 @@ const BYTES_PER_OPERATION: u64 = 160;
 #[derive(Clone)]
 pub(crate) struct Plan<'a> {
     pub(super) context: &'a Context,
+    pub(super) args: &'a JudgingArgs,
+    /// The model against which logs are checked.
+    pub(super) protocol: Option<&'static dyn Listed>,
     /// Lets Ctrl-C end the work, and shows its progress.
-    pub(super) attention: Arc<Attention>,
+    pub(crate) attention: Arc<Attention>,
     /// The files and directories that the user named.
-    pub(super) paths: Vec<PathBuf>,
+    pub(super) paths: Arc<[PathBuf]>,
+    /// The beginning of paths that the user does not know.
+    pub(super) hidden_folder: PathBuf,
+    pub(super) is_separate: bool,
     pub(super) reading: traces::Options,
     pub(super) dialect: Dialect,
     /// Name of the object, if the user has chosen one.
-    pub(super) object: Option<String>,
+    pub(crate) object: Option<String>,
     pub(super) level: Level,
-    pub(super) is_level_named: bool,
     /// The isolation level, if the user has asked for one.
     pub(super) isolation: Option<isolation::Level>,
     pub(super) assumptions: Vec<Assumption>,
-    /// Whether keys may have any initial value.
-    pub(super) any_initial: bool,
-    /// Whether the logs of servers lack nothing.
-    pub(super) is_complete: bool,
     /// Maximum time for reading and judging each recording.
-    pub(super) time_limit: Option<Duration>,
+    pub(crate) time_limit: Option<Duration>,
     /// Maximum memory of the process in bytes: the user's limit, or the default.
     pub(super) memory_limit: Option<u64>,
-    pub(super) has_own_memory_limit: bool,
     pub(super) explain_time: Option<Duration>,
-    pub(super) format: Format,
-    pub(super) witness: Option<PathBuf>,
-    pub(super) report: Option<PathBuf>,
-    pub(super) junit: Option<PathBuf>,
+    pub(crate) format: Format,
+    pub(crate) has_page: bool,
 }
 
 impl<'a> Plan<'a> {
-    pub(crate) fn new(context: &'a Context, args: &ValidateArgs) -> Plan<'a> {
+    pub(crate) fn new(context: &'a Context, args: &'a JudgingArgs, paths: Vec<PathBuf>) -> Result<Plan<'a>, Failure> {
+        let isolation = args.level.as_deref().and_then(isolation::Level::named);
+        if args.any_initial && args.level.is_some() && isolation.is_none() {
+            let message = "the argument '--any-initial' cannot be used with a consistency level of single operations";
+            return Err(Failure::new(Kind::Usage, message).hint("leave --level out, or give --initial"));
+        }
         let mut dialect = Dialect::default();
         dialect.operation_numbers.clone_from(&args.op_numbers);
         dialect.keeps_times = true;
@@ -72,29 +79,58 @@ impl<'a> Plan<'a> {
             PutReturnsArg::Nothing => PutReturns::Nothing,
         });
         let is_named = |one: &Assumption| args.assume.iter().any(|name| name == one.name());
-        let is_json = args.format.iter().any(|format| format == "json");
-        Plan {
-            context,
+Ok(Plan { context, args, protocol: args.protocol.as_deref().map(|name| protocol(context, name)).transpose()?,
             attention: Arc::default(),
-            paths: args.files.clone(),
+            paths: paths.into(), hidden_folder: PathBuf::new(), is_separate: false,
             reading: reading_options(context, args),
             dialect,
-            object: args.object.clone(),
+            object: None,
             level: args.level.as_deref().and_then(Level::named).unwrap_or(Level::Linearizable),
-            is_level_named: args.level.is_some(),
-            isolation: args.level.as_deref().and_then(isolation::Level::named),
+            isolation,
             assumptions: Assumption::ALL.iter().copied().filter(is_named).collect(),
-            any_initial: args.any_initial,
-            is_complete: args.complete,
             time_limit: args.time.limit,
             memory_limit: memory::limit(args.memory.limit),
-            has_own_memory_limit: args.memory.limit.is_some(),
             explain_time: args.explain_time,
-            format: if is_json { Format::Json } else { Format::Human },
-            witness: args.witness.clone(),
-            report: args.report.clone(),
-            junit: args.junit.clone(),
+format: Format::Human, has_page: args.reports.report.is_some(), })
+    }
+
+    pub(crate) fn teller(&self) -> Result<Teller<'a>, Failure> {
+        let witness = (&self.args.witness, ResultFile::Witness);
+        Ok(Teller::new(self.format, &self.args.reports, &[witness])?.with_whole_lines())
+    }
+
+    /// Returns the paths as the user knows them.
+    pub(super) fn names(&self) -> Vec<PathBuf> {
+        let name = |path: &PathBuf| match path.strip_prefix(&self.hidden_folder) {
+            _ if path == Path::new("-") => "standard input".into(),
+            _ if self.hidden_folder == Path::new("") => path.clone(),
+            Ok(rest) if rest != Path::new("") => rest.to_owned(),
+            _ => "the recording".into(),
+        };
+        self.paths.iter().map(name).collect()
+    }
+
+    pub(super) fn title(&self) -> String {
+        let is_upload = self.hidden_folder != Path::new("");
+        let title = |name: &PathBuf| if is_upload { name.display().to_string() } else { title(name) };
+        Vec::from_iter(self.names().iter().map(title)).join(", ")
+    }
+
+    /// Starts the clock, and returns a function that says why work must not go on.
+    pub(super) fn stop(&self) -> impl Fn() -> Option<Reason> + use<> {
+        let meter = Meter::start(self.time_limit, self.memory_limit);
+        let attention = Arc::clone(&self.attention);
+        move || match meter.exceeded() {
+            _ if attention.interrupt.load(Ordering::Relaxed) => Some(Reason::Interrupt),
+            Some(Resource::Time) => Some(Reason::Time),
+            Some(Resource::Memory) => Some(Reason::Memory),
+            None => None,
         }
+    }
+
+    /// Leaves a moment for a quick check, even if a search has used up the time.
+    pub(super) fn with_grace(&self) -> Plan<'a> {
+        Plan { time_limit: self.time_limit.map(|left| left.max(waiting::GRACE)), ..self.clone() }
     }
 
     /// Returns the limits for a search through a recording with this many operations.
@@ -140,20 +176,14 @@ impl<'a> Plan<'a> {
     }
 
     /// Returns the plan for the rest of a work that has begun at this time.
-    pub(super) fn since(&self, began: Instant) -> Cow<'_, Plan<'a>> {
-        match self.time_limit {
-            // Copying the paths would take longer than reading a small file.
-            Some(most) if began.elapsed() > waiting::LOOK_EVERY => Cow::Owned(Plan {
-                time_limit: Some(most.saturating_sub(began.elapsed())),
-                ..self.clone()
-            }),
-            _ => Cow::Borrowed(self),
-        }
+    pub(super) fn since(&self, began: Instant) -> Plan<'a> {
+        let time_limit = self.time_limit.map(|most| most.saturating_sub(began.elapsed()));
+        Plan { time_limit, ..self.clone() }
     }
 
     /// Explains why a recording was not read to its end.
     pub(super) fn why_stopped(&self, reason: Reason) -> &'static str {
-        match (reason, self.has_own_memory_limit) {
+        match (reason, self.args.memory.limit.is_some()) {
             (Reason::Interrupt, _) => "interrupted while reading",
             (Reason::Time, _) => "--time-limit was reached while reading",
             (_, true) => "the recording takes more memory than --memory-limit allows",
@@ -162,12 +192,10 @@ impl<'a> Plan<'a> {
     }
 }
 
-fn reading_options(context: &Context, args: &ValidateArgs) -> traces::Options {
+fn reading_options(context: &Context, args: &JudgingArgs) -> traces::Options {
     let named = context.objects.iter().flat_map(|object| object.named_functions());
-    // Earlier versions had no `--input-format`, and used `--format` for the recording, too.
-    let mut formats = args.input_format.iter().chain(&args.format);
     traces::Options {
-        format: formats.find_map(|name| traces::Format::named(name)),
+        format: args.input_format.as_deref().and_then(traces::Format::named),
         nil_read: args.nil_read.map(|meaning| match meaning {
             NilReadArg::Wildcard => NilRead::Wildcard,
             NilReadArg::Value => NilRead::Value,
@@ -187,4 +215,35 @@ fn reading_options(context: &Context, args: &ValidateArgs) -> traces::Options {
             ClockArg::Time => Clock::Nanoseconds,
         }),
     }
+}
+
+fn protocol(context: &Context, name: &str) -> Result<&'static dyn Listed, Failure> {
+    let names: Vec<_> = conformance::PROTOCOLS.iter().map(|protocol| protocol.name()).collect();
+    let found = conformance::PROTOCOLS.iter().find(|protocol| protocol.name() == name);
+    found.copied().ok_or_else(|| {
+        let has_model = context.registry.iter().any(|protocol| protocol.name() == name);
+        let what = if has_model {
+            "there is no trace validation for the protocol"
+        } else {
+            "there is no protocol"
+        };
+        let hint = match models::registry::nearest(name, names.iter().copied()) {
+            Some(nearest) => format!("did you mean `{nearest}`?"),
+            None => format!("--protocol can be {}", names.join(" or ")),
+        };
+        Failure::new(Kind::UnknownName, format!("{what} `{name}`")).hint(hint)
+    })
+}
+
+/// Returns the name of a recording for the title of its page: the path as the user named it. For a
+/// directory, this is the path of the directory, however many files it has.
+fn title(path: &Path) -> String {
+    // Paths such as `.` say nothing in a title, so they are replaced by the full path.
+    let is_nameless = path.file_name().is_none();
+    let whole = is_nameless.then(|| std::fs::canonicalize(path).ok()).flatten();
+    // Jepsen calls every recording `history`, so only the folder tells them apart.
+    let folder = || Some(PathBuf::from(std::env::current_dir().ok()?.file_name()?).join(path));
+    let is_bare =
+        path.parent() == Some(Path::new("")) && path.to_string_lossy().starts_with("history.");
+    whole.or_else(|| is_bare.then(folder)?).as_deref().unwrap_or(path).display().to_string()
 }

@@ -1,30 +1,22 @@
 //! Finds the reason for a verdict, and everything else that the report says about it. All of this shares the time
 //! that the plan allows after a verdict, and the most useful part comes first.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use checker::linearize::{Level, Reason};
 use models::judge::{Answer, Weaker};
 
-use super::judging::Judged;
 use super::other_conventions::Retrial;
 use super::plan::Plan;
 use super::{initial_values, other_conventions};
 use crate::output::validate::contradiction_explanation::describe;
-use crate::output::validate::{Remarks, Undone};
+use crate::output::validate::{Operations, Undone};
 use crate::progress;
 
-/// A recording with its verdict and the reason.
-pub(super) struct Reasoned {
-    pub judged: Judged,
-    pub remarks: Remarks,
-}
-
-/// Explains a verdict. Judges the weaker levels only if `shows_weaker`.
-pub(super) fn explain(plan: &Plan<'_>, mut judged: Judged, shows_weaker: bool) -> Reasoned {
-    let mut remarks = Remarks { first_values: judged.first_values, ..Remarks::default() };
-    progress::explaining(|| add_reasons(plan, &mut judged, &mut remarks, shows_weaker));
-    let decision = &judged.decision;
+/// Explains a verdict that `took` this long. Judges the weaker levels only if `shows_weaker`.
+pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration, shows_weaker: bool) {
+    progress::during("explaining the verdict", || add_reasons(plan, judged, took, shows_weaker));
+    let Operations { decision, remarks, .. } = judged;
     let is_large =
         matches!(&decision.judgement.answer, Answer::NotLinearizable(core) if !core.is_minimal);
     let lacks_line =
@@ -37,12 +29,11 @@ pub(super) fn explain(plan: &Plan<'_>, mut judged: Judged, shows_weaker: bool) -
     ];
     remarks.undone.extend(undone.into_iter().filter(|(is, _)| *is).map(|(_, undone)| undone));
     remarks.undone.sort_unstable();
-    Reasoned { judged, remarks }
 }
 
-fn add_reasons(plan: &Plan<'_>, judged: &mut Judged, remarks: &mut Remarks, shows_weaker: bool) {
-    let Judged { history, object, decision, took, .. } = judged;
-    let (began, time) = (Instant::now(), plan.explain_time(*took));
+fn add_reasons(plan: &Plan<'_>, judged: &mut Operations, took: Duration, shows_weaker: bool) {
+    let Operations { history, object, decision, remarks, .. } = judged;
+    let (began, time) = (Instant::now(), plan.explain_time(took));
     let left = || time.saturating_sub(began.elapsed());
     let limits = plan.limits(history.operations.len(), None);
     decision.explain(*object, history, &plan.options(&limits, time), describe);
@@ -52,14 +43,14 @@ fn add_reasons(plan: &Plan<'_>, judged: &mut Judged, remarks: &mut Remarks, show
     let share = Some(if is_violated { left() / 2 } else { left() });
     let retrial = Retrial { plan, object: *object, began: Instant::now(), time: share };
     other_conventions::compare(&retrial, history, &decision.judgement.answer, remarks);
-    if is_violated && history.is_initial_assumed && !plan.any_initial {
+    if is_violated && history.is_initial_assumed && !plan.args.any_initial {
         match initial_values::better_initial(&retrial, history, decision) {
             Some(option) => remarks.better_initial = option,
             None => remarks.undone.push(Undone::InitialValues),
         }
     }
     // With --any-initial, the weaker levels could be kept with other initial values than the assumed ones.
-    if shows_weaker && !plan.any_initial {
+    if shows_weaker && !plan.args.any_initial {
         decision.judge_weaker(*object, history, &plan.options(&limits, left()));
     }
 }

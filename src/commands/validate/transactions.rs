@@ -4,23 +4,15 @@ use std::time::Duration;
 
 use checker::linearize::Level as Consistency;
 use models::isolation::{
-    self, Assumption, Isolation, Level, OBJECT, Options, Report, Timing, Verdict,
+    self, Assumption, Isolation, Level, OBJECT, Options, Timing, Verdict,
 };
 use models::judge::as_transactions;
 use traces::{History, NilRead, StepKind};
 
+use crate::output::validate::Transactions;
 use super::plan::Plan;
 use crate::progress;
 use crate::runtime::error::{Failure, Kind};
-
-/// A recording of transactions with its verdicts.
-pub(super) struct Isolated {
-    pub history: History,
-    pub options: Options,
-    pub report: Report,
-    /// Options with which the level would be kept.
-    pub depends_on: Vec<&'static str>,
-}
 
 /// Whether a recording is judged as transactions: because it has some, or because the user asks for it.
 pub(super) fn are_wanted(plan: &Plan<'_>, history: &History) -> Result<bool, Failure> {
@@ -47,14 +39,13 @@ pub(super) fn are_wanted(plan: &Plan<'_>, history: &History) -> Result<bool, Fai
     }
 }
 
-/// Judges a recording within `time`. Single operations become transactions of one step.
+/// Judges a recording. Single operations become transactions of one step.
 pub(super) fn judge(
     plan: &Plan<'_>,
     history: History,
-    time: Option<Duration>,
-) -> Result<Isolated, Failure> {
+) -> Result<Transactions, Failure> {
     let level = level(plan, &history)?;
-    let mut history =
+    let history =
         as_transactions(history).map_err(|error| Failure::new(Kind::File, error.to_string()))?;
     if history.annotations.has_no_clock && plan.assumptions.contains(&Assumption::LinearizableKeys)
     {
@@ -65,18 +56,12 @@ pub(super) fn judge(
         return Err(failure.hint("assume sequential-keys instead"));
     }
     let mut options = Options::default();
-    (options.level, options.any_initial) = (level, plan.any_initial);
+    (options.level, options.any_initial) = (level, plan.args.any_initial);
     (options.assumptions, options.time_for_others) = (plan.assumptions.clone(), plan.explain_time);
-    (options.limits.time, options.limits.memory) = (time, plan.memory_limit);
+    (options.limits.time, options.limits.memory) = (plan.time_limit, plan.memory_limit);
     let interrupt = &plan.attention.interrupt;
-    let report = progress::judging_transactions(|| isolation::judge(&history, &options, interrupt));
-    let depends_on = match report.verdict(options.level) {
-        Verdict::Broken if report.lists == 0 => {
-            other_conventions(plan, &mut history, &options, report.elapsed)
-        }
-        _ => Vec::new(),
-    };
-    Ok(Isolated { history, options, report, depends_on })
+    let report = progress::during("judging transactions", || isolation::judge(&history, &options, interrupt));
+Ok(Transactions { history, options, report, depends_on: Vec::new() })
 }
 
 /// Returns the isolation level that the user has asked for, or the one that corresponds to their consistency level.
@@ -89,7 +74,7 @@ fn level(plan: &Plan<'_>, history: &History) -> Result<Level, Failure> {
             Ok(Level { timing: Timing::Sessions, ..level })
         }
         (Some(level), _) => Ok(level),
-        _ if !plan.is_level_named => Ok(Level::strongest_for(history)),
+        _ if plan.args.level.is_none() => Ok(Level::strongest_for(history)),
         (None, Consistency::Linearizable) => Ok(Level::STRICT_SERIALIZABLE),
         (None, Consistency::Sequential) => {
             Ok(Level { timing: Timing::Sessions, isolation: Isolation::Serializable })
@@ -105,26 +90,24 @@ fn level(plan: &Plan<'_>, history: &History) -> Result<Level, Failure> {
     }
 }
 
-/// Returns the options with which registers would keep the level that they break. Tests of Jepsen that are not made for
+/// Finds the options with which registers would keep the level that they break. Tests of Jepsen that are not made for
 /// Elle often have another initial value than nil, and may mean by nil that a read has no result.
-fn other_conventions(
-    plan: &Plan<'_>,
-    history: &mut History,
-    options: &Options,
-    took: Duration,
-) -> Vec<&'static str> {
+pub(super) fn explain(plan: &Plan<'_>, judged: &mut Transactions) {
+    if judged.result() != Verdict::Broken || judged.report.lists > 0 {
+        return;
+    }
+    let Transactions { history, options, report, depends_on: found } = judged;
     let mut options = options.clone();
     (options.limits.time, options.time_for_others) =
         (Some(plan.explain_time(Duration::ZERO)), Some(Duration::ZERO));
     // A second verdict takes as long as the first one.
-    if options.limits.time.is_some_and(|time| time < took) {
-        return Vec::new();
+    if options.limits.time.is_some_and(|time| time < report.elapsed) {
+return;
     }
     let keeps = |history: &History, options: &Options| {
         isolation::judge(history, options, &plan.attention.interrupt).verdict(options.level)
             == Verdict::Kept
     };
-    let mut found = Vec::new();
     if plan.reading.nil_read.is_none()
         && history.header.schema.is_none()
         && has_repeated_writes(history)
@@ -136,7 +119,6 @@ fn other_conventions(
     if history.is_initial_assumed && !std::mem::replace(&mut options.any_initial, true) {
         found.extend(keeps(history, &options).then_some("--any-initial"));
     }
-    found
 }
 
 /// Whether some value is written twice to one key, which Elle's workloads never do.

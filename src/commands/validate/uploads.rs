@@ -1,54 +1,43 @@
-//! Judges the logs of servers that a visitor has chosen on the page.
+//! Validates the files that a visitor has chosen on the page.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use base::limits::Meter;
+use explorer::{Page, Problem, Recording, Upload};
 
-use crate::output::validate::{ServerLogs, page};
+use super::{Plan, finding};
+use crate::args::JudgingArgs;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::Failure;
 
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
-/// Returns `None` if no protocol recognises any of the files. `program` is for the commands on the page.
-pub(crate) fn judge(
-    program: &str,
-    files: &[(String, &[u8])],
-    memory: Option<u64>,
-) -> Result<Option<explorer::Trace>, String> {
-    let unwritable = |error: std::io::Error| format!("the files cannot be stored: {error}");
-    let (folder, mut paths) = (tempfile::tempdir().map_err(unwritable)?, Vec::new());
-    for (number, (name, content)) in files.iter().enumerate() {
-        let name = PathBuf::from(Path::new(name).file_name().unwrap_or("log".as_ref()));
-        let path = if paths.contains(&name) {
-            format!("{number}-{}", name.display()).into()
-        } else {
-            name
-        };
-        std::fs::write(folder.path().join(&path), content).map_err(unwritable)?;
+pub(crate) fn validate(
+    context: &Context,
+    mut args: JudgingArgs,
+    upload: &Upload<'_>,
+) -> Result<(Page, Option<Recording>), Problem> {
+    let unwritable = |error| Problem::Internal(format!("the files cannot be stored: {error}"));
+    let (folder, mut paths) = (tempfile::tempdir().map_err(unwritable)?, Vec::<PathBuf>::new());
+    for (number, (name, content)) in upload.files.iter().enumerate() {
+        let name = Path::new(name).file_name().unwrap_or("log".as_ref());
+        let mut path = folder.path().join(name);
+        if paths.contains(&path) {
+            path.set_file_name(format!("{number}-{}", name.display()));
+        }
+        std::fs::write(&path, content).map_err(unwritable)?;
         paths.push(path);
     }
-    let meter = Meter::start(Some(TIME_LIMIT), memory);
-    let (stop, mut options) = (|| meter.exceeded().is_some(), conformance::Options::default());
-    (options.stop, options.wants_excerpt) = (&stop, true);
-    let prefix = folder.path().join("").display().to_string();
-    let problem = |error: conformance::Error| error.to_string().replace(&prefix, "");
-    for protocol in conformance::PROTOCOLS {
-        let mut found = protocol.find(&[folder.path().to_owned()]).map_err(problem)?;
-        found.strip_prefix(folder.path());
-        let reports = protocol.judge(&found, &options).map_err(problem)?;
-        if !reports.is_empty() {
-            let (protocol, stopped) = (protocol.name(), stop().then_some("a limit was reached"));
-            let logs = ServerLogs {
-                program: program.to_owned(),
-                protocol,
-                paths: &paths,
-                reports,
-                joined: None,
-                stopped,
-                took: Duration::ZERO,
-            };
-            return page(&logs).map(Some).map_err(|failure| failure.message);
-        }
+    args.protocol = finding::protocols_with_logs(&paths).first().map(ToString::to_string);
+    args.input_format.clone_from(&upload.format);
+    args.time.limit.get_or_insert(TIME_LIMIT);
+    if folder.path().join("run.json").exists() {
+        paths = vec![folder.path().to_owned()];
     }
-    Ok(None)
+    let prefix = folder.path().join("").display().to_string();
+    let problem = |failure: Failure| Problem::Malformed(failure.message.replace(&prefix, ""));
+    let mut plan = Plan::new(context, &args, paths).map_err(problem)?;
+    (plan.object, plan.has_page) = (upload.object.clone(), true);
+    plan.hidden_folder = folder.path().to_owned();
+    Ok(super::for_server(&plan, super::validate(&plan).map_err(problem)?))
 }

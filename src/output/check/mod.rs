@@ -15,9 +15,10 @@ use models::registry::{
 
 use self::result_data::CheckRun;
 use self::scale as check_scale;
+use super::outcome::Outcome;
 use super::counterexample::{self, ShownPath};
 use super::formatting::{
-    BAD, DIM, GOOD, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability,
+    BAD, DIM, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability,
     seconds, shell_word, thousands, width,
 };
 use super::next_steps;
@@ -25,8 +26,9 @@ use crate::runtime::memory;
 
 type Report = PropertyReport<StateView, EventView>;
 
-pub(crate) fn report(run: &CheckRun<'_>) -> String {
-    let mut text = first_line(run) + &unbounded_faults::second_line(run);
+/// Returns the report below the headline.
+pub(super) fn details(run: &CheckRun<'_>) -> String {
+    let mut text = unbounded_faults::second_line(run);
     text += "\n";
     text += &scope(run);
     text += "\n";
@@ -65,7 +67,7 @@ pub(crate) fn report(run: &CheckRun<'_>) -> String {
 /// Tells the user how to go on with the shown steps or, if there are none, how to see an example.
 pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     let Some(path) = &run.replay else { return String::new() };
-    if run.shown.is_some() || path.for_kit.is_some() {
+    if run.shown.is_some() || path.is_for_kit {
         return path.advice(run.asked.has_page);
     }
     if run.judgement.verdict == Verdict::Inconclusive
@@ -88,7 +90,7 @@ pub(super) fn next_commands(run: &CheckRun<'_>) -> String {
     })
 }
 
-pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> String {
+pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> Outcome {
     let (property, prefix_steps) = (replayed.property, replayed.prefix_steps);
     let steps = counted((replayed.path.len() - prefix_steps) as u64, "step");
     let what = match property.kind {
@@ -99,15 +101,22 @@ pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> Str
     let name = property.name;
     let word =
         if name == implementation::PROMPT_PROGRESS { "still suspected" } else { "confirmed" };
-    let mut text = format!("{BAD}{subject}: {word}, `{name}` {what} after {steps}{BAD:#}\n\n");
-    text += &paragraph("  bounds  ", &bounds(&instance.bounds()), width());
-    text += "\n";
     let shown = ShownPath::new(instance, property, prefix_steps, &replayed.path);
-    text + &counterexample::show(&shown, width())
+    let bounds = paragraph("  bounds  ", &bounds(&instance.bounds()), width());
+    Outcome::new(
+        format!("{subject}: {word}, `{name}` {what} after {steps}"),
+        format!("\n{bounds}\n{}", counterexample::show(&shown, width())),
+    )
+}
+
+/// Names what was checked as a class of JUnit.
+pub(crate) fn class(instance: &dyn Instance) -> String {
+    let bug = instance.bug().map_or(String::new(), |bug| format!(".{}", bug.name));
+    format!("{}.{}{bug}", instance.protocol(), instance.scope())
 }
 
 /// Names what was checked: the protocol, the bug and the scope.
-pub(super) fn subject(instance: &dyn Instance) -> String {
+pub(crate) fn subject(instance: &dyn Instance) -> String {
     let bug = instance.bug().map(|bug| format!(" with the bug `{}`", bug.name));
     format!("{}{}, scope {}", instance.protocol(), bug.unwrap_or_default(), instance.scope())
 }
@@ -119,8 +128,7 @@ pub(super) fn bounds(bounds: &[(&str, BoundSetting)]) -> String {
     named.collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the first line of the report, with the verdict.
-pub(super) fn first_line(run: &CheckRun<'_>) -> String {
+pub(super) fn headline(run: &CheckRun<'_>) -> String {
     let states = match run.instance.unbounded_faults() {
         Some(_) => unbounded_faults::size(run.instance, run.checked),
         None => format!("{} states", thousands(run.checked.report.distinct)),
@@ -129,27 +137,27 @@ pub(super) fn first_line(run: &CheckRun<'_>) -> String {
         .map_or_else(|| format!("in all {}", reachable(run)), |faults| format!("with {faults}"));
     let every =
         if unbounded_faults::left_out(run.instance).is_empty() { "every" } else { "every checked" };
-    let (style, verdict) = match (run.judgement.verdict, &*run.judgement.not_reached) {
-        (Verdict::Holds, []) => (GOOD, format!("{every} property holds {extent}")),
+    let verdict = match (run.judgement.verdict, &*run.judgement.not_reached) {
+        (Verdict::Holds, []) => format!("{every} property holds {extent}"),
         (Verdict::Holds, not_reached) => {
             let but = match not_reached {
                 [one] => format!("`{one}` was not reached"),
                 several => format!("{} `sometimes` properties were not reached", several.len()),
             };
-            (GOOD, format!("{every} `always` property holds {extent}, but {but}"))
+            format!("{every} `always` property holds {extent}, but {but}")
         }
-        (Verdict::Violated, _) => (BAD, violated(run)),
+        (Verdict::Violated, _) => violated(run),
         (Verdict::Inconclusive, [first, ..]) => {
-            (OPEN, format!("inconclusive, `{first}` is reached in none of the {}", reachable(run)))
+            format!("inconclusive, `{first}` is reached in none of the {}", reachable(run))
         }
         (Verdict::Inconclusive, []) if is_only_suspected(run) => {
-            (OPEN, "inconclusive, the cluster may not recover from faults".to_owned())
+            "inconclusive, the cluster may not recover from faults".to_owned()
         }
         (Verdict::Inconclusive, []) => {
-            (OPEN, format!("inconclusive, {} after {states}", end_reason(run)))
+            format!("inconclusive, {} after {states}", end_reason(run))
         }
     };
-    format!("{style}{}: {verdict}{style:#}\n", subject(run.instance))
+    format!("{}: {verdict}", subject(run.instance))
 }
 
 fn is_only_suspected(run: &CheckRun<'_>) -> bool {
@@ -204,15 +212,17 @@ pub(super) fn end_reason(run: &CheckRun<'_>) -> String {
     }
 }
 
+pub(super) fn bounds_of(run: &CheckRun<'_>) -> String {
+    match run.real {
+        Some(_) => real_code::bounds(run.instance),
+        None => bounds(&unbounded_faults::bounds(run.instance)),
+    }
+}
+
 /// Describes the bounds, the seeded bug, the script, which is a fixed list of steps before the search, and the parts of
 /// the protocol that have had no effect.
 pub(super) fn scope(run: &CheckRun<'_>) -> String {
-    let listed = if run.real.is_some() {
-        real_code::bounds(run.instance)
-    } else {
-        bounds(&unbounded_faults::bounds(run.instance))
-    };
-    let mut text = paragraph("  bounds  ", &listed, width()) + &unbounded_faults::scope(run);
+    let mut text = paragraph("  bounds  ", &bounds_of(run), width()) + &unbounded_faults::scope(run);
     if let Some(facts) = &run.real {
         text += &paragraph("  timers  ", &real_code::timers(&facts.timers), width());
         text += &real_code::remarks(&facts.ignored_fields, &facts.remarks);

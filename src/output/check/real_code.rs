@@ -4,12 +4,14 @@ use checker::system::NetworkKind;
 use implementation::{CountedTimer, Facts, Rerun, Stage, Unchecked};
 use models::registry::Instance;
 
+use crate::output::outcome::Outcome;
+use crate::output::style::plain;
 use super::result_data::CheckRun;
 use crate::output::counterexample;
-use crate::output::formatting::{GOOD, OPEN, UNBROKEN, and, counted, paragraph, thousands, width};
+use crate::output::formatting::{OPEN, UNBROKEN, and, counted, paragraph, thousands, width};
 
 /// Lists the invariants that were not checked, grouped by the reason, and what was `not_explored`.
-pub(crate) fn left_out(invariants: &[Unchecked], not_explored: &[&str]) -> String {
+pub(crate) fn not_checked(invariants: &[Unchecked], not_explored: &[&str]) -> Vec<String> {
     let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
     for invariant in invariants {
         let reason = match (invariant.ruled_out_by, invariant.lacks.first()) {
@@ -22,10 +24,16 @@ pub(crate) fn left_out(invariants: &[Unchecked], not_explored: &[&str]) -> Strin
             None => groups.push((reason, vec![invariant.name])),
         }
     }
+    let groups = groups.iter().map(|(reason, names)| format!("{} ({reason})", names.join(", ")));
+    groups.chain(not_explored.iter().map(ToString::to_string)).collect()
+}
+
+/// Returns the same as lines of a report.
+pub(crate) fn left_out(invariants: &[Unchecked], not_explored: &[&str]) -> String {
     let mut text = String::new();
-    for (reason, names) in groups {
+    for group in not_checked(invariants, &[]) {
         let label = if text.is_empty() { "  not checked  " } else { "               " };
-        text += &paragraph(label, &format!("{} ({reason})", names.join(", ")), width());
+        text += &paragraph(label, &group, width());
     }
     text + &paragraph("  not explored ", &not_explored.join(", "), width())
 }
@@ -267,20 +275,13 @@ pub(crate) fn deviations(rerun: &Rerun) -> Vec<String> {
 }
 
 /// Returns the report on saved steps that do not show their property any more.
-pub(crate) fn repaired(instance: &dyn Instance, rerun: &Rerun) -> String {
+pub(crate) fn repaired(instance: &dyn Instance, rerun: &Rerun) -> Outcome {
     let (subject, name) = (super::subject(instance), rerun.replayed.property.name);
-    let mut text =
-        format!("{GOOD}{subject}: the saved steps do not violate `{name}` any more{GOOD:#}\n\n");
-    text += &anstream::adapter::strip_str(&counterexample::steps_as_table(
-        &rerun.replayed.path,
-        0,
-        width(),
-    ))
-    .to_string();
-    text += "\n";
+let steps = counterexample::steps_as_table(&rerun.replayed.path, 0, width());
+let mut text = format!("\n{}\n", plain(&steps));
     let proviso = "This is one schedule. `check` explores all others.".to_owned();
     for sentence in deviations(rerun).into_iter().chain([proviso]) {
         text += &paragraph("", &sentence, width());
     }
-    text
+Outcome::new(format!("{subject}: the saved steps do not violate `{name}` any more"), text)
 }

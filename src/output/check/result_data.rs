@@ -9,6 +9,7 @@ use models::registry::{
     Request, SavedCounterexample, StateView, WithinBounds,
 };
 
+use crate::runtime::error::Exit;
 use crate::args::{LivenessArgs, ScaleArgs};
 use crate::output::next_steps::SavedPath;
 
@@ -78,9 +79,9 @@ pub(crate) struct CheckRun<'a> {
     pub(crate) replay: Option<SavedPath>,
 }
 
-impl CheckRun<'_> {
+impl<'a> CheckRun<'a> {
     /// Returns the instance to which `shown` and `saved` belong, and the length of its script.
-    pub(crate) fn shown_in(&self) -> (&dyn Instance, usize) {
+    pub(crate) fn shown_in(&self) -> (&'a dyn Instance, usize) {
         self.within.map_or((self.instance, self.checked.prefix_steps), |within| {
             (&*within.instance, within.prefix_steps)
         })
@@ -132,9 +133,10 @@ impl NetworkRun {
     pub(crate) fn worst(&self) -> Option<&GoalView> {
         self.goals.iter().min_by_key(|goal| match goal.outlook {
             Outlook::Never => 0,
-            Outlook::WithLuck { .. } => 2,
-            Outlook::Always { .. } => 3,
-            _ => 1,
+            Outlook::WithLuck { .. } if self.surely => 1,
+            Outlook::WithLuck { .. } => 3,
+            Outlook::Always { .. } => 4,
+            _ => 2,
         })
     }
 
@@ -149,7 +151,8 @@ impl NetworkRun {
     }
 
     pub(crate) fn verdict(&self) -> Verdict {
-        worst(self.goals.iter().map(|goal| self.verdict_on(goal)))
+        let verdicts = self.goals.iter().map(|goal| self.verdict_on(goal));
+verdicts.max_by_key(|verdict| Exit::from(*verdict)).unwrap_or(Verdict::Holds)
     }
 
     /// Returns the run that shows the worst verdict, if that has one.
@@ -194,15 +197,4 @@ impl NetworkTable<'_> {
     pub(crate) fn cells(&self) -> impl Iterator<Item = &Cell> {
         self.rows.iter().flat_map(|row| row.cells.iter().flatten())
     }
-
-    pub(crate) fn verdict(&self) -> Verdict {
-        worst(self.cells().map(Cell::verdict))
-    }
-}
-
-fn worst(verdicts: impl Iterator<Item = Verdict>) -> Verdict {
-    let order = [Verdict::Violated, Verdict::Inconclusive, Verdict::Holds];
-    verdicts
-        .min_by_key(|verdict| order.iter().position(|known| known == verdict))
-        .unwrap_or(Verdict::Holds)
 }

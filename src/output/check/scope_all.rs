@@ -4,6 +4,8 @@
 use checker::Verdict;
 use models::registry::{Covered, Listed};
 
+use crate::output::outcome::Outcome;
+use crate::runtime::error::Exit;
 use super::result_data::CheckRun;
 use super::unbounded_faults;
 use crate::output::check;
@@ -47,19 +49,14 @@ pub(crate) fn impossible(scope: &str, reason: &str, names: usize) -> String {
     paragraph(&first, reason, width())
 }
 
-/// Returns the report below the lines of the scopes: the verdict on all scopes, and what they cover. If a run
-/// has an unexpected violation, `wrong` is its index, and only the complete report on this run is returned.
+/// Returns the report below the lines of the scopes: the verdict on all scopes, and what they cover.
 /// `never_fired` has the kinds of events that had no effect in any scope.
 pub(crate) fn summary(
     (program, protocol): (&str, &dyn Listed),
-    verdict: Verdict,
+    verdict: Exit,
     runs: &[CheckRun<'_>],
-    wrong: Option<usize>,
     never_fired: &[Covered],
-) -> String {
-    if let Some(run) = wrong.and_then(|index| runs.get(index)) {
-        return format!("\n{}", check::report(run));
-    }
+) -> Outcome {
     let sum = |count: fn(&CheckRun<'_>) -> u64| thousands(runs.iter().map(count).sum());
     let states = match runs.iter().any(|run| run.instance.unbounded_faults().is_some()) {
         true => {
@@ -71,17 +68,13 @@ pub(crate) fn summary(
     let every = if is_all_checked { "every" } else { "every checked" };
     let (scopes, complete) = (protocol.scopes().len(), complete(runs));
     let is_all_reached = runs.iter().all(|run| run.judgement.not_reached.is_empty());
-    let (style, text) = match verdict {
-        Verdict::Holds if is_all_reached => {
-            (GOOD, format!("{every} property holds in all {scopes} scopes"))
-        }
-        Verdict::Holds => (GOOD, format!("{every} `always` property holds in all {scopes} scopes")),
-        _ if complete == scopes => {
-            (OPEN, "inconclusive, a part of the protocol does nothing".to_owned())
-        }
-        _ => (OPEN, format!("inconclusive, {complete} of {scopes} scopes were explored")),
+    let text = match verdict {
+        Exit::Holds if is_all_reached => format!("{every} property holds in all {scopes} scopes"),
+        Exit::Holds => format!("{every} `always` property holds in all {scopes} scopes"),
+        _ if complete == scopes => "inconclusive, a part of the protocol does nothing".to_owned(),
+        _ => format!("inconclusive, {complete} of {scopes} scopes were explored"),
     };
-    let mut summary = format!("\n{style}{}: {text}{style:#}\n\n", protocol.name());
+    let mut summary = "\n".to_owned();
     for covered in never_fired {
         let sentence = format!("{} never did anything", event(covered));
         summary += &format!("{OPEN}{}{OPEN:#}", paragraph("  no scope: ", &sentence, width()));
@@ -103,7 +96,9 @@ pub(crate) fn summary(
          not every combination of these values was explored. `{program} list {} --scopes` shows the scopes.",
         protocol.name()
     );
-    summary + &paragraph("  ", &sentence, width())
+    summary += &paragraph("  ", &sentence, width());
+    let not_checked = vec!["bounds, and combinations of bounds, that no scope has".to_owned()];
+    Outcome { not_checked, ..Outcome::new(format!("{}: {text}", protocol.name()), summary) }
 }
 
 /// Names a kind of event in a few words.

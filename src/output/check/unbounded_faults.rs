@@ -82,7 +82,7 @@ pub(super) fn scope(run: &CheckRun<'_>) -> String {
     )
 }
 
-pub(super) fn left_out(instance: &dyn Instance) -> &[&'static str] {
+pub(crate) fn left_out(instance: &dyn Instance) -> &[&'static str] {
     instance.unbounded_faults().map_or(&[], |unbounded| &unbounded.left_out)
 }
 

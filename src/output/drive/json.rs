@@ -8,8 +8,7 @@ use models::registry::{BoundSetting, SCHEMA};
 use serde::Serialize;
 
 use super::DriveRun;
-use crate::output::json::{Pairs, text};
-use crate::runtime::error::Failure;
+use crate::output::json::Pairs;
 
 #[derive(Serialize)]
 struct Driven<'a> {
@@ -42,12 +41,12 @@ struct Driven<'a> {
     failure: Option<&'a SavedFailure>,
 }
 
-pub(crate) fn json(run: &DriveRun<'_>) -> Result<String, Failure> {
+pub(crate) fn json(run: &DriveRun<'_>) -> impl Serialize {
     let (report, tally) = (run.report, &run.report.tally);
     let times = |rule| tally.allowed.get(rule).copied().unwrap_or(0);
     let rules: BTreeMap<_, _> =
         run.allowed.0.iter().map(|rule| (rule.to_string(), times(rule))).collect();
-    text(&Driven {
+    Driven {
         schema: SCHEMA,
         protocol: run.instance.protocol(),
         scope: run.instance.scope(),
@@ -83,5 +82,5 @@ pub(crate) fn json(run: &DriveRun<'_>) -> Result<String, Failure> {
             _ => None,
         }),
         failure: run.saved.as_ref(),
-    })
+    }
 }

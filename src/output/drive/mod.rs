@@ -4,6 +4,7 @@ mod json;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::time::Duration;
 
 use checker::Verdict;
 use checker::search::Cut;
@@ -11,12 +12,16 @@ use driver::{Allowed, Paths, Repeated, Report, SavedFailure};
 use models::registry::Instance;
 
 pub(crate) use self::json::json;
-use super::check::bounds;
+use super::check::{bounds, class, subject};
+use super::outcome::{Check, Outcome};
 use super::counterexample::steps_as_table;
 use super::formatting::{
     BAD, BOLD, GOOD, MOST_NAMES, OPEN, and, bytes, counted, listed, paragraph, seconds, thousands,
     width,
 };
+
+/// Headings of the rows that say what a verdict leaves out.
+const GAPS: [&str; 4] = ["not asked", "not shown", "ignored", "allowed"];
 
 /// Everything that the report of `drive` shows.
 pub(crate) struct DriveRun<'a> {
@@ -38,10 +43,13 @@ pub(crate) struct DriveRun<'a> {
     pub(crate) peak_memory: u64,
 }
 
-pub(crate) fn report(run: &DriveRun<'_>) -> String {
-    let mut text = first_line(run) + "\n";
+pub(crate) fn outcome(run: &DriveRun<'_>) -> Outcome {
+    let (mut text, mut not_checked) = ("\n".to_owned(), Vec::new());
     for (heading, content) in rows(run) {
         text += &paragraph(&format!("  {heading:10}"), &content, width());
+        if GAPS.contains(&heading) && !content.is_empty() {
+            not_checked.push(format!("what was {heading}: {content}"));
+        }
     }
     if let Some(failure) = &run.report.failure {
         text += "\n";
@@ -50,19 +58,22 @@ pub(crate) fn report(run: &DriveRun<'_>) -> String {
     if let Some(command) = &run.replay {
         text += &format!("\n{BOLD}To run these steps again:{BOLD:#}\n  {command}\n");
     }
-    text
+    let (name, verdict) = ("the servers do the same as the model", run.report.verdict().into());
+    let check = Check::new(&subject(run.instance), &class(run.instance), name, Some(verdict));
+    Outcome { not_checked, ..Outcome::new(headline(run), text) }
+        .with(Check { took: Duration::from_secs_f64(run.total_seconds), ..check })
 }
 
-pub(super) fn first_line(run: &DriveRun<'_>) -> String {
+fn headline(run: &DriveRun<'_>) -> String {
     let report = run.report;
     let servers =
         run.bug.map_or("the servers".to_owned(), |bug| format!("servers with the bug `{bug}`"));
-    let (style, verdict) = match (&report.failure, report.verdict()) {
+    let verdict = match (&report.failure, report.verdict()) {
         (Some(failure), _) => {
             let steps = counted(failure.path.len() as u64, "step");
             let is_changed = matches!(failure.repeated, Repeated::Changed(_));
             let besides = if is_changed { ", and are not deterministic" } else { "" };
-            (BAD, format!("{servers} differ from the model after {steps}{besides}"))
+            format!("{servers} differ from the model after {steps}{besides}")
         }
         (None, Verdict::Holds) => {
             let all = match run.is_replay {
@@ -71,12 +82,12 @@ pub(super) fn first_line(run: &DriveRun<'_>) -> String {
             };
             let but =
                 if report.tally.allowed.is_empty() { "" } else { ", apart from what is allowed" };
-            (GOOD, format!("{servers} do the same as the model in all {all}{but}"))
+            format!("{servers} do the same as the model in all {all}{but}")
         }
-        (None, _) => (OPEN, format!("inconclusive, {}", open_reason(report))),
+        (None, _) => format!("inconclusive, {}", open_reason(report)),
     };
     format!(
-        "{style}{}, scope {}: {verdict}{style:#}\n",
+        "{}, scope {}: {verdict}",
         run.instance.protocol(),
         run.instance.scope()
     )

@@ -5,8 +5,7 @@ use models::registry::{BoundSetting, GoalView, LoopView, SCHEMA};
 use serde::Serialize;
 
 use crate::output::check::result_data::{NetworkRun, NetworkTable};
-use crate::output::json_text::{Pairs, text};
-use crate::runtime::error::Failure;
+use crate::output::json_text::Pairs;
 
 /// The verdicts in one network.
 #[derive(Serialize)]
@@ -102,7 +101,7 @@ struct Cell<'a> {
     liveness: Option<Liveness<'a>>,
 }
 
-pub(crate) fn table(table: &NetworkTable<'_>) -> Result<String, Failure> {
+pub(crate) fn table(table: &NetworkTable<'_>, verdict: &'static str) -> impl Serialize {
     let cells = table.rows.iter().flat_map(|row| {
         row.cells.iter().zip(&table.networks).filter_map(|(cell, network)| {
             let cell = cell.as_ref()?;
@@ -117,12 +116,6 @@ pub(crate) fn table(table: &NetworkTable<'_>) -> Result<String, Failure> {
             })
         })
     });
-    let (verdict, networks) = (table.verdict().name(), &table.networks);
-    text(&Table {
-        schema: SCHEMA,
-        verdict,
-        networks,
-        cells: cells.collect(),
-        total_seconds: table.seconds,
-    })
+    let (networks, cells) = (&table.networks, cells.collect());
+ Table { schema: SCHEMA, verdict, networks, cells, total_seconds: table.seconds }
 }

@@ -20,7 +20,7 @@ pub(crate) fn text(networks: &NetworkTable<'_>, asked: &Asked, program: &str) ->
         std::iter::once(row.title.clone()).chain(cells).collect()
     });
     let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
-    let mut text = format!("{BOLD}{}{BOLD:#}\n{}\n", rows[0].trim_end(), rows[1..].concat());
+    let mut text = format!("\n{BOLD}{}{BOLD:#}\n{}\n", rows[0].trim_end(), rows[1..].concat());
     let legend = "Rounds of timeouts until the protocol has recovered, at most. With `luck`, some order of timeouts fails for \
                   ever, but there is always a way out. With `never`, there is none from some states.";
     text += &paragraph("  ", legend, width());

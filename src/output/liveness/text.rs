@@ -1,26 +1,20 @@
 //! The report on one network as text: the verdict first, then what it covers, then the loop.
 
-use anstyle::Style;
 use checker::search::liveness::{FirstLeaders, Outlook, Starts, Undecided};
 use models::registry::{GoalView, Instance, LassoView};
 
+use crate::output::outcome::Outcome;
 use super::FAIRNESS;
 use crate::output::check::result_data::{CheckRun, NetworkRun};
 use crate::output::check::{bounds, next_commands, scope, subject};
 use crate::output::counterexample::steps_with_notes;
 use crate::output::formatting::{
-    BAD, DIM, GOOD, OPEN, bytes, counted, fitted_table, paragraph, seconds, thousands, width,
+    BAD, DIM, bytes, counted, fitted_table, paragraph, seconds, thousands, width,
 };
 
-pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> String {
-    let Some(worst) = judged.worst() else { return String::new() };
-    let (style, name) = (style(&worst.outlook), &judged.network.name);
-    let mut text = format!(
-        "{style}{}, network {name}: {}{style:#}\n\n",
-        subject(run.instance),
-        headline(worst)
-    );
-    text += &scope(run);
+pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> Outcome {
+    let Some(worst) = judged.worst() else { return Outcome::default() };
+    let mut text = format!("\n{}", scope(run));
     text += &paragraph("  network ", &judged.network.summary, width());
     text += &paragraph("  from    ", &starts(judged), width());
     if let Some(leaders) = first_leaders(judged) {
@@ -61,22 +55,21 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> String {
     if let Some(lasso) = judged.lasso() {
         text += &format!("\n{}{}", show(lasso, width()), next_commands(run));
     }
-    text
+let (subject, name) = (subject(run.instance), &judged.network.name);
+Outcome::new(format!("{subject}, network {name}: {}", headline(worst)), text)
 }
 
 /// Returns the report on a saved loop that was executed again.
-pub(crate) fn replay_report(instance: &dyn Instance, lasso: &LassoView) -> String {
+pub(crate) fn replay_report(instance: &dyn Instance, lasso: &LassoView) -> Outcome {
     let (name, subject) = (lasso.repeats.goal.name, subject(instance));
-    let (style, verdict) = match lasso.repeats.has_way_out {
-        Some(true) => (OPEN, "needs luck"),
-        Some(false) => (BAD, "is never reached from the end of these steps"),
-        None => (BAD, "is missed for ever"),
+    let verdict = match lasso.repeats.has_way_out {
+        Some(true) => "needs luck",
+        Some(false) => "is never reached from the end of these steps",
+        None => "is missed for ever",
     };
-    let first = format!("{style}{subject}: confirmed, `{name}` {verdict}{style:#}\n\n");
-    first
-        + &paragraph("  bounds  ", &bounds(&instance.bounds()), width())
-        + "\n"
-        + &show(lasso, width())
+    let bounds = paragraph("  bounds  ", &bounds(&instance.bounds()), width());
+    let details = format!("\n{bounds}\n{}", show(lasso, width()));
+    Outcome::new(format!("{subject}: confirmed, `{name}` {verdict}"), details)
 }
 
 /// Draws the steps of a lasso, and says which of them repeat.
@@ -92,13 +85,6 @@ pub(crate) fn show(lasso: &LassoView, width: usize) -> String {
     )
 }
 
-pub(super) fn style(outlook: &Outlook) -> Style {
-    match outlook {
-        Outlook::Always { .. } => GOOD,
-        Outlook::Never => BAD,
-        _ => OPEN,
-    }
-}
 
 /// Says in one line what the verdict on a goal is.
 pub(crate) fn headline(goal: &GoalView) -> String {

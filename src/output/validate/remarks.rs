@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use checker::linearize::Level;
 use traces::{FailedCas, History, LeftOut, NilRead, Outcome, WarningKind};
 
-use crate::output::formatting::{and, counted, paragraph, thousands, width};
+use crate::output::formatting::{and, counted, thousands};
 
 /// Facts about a verdict that were found after it.
 #[derive(Clone, Debug, Default)]
@@ -163,13 +163,9 @@ pub(super) struct Warning {
 }
 
 impl Warning {
-    /// Returns the warnings about a recording, one for each kind.
-    pub fn all(history: &History) -> Vec<Warning> {
-        Warning::of_refusals(history).into_iter().chain(Warning::of_reader(history)).collect()
-    }
 
     /// Returns a warning if the system has refused most operations, because the verdict then covers only the rest.
-    fn of_refusals(history: &History) -> Option<Warning> {
+    pub fn of_refusals(history: &History) -> Option<Warning> {
         let mut errors: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
         for (index, operation) in history.operations.iter().enumerate() {
             if matches!(operation.outcome, Outcome::Failed { .. })
@@ -188,7 +184,7 @@ impl Warning {
         })
     }
 
-    fn of_reader(history: &History) -> Vec<Warning> {
+    pub fn of_reader(history: &History) -> Vec<Warning> {
         // These are left out of the operations, but held against the guarantees of the store.
         let checked = [LeftOut::Watch, LeftOut::OldRevision].map(WarningKind::LeftOut);
         let warnings =
@@ -231,11 +227,6 @@ pub(crate) fn warnings(history: &History) -> Vec<String> {
     Warning::of_reader(history).into_iter().map(line).collect()
 }
 
-/// Returns the warning that stands before the verdict, or an empty text. [`warnings`] does not repeat it.
-pub(super) fn before_verdict(history: &History) -> String {
-    let line = |warning: Warning| paragraph("warning: ", &warning.message, width());
-    Warning::of_refusals(history).map(line).unwrap_or_default()
-}
 
 /// Returns a sentence if more than half of `all` operations were refused. `error` is the most common reason.
 pub(crate) fn mostly_refused(refused: u64, all: u64, error: &str) -> Option<String> {

@@ -5,16 +5,16 @@ use std::time::Duration;
 
 use conformance::{Coverage, Refusal, Report, Suspect, UncheckedFields, Verdict};
 use models::registry::{SCHEMA, compact};
-use serde_json::json;
+use serde_json::{Value, json};
+use checker::linearize::Reason;
 
 use super::joined::Joined;
-use super::several::Printed;
-use crate::args::Format;
+use super::section::{Section, check, why_stopped};
+use crate::output::outcome::{Check, Outcome};
 use crate::output::formatting::{
-    BAD, BOLD, GOOD, OPEN, and, bytes, counted, listed, paragraph, seconds, table, thousands, width,
+    BOLD, fact, and, bytes, counted, listed, paragraph, seconds, table, thousands, width,
 };
-
-use crate::runtime::error::{Exit, Failure};
+use crate::runtime::error::Exit;
 use crate::runtime::memory;
 
 /// Greatest number of seeded bugs that the text names after the best ones.
@@ -24,67 +24,73 @@ pub(super) const NO_INVARIANT: &str =
     "This alone breaks no invariant: it may be a bug, or a safe design that the model lacks.";
 
 /// The verdicts on the logs of the servers of one run.
-pub(crate) struct ServerLogs<'a> {
+pub(crate) struct ServerLogs {
     /// The command that starts this program.
     pub(crate) program: String,
     pub(crate) protocol: &'static str,
     /// The files and directories that the user named.
-    pub(crate) paths: &'a [PathBuf],
+    pub(crate) paths: Vec<PathBuf>,
     /// One report for each format; empty if reading was stopped.
     pub(crate) reports: Vec<Report>,
     /// The violation in the history of the clients, if there is one.
     pub(crate) joined: Option<Joined>,
     /// The reason why the work has ended early.
-    pub(crate) stopped: Option<&'static str>,
+    pub(crate) stopped: Option<Reason>,
     pub(crate) took: Duration,
 }
 
-impl ServerLogs<'_> {
-    /// Returns the whole output. `clients` is the report on the history of the clients.
-    pub(crate) fn text(
-        &self,
-        format: Format,
-        exit: Exit,
-        clients: Option<Printed>,
-    ) -> Result<String, Failure> {
-        let clients = clients.map(Printed::text).transpose()?;
-        if format.is_json() {
-            let verdict = match exit {
-                Exit::Holds => "holds",
-                Exit::Violated => "violated",
-                _ => "unknown",
+impl ServerLogs {
+    pub(crate) fn is_refused(&self) -> bool {
+        self.reports.iter().any(|report| report.verdict == Verdict::Refused)
+    }
+
+    /// Returns an outcome for each format and cluster.
+    pub(super) fn outcomes(&self) -> Vec<Outcome> {
+        // Logs in several formats tell the same run, so a format that suffices for a verdict outweighs one that does
+        // not. But a limit may have kept a format from showing a violation.
+        let mut formats = self.reports.chunk_by(|one, next| one.format == next.format);
+        let suffices = formats.any(|all| all.iter().all(|one| one.verdict == Verdict::Conforms));
+        let outcome = |report: &Report| {
+            let verdict = match report.verdict {
+                Verdict::Conforms => Some(Exit::Holds),
+                Verdict::Refused => Some(Exit::Violated),
+                _ => (!suffices || self.stopped.is_some()).then_some(Exit::Inconclusive),
             };
-            return crate::output::json::text(&json!({
-                "schema": SCHEMA,
-                "protocol": self.protocol,
-                "verdict": verdict,
-                "stopped": self.stopped,
-                "logs": self.reports,
-                "history": clients.and_then(|text| serde_json::from_str::<serde_json::Value>(&text).ok()),
-                "explanations": self.explanations(),
-                "seconds": self.took.as_secs_f64(),
-                "peak_memory_bytes": memory::peak(),
-            }));
+            let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
+            let name = self.name() + &cluster.unwrap_or_default();
+            let class = format!("{}.{}", self.protocol, report.format);
+            let took = self.took / self.reports.len() as u32;
+            let outcome = Outcome::new(self.headline(report), self.details(report));
+            Outcome { not_checked: report.missing.clone(), ..outcome }
+                .with(Check { took, ..check(&class, &name, verdict) })
+        };
+        let mut all = Vec::from_iter(self.reports.iter().map(outcome));
+        if let Some(reason) = self.stopped.filter(|_| all.iter().all(|one| one.exit() == Exit::Holds)) {
+            let when = if all.is_empty() { " while reading" } else { "" };
+            all.push(Section::unread(self.name(), reason, &(why_stopped(reason) + when)).outcome);
         }
-        let mut parts: Vec<_> = self.reports.iter().map(|report| self.whole(report)).collect();
-        if self.reports.is_empty() {
-            parts.push(format!(
-                "{OPEN}{}: unknown, {} while reading{OPEN:#}\n",
-                self.name(),
-                self.stopped.unwrap_or_default()
-            ));
-        }
-        parts.extend(clients);
-        let explanations = self
-            .explanations()
-            .into_iter()
-            .map(|sentence| paragraph("  ", &format!("{sentence}."), width()));
-        let explanations: String = explanations.collect();
-        parts.extend(
-            (!explanations.is_empty())
-                .then(|| format!("  {BOLD}What the servers did:{BOLD:#}\n{explanations}")),
-        );
-        Ok(parts.join("\n"))
+        all
+    }
+
+    /// Names the fields that the verdicts do not cover.
+    pub(super) fn unchecked_fields(&self) -> impl Iterator<Item = String> {
+        let rows = self.reports.iter().flat_map(|report| unchecked(&report.fields));
+        rows.filter(|(_, row)| !row.is_empty()).map(|(_, row)| format!("fields that are {row}"))
+    }
+
+    /// `exit` is the verdict on the logs and the `history` together.
+    pub(super) fn json(&self, exit: Exit, history: Option<&Value>) -> Value {
+        json!({
+            "schema": SCHEMA,
+            "protocol": self.protocol,
+            "verdict": if matches!(exit, Exit::Holds | Exit::Violated) { exit.name() } else { "unknown" },
+            "stopped": self.stopped.map(why_stopped),
+            "logs": self.reports,
+            "history": history,
+            "explanations": self.explanations(),
+            "seconds": self.took.as_secs_f64(),
+            "peak_memory_bytes": memory::peak(),
+        })
     }
 
     /// Returns the sentences that explain the violation in the history of the clients.
@@ -98,14 +104,8 @@ impl ServerLogs<'_> {
 
     /// Returns a name for the files.
     pub(crate) fn name(&self) -> String {
-        let name = |path: &PathBuf| {
-            if path.as_os_str() == "-" {
-                "standard input".to_owned()
-            } else {
-                path.display().to_string()
-            }
-        };
-        match self.paths {
+let name = |path: &PathBuf| path.display().to_string();
+match &self.paths[..] {
             [first, _, _, _, ..] => format!(
                 "{} and {}",
                 name(first),
@@ -132,7 +132,7 @@ impl ServerLogs<'_> {
                 let is_stopped = report.explained < report.lines;
                 format!(
                     "unknown, {}",
-                    self.stopped.filter(|_| is_stopped).or(reason.as_deref()).unwrap_or_default()
+                    self.stopped.filter(|_| is_stopped).map(why_stopped).or(reason.clone()).unwrap_or_default()
                 )
             }
         };
@@ -140,14 +140,7 @@ impl ServerLogs<'_> {
     }
 
     /// Returns the report on the logs in one format.
-    pub(crate) fn whole(&self, report: &Report) -> String {
-        let style = match report.verdict {
-            Verdict::Conforms => GOOD,
-            Verdict::Refused => BAD,
-            _ => OPEN,
-        };
-        let line = |name: &str, text: &str| paragraph(&format!("  {name:<12}"), text, width());
-        let mut text = format!("{style}{}{style:#}\n\n", self.headline(report));
+fn details(&self, report: &Report) -> String {
         let servers: Vec<_> = report
             .servers
             .iter()
@@ -160,21 +153,22 @@ impl ServerLogs<'_> {
             thousands(report.explained)
         };
         let of = if servers.is_empty() { String::new() } else { format!(" of {}", and(&servers)) };
-        text += &line("format", report.format);
-        text += &line(
+        let mut text = fact("format", report.format);
+        text += &fact(
             "logs",
             &format!("{}{of}; {explained} explained", counted(report.lines, report.unit)),
         );
         if report.skipped > 0 {
             let others = counted(report.skipped, &format!("other {}", report.unit));
-            text += &line("skipped", &format!("{others}, about nothing that the model has"));
+            text += &fact("skipped", &format!("{others}, about nothing that the model has"));
         }
         if report.verdict != Verdict::Refused {
-            coverage(&report.coverage).iter().for_each(|(name, said)| text += &line(name, said));
+            coverage(&report.coverage).iter().for_each(|(name, said)| text += &fact(name, said));
         }
-        unchecked(&report.fields).iter().for_each(|(name, said)| text += &line(name, said));
-        report.notes.iter().for_each(|note| text += &line("note", note));
-        text += &line(
+        unchecked(&report.fields).iter().for_each(|(name, said)| text += &fact(name, said));
+        let notes = report.notes.iter().filter(|note| !report.missing.contains(note));
+text.extend(notes.map(|note| fact("note", note)));
+        text += &fact(
             "took",
             &format!("{}, peak memory {}", seconds(self.took.as_secs_f64()), bytes(memory::peak())),
         );

@@ -7,22 +7,14 @@ use serde_json::{Value, json};
 
 use super::server_logs::{NO_INVARIANT, ServerLogs, charge, diagnosis};
 use crate::output::formatting::{counted, thousands};
-use crate::runtime::error::{Failure, Kind};
 
 /// Returns the trace for the logs that say most about a violation.
-pub(crate) fn page(logs: &ServerLogs<'_>) -> Result<explorer::Trace, Failure> {
+pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
     let merit = |report: &&Report| {
         (report.verdict == Verdict::Refused, report.commits.len(), report.explained)
     };
-    let report = logs.reports.iter().max_by_key(merit);
-    let Some((report, excerpt)) =
-        report.and_then(|report| Some((report, report.excerpt.as_ref()?)))
-    else {
-        return Err(Failure::new(
-            Kind::File,
-            format!("no page can be made: {}", logs.stopped.unwrap_or_default()),
-        ));
-    };
+    let report = logs.reports.iter().max_by_key(merit)?;
+let excerpt = report.excerpt.as_ref()?;
     let (mut details, explanations) = (verdict(logs, report), logs.explanations());
     if !explanations.is_empty() {
         details.push("The history of the clients is not linearizable.".to_owned());
@@ -65,11 +57,11 @@ pub(crate) fn page(logs: &ServerLogs<'_>) -> Result<explorer::Trace, Failure> {
         logs.reports.iter().filter_map(|report| account(logs, report)).collect();
     trace.initial["observed"]["refusal"] =
         report.refusal.as_ref().map(|refusal| marks(refusal, &excerpt.lines)).into();
-    Ok(trace)
+    Some(trace)
 }
 
-/// Returns the sentences on a refusal, and the verdicts on the other logs.
-fn verdict(logs: &ServerLogs<'_>, report: &Report) -> Vec<String> {
+/// Returns the sentences on a refusal.
+fn verdict(logs: &ServerLogs, report: &Report) -> Vec<String> {
     let mut details = Vec::new();
     if let Some(refusal) = &report.refusal {
         details.push(format!(
@@ -81,10 +73,6 @@ fn verdict(logs: &ServerLogs<'_>, report: &Report) -> Vec<String> {
         details.extend(refusal.invariant.is_none().then(|| NO_INVARIANT.to_owned()));
         details.extend(diagnosis(report).into_iter().take(1));
     }
-    let mut others: Vec<_> =
-        logs.reports.iter().filter(|other| !std::ptr::eq(*other, report)).collect();
-    others.sort_by_key(|other| std::cmp::Reverse(other.verdict));
-    details.extend(others.iter().take(3).map(|other| format!("{}.", logs.headline(other))));
     details
 }
 
@@ -102,7 +90,7 @@ fn marks(refusal: &Refusal, lines: &[ShownLine]) -> Value {
     })
 }
 
-fn account(logs: &ServerLogs<'_>, report: &Report) -> Option<Value> {
+fn account(logs: &ServerLogs, report: &Report) -> Option<Value> {
     let (account, check) =
         (report.account.as_ref()?, format!("{} check {}", logs.program, logs.protocol));
     let advice: Vec<_> = account

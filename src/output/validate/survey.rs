@@ -1,55 +1,84 @@
 //! The parts of a report that no level decides: the guarantees of the store, the longest outage, and unconfirmed
 //! writes. They are the same for single operations and for transactions.
 
+use std::cell::OnceCell;
 use std::path::Path;
 
+use checker::linearize::Reason;
+use traces::directory::Missing;
 use models::guarantees::{self, Finding};
 use models::survey::{self, Writes};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use traces::{Format, History, Timeline};
 
 use super::contradiction_explanation::label;
-use super::lengths::Text;
+use super::judged::Verdict;
+use super::section::why_stopped;
+use crate::output::style::one_line;
 use super::violation::bars;
 use crate::output::formatting::{
-    BAD, BOLD, DIM, and, listed, padded, paragraph, seconds, thousands, width,
+    BOLD, DIM, and, counted, fact, listed, paragraph, seconds, thousands, width,
 };
 
-pub(crate) struct Survey<'a> {
-    history: &'a History,
-    guarantees: guarantees::Report,
-    /// Whether the level is broken, which then stays the verdict.
-    breaks_level: bool,
+pub(crate) struct Survey {
+ pub(super) guarantees: guarantees::Report,
+ /// Why the guarantees have no verdict.
+ stopped: Option<Reason>,
     timeline: Timeline,
     outage: Option<(u64, u64)>,
     writes: Option<Writes>,
 }
 
-impl<'a> Survey<'a> {
-    pub(crate) fn of(history: &'a History, object: &str, breaks_level: bool) -> Survey<'a> {
-        let (guarantees, timeline) = (guarantees::check(history), Timeline::of(history));
-        let outage = survey::longest_outage(history, &timeline);
+impl Survey {
+    pub(crate) fn of(history: &History, object: &str, missing: &Missing, stop: &dyn Fn() -> Option<Reason>) -> Survey {
+        let stopped = OnceCell::new();
+        let is_stopped = || stop().inspect(|reason| _ = stopped.set(*reason)).is_some();
+        let guarantees = guarantees::check_until(history, &is_stopped);
+        let stopped = stopped.into_inner().filter(|_| guarantees.is_none());
+        let timeline = Timeline::of(history);
+        // Missing lines would look like an outage.
+        let has_outage = !missing.lacks_lines && stop().is_none();
+        let outage = has_outage.then(|| survey::longest_outage(history, &timeline)).flatten();
         // Only faults lose writes. A counter has `add`, but its reads show sums.
         let has_faults = !history.faults.is_empty()
             || history.files.iter().any(|file| file.name.ends_with("faults.jsonl"));
         let has_revisions = !history.annotations.revisions.answers.is_empty();
         let writes = ((has_faults || has_revisions)
-            && object != "counter"
+            && stop().is_none() && object != "counter"
             && !history.annotations.has_no_clock)
             .then(|| survey::writes(history))
             .flatten();
-        Survey { history, guarantees, breaks_level, timeline, outage, writes }
+        Survey { guarantees: guarantees.unwrap_or_default(), stopped, timeline, outage, writes }
     }
 
-    /// Returns the broken guarantee that is the verdict, if there is one.
-    pub(crate) fn verdict(&self) -> Option<&Finding> {
-        self.guarantees.findings.first().filter(|_| !self.breaks_level)
+    /// Returns the verdict on the guarantees, if any was put to a test.
+    pub(super) fn verdict(&self) -> Option<Verdict> {
+        const ALL: &str = "guarantees";
+        if let Some(finding) = self.guarantees.findings.first() {
+            let rows = finding.rows.iter().map(|row| format!("{} ({})", row.text, row.whereabouts));
+            let because = format!(": {}", Vec::from_iter(rows).join("; "));
+            return Some(Verdict::broken(finding.guarantee.name(), because));
+        }
+        let kept = Vec::from_iter(self.guarantees.kept.iter().map(|one| one.name()));
+        match self.stopped {
+            Some(reason) => Some(Verdict::cut_short(ALL, reason.name(), &why_stopped(reason))),
+            None if kept.is_empty() => None,
+            None => Some(Verdict { words: format!("keeps {}", and(&kept)), ..Verdict::kept(ALL) }),
+        }
+    }
+
+    pub(super) fn not_checked(&self, history: &History) -> Vec<String> {
+        let untested = self.guarantees.untested.chunk_by(|one, next| one.1 == next.1).map(|group| {
+            let names = Vec::from_iter(group.iter().map(|(guarantee, _)| guarantee.name()));
+            format!("{}: {}", and(&names), group[0].1)
+        });
+        let stopped = self.stopped.map(|_| "the guarantees about revisions and watches");
+        let others = history.annotations.revisions.unchecked.iter().copied().chain(stopped);
+        others.map(str::to_owned).chain(untested).collect()
     }
 
     /// Returns lines for the facts at the top of a report.
-    pub(super) fn facts(&self) -> String {
-        let line =
-            |name: &str, text: &str| paragraph(&format!("  {}", padded(name, 12)), text, width());
+    pub(super) fn facts(&self, history: &History) -> String {
         let broken: Vec<_> =
             self.guarantees.findings.iter().map(|one| one.guarantee.name()).collect();
         let kept: Vec<_> = self.guarantees.kept.iter().map(|one| one.name()).collect();
@@ -66,21 +95,28 @@ impl<'a> Survey<'a> {
                  {never_read} on keys that were never read again"
             )
         });
-        let unchecked =
-            Vec::from_iter(self.history.annotations.revisions.unchecked.iter().copied());
-        line("outage", &self.outage.map(|outage| self.outage_in_words(outage)).unwrap_or_default())
-            + &line("writes", &writes.unwrap_or_default())
-            + &line("guarantees", &verdicts.join("; "))
-            + &line("not checked", &unchecked.join("; "))
+        let mut text = String::new();
+        if !history.faults.is_empty() {
+            text += &fact("faults", &format!("{} recorded", thousands(history.faults.len() as u64)));
+        }
+        text.extend(self.outage.map(|outage| fact("outage", &self.outage_in_words(history, outage))));
+        text += &fact("writes", &writes.unwrap_or_default());
+        text += &fact("guarantees", &verdicts.join("; "));
+        if !history.events.is_empty() {
+            let events = counted(history.events.len() as u64, "event");
+            let ignored = "inside the system, such as messages and elections, which the verdict ignores";
+            text += &fact("protocol", &format!("{events} {ignored}"));
+        }
+        text
     }
 
-    fn outage_in_words(&self, (from, to): (u64, u64)) -> String {
+    fn outage_in_words(&self, history: &History, (from, to): (u64, u64)) -> String {
         let time = |time: u64| match time {
             1..100_000_000 => format!("{:.2} ms", time as f64 / 1e6),
             _ => seconds(time as f64 / 1e9),
         };
         let mut names = Vec::new();
-        for fault in self.history.fault_periods() {
+        for fault in history.fault_periods() {
             let overlaps = self.timeline.at(fault.from) < to
                 && from < self.timeline.at(fault.to.unwrap_or(fault.from));
             if overlaps && !names.contains(&fault.name) {
@@ -99,59 +135,30 @@ impl<'a> Survey<'a> {
         )
     }
 
-    /// Adds the first finding to the report on a level, and makes it the verdict unless the level is broken.
-    pub(super) fn complete(&self, mut text: Text) -> Text {
-        if let Some(finding) = self.verdict() {
-            let verdict = format!("breaks {}", finding.guarantee.name());
-            let headline = format!("{BAD}{}: {verdict}{BAD:#}", title(self.history));
-            let head = format!("{headline}\n\n  values      {}\n", text.verdict);
-            let whole = text.whole.replacen(&format!("{}\n\n", text.headline), &head, 1);
-            let rows: Vec<_> = finding
-                .rows
-                .iter()
-                .map(|row| format!("{} ({})", row.text, row.whereabouts))
-                .collect();
-            text = Text {
-                line: format!("{headline}: {}\n", rows.join("; ")),
-                verdict,
-                headline,
-                whole,
-                ..text
-            };
-        }
-        text.whole.extend(self.guarantees.findings.first().map(shown));
-        text
+    pub(super) fn evidence(&self) -> String {
+        self.guarantees.findings.first().map(shown).unwrap_or_default()
     }
 
-    /// Does the same for the JSON.
-    pub(super) fn complete_json(&self, mut report: Value) -> Value {
+    pub(super) fn json(&self, history: &History) -> Value {
         let finding = |finding: &Finding| {
             let rows = finding.rows.iter().enumerate().map(|(index, row)| {
-                let (file, line) = (&self.history.files[row.origin.file].name, row.origin.line);
+                let (file, line) = (&history.files[row.origin.file].name, row.origin.line);
                 json!({ "label": label(index), "text": row.text, "file": file, "line": line })
             });
             json!({ "breaks": finding.guarantee.name(), "argument": finding.sentence, "rows": rows.collect::<Value>() })
         };
         let kept = self.guarantees.kept.iter().map(|one| (*one, "kept"));
         let all = kept.chain(self.guarantees.findings.iter().map(|one| (one.guarantee, "broken")));
-        report["guarantees"] = all
-            .map(|(one, verdict)| (one.name().to_owned(), verdict.into()))
-            .collect::<Map<_, _>>()
-            .into();
-        report["findings"] = self.guarantees.findings.iter().map(finding).collect();
-        report["not_checked"] = json!(self.history.annotations.revisions.unchecked);
-        report["outage"] = json!(self.outage.map(|(from, to)| {
-            json!({ "from_seconds": from as f64 / 1e9, "seconds": (to - from) as f64 / 1e9 })
-        }));
-        report["writes"] = json!(self.writes.map(|Writes { acknowledged, unconfirmed, never_read, .. }| {
-            json!({ "acknowledged": acknowledged, "unconfirmed": unconfirmed, "never_read": never_read })
-        }));
-        if let Some(finding) = self.verdict() {
-            (report["verdict"], report["level"]) =
-                ("broken".into(), finding.guarantee.name().into());
-            (report["reason"], report["reason_text"]) = (Value::Null, Value::Null);
-        }
-        report
+        json!({
+            "guarantees": Value::from_iter(all.map(|(one, verdict)| (one.name(), verdict))),
+            "findings": Value::from_iter(self.guarantees.findings.iter().map(finding)),
+            "outage": self.outage.map(|(from, to)| {
+                json!({ "from_seconds": from as f64 / 1e9, "seconds": (to - from) as f64 / 1e9 })
+            }),
+            "writes": self.writes.map(|Writes { acknowledged, unconfirmed, never_read, .. }| {
+                json!({ "acknowledged": acknowledged, "unconfirmed": unconfirmed, "never_read": never_read })
+            }),
+        })
     }
 }
 
@@ -164,8 +171,7 @@ fn shown(finding: &Finding) -> String {
         text += &format!(
             "  {BOLD}{}{BOLD:#}  {bar}  {} {DIM}({}){DIM:#}\n",
             label(index),
-            row.text,
-            row.whereabouts
+one_line(&row.text), one_line(&row.whereabouts)
         );
     }
     text + "\n" + &paragraph("  ", &finding.sentence, width())

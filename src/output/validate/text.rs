@@ -1,99 +1,53 @@
-//! The report on a recording as text. `json.rs` has the same report as JSON.
+//! The report on single operations. `json.rs` has its fields in JSON.
 
 use std::time::Duration;
 
-use checker::linearize::Reason;
-use models::judge::{Answer, Judgement, Unproved, Weaker};
-use traces::{FailedCas, NilRead, Value};
+use explorer::HistoryPage;
+use models::guarantees;
+use models::judge::{Answer, Decision, JudgeOptions, Judgement, Unproved, Weaker};
+use traces::{FailedCas, History, NilRead};
 
 use super::contradiction_explanation::describe;
-use super::lengths::Text;
-use super::remarks::{Warning, before_verdict, warnings};
-use super::survey::title;
-use super::validated::Validated;
-use super::violation;
-use crate::output::formatting::{
-    BAD, GOOD, OPEN, and, bytes, counted, paragraph, seconds, thousands, width,
-};
-use crate::runtime::command_context::Context;
-use crate::runtime::memory;
-
-impl Text {
-    pub(crate) fn new(validated: &Validated<'_>) -> Text {
-        let Validated { history, remarks, .. } = validated;
-        let options = remarks.depends_on.iter().map(|other| other.options());
-        let options = options.chain(remarks.better_initial.map(str::to_owned));
-        let mut said: Vec<_> =
-            options.map(|option| format!("the verdict is the opposite with {option}")).collect();
-        said.extend(Warning::all(history).into_iter().map(|warning| warning.message));
-        said.extend(validated.undone());
-        validated.survey.complete(Text {
-            file: title(history),
-            verdict: verdict(validated.judgement),
-            headline: first_line(validated),
-            line: one_line(validated),
-            remarks: said,
-            whole: whole(validated),
-        })
-    }
-}
+use super::judged::{Judged, Verdict, WORDS};
+use super::operations::Operations;
+use super::section::why_stopped;
+use super::{json, violation};
+use crate::output::formatting::{and, counted, fact, paragraph, thousands, width};
 
 /// Verdict on a recording in which no violation was found, although one is possible: some writes could not be
 /// judged exactly, and were replaced by operations that allow more results.
-const WEAKENED: &str = "unknown, because some writes could only be judged approximately; no violation \
+const WEAKENED: &str = "because some writes could only be judged approximately; no violation \
                         was found";
 
-/// Returns the verdict in a few words, without a reason.
-fn verdict(judgement: &Judgement) -> String {
-    match &judgement.answer {
-        Answer::Linearizable(_) => "linearizable".to_owned(),
-        Answer::NotLinearizable(_) => "not linearizable".to_owned(),
-        Answer::Kept(_) => format!("keeps {}", judgement.level.name()),
-        Answer::Broken(_) => format!("breaks {}", judgement.level.name()),
-        Answer::Unknown(_) | Answer::Weakened => "unknown".to_owned(),
-        Answer::Contradictory(_) => "contradictory".to_owned(),
+impl Judged for Operations {
+    fn history(&self) -> &History {
+        &self.history
     }
-}
 
-/// Returns the first line of the report, with the verdict and without a line break.
-fn first_line(validated: &Validated<'_>) -> String {
-    let Validated { history, judgement, .. } = validated;
-    let (style, verdict) = match &judgement.answer {
-        Answer::Linearizable(_) | Answer::Kept(_) => (GOOD, verdict(judgement)),
-        Answer::Unknown(Reason::Interrupt) => (OPEN, "unknown, judging was interrupted".to_owned()),
-        Answer::Unknown(reason) => {
-            (OPEN, format!("unknown, the {} limit was reached", reason.name()))
+    fn verdict(&self) -> Verdict {
+        let level = self.decision.judgement.level.name();
+        let because = |operations: &[u32]| match &self.decision.reason {
+            Some(reason) => format!(". {}", reason.sentence),
+            None => violation::in_one_line(&self.history, operations),
+        };
+        match &self.decision.judgement.answer {
+            Answer::Linearizable(_) => Verdict { level, ..Verdict::kept("linearizable") },
+            Answer::Kept(_) => Verdict::kept(level),
+            Answer::NotLinearizable(core) => Verdict::broken(level, because(&core.operations)),
+            Answer::Broken(operations) => Verdict::broken(level, because(operations)),
+            Answer::Unknown(reason) => Verdict::cut_short(level, reason.name(), &why_stopped(*reason)),
+            Answer::Contradictory(mistake) => Verdict::cut_short(level, "error", mistake),
+            Answer::Weakened => match Unproved::of(&self.history) {
+                Unproved { name, message: Some(why), .. } => Verdict::unknown(level, name, why.into()),
+                Unproved { name, .. } => Verdict::cut_short(level, name, WEAKENED),
+            },
         }
-        Answer::Weakened => {
-            let reason = Unproved::of(history).message;
-            (OPEN, reason.map_or(WEAKENED.to_owned(), |reason| format!("unknown: {reason}")))
-        }
-        _ => (BAD, verdict(judgement)),
-    };
-    format!("{style}{}: {verdict}{style:#}", title(history))
-}
+    }
 
-/// Returns the report in one line: the verdict, and the reason for a violation.
-fn one_line(validated: &Validated<'_>) -> String {
-    let reason = match (&validated.judgement.answer, validated.reason) {
-        (_, Some(reason)) => format!(". {}", reason.sentence),
-        (Answer::NotLinearizable(core), _) => {
-            violation::in_one_line(validated.history, &core.operations)
-        }
-        (Answer::Broken(operations), _) => violation::in_one_line(validated.history, operations),
-        _ => String::new(),
-    };
-    format!("{}{reason}\n", first_line(validated))
-}
-
-/// Returns the lines about the recording and about the work of judging it.
-fn facts(validated: &Validated<'_>) -> String {
-    let Validated { history, judgement, recorded, .. } = validated;
-    let show = |value: Value| history.names.show(value).to_string();
-    let conventions = &history.conventions;
-    let object =
-        format!("{}, initial value {}", validated.object.name(), show(conventions.initial));
-    let mut text = paragraph("  object      ", &object, width());
+    fn facts(&self) -> String {
+        let Operations { history, recorded, decision: Decision { judgement, .. }, .. } = self;
+        let initial = history.names.show(history.conventions.initial);
+        let object = format!("{}, initial value {initial}", self.object.name());
     let format = format!(
         "{}; a read of nil means {}, a failed compare-and-set {}",
         history.format_name(),
@@ -106,72 +60,54 @@ fn facts(validated: &Validated<'_>) -> String {
             FailedCas::Observed => "found another value",
         },
     );
-    text += &paragraph("  format      ", &format, width());
     let operations = format!(
         "{}, {} pending, {}",
         thousands(*recorded as u64),
         thousands(history.pending() as u64),
         counted(judgement.keys.unwrap_or(1) as u64, "key"),
     );
-    text += &paragraph("  operations  ", &operations, width());
-    if !history.faults.is_empty() {
-        let faults = thousands(history.faults.len() as u64);
-        text += &paragraph("  faults      ", &format!("{faults} recorded"), width());
+        fact("object", &object) + &fact("format", &format) + &fact("operations", &operations)
     }
-    text += &validated.survey.facts();
-    if !history.events.is_empty() {
-        let events = counted(history.events.len() as u64, "event");
-        let said = format!(
-            "{events} inside the system, such as messages and elections, which the verdict ignores"
-        );
-        text += &paragraph("  protocol    ", &said, width());
-    }
+
+    fn work(&self) -> (String, Duration, String) {
+        let judgement = &self.decision.judgement;
     let engines = match (&judgement.engines[..], &judgement.answer) {
         ([], Answer::Unknown(_)) => "no engine, because a limit was reached first,".to_owned(),
         ([], _) => "no engine, because there is nothing to order,".to_owned(),
         (engines, _) => engines.join(" and "),
     };
-    text + &cost(&engines, judgement.elapsed, validated.context, validated.memory_limit)
-}
+        (engines, judgement.elapsed, fact("weaker", &weaker(judgement)))
+    }
 
-/// Returns the line about the engines, which took `elapsed`, and about the time and memory of the whole command.
-pub(super) fn cost(
-    engines: &str,
-    elapsed: Duration,
-    context: &Context,
-    limit: Option<u64>,
-) -> String {
-    let cost = format!(
-        "{engines} in {}; {} in all, peak memory {}{}",
-        seconds(elapsed.as_secs_f64()),
-        seconds(context.began.elapsed().as_secs_f64()),
-        bytes(memory::peak()),
-        limit.map_or(String::new(), |limit| format!(" (limit {})", bytes(limit))),
-    );
-    paragraph("  judged by   ", cost.trim_start(), width())
-}
+    fn notes(&self) -> Vec<String> {
+        let Judgement { answer, level, .. } = &self.decision.judgement;
+        self.remarks.notes(*level, matches!(answer, Answer::Linearizable(_) | Answer::Kept(_)))
+    }
 
-fn whole(validated: &Validated<'_>) -> String {
-    let Validated { history, judgement, remarks, .. } = validated;
-    let mut text =
-        format!("{}{}\n\n{}", before_verdict(history), first_line(validated), facts(validated));
-    if !judgement.weaker.is_empty() {
-        text += &paragraph("  weaker      ", &weaker(judgement), width());
+    fn remarks(&self) -> Vec<String> {
+        let options = self.remarks.depends_on.iter().map(|other| other.options());
+        let options = options.chain(self.remarks.better_initial.map(str::to_owned));
+        options.map(|option| format!("the verdict is the opposite with {option}")).collect()
     }
-    for said in validated.notes() {
-        text += &paragraph("  note        ", &said, width());
+
+    fn undone(&self) -> Option<String> {
+        self.remarks.undone()
     }
-    for said in warnings(history) {
-        text += &paragraph("  warning     ", &said, width());
+
+    fn decision(&self) -> Option<&Decision> {
+        Some(&self.decision)
     }
-    text += &paragraph("  undone      ", &validated.undone().unwrap_or_default(), width());
-    if validated.reason.is_none() {
-        let summary = validated.decision.summary(history, describe);
+
+    fn evidence(&self) -> String {
+        let Operations { history, decision, remarks, .. } = self;
+        let mut text = String::new();
+    if decision.reason.is_none() {
+        let summary = decision.summary(history, describe);
         text.extend(summary.as_ref().map(violation::sentence));
     }
-    match &judgement.answer {
+    match &decision.judgement.answer {
         Answer::NotLinearizable(core) => {
-            text += &match validated.reason {
+            text += &match &decision.reason {
                 Some(reason) => violation::short_reason(history, reason),
                 None => violation::contradiction(history, core),
             };
@@ -188,6 +124,40 @@ fn whole(validated: &Validated<'_>) -> String {
         _ => {}
     }
     text
+}
+
+    fn json(&self) -> serde_json::Value {
+        json::report(self)
+    }
+
+    fn witness(&self) -> Result<Vec<Vec<u32>>, &'static str> {
+        let mut orders = match &self.decision.judgement.answer {
+            Answer::Linearizable(orders) => orders.clone(),
+            Answer::Kept(Some(order)) => vec![order.clone()],
+            Answer::Kept(None) => {
+                return Err("--witness is only possible for the levels linearizable and sequential");
+            }
+            _ => return Err("no order was found"),
+        };
+        for order in &mut orders {
+            order.retain(|&place| (place as usize) < self.recorded);
+        }
+        Ok(orders)
+    }
+
+    fn page(&self, store: &guarantees::Report, for_states: Option<&JudgeOptions<'_>>) -> HistoryPage {
+        let Operations { history, object, decision, .. } = self;
+        let mut page = HistoryPage::of_decision(history, *object, decision, &WORDS, store);
+        if let Some(options) = for_states {
+            page.add_states(history, *object, options);
+        }
+        page
+    }
+
+    #[cfg(feature = "explore")]
+    fn for_server(self: Box<Self>) -> explorer::Recording {
+        explorer::Recording::new(self.history, self.object, &self.decision.judgement, WORDS)
+    }
 }
 
 /// Lists the consistency levels that are weaker than linearizability: those that the recording satisfies,

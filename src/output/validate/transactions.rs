@@ -1,54 +1,190 @@
-//! The report on a recording of transactions as text. `transactions_json.rs` has the same report as JSON.
+//! The report on transactions that were judged against the isolation levels.
 
 use std::collections::HashSet;
 use std::path::Path;
+use std::time::Duration;
 
+use explorer::HistoryPage;
+use models::guarantees;
 use models::isolation::{
-    Anomaly, Finding, Isolation, Level, Options, Report, Timing, Undecided, Verdict,
+    Anomaly, Finding, Isolation, Level, OBJECT, Options, Report, Timing, Undecided, Verdict,
 };
+use models::judge::JudgeOptions;
+use serde_json::json;
 use traces::{Format, History, NilRead, Outcome, Value};
 
-use super::lengths::Text;
-use super::remarks::{Warning, before_verdict, warnings};
-use super::survey::{Survey, title};
-use super::text::cost;
+use super::judged::{self, Judged, WORDS};
+use super::transactions_json::finding;
 use super::violation::{bars, has_several_files, recorded_place};
 use crate::output::formatting::{
-    BAD, BOLD, DIM, GOOD, OPEN, and, counted, fitted_table, padded, paragraph, thousands, width,
+    BOLD, DIM, and, counted, fact, fitted_table, padded, paragraph, thousands, width,
 };
-use crate::runtime::command_context::Context;
+
+const ENGINE: &str = "dependencies";
 
 /// Largest number of transactions that are drawn for an example. The JSON has all of them.
 const MOST_DRAWN: usize = 30;
 
-/// A recording of transactions that was judged, with everything that its reports need.
-pub(crate) struct Transactions<'a> {
-    pub(crate) context: &'a Context,
-    pub(crate) history: &'a History,
-    pub(crate) options: &'a Options,
-    pub(crate) report: &'a Report,
+pub(crate) struct Transactions {
+    pub(crate) history: History,
+    pub(crate) options: Options,
+    pub(crate) report: Report,
     /// Options with which the level would be kept.
-    pub(crate) depends_on: &'a [&'static str],
-    pub(crate) survey: Survey<'a>,
-    pub(crate) memory_limit: Option<u64>,
-    /// The directory of a report of etcd, if the user named only one of its clients.
-    pub(crate) completed_from: Option<&'a str>,
+    pub(crate) depends_on: Vec<&'static str>,
 }
 
-impl Transactions<'_> {
+impl Judged for Transactions {
+    fn history(&self) -> &History {
+        &self.history
+    }
+
+    fn verdict(&self) -> judged::Verdict {
+        let level = self.options.level.name();
+        match self.result() {
+            Verdict::Kept => judged::Verdict::kept(level),
+            Verdict::Broken => {
+                let finding = self.report.main_finding(self.options.level);
+                let because = finding.map(|one| format!(": {}, in {}", titled(one), lines(&self.history, one)));
+                judged::Verdict::broken(level, because.unwrap_or_default())
+            }
+            open => {
+                let (name, text) = open.reason(&self.history).unwrap_or_default();
+                judged::Verdict::unknown(level, name, text)
+            }
+        }
+    }
+
+    fn facts(&self) -> String {
+        let (history, report) = (&self.history, &self.report);
+        let (kinds, versions) = match self.workload() {
+            "list-append" => ("lists", "the reads show their order, and nothing is assumed"),
+            _ if self.options.assumptions.is_empty() => (
+                "registers",
+                "no order of a register's values is assumed; every order is considered",
+            ),
+            _ => (
+                "registers",
+                "every order of a register's values is considered that the assumptions allow",
+            ),
+        };
+        let kinds = if self.workload() == "mixed" { "lists and registers" } else { kinds };
+        let seen = (report.proved_by_reads > 0)
+            .then(|| format!(" ({} seen by reads)", thousands(report.proved_by_reads as u64)));
+        let counts = format!(
+            "{}, {} failed, {} pending{}, {}",
+            counted(history.operations.len() as u64, "transaction"),
+            thousands(self.failed() as u64),
+            thousands(history.pending() as u64),
+            seen.unwrap_or_default(),
+            counted(history.names.keys() as u64, "key"),
+        );
+        let mut text = fact("object", &format!("transactions on {kinds}"))
+            + &fact("format", history.format_name());
+        text += &fact("operations", &counts);
+        text += &fact("versions", versions);
+        text.extend(
+            self.assumptions()
+                .iter()
+                .map(|(name, meaning)| fact("assumed", &format!("{name}: {meaning}"))),
+        );
+        text
+    }
+
+    fn work(&self) -> (String, Duration, String) {
+        let strongest = Vec::from_iter(self.report.strongest_kept().into_iter().map(Level::name));
+        let line = match self.report.findings.is_empty() || strongest.is_empty() {
+            true => String::new(),
+            false => fact("strongest", &format!("keeps {}", and(&strongest))),
+        };
+        (ENGINE.to_owned(), self.report.elapsed, line)
+    }
+
+    fn notes(&self) -> Vec<String> {
+        let name = self.options.level.name();
+        let others = self.depends_on.iter().map(|option| {
+            let condition = if *option == "--any-initial" {
+                "; this is right only if the rows existed before it"
+            } else {
+                ""
+            };
+            format!("with {option}, the recording keeps {name}{condition}")
+        });
+        let has_initial =
+            self.options.any_initial || self.history.conventions.initial != Value::Nil;
+        let of_lists = (has_initial && self.report.lists > 0)
+            .then(|| "initial values are only for registers; each list began empty".to_owned());
+        let mut open = self.checked().filter_map(|(_, verdict)| verdict.reason(&self.history));
+        let open = open.next().filter(|_| !matches!(self.result(), Verdict::Unknown(_))).map(|(name, text)| match name {
+            "steps" | "time" => "the search for some levels was cut short; ask for one with --level, or allow more with --explain-time 1min".to_owned(),
+            _ => format!("some levels are unknown: {text}"),
+        });
+self.of_clock().into_iter()
+            .chain(self.of_earlier_rows())
+            .chain(self.of_similar_level())
+            .chain(of_lists)
+            .chain(others)
+            .chain(open)
+            .collect()
+    }
+
+    fn evidence(&self) -> String {
+        let main = self.report.main_finding(self.options.level);
+        self.levels() + &main.map(|one| self.argument(one) + &self.further(one)).unwrap_or_default()
+    }
+
+    fn json(&self) -> serde_json::Value {
+        let Transactions { history, report, .. } = self;
+        let levels = report.verdicts.iter().map(|(level, verdict)| (level.name(), verdict.name()));
+        let assumption = |(name, text)| json!({ "name": name, "text": text });
+        json!({
+            "object": OBJECT,
+            "operations": history.operations.len(),
+            "keys": history.names.keys(),
+            "engine": ENGINE,
+            "workload": self.workload(),
+            "level": self.options.level.name(),
+            "levels": serde_json::Value::from_iter(levels),
+            "strongest": Vec::from_iter(report.strongest_kept().into_iter().map(Level::name)),
+            "anomalies": Vec::from_iter(report.findings.iter().map(|one| finding(history, one))),
+            "assumptions": Vec::from_iter(self.assumptions().into_iter().map(assumption)),
+            "failed": self.failed(),
+            "pending_seen": report.proved_by_reads,
+            "depends_on": self.depends_on,
+        })
+    }
+
+    fn witness(&self) -> Result<Vec<Vec<u32>>, &'static str> {
+        match (&self.report.order, self.result()) {
+            (Some(order), _) => Ok(vec![order.clone()]),
+            (None, Verdict::Kept) => Err("--witness needs snapshot isolation or a stronger level"),
+            (None, _) => Err("no order was found"),
+        }
+    }
+
+    fn page(&self, store: &guarantees::Report, _: Option<&JudgeOptions<'_>>) -> HistoryPage {
+        let Transactions { history, report, options, .. } = self;
+        let mut page = HistoryPage::of_isolation(history, report, options.level, &WORDS, store);
+        for one in &options.assumptions {
+            page.view.warnings.push(format!("assumed: {}: {}", one.name(), one.summary()));
+        }
+        page
+    }
+
+    #[cfg(feature = "explore")]
+    fn for_server(self: Box<Self>) -> explorer::Recording {
+        explorer::Recording::of_transactions(self.history, &self.report, self.options.level, WORDS)
+    }
+}
+
+impl Transactions {
     /// Returns the verdict for the level that the user asked for.
-    pub(crate) fn verdict(&self) -> Verdict {
+    pub(crate) fn result(&self) -> Verdict {
         self.report.verdict(self.options.level)
     }
 
-    /// Returns the names of the files.
-    pub(super) fn file(&self) -> String {
-        let names: Vec<_> = self.history.files.iter().map(|span| span.name.as_str()).collect();
-        names.join(", ")
-    }
 
     /// Returns the workload: `list-append`, `rw-register`, or `mixed` for both.
-    pub(super) fn workload(&self) -> &'static str {
+    fn workload(&self) -> &'static str {
         match (self.report.lists, self.report.registers) {
             (0, _) => "rw-register",
             (_, 0) => "list-append",
@@ -56,7 +192,7 @@ impl Transactions<'_> {
         }
     }
 
-    pub(super) fn failed(&self) -> usize {
+    fn failed(&self) -> usize {
         self.history
             .operations
             .iter()
@@ -65,7 +201,7 @@ impl Transactions<'_> {
     }
 
     /// Returns each assumption on which the verdicts rest: its name, and its meaning with its option.
-    pub(crate) fn assumptions(&self) -> Vec<(&'static str, String)> {
+    fn assumptions(&self) -> Vec<(&'static str, String)> {
         let conventions = &self.history.conventions;
         if self.workload() == "list-append" && conventions.nil_read == NilRead::Value {
             return Vec::new();
@@ -92,44 +228,13 @@ impl Transactions<'_> {
             .collect()
     }
 
-    /// Returns notes about the files, about other conventions, and about levels without a verdict.
-    pub(crate) fn notes(&self) -> Vec<String> {
-        let name = self.options.level.name();
-        let others = self.depends_on.iter().map(|option| {
-            let condition = if *option == "--any-initial" {
-                "; this is right only if the rows existed before it"
-            } else {
-                ""
-            };
-            format!("with {option}, the recording keeps {name}{condition}")
-        });
-        let has_initial =
-            self.options.any_initial || self.history.conventions.initial != Value::Nil;
-        let of_lists = (has_initial && self.report.lists > 0)
-            .then(|| "initial values are only for registers; each list began empty".to_owned());
-        let mut open = self.checked().filter_map(|(_, verdict)| verdict.reason(self.history));
-        let open = open.next().filter(|_| !matches!(self.verdict(), Verdict::Unknown(_))).map(|(name, text)| match name {
-            "steps" | "time" => "the search for some levels was cut short; ask for one with --level, or allow more with --explain-time 1min".to_owned(),
-            _ => format!("some levels are unknown: {text}"),
-        });
-        self.completed_from
-            .map(super::validated::all_clients)
-            .into_iter()
-            .chain(self.of_clock())
-            .chain(self.of_earlier_rows())
-            .chain(self.of_similar_level())
-            .chain(of_lists)
-            .chain(others)
-            .chain(open)
-            .collect()
-    }
 
     /// Returns the verdicts without those on real time, if there is no clock.
     fn checked(&self) -> impl Iterator<Item = &(Level, Verdict)> {
         self.report
             .verdicts
             .iter()
-            .filter(|(level, _)| Level::strongest_for(self.history).implies(*level))
+            .filter(|(level, _)| Level::strongest_for(&self.history).implies(*level))
     }
 
     fn of_clock(&self) -> Option<String> {
@@ -165,7 +270,7 @@ impl Transactions<'_> {
     /// Returns a note if the name of the level often means another level, which has the opposite verdict.
     fn of_similar_level(&self) -> Option<String> {
         let level = self.options.level;
-        let (name, other, verdict) = match (level.isolation, self.verdict()) {
+        let (name, other, verdict) = match (level.isolation, self.result()) {
             (Isolation::RepeatableRead, Verdict::Broken) => (
                 "PostgreSQL's REPEATABLE READ",
                 Level { isolation: Isolation::Snapshot, ..level },
@@ -182,91 +287,12 @@ impl Transactions<'_> {
             .then(|| format!("{name} means {}, which is {}", other.name(), verdict.name()))
     }
 
-    /// Returns the report in all its lengths.
-    pub(crate) fn text(&self) -> Text {
-        let level = self.options.level;
-        let (style, verdict) = match self.verdict() {
-            Verdict::Kept => (GOOD, format!("keeps {}", level.name())),
-            Verdict::Broken => (BAD, format!("breaks {}", level.name())),
-            _ => (OPEN, "unknown".to_owned()),
-        };
-        let why = self
-            .verdict()
-            .reason(self.history)
-            .map(|(_, text)| format!(": {text}"))
-            .unwrap_or_default();
-        let headline = format!("{style}{}: {verdict}{why}{style:#}", title(self.history));
-        let finding = self.report.main_finding(level);
-        let reason = finding
-            .filter(|_| self.verdict() == Verdict::Broken)
-            .map(|finding| format!(": {}, in {}", titled(finding), lines(self.history, finding)));
-        let mut whole = before_verdict(self.history);
-        whole += &format!("{headline}\n\n{}{}", self.facts(), self.levels());
-        whole.extend(finding.map(|finding| self.argument(finding) + &self.further(finding)));
-        let remarks = self
-            .notes()
-            .into_iter()
-            .chain(Warning::all(self.history).into_iter().map(|one| one.message));
-        let line = format!("{headline}{}\n", reason.unwrap_or_default());
-        let (file, remarks) = (title(self.history), remarks.collect());
-        self.survey.complete(Text { file, verdict, headline, line, remarks, whole })
-    }
 
-    /// Returns the lines about the recording, the assumptions, and the work of judging.
-    fn facts(&self) -> String {
-        let (history, report) = (self.history, self.report);
-        let line =
-            |label: &str, text: &str| paragraph(&format!("  {}", padded(label, 12)), text, width());
-        let (kinds, versions) = match self.workload() {
-            "list-append" => ("lists", "the reads show their order, and nothing is assumed"),
-            _ if self.options.assumptions.is_empty() => (
-                "registers",
-                "no order of a register's values is assumed; every order is considered",
-            ),
-            _ => (
-                "registers",
-                "every order of a register's values is considered that the assumptions allow",
-            ),
-        };
-        let kinds = if self.workload() == "mixed" { "lists and registers" } else { kinds };
-        let seen = (report.proved_by_reads > 0)
-            .then(|| format!(" ({} seen by reads)", thousands(report.proved_by_reads as u64)));
-        let counts = format!(
-            "{}, {} failed, {} pending{}, {}",
-            counted(history.operations.len() as u64, "transaction"),
-            thousands(self.failed() as u64),
-            thousands(history.pending() as u64),
-            seen.unwrap_or_default(),
-            counted(history.names.keys() as u64, "key"),
-        );
-        let mut text = line("object", &format!("transactions on {kinds}"))
-            + &line("format", history.format_name());
-        text += &line("operations", &counts);
-        if !history.faults.is_empty() {
-            text +=
-                &line("faults", &format!("{} recorded", thousands(history.faults.len() as u64)));
-        }
-        text += &self.survey.facts();
-        text += &line("versions", versions);
-        text.extend(
-            self.assumptions()
-                .iter()
-                .map(|(name, meaning)| line("assumed", &format!("{name}: {meaning}"))),
-        );
-        text += &cost("dependencies", report.elapsed, self.context, self.memory_limit);
-        let strongest: Vec<_> = report.strongest_kept().into_iter().map(Level::name).collect();
-        if !report.findings.is_empty() && !strongest.is_empty() {
-            text += &line("strongest", &format!("keeps {}", and(&strongest)));
-        }
-        text.extend(self.notes().iter().map(|note| line("note", note)));
-        text.extend(warnings(history).iter().map(|warning| line("warning", warning)));
-        text
-    }
 
     /// Returns the table of all levels, unless they all have one verdict.
     fn levels(&self) -> String {
         if self.checked().all(|(_, verdict)| {
-            verdict.name() == self.verdict().name()
+            verdict.name() == self.result().name()
                 || *verdict == Verdict::Unknown(Undecided::NotAsked)
         }) {
             return String::new();
@@ -293,7 +319,7 @@ impl Transactions<'_> {
 
     /// Shows the transactions of a finding with bars for their times, and tells its argument.
     fn argument(&self, finding: &Finding) -> String {
-        let history = self.history;
+        let history = &self.history;
         let head = format!(
             "Found: {}. This breaks {}.",
             titled(finding),
@@ -341,7 +367,7 @@ impl Transactions<'_> {
             let text = format!(
                 "{}, in {}; breaks {}",
                 titled(other),
-                lines(self.history, other),
+                lines(&self.history, other),
                 other.level.name()
             );
             paragraph("  - ", &text, width())

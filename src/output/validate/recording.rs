@@ -1,0 +1,134 @@
+//! A history after all its checks: of its level, of the store's guarantees, and of its completeness.
+
+use std::cmp::Reverse;
+use std::time::Instant;
+
+use explorer::HistoryPage;
+use models::judge::JudgeOptions;
+use models::registry::SCHEMA;
+use serde_json::{Value, json};
+use traces::Clock;
+use traces::directory::{Missing, RecordingFiles};
+
+use super::json::value;
+use super::judged::{Judged, Verdict};
+use super::remarks::{Warning, nil_read, warnings};
+use super::section::{Section, check};
+use super::survey::{Survey, title};
+use crate::output::formatting::{bytes, fact, seconds};
+use crate::output::outcome::{Check, Outcome};
+use crate::runtime::error::Exit;
+use crate::runtime::memory;
+
+pub(crate) struct Recording {
+    pub(crate) files: RecordingFiles,
+    pub(crate) judged: Box<dyn Judged>,
+    pub(crate) survey: Survey,
+    pub(crate) missing: Missing,
+    /// The start of the process.
+    pub(crate) began: Instant,
+    pub(crate) memory_limit: Option<u64>,
+}
+
+impl Recording {
+    pub(crate) fn section(&self, has_json: bool) -> Section {
+        let (history, level) = (self.judged.history(), self.judged.verdict());
+        let early_end = self.missing.early_end.map(str::to_owned);
+        let early_end = early_end.map(|why| Verdict::unknown("whole-run", "incomplete", why));
+        let mut verdicts = vec![level.clone()];
+        verdicts.extend(self.survey.verdict().into_iter().chain(early_end));
+        verdicts.sort_by_key(|verdict| Reverse(verdict.exit));
+
+        let (file, worst) = (title(history), &verdicts[0]);
+        let headline = |verdict: &Verdict| match verdict.exit {
+            Exit::Violated => format!("{file}: {}", verdict.words),
+            _ => format!("{file}: {}{}", verdict.words, verdict.because),
+        };
+        let values = if worst.level == level.level { "" } else { &level.words };
+        let mut outcome = Outcome::new(headline(worst), fact("values", values) + &self.details())
+            .with(Check { took: self.judged.work().1, ..check(worst.level, &file, Some(worst.exit)) });
+        for other in &verdicts[1..] {
+            let check = check(other.level, &file, Some(other.exit));
+            outcome.checks.push(Check { summary: headline(other), ..check });
+        }
+        outcome.not_checked = [self.missing.evidence.clone(), self.survey.not_checked(history)].concat();
+        let refusals = Warning::of_refusals(history);
+        outcome.warnings.extend(refusals.iter().map(|warning| warning.message.clone()));
+        let warnings = Vec::from_iter(refusals.into_iter().chain(Warning::of_reader(history)));
+        let json = has_json.then(|| self.json(worst, &warnings, &outcome)).unwrap_or_default();
+        let mut remarks = self.judged.remarks();
+        remarks.extend(warnings.into_iter().map(|one| one.message).chain(self.judged.undone()));
+        let because = if worst.exit == Exit::Violated { worst.because.clone() } else { String::new() };
+        Section { outcome, file, verdict: Some(worst.words.clone()), because, remarks, json }
+    }
+
+    fn notes(&self) -> impl Iterator<Item = String> {
+        let all_clients = self.files.completed_from().map(|report| {
+            format!(
+                "all clients of the report in {report} are judged together, because each reads the writes of the others"
+            )
+        });
+        all_clients.into_iter().chain(self.judged.notes())
+    }
+
+    fn details(&self) -> String {
+        let (history, (engines, took, other_levels)) = (self.judged.history(), self.judged.work());
+        let cost = format!(
+            "{engines} in {}; {} in all, peak memory {}{}",
+            seconds(took.as_secs_f64()),
+            seconds(self.began.elapsed().as_secs_f64()),
+            bytes(memory::peak()),
+            self.memory_limit.map_or(String::new(), |limit| format!(" (limit {})", bytes(limit))),
+        );
+        let mut text = self.judged.facts() + &self.survey.facts(history);
+        text += &(fact("judged by", cost.trim_start()) + &other_levels);
+        text.extend(self.notes().map(|note| fact("note", &note)));
+        text.extend(warnings(history).iter().map(|warning| fact("warning", warning)));
+        text.extend(self.judged.undone().map(|undone| fact("undone", &undone)));
+        text + &self.judged.evidence() + &self.survey.evidence()
+    }
+
+    fn json(&self, worst: &Verdict, warnings: &[Warning], outcome: &Outcome) -> Value {
+        let (history, own) = (self.judged.history(), self.judged.json());
+        let (reason, reason_text) = worst.reason.clone().unzip();
+        let first = json!({
+            "schema": SCHEMA,
+            "file": Vec::from_iter(history.files.iter().map(|span| &*span.name)).join(", "),
+            "format": history.format_name(),
+            "object": own["object"],
+            "verdict": worst.name,
+            "operations": own["operations"],
+            "keys": own["keys"],
+            "pending": history.pending(),
+            "engine": own["engine"],
+            "seconds": self.judged.work().1.as_secs_f64(),
+            "total_seconds": self.began.elapsed().as_secs_f64(),
+            "peak_memory_bytes": memory::peak(),
+            "warnings": warnings,
+            "reason": reason,
+        });
+        let last = json!({
+            "level": if worst.exit == Exit::Violated { worst.level.into() } else { own["level"].clone() },
+            "nil_read": nil_read(history.conventions.nil_read),
+            "initial": value(history, history.conventions.initial),
+            "clock": match history.clock {
+                _ if history.annotations.has_no_clock => "none",
+                Clock::Order => "order",
+                Clock::Nanoseconds => "nanoseconds",
+            },
+            "faults": history.faults.len(),
+            "memory_limit_bytes": self.memory_limit,
+            "notes": Value::from_iter(self.notes().chain(self.judged.undone())),
+            "reason_text": reason_text,
+            "not_checked": outcome.not_checked,
+        });
+        let mut parts = [first, own, last, self.survey.json(history)];
+        parts.iter_mut().filter_map(Value::as_object_mut).flat_map(std::mem::take).collect()
+    }
+
+    pub(crate) fn page(&self, for_states: Option<&JudgeOptions<'_>>) -> HistoryPage {
+        let mut page = self.judged.page(&self.survey.guarantees, for_states);
+        page.view.warnings.extend(self.notes().chain(self.judged.undone()));
+        page
+    }
+}
