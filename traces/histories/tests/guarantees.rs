@@ -1,6 +1,7 @@
 //! Tests the guarantees about revisions and watches: on made-up histories with the shapes of etcd's bugs, and on random
 //! reports against an oracle that compares everything with everything.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use histories::{guarantees, survey};
@@ -105,6 +106,43 @@ fn what_etcd_allows_breaks_nothing() {
     ] {
         assert_eq!(broken(&history_of(&format!("{THREE_PUTS}; {steps}"))), [""; 0], "{what}");
     }
+}
+
+#[test]
+fn a_guarantee_is_kept_only_if_something_was_compared() {
+    use guarantees::Guarantee::*;
+    for (guarantee, without, with) in [
+        (UniqueRevisions, "put 1 10 2", "put 1 11 3"),
+        (IncreasingRevisions, "put 1 10 2; get 1 10 2 null", "get 1 10 2 2"),
+        (ConsistentReads, "put 1 10 2; get 1 10 2 null", "get 1 10 2 2"),
+        (Unique, "watch 2 events [[2,1,10]]", "watch 2 events [[3,1,11]]"),
+        (Ordered, "watch 2 events [[2,1,10]]", "watch 2 events [[3,1,11]]"),
+        (Atomic, "watch 2 events [[2,1,10],[3,1,11]]", "watch 2 events [[4,1,12],[4,2,20]]"),
+        (Reliable, "watch 2 events [[2,1,10],[4,1,11]]", "put 1 12 5; watch 2 events [[5,1,12]]"),
+        (Resumable, "watch 2 events [[3,1,10]]", "get 1 10 3 3"),
+        (Resumable, "put 1 10 2; watch 0 events [[2,1,10]]", "watch 2 events [[2,1,10]]"),
+        (Bookmarkable, "put 1 10 2; watch 2 events [[2,1,10]]", "watch 2 progress 2"),
+    ] {
+        for (steps, is_tested) in [(without, false), (&format!("{without}; {with}"), true)] {
+            let report = guarantees::check(&history_of(steps));
+            assert_eq!(report.kept.contains(&guarantee), is_tested, "{guarantee:?}: {steps}");
+            assert_eq!(report.untested.iter().all(|one| one.0 != guarantee), is_tested, "{steps}");
+        }
+    }
+    assert_eq!(guarantees::check(&history_of("lost 1 10")).untested, []);
+}
+
+#[test]
+fn the_check_can_be_stopped_at_each_of_its_questions() {
+    let round = |n| format!("put 1 {n} {n}; get 1 {n} {n} {n}; watch 1 events [[{n},1,{n}]]");
+    let history = history_of(&(1..3_000).map(round).collect::<Vec<_>>().join("; "));
+    let is_stopped_at = |last: &u32| {
+        let asked = Cell::new(0);
+        let report = guarantees::check_until(&history, &|| asked.replace(asked.get() + 1) == *last);
+        assert_eq!(asked.get(), last + u32::from(report.is_none()));
+        report.is_none()
+    };
+    assert!((0..).take_while(is_stopped_at).count() > 20);
 }
 
 #[test]

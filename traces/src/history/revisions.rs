@@ -1,9 +1,10 @@
 //! What a recording says about a store that numbers all its changes with one counter, as etcd and ZooKeeper do.
 //! Not part of the supported API.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use crate::{Key, Text, Value};
+use crate::{Key, Names, Text, Value};
 
 /// The name of a store's counter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -90,6 +91,24 @@ pub struct Watch {
     pub from: Option<u64>,
     /// The responses, in the order of their arrival.
     pub responses: Vec<Response>,
+}
+
+impl Watch {
+    /// Returns the name by which watches select a key. That of a number is its digits.
+    #[must_use]
+    pub fn name_of(key: Value, names: &Names) -> Cow<'_, str> {
+        match key {
+            Value::Text(text) => names.text(text).into(),
+            Value::Nil => "".into(),
+            other => names.show(other).to_string().into(),
+        }
+    }
+
+    /// Whether the key with this name is watched.
+    #[must_use]
+    pub fn covers(&self, name: &str) -> bool {
+        if self.is_prefix { name.starts_with(&self.key) } else { name == self.key }
+    }
 }
 
 /// One response of a watch.

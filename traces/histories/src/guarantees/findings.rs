@@ -97,13 +97,21 @@ impl<'a> Findings<'a> {
         self.tested.entry(guarantee).or_default();
     }
 
+    pub(super) fn is_tested(&self, guarantee: Guarantee) -> bool {
+        self.tested.contains_key(&guarantee)
+    }
+
+    pub(super) fn is_broken(&self, guarantee: Guarantee) -> bool {
+        self.tested.get(&guarantee).is_some_and(Option::is_some)
+    }
+
     pub(super) fn broken(
         &mut self,
         guarantee: Guarantee,
         evidence: &[Evidence<'_>],
         sentence: &str,
     ) {
-        if self.tested.entry(guarantee).or_default().is_none() {
+        if !self.is_broken(guarantee) {
             let rows = evidence.iter().map(|one| self.row(*one)).collect();
             let sentence = if self.has_zxids() {
                 sentence.replace("revision", "zxid")

@@ -1,10 +1,13 @@
 //! The guarantees about revisions: they are unique, they increase, and reads agree with them.
 
-use rustc_hash::FxHashMap;
+use std::collections::BTreeMap;
+use std::num::NonZeroU64;
+
 use traces::revisions::{Answer, Change, Response, Revisions, Watch};
 use traces::{Function, History, Key, Operation, Outcome, Value};
 
 use super::findings::{Evidence, Findings, Guarantee};
+use super::pace::Pace;
 
 /// A change that some client knows of.
 #[derive(Clone, Copy)]
@@ -12,20 +15,71 @@ pub(super) struct Known<'a> {
     pub change: &'a Change,
     pub evidence: Evidence<'a>,
     /// Its position in its transaction, if that was acknowledged.
-    pub step: Option<usize>,
+    pub step: Option<u32>,
+    /// Whether more than the events of one watch tell of it, so that its loss on a watch would show.
+    pub is_confirmed: bool,
     /// The next known revision of its key.
-    next: Option<u64>,
+    next: Option<NonZeroU64>,
 }
 
-/// All changes that clients know of, by revision and key.
-pub(super) struct Changes<'a>(pub FxHashMap<(u64, Key), Known<'a>>);
+/// All changes that clients know of.
+#[derive(Default)]
+pub(super) struct Changes<'a> {
+    known: Vec<Known<'a>>,
+    /// Indices of `known`, by revision and key.
+    places: BTreeMap<(u64, Key), usize>,
+}
 
 impl<'a> Changes<'a> {
     /// Collects the changes, and checks that all clients agree on them.
-    pub(super) fn collect(recorded: &'a Revisions, findings: &mut Findings<'_>) -> Changes<'a> {
-        let (mut known, mut writers) = (FxHashMap::default(), FxHashMap::<u64, &Answer>::default());
-        for answer in recorded.answers.iter().filter(|answer| !answer.changes.is_empty()) {
-            findings.tested(Guarantee::UniqueRevisions);
+    pub(super) fn collect(
+        recorded: &'a Revisions,
+        pace: &Pace<'_>,
+        findings: &mut Findings<'_>,
+    ) -> Changes<'a> {
+        let mut changes = Changes::default();
+        let writers = changes.add_writes(recorded, pace, findings);
+        let events = responses(recorded).flat_map(|(watch, response)| {
+            response
+                .events
+                .iter()
+                .map(move |change| (Evidence::Event(watch, response, change), change))
+        });
+        let reads = reads(recorded).map(|(evidence, change, _)| (evidence, change));
+        for (evidence, change) in pace.over(events.chain(reads)) {
+            let first = changes.add(change, evidence);
+            first.is_confirmed |= !are_of_one_watch(first.evidence, evidence);
+            if first.step.is_some() {
+                findings.tested(Guarantee::UniqueRevisions);
+            }
+            let differs =
+                first.change.value.zip(change.value).is_some_and(|(one, other)| one != other);
+            let writer = first.step.is_none().then(|| writers.get(&change.revision)).flatten();
+            if let Some(other) =
+                differs.then_some(first.evidence).or(writer.map(|one| Evidence::Answer(one)))
+            {
+                let sentence = "A and B disagree on what this revision has changed.";
+                findings.broken(Guarantee::UniqueRevisions, &[other, evidence], sentence);
+            } else if first.change.value.is_none() && first.step.is_none() {
+                *first = Known { change, evidence, ..*first };
+            }
+        }
+        let mut later = BTreeMap::new();
+        for (&(revision, key), &place) in pace.over(changes.places.iter().rev()) {
+            changes.known[place].next = later.insert(key, revision).and_then(NonZeroU64::new);
+        }
+        changes
+    }
+
+    /// Adds the acknowledged changes, and returns their answers by revision.
+    fn add_writes(
+        &mut self,
+        recorded: &'a Revisions,
+        pace: &Pace<'_>,
+        findings: &mut Findings<'_>,
+    ) -> BTreeMap<u64, &'a Answer> {
+        let mut writers = BTreeMap::new();
+        for answer in pace.over(&recorded.answers).filter(|answer| !answer.changes.is_empty()) {
             let evidence = Evidence::Answer(answer);
             if let Some(other) = writers.insert(answer.revision, answer) {
                 let sentence = "A and B were both acknowledged with the same revision, so the store has lost a change, \
@@ -36,92 +90,95 @@ impl<'a> Changes<'a> {
                     sentence,
                 );
             }
-            for (step, change) in answer.changes.iter().enumerate() {
-                known.insert(
-                    (change.revision, change.key),
-                    Known { change, evidence, step: Some(step), next: None },
-                );
+            for (change, step) in pace.over(&answer.changes).zip(0..) {
+                *self.add(change, evidence) =
+                    Known { change, evidence, step: Some(step), is_confirmed: true, next: None };
             }
         }
-        let events = responses(recorded).flat_map(|(watch, response)| {
-            response
-                .events
-                .iter()
-                .map(move |change| (Evidence::Event(watch, response, change), change))
-        });
-        for (evidence, change) in
-            events.chain(reads(recorded).map(|(evidence, change, _)| (evidence, change)))
-        {
-            let new = Known { change, evidence, step: None, next: None };
-            let first = known.entry((change.revision, change.key)).or_insert(new);
-            let differs =
-                first.change.value.zip(change.value).is_some_and(|(one, other)| one != other);
-            let writer = first.step.is_none().then(|| writers.get(&change.revision)).flatten();
-            if let Some(other) =
-                differs.then_some(first.evidence).or(writer.map(|one| Evidence::Answer(one)))
-            {
-                let sentence = "A and B disagree on what this revision has changed.";
-                findings.broken(Guarantee::UniqueRevisions, &[other, evidence], sentence);
-            } else if first.change.value.is_none() && first.step.is_none() {
-                *first = new;
-            }
+        if writers.len() > 1 {
+            findings.tested(Guarantee::UniqueRevisions);
         }
-        let mut changes = Changes(known);
-        let mut later = FxHashMap::default();
-        for place @ (revision, key) in changes.in_order().into_iter().rev() {
-            changes.0.entry(place).and_modify(|known| known.next = later.insert(key, revision));
-        }
-        changes
+        writers
     }
 
-    pub(super) fn in_order(&self) -> Vec<(u64, Key)> {
-        let mut all: Vec<_> = self.0.keys().copied().collect();
-        all.sort_unstable();
-        all
+    /// Returns the entry for the revision and the key of a change, which is added if there is none.
+    fn add(&mut self, change: &'a Change, evidence: Evidence<'a>) -> &mut Known<'a> {
+        let place = self.places.entry((change.revision, change.key)).or_insert_with(|| {
+            self.known.push(Known {
+                change,
+                evidence,
+                step: None,
+                is_confirmed: false,
+                next: None,
+            });
+            self.known.len() - 1
+        });
+        &mut self.known[*place]
+    }
+
+    pub(super) fn at(&self, revision: u64, key: Key) -> &Known<'a> {
+        &self.known[self.places[&(revision, key)]]
+    }
+
+    pub(super) fn in_order(&self) -> impl Iterator<Item = &Known<'a>> {
+        self.places.values().map(|place| &self.known[*place])
     }
 
     /// Checks that the value of a single request has one revision at most, and none if the request has failed.
-    pub(super) fn check_repeats(&self, history: &History, findings: &mut Findings<'_>) {
-        let (mut seen, mut requests) = (FxHashMap::default(), None);
-        let all = self.in_order().into_iter().map(|place| &self.0[&place]);
+    pub(super) fn check_repeats(
+        &self,
+        history: &History,
+        pace: &Pace<'_>,
+        findings: &mut Findings<'_>,
+    ) {
+        let mut requests = None;
         // Changes before the first acknowledged one may be left from an earlier run with the same values.
-        for known in all.skip_while(|known| known.step.is_none()) {
+        for known in pace.over(self.in_order()).skip_while(|known| known.step.is_none()) {
             let Some(value) = known.change.value.filter(|value| *value != Value::Nil) else {
                 continue;
             };
             let written = (known.change.key, value);
-            let requests = requests.get_or_insert_with(|| only_requests(history));
-            match (requests.get(&written).copied().flatten(), seen.insert(written, known.evidence))
-            {
-                (Some(Operation { outcome: Outcome::Failed { .. }, line, .. }), _) => {
+            let requests = requests.get_or_insert_with(|| only_requests(history, pace));
+            let Some(Some((request, seen))) = requests.get_mut(&written) else { continue };
+            match (*request, seen.replace(known)) {
+                (Operation { outcome: Outcome::Failed { .. }, line, .. }, _) => {
                     let sentence = format!(
                         "Only the request in line {line} writes the value of A, and it has failed."
                     );
                     findings.broken(Guarantee::UniqueRevisions, &[known.evidence], &sentence);
                 }
-                (Some(_), Some(first)) => {
+                (_, Some(first)) => {
                     let sentence = "Only one request writes this value, so it was applied twice.";
-                    findings.broken(Guarantee::UniqueRevisions, &[first, known.evidence], sentence);
+                    findings.broken(
+                        Guarantee::UniqueRevisions,
+                        &[first.evidence, known.evidence],
+                        sentence,
+                    );
                 }
                 _ => {}
             }
         }
     }
 
-    pub(super) fn check_reads(&self, recorded: &Revisions, findings: &mut Findings<'_>) {
-        for (evidence, &Change { revision, key, .. }, as_of) in reads(recorded) {
+    pub(super) fn check_reads(
+        &self,
+        recorded: &Revisions,
+        pace: &Pace<'_>,
+        findings: &mut Findings<'_>,
+    ) {
+        for (evidence, &Change { revision, key, .. }, as_of) in pace.over(reads(recorded)) {
             let Some(as_of) = as_of else { continue };
             findings.tested(Guarantee::ConsistentReads);
-            let known = &self.0[&(revision, key)];
+            let known = self.at(revision, key);
             let is_own = match evidence {
                 Evidence::Found(by, _) => !by.changes.is_empty() && by.revision == revision,
                 _ => false,
             };
-            if let Some(missed) = known.next.filter(|next| *next <= as_of) {
+            if let Some(missed) = known.next.map(u64::from).filter(|next| *next <= as_of) {
                 let sentence = "B shows a value that A had replaced by that revision.";
                 findings.broken(
                     Guarantee::ConsistentReads,
-                    &[self.0[&(missed, key)].evidence, evidence],
+                    &[self.at(missed, key).evidence, evidence],
                     sentence,
                 );
             } else if revision > as_of && !is_own {
@@ -135,17 +192,30 @@ impl<'a> Changes<'a> {
     }
 }
 
+fn are_of_one_watch(one: Evidence<'_>, other: Evidence<'_>) -> bool {
+    matches!((one, other), (Evidence::Event(one, ..), Evidence::Event(other, ..)) if std::ptr::eq(one, other))
+}
+
+/// An operation, with room for the change that it has made.
+type Request<'a> = (&'a Operation, Option<&'a Known<'a>>);
+
 /// Returns the operation that writes each value of each key, or `None` if several do.
-fn only_requests(history: &History) -> FxHashMap<(Key, Value), Option<&Operation>> {
-    let mut requests = FxHashMap::default();
-    for operation in &history.operations {
+fn only_requests<'a>(
+    history: &'a History,
+    pace: &Pace<'_>,
+) -> BTreeMap<(Key, Value), Option<Request<'a>>> {
+    let mut requests = BTreeMap::new();
+    for operation in pace.over(&history.operations) {
         let pair =
             history.names.pair(operation.argument).filter(|_| operation.function == Function::Cas);
         let single =
             operation.key.map(|key| (key, pair.map_or(operation.argument, |(_, new)| new)));
         let steps = history.steps(operation).into_iter().flatten().filter(|step| step.is_change());
         for written in steps.map(|step| (step.key, step.value())).chain(single) {
-            requests.entry(written).and_modify(|only| *only = None).or_insert(Some(operation));
+            requests
+                .entry(written)
+                .and_modify(|only| *only = None)
+                .or_insert(Some((operation, None)));
         }
     }
     requests
@@ -175,7 +245,7 @@ fn reads(recorded: &Revisions) -> impl Iterator<Item = (Evidence<'_>, &Change, O
 }
 
 /// Compares each answer with the highest revision that any client had received before its request.
-pub(super) fn check_increasing(recorded: &Revisions, findings: &mut Findings<'_>) {
+pub(super) fn check_increasing(recorded: &Revisions, pace: &Pace<'_>, findings: &mut Findings<'_>) {
     let answers = recorded
         .answers
         .iter()
@@ -187,13 +257,22 @@ pub(super) fn check_increasing(recorded: &Revisions, findings: &mut Findings<'_>
     let notifications = responses(recorded).filter_map(|(watch, response)| {
         Some((response.origin.end, response.progress?, Evidence::Progress(watch, response)))
     });
-    let mut records: Vec<_> = answers.chain(events).chain(notifications).collect();
-    records.sort_by_key(|(end, ..)| *end);
-    records.dedup_by(|later, highest| later.1 <= highest.1);
-    for answer in recorded.answers.iter().filter(|answer| answer.is_current) {
+    // The times at which the highest revision rose.
+    let mut records = BTreeMap::<u64, (u64, Evidence<'_>)>::new();
+    for (end, revision, evidence) in pace.over(answers.chain(events).chain(notifications)) {
+        if records.range(..=end).next_back().is_none_or(|(_, record)| record.0 < revision) {
+            while let Some((&later, record)) = records.range(end..).next()
+                && record.0 <= revision
+            {
+                records.remove(&later);
+            }
+            records.insert(end, (revision, evidence));
+        }
+    }
+    for answer in pace.over(&recorded.answers).filter(|answer| answer.is_current) {
+        let before = records.range(..answer.origin.call).next_back();
+        let Some((_, &(highest, evidence))) = before else { continue };
         findings.tested(Guarantee::IncreasingRevisions);
-        let before = &records[..records.partition_point(|(end, ..)| *end < answer.origin.call)];
-        let Some(&(_, highest, evidence)) = before.last() else { continue };
         if answer.revision < highest || answer.revision == highest && !answer.changes.is_empty() {
             let sentence = match answer.changes.is_empty() {
                 true => {

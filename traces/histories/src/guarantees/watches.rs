@@ -1,11 +1,15 @@
 //! The guarantees about watches. A watch may be late, and may end at any time, for example because its next revision is
 //! compacted. It must not go on after a gap.
 
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
 use rustc_hash::FxHashMap;
 use traces::revisions::{Change, Watch};
-use traces::{History, Key, Value};
+use traces::{History, Key};
 
 use super::findings::{Evidence, Findings, Guarantee};
+use super::pace::Pace;
 use super::revisions::Changes;
 
 /// An event, with the index of its response.
@@ -16,38 +20,42 @@ struct Event<'a> {
     evidence: Evidence<'a>,
 }
 
-pub(super) fn check(history: &History, changes: &Changes<'_>, findings: &mut Findings<'_>) {
+pub(super) fn check(
+    history: &History,
+    changes: &Changes<'_>,
+    pace: &Pace<'_>,
+    findings: &mut Findings<'_>,
+) {
     let watches = &history.annotations.revisions.watches;
     if watches.is_empty() {
         return;
     }
-    let name = |key: Key| match history.names.key(key) {
-        Value::Text(text) => history.names.text(text),
-        _ => "",
-    };
-    let mut by_name = changes.in_order();
-    by_name.sort_by_key(|(_, key)| name(*key));
+    let mut by_name = BTreeMap::<_, Vec<_>>::new();
+    for &Change { revision, key, .. } in pace.over(changes.in_order()).map(|known| known.change) {
+        let name = Watch::name_of(history.names.key(key), &history.names);
+        by_name.entry(name).or_default().push((revision, key));
+    }
+    let Some(least_key) = by_name.values().flatten().map(|(_, key)| *key).min() else { return };
     // Watches of the same keys share a list, so that none of them passes over the changes of other keys.
     let mut lists = FxHashMap::default();
-    for watch in watches {
-        let is_watched = |key| {
-            if watch.is_prefix { name(key).starts_with(&watch.key) } else { name(key) == watch.key }
-        };
+    for watch in pace.over(watches) {
         let expected = lists.entry((&watch.key, watch.is_prefix)).or_insert_with(|| {
-            let rest = &by_name[by_name.partition_point(|(_, key)| *name(*key) < *watch.key)..];
-            let mut list: Vec<_> =
-                rest.iter().copied().take_while(|(_, key)| is_watched(*key)).collect();
-            list.sort_unstable();
+            let watched =
+                by_name.range(Cow::from(&watch.key)..).take_while(|(name, _)| watch.covers(name));
+            let mut list = BTreeSet::<(u64, Key)>::new();
+            list.extend(pace.over(watched.flat_map(|(_, changes)| changes)));
             list
         });
-        if let Some(foreign) = events(watch).find(|event| !is_watched(event.change.key)) {
+        let is_foreign =
+            |event: &Event<'_>| !expected.contains(&(event.change.revision, event.change.key));
+        if let Some(foreign) = pace.over(events(watch)).find(is_foreign) {
             findings.broken(
                 Guarantee::Reliable,
                 &[foreign.evidence],
                 "A is about a key that is not watched.",
             );
         }
-        let received = check_sequence(watch, changes, findings);
+        let received = check_sequence(watch, changes, pace, findings);
         let progress = check_progress(watch, findings);
         // Without a first revision, a watch has begun with its first event, or right after its first notification.
         let first = watch.responses.iter().find_map(|response| {
@@ -58,9 +66,16 @@ pub(super) fn check(history: &History, changes: &Changes<'_>, findings: &mut Fin
                 .or_else(|| response.progress?.checked_add(1))
         });
         let Some(first) = watch.from.or(first) else { continue };
-        let due = &expected[expected.partition_point(|(revision, _)| *revision < first)..];
-        if let Some(missing) = due.iter().find(|change| !received.contains_key(change)) {
-            check_missing(watch, missing.0, changes.0[missing].evidence, progress, findings);
+        let due = || pace.over(expected.range((first, least_key)..));
+        if let Some(&(revision, key)) = due().find(|change| !received.contains(change)) {
+            check_missing(watch, revision, changes.at(revision, key).evidence, progress, findings);
+        }
+        if let Some((progress, _)) = progress
+            && due()
+                .take_while(|due| due.0 <= progress)
+                .any(|due| changes.at(due.0, due.1).is_confirmed)
+        {
+            findings.tested(Guarantee::Bookmarkable);
         }
     }
 }
@@ -77,35 +92,43 @@ fn events(watch: &Watch) -> impl Iterator<Item = Event<'_>> {
 }
 
 /// Checks each event against the earlier ones, and returns all of them.
-fn check_sequence<'a>(
-    watch: &'a Watch,
+fn check_sequence(
+    watch: &Watch,
     changes: &Changes<'_>,
+    pace: &Pace<'_>,
     findings: &mut Findings<'_>,
-) -> FxHashMap<(u64, Key), Evidence<'a>> {
-    let (mut received, mut last) = (FxHashMap::default(), None);
-    let known = |event: Event<'_>| changes.0[&(event.change.revision, event.change.key)];
-    for event in events(watch) {
+) -> BTreeSet<(u64, Key)> {
+    let (mut received, mut last) = (BTreeSet::new(), None);
+    let known = |event: Event<'_>| changes.at(event.change.revision, event.change.key);
+    for event in pace.over(events(watch)) {
         let Change { revision, key, .. } = *event.change;
         if watch.from.is_some_and(|from| revision < from) {
             let sentence = "A is older than the revision at which its watch should begin.";
             findings.broken(Guarantee::Resumable, &[event.evidence], sentence);
         }
-        if let Some(first) = received.insert((revision, key), event.evidence) {
+        let is_same =
+            |other: &Event<'_>| (other.change.revision, other.change.key) == (revision, key);
+        if !received.insert((revision, key))
+            && !findings.is_broken(Guarantee::Unique)
+            && let Some(first) = events(watch).find(is_same)
+        {
             findings.broken(
                 Guarantee::Unique,
-                &[first, event.evidence],
+                &[first.evidence, event.evidence],
                 "One watch has received the same event twice.",
             );
         }
         let Some(last) = last.replace(event) else {
-            let always =
-                [Guarantee::Unique, Guarantee::Ordered, Guarantee::Atomic, Guarantee::Reliable];
-            always
-                .into_iter()
-                .chain(watch.from.and(Some(Guarantee::Resumable)))
-                .for_each(|one| findings.tested(one));
+            if watch.from.is_some() && known(event).is_confirmed {
+                findings.tested(Guarantee::Resumable);
+            }
             continue;
         };
+        findings.tested(Guarantee::Unique);
+        findings.tested(Guarantee::Ordered);
+        if !findings.is_tested(Guarantee::Reliable) && known(event).is_confirmed {
+            findings.tested(Guarantee::Reliable);
+        }
         let both = [last.evidence, event.evidence];
         if revision < last.change.revision {
             findings.broken(
@@ -114,6 +137,7 @@ fn check_sequence<'a>(
                 "One watch has received B after A, although B is older.",
             );
         } else if revision == last.change.revision && key != last.change.key {
+            findings.tested(Guarantee::Atomic);
             if event.response != last.response {
                 findings.broken(
                     Guarantee::Atomic,
@@ -155,7 +179,6 @@ fn check_progress<'a>(
         if let Some(progress) =
             response.progress.filter(|new| highest.is_none_or(|(old, _)| old < *new))
         {
-            findings.tested(Guarantee::Bookmarkable);
             highest = Some((progress, Evidence::Progress(watch, response)));
         }
     }
