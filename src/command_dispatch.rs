@@ -84,7 +84,7 @@ fn run(context: &Context) -> Result<Exit, Failure> {
     let cli = match args::parse(context.registry, context.systems, context.suite, &context.command)
     {
         Ok(cli) => cli,
-Err(error) => return unparsed(context, &error),
+        Err(error) => return unparsed(context, &error),
     };
     waiting::limit_to(time_limit(&cli.verb));
     match cli.verb {
@@ -121,7 +121,7 @@ fn time_limit(verb: &Verb) -> Option<Duration> {
         Verb::Measure(args) => args.time.limit,
         Verb::Drive(args) => args.time.limit,
         Verb::Replay(args) => args.time.limit,
-Verb::Validate(args) => args.judging.time.limit,
+        Verb::Validate(args) => args.judging.time.limit,
         _ => None,
     }
 }

@@ -11,8 +11,8 @@ use checker::{Limits, Options, SearchError, Watch};
 use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 use models::registry::{CheckReport, Instance};
 
-use crate::output::style::for_terminal;
 use crate::output::formatting::{bytes, rounded};
+use crate::output::style::for_terminal;
 use crate::runtime::memory;
 
 /// Time between two updates of the progress.

@@ -74,7 +74,9 @@ pub(crate) fn hint(context: &Context, error: &clap::Error) -> Option<String> {
         (Some((.., hint)), ..) => (*hint).to_owned(),
         _ if !is_option => return None,
         (_, Some(option), _) => format!("did you mean `--{option}`?"),
-        (_, _, Some(value)) if protocol.is_none() && options.contains(&"set") && first != "record" => {
+        (_, _, Some(value))
+            if protocol.is_none() && options.contains(&"set") && first != "record" =>
+        {
             format!("a bound is written `--set {name}={value}`")
         }
         _ => format!("`{program} {first} --help` lists the options"),

@@ -282,15 +282,15 @@ pub(crate) struct ValidateArgs {
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
     /// Check each file as a recording of its own
-#[arg(long, conflicts_with = "protocol")]
-pub(crate) separately: bool,
+    #[arg(long, conflicts_with = "protocol")]
+    pub(crate) separately: bool,
     /// The object that clients used, for example `register`; `list` shows all objects [default: the object
     /// that the recording names, or else the first one in `list` that has all functions that the clients
     /// called]
     #[arg(long, value_name = "OBJECT")]
     pub(crate) object: Option<String>,
-#[command(flatten)]
-pub(crate) judging: JudgingArgs,
+    #[command(flatten)]
+    pub(crate) judging: JudgingArgs,
     /// Print text for people, or JSON for programs [default: human]
     #[arg(long, value_name = "FORMAT", value_parser = output_or_recorded_formats())]
     pub(crate) format: Vec<String>,
@@ -511,7 +511,8 @@ pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
 /// Returns the file that an option names in the raw arguments, which may have an error.
 pub(crate) fn requested_file(command: &[OsString], option: &str) -> Option<PathBuf> {
     let command = without_adapter(command);
-    let joined = command.iter().find_map(|arg| arg.to_str()?.strip_prefix(option)?.strip_prefix('='));
+    let joined =
+        command.iter().find_map(|arg| arg.to_str()?.strip_prefix(option)?.strip_prefix('='));
     let apart = command.windows(2).find(|pair| pair[0] == option).map(|pair| &pair[1]);
     joined.map(PathBuf::from).or_else(|| apart.map(PathBuf::from))
 }

@@ -4,11 +4,11 @@ use checker::search::Cut;
 use checker::{Limits, Options};
 use models::registry::{Request, find};
 
-use super::telling::Teller;
-use crate::output::outcome::{Check, Outcome};
 use super::check::DEFAULT_TIME_LIMIT;
+use super::telling::Teller;
 use crate::args::{CompareArgs, limits};
 use crate::output::compare::ComparedScope;
+use crate::output::outcome::{Check, Outcome};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::interrupt::Watches;
@@ -31,7 +31,7 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
     };
     // The search continues after a violation, because the table needs a verdict on every property.
     let options = Options { keep_going: true, limits, ..Options::default() };
-let teller = Teller::new(args.output.format, &args.reports, &[])?;
+    let teller = Teller::new(args.output.format, &args.reports, &[])?;
     let watches = Watches::new()?;
     let mut compared = Vec::new();
     for instance in instances {

@@ -44,15 +44,19 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
                 "--skip and --transcript need the command of an adapter",
             ));
         }
-if is_recording {
-return serve(context, args, listener, (Opened::Nothing, Some(recording(context, args)?)));
-}
+        if is_recording {
+            return serve(
+                context,
+                args,
+                listener,
+                (Opened::Nothing, Some(recording(context, args)?)),
+            );
+        }
         let opened = opened(context, args)?;
         interrupt::on_first_ctrl_c(|| {})?;
         return serve(context, args, listener, (opened, None));
     }
-    let file =
-        args.what.first().filter(|what| !real_code::is_named(context, what)).map(Path::new);
+    let file = args.what.first().filter(|what| !real_code::is_named(context, what)).map(Path::new);
     let request = match file.map(files::read_counterexample).transpose()? {
         None => args.instance.request(),
         Some(saved) if real_code::is_named(context, &saved.protocol) => {
@@ -96,14 +100,15 @@ fn serve(
     };
     let internal = |error| Failure::new(Kind::Internal, format!("the server failed: {error}"));
     // The options for one recording need not fit another.
-    let mut judging = if args.what.is_empty() { args.judging.clone() } else { JudgingArgs::default() };
+    let mut judging =
+        if args.what.is_empty() { args.judging.clone() } else { JudgingArgs::default() };
     judging.memory = args.judging.memory;
     judging.explain_time.get_or_insert(EXPLAIN_TIME);
     let owned = context.clone();
     let mut server = Server::new(listener, config)
         .map_err(internal)?
         .in_network(args.network.clone())
-.judging_uploads(move |files| validate::uploads::validate(&owned, judging.clone(), files));
+        .judging_uploads(move |files| validate::uploads::validate(&owned, judging.clone(), files));
     if let Some((page, recording)) = recording {
         server = server.showing(page, recording);
     }
@@ -142,9 +147,12 @@ fn listener(port: Option<u16>) -> Result<TcpListener, Failure> {
 type Validated = (Page, Option<Recording>);
 
 fn is_recording(context: &Context, args: &ExploreArgs) -> bool {
-    let Some(what) = args.what.first().filter(|_| args.adapter.command.is_empty()) else { return false };
+    let Some(what) = args.what.first().filter(|_| args.adapter.command.is_empty()) else {
+        return false;
+    };
     let is_file = what == "-" || Path::new(what).exists() && !file_kinds::is_saved(Path::new(what));
-    args.judging.protocol.is_some() || is_file && context.registry.iter().all(|one| one.name() != what)
+    args.judging.protocol.is_some()
+        || is_file && context.registry.iter().all(|one| one.name() != what)
 }
 
 fn opened(context: &Context, args: &ExploreArgs) -> Result<Opened, Failure> {
@@ -167,7 +175,7 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<Opened, Failure> {
         });
     }
     no_protocol(args, "the command names a file")?;
-counterexample(context, path)
+    counterexample(context, path)
 }
 
 /// Fails if the user gave options that are only possible with a protocol. `why` completes the error with the
@@ -212,8 +220,9 @@ fn recording(context: &Context, args: &ExploreArgs) -> Result<Validated, Failure
     no_protocol(args, "the command names a file")?;
     let mut judging = args.judging.clone();
     judging.explain_time.get_or_insert(EXPLAIN_TIME);
-    let mut plan = validate::Plan::new(context, &judging, args.what.iter().map(PathBuf::from).collect())?;
-    (plan.object, plan.has_page) = (args.object.clone(), true);
+    let mut plan =
+        validate::Plan::new(context, &judging, args.what.iter().map(PathBuf::from).collect())?;
+    (plan.object, plan.is_served) = (args.object.clone(), true);
     let mut teller = plan.teller()?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     let validation = validate::validate(&plan)?;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use models::registry::{Instance, SavedCounterexample};
 
-use crate::output::outcome::Outcome;
 use crate::files::{self, ResultFile, html_report};
+use crate::output::outcome::Outcome;
 use crate::runtime::command_context::Registry;
 use crate::runtime::error::Failure;
 
@@ -35,7 +35,7 @@ pub(super) fn write(
     registry: Registry,
     (instance, saved): (&dyn Instance, &SavedCounterexample),
     requests: &[String],
-outcome: &Outcome,
+    outcome: &Outcome,
 ) -> Result<(), Failure> {
     let unwritable = |error| files::unwritable(folder, error);
     if !folder.exists() {

@@ -46,7 +46,8 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
         until: began.checked_add(args.time.limit.unwrap_or(DEFAULT_TIME_LIMIT)),
     };
     let stop = interrupt::flag()?;
-    let measured = progress::during("measuring", || measure::measure_each(experiment, &cases, &plan, &stop))?;
+    let measured =
+        progress::during("measuring", || measure::measure_each(experiment, &cases, &plan, &stop))?;
     let view = MeasuredView::new(protocol.name(), experiment, &plan, &cases, &measured);
     let mut page = explorer::Page::default();
     page.measured = Some(view.clone());

@@ -19,5 +19,5 @@ pub(crate) mod record;
 pub(crate) mod replay;
 pub(crate) mod simulate;
 pub(crate) mod skeleton;
-pub(crate) mod validate;
 pub(crate) mod telling;
+pub(crate) mod validate;

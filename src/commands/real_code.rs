@@ -9,11 +9,11 @@ use checker::Watch;
 use implementation::{Implementation, NAME, Settings};
 use models::registry::{Instance, Request, SavedCounterexample};
 
-use crate::output::outcome::Outcome;
 use super::kit;
 use crate::args::AdapterArgs;
 use crate::files::{ResultFile, Stream};
 use crate::output::formatting::shell_word;
+use crate::output::outcome::Outcome;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
 use crate::runtime::waiting;
@@ -102,7 +102,8 @@ impl<'a> RealCode<'a> {
         violation: Option<(&dyn Instance, &SavedCounterexample)>,
     ) -> Option<Result<(), Failure>> {
         let file = (&self.args.export, ResultFile::CodeTest);
-        let (path, (instance, saved)) = files::with_content(file, violation, "there is no counterexample")?;
+        let (path, (instance, saved)) =
+            files::with_content(file, violation, "there is no counterexample")?;
         let actions: Vec<_> = saved.steps.iter().map(|step| step.action.clone()).collect();
         let text = instance.python_test(&saved.property, &actions)?;
         let text = text.map_err(|reason| Failure::new(Kind::Adapter, reason));

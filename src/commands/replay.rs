@@ -9,14 +9,14 @@ use models::registry::{
     instance_with_property, missing_bound,
 };
 
-use super::real_code::{self, RealCode};
 use super::drive;
+use super::real_code::{self, RealCode};
 use super::telling::Teller;
-use crate::output::outcome::{Check, Outcome};
 use crate::args::{AdapterArgs, ReplayArgs};
 use crate::files::{ResultFile, Saved};
 use crate::files::{file_kinds, html_report};
 use crate::output::formatting::shell_word;
+use crate::output::outcome::{Check, Outcome};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::{error, interrupt, waiting};
@@ -83,8 +83,10 @@ fn replay(context: &Context, args: &ReplayArgs, watch: &Arc<Watch>) -> Result<Ex
     let mut outcome = decided(report, (&*instance, &executed), verdict);
     outcome.details += &in_browser(context, args, "");
     teller.wrote(files::save_counterexample(&args.save, Some((&*instance, &executed))));
-    let json = output::json::replay(&args.file, &*instance, (&replayed, repeats), (&executed, None));
-    Ok(teller.tell(outcome, &json, || html_report::counterexample(context.registry, Some(&executed))))
+    let json =
+        output::json::replay(&args.file, &*instance, (&replayed, repeats), (&executed, None));
+    Ok(teller
+        .tell(outcome, &json, || html_report::counterexample(context.registry, Some(&executed))))
 }
 
 fn decided(
@@ -111,14 +113,18 @@ fn rerun(
     real: &RealCode<'_>,
     args: &ReplayArgs,
     saved: &SavedCounterexample,
-mut teller: Teller<'_>,
+    mut teller: Teller<'_>,
 ) -> Result<Exit, Failure> {
     let upgraded = real.code.listed().upgraded(saved);
     let saved = upgraded.as_ref().unwrap_or(saved);
     let instance = real.code.listed().instance(&Request::of_saved(saved));
     let instance = instance.map_err(|error| Failure::from(error).in_file(&args.file))?;
     let rerun = real.code.rerun(&*instance, saved, &real.watch);
-let rerun = real.watch.stopped().and(waiting::given_up("the adapter")).map_or_else(|| Ok(rerun?), Err)?;
+    let rerun = real
+        .watch
+        .stopped()
+        .and(waiting::given_up("the adapter"))
+        .map_or_else(|| Ok(rerun?), Err)?;
     let Replayed { property, path, .. } = &rerun.replayed;
     if property.kind == Kind::Sometimes && !rerun.is_shown {
         let error = ReplayError::NotShown { property: saved.property.clone(), sometimes: true };
@@ -146,7 +152,8 @@ let rerun = real.watch.stopped().and(waiting::given_up("the adapter")).map_or_el
     }
     let steps = (&executed, Some(&rerun));
     let json = output::json::replay(&args.file, &*instance, (&rerun.replayed, None), steps);
-    Ok(teller.tell(outcome, &json, || html_report::counterexample(context.registry, Some(&executed))))
+    Ok(teller
+        .tell(outcome, &json, || html_report::counterexample(context.registry, Some(&executed))))
 }
 
 /// An instance, the executed path, and its loop if the path is about liveness.

@@ -4,9 +4,9 @@ use checker::{Verdict, Watch};
 use models::registry::{Listed, Request, find};
 use simulation::{Settings, Simulation};
 
-use super::telling::Teller;
 use super::kit;
 use super::real_code::RealCode;
+use super::telling::Teller;
 use crate::args::SimulateArgs;
 use crate::files::{ResultFile, html_report};
 use crate::output::formatting::shell_word;
@@ -32,7 +32,8 @@ pub(crate) fn run(context: &Context, args: &SimulateArgs) -> Result<Exit, Failur
     folder.map_or(Ok(()), kit::clear)?;
     let adapter = (&args.adapter, &*args.skip.invariants, folder);
     let real = RealCode::connect(context, adapter, &request(args), watch)?;
-    let result = simulate(&real.context, args, (real.code.listed(), Some(&real)), &real.watch, teller);
+    let result =
+        simulate(&real.context, args, (real.code.listed(), Some(&real)), &real.watch, teller);
     real.finish(result)
 }
 
@@ -54,7 +55,7 @@ fn simulate(
     args: &SimulateArgs,
     (protocol, real): (&'static dyn Listed, Option<&RealCode<'_>>),
     watch: &Watch,
-mut teller: Teller<'_>,
+    mut teller: Teller<'_>,
 ) -> Result<Exit, Failure> {
     let (simulation, mut settings) = (Simulation::new(protocol, &request(args))?, settings(args));
     settings.time = real.map_or(settings.time, |real| real.time_left(settings.time));
@@ -63,8 +64,8 @@ mut teller: Teller<'_>,
     let saved = finding.and_then(|finding| finding.saved().or_else(|| finding.saved_suspicion()));
     let found = finding.map(|finding| &*finding.instance).zip(saved.as_ref());
     let counterexample = found.filter(|_| outcome.verdict == Verdict::Violated);
-let is_stored = teller.wrote(files::save_counterexample(&args.save, found));
-teller.wrote(real.and_then(|real| real.export(counterexample)));
+    let is_stored = teller.wrote(files::save_counterexample(&args.save, found));
+    teller.wrote(real.and_then(|real| real.export(counterexample)));
 
     let (program, adapter) = (context.program(), real.map(RealCode::suffix).unwrap_or_default());
     let command = simulate_command(&program, args.protocol.as_deref(), &request(args));
@@ -75,11 +76,8 @@ teller.wrote(real.and_then(|real| real.export(counterexample)));
         args.seed,
         finding.map_or(1, |finding| finding.run)
     );
-    let file = args
-        .save
-        .as_ref()
-        .filter(|_| is_stored)
-        .map(|path| shell_word(&path.to_string_lossy()));
+    let file =
+        args.save.as_ref().filter(|_| is_stored).map(|path| shell_word(&path.to_string_lossy()));
     let is_for_kit = real.is_some_and(|real| real.kit.is_some());
     let path = SavedPath { program, check, file, adapter, is_for_kit };
     let simulated = Simulated {

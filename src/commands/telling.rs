@@ -52,8 +52,10 @@ impl<'a> Teller<'a> {
     ) -> Exit {
         self.wrote(Some(match self.format {
             Format::Json => print_json(json, &outcome),
-            Format::Human if self.breaks_lines => output::print_report(&outcome.text(), self.format),
-Format::Human => output::print(&outcome.text()),
+            Format::Human if self.breaks_lines => {
+                output::print_report(&outcome.text(), self.format)
+            }
+            Format::Human => output::print(&outcome.text()),
         }));
         self.write(outcome, page)
     }
@@ -94,7 +96,9 @@ pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
         output::diagnose(&failure);
     }
     match write_junit(args::requested_file(&context.command, "--junit").as_ref(), &outcome) {
-        Some(Err(unwritten)) if unwritten.message != failure.message => output::diagnose(&unwritten),
+        Some(Err(unwritten)) if unwritten.message != failure.message => {
+            output::diagnose(&unwritten)
+        }
         _ => {}
     }
     if let Some(path) = args::requested_file(&context.command, "--report") {

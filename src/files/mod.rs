@@ -8,8 +8,8 @@ mod stream;
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
-use std::sync::OnceLock;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use driver::SavedFailure;
 use models::registry::{Instance, SCHEMA, SavedCounterexample};
@@ -21,8 +21,8 @@ use self::stamp::Origin;
 pub(crate) use self::stamp::{ResultFile, checksum};
 pub(crate) use self::stream::Stream;
 use crate::output;
-use crate::runtime::waiting;
 use crate::runtime::error::{Failure, Kind};
+use crate::runtime::waiting;
 
 /// Largest size of a counterexample in bytes. Larger files are refused without parsing them.
 const MOST_BYTES: u64 = 64 << 20;
@@ -158,7 +158,7 @@ fn temporary_file(path: &Path) -> Result<tempfile::NamedTempFile, Failure> {
         // Removes the path of the temporary file from the error, because it would only confuse the user.
         let reason = error.to_string();
         let reason = reason.split(" at path ").next().unwrap_or_default();
-unwritable(path, io::Error::new(error.kind(), reason))
+        unwritable(path, io::Error::new(error.kind(), reason))
     })
 }
 
@@ -262,7 +262,8 @@ fn unreadable(error: io::Error) -> Failure {
 pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
     static INPUT: OnceLock<String> = OnceLock::new();
     if path == Path::new("-") {
-        let text = waiting::until(|| waiting::given_up("standard input"), || text_of(io::stdin()))??;
+        let text =
+            waiting::until(|| waiting::given_up("standard input"), || text_of(io::stdin()))??;
         return Ok(INPUT.get_or_init(|| text).clone());
     }
     let metadata = fs::metadata(path).map_err(unreadable)?;

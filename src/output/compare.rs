@@ -195,9 +195,5 @@ pub(crate) fn json(protocol: &dyn Listed, compared: &[ComparedScope]) -> impl Se
             ignored: ignored(&*one.instance),
         }
     });
-    Report {
-        schema: models::registry::SCHEMA,
-        protocol: protocol.name(),
-        scopes: scopes.collect(),
-    }
+    Report { schema: models::registry::SCHEMA, protocol: protocol.name(), scopes: scopes.collect() }
 }

@@ -8,8 +8,8 @@ use models::registry::{
 };
 use textwrap::core::display_width;
 
-use crate::output::style::Style;
 use super::formatting::{BAD, BOLD, DIM, counted, padded, paragraph, wrapped};
+use crate::output::style::Style;
 
 /// A path, with the property that it violates or reaches.
 pub(crate) struct ShownPath<'a> {

@@ -86,7 +86,6 @@ struct Property<'a> {
     steps: Option<usize>,
 }
 
-
 /// Report on all scopes of a protocol.
 #[derive(Serialize)]
 struct Scopes<'a> {
@@ -118,7 +117,7 @@ pub(crate) fn scopes<'a>(
     let scopes = runs.iter().map(check).collect();
     let impossible = impossible.iter().map(|(scope, reason)| NotExplored { scope, reason });
     let (schema, impossible) = (SCHEMA, impossible.collect());
-Scopes { schema, protocol, verdict, scopes, impossible, never_fired, simulation }
+    Scopes { schema, protocol, verdict, scopes, impossible, never_fired, simulation }
 }
 
 pub(crate) fn check<'a>(run: &'a CheckRun<'a>) -> Check<'a> {

@@ -5,11 +5,11 @@ use std::time::Duration;
 use explorer::{CaseView, MeasuredView, TableView, ValueView};
 use models::registry::measure::Plan;
 
-use super::outcome::{Check, Outcome};
-use crate::runtime::error::Exit;
 use super::formatting::{
     BAD, BOLD, DIM, GOOD, OPEN, counted, paragraph, seconds, table as columns, thousands, width,
 };
+use super::outcome::{Check, Outcome};
+use crate::runtime::error::Exit;
 
 /// A number that differs from the published one is a violation, but only if all runs were made.
 pub(crate) fn outcome(view: &MeasuredView, plan: &Plan, took: Duration) -> Outcome {

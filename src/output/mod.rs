@@ -14,11 +14,11 @@ pub(crate) mod list;
 pub(crate) mod liveness;
 pub(crate) mod measure;
 pub(crate) mod next_steps;
+pub(crate) mod outcome;
 #[cfg(feature = "record")]
 pub(crate) mod record;
 pub(crate) mod simulate;
 pub(crate) mod style;
-pub(crate) mod outcome;
 pub(crate) mod validate;
 
 use std::io::{self, IsTerminal, Write};
@@ -79,7 +79,6 @@ pub(crate) fn diagnose(failure: &Failure) {
     }
     to_stderr(&text);
 }
-
 
 /// Writes to stderr. An error is ignored, because there is no other place to report it.
 fn to_stderr(text: &str) {

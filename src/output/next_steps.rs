@@ -39,7 +39,7 @@ impl SavedPath {
     /// Says how to execute the path again, and how to look at it. `has_page` says that a page is already written.
     pub(crate) fn advice(&self, has_page: bool) -> String {
         if self.is_for_kit {
- return String::new();
+            return String::new();
         }
         commands("To execute these steps again", &self.replay())
             + &in_browser(&self.program, (self.file(), &self.adapter), has_page)

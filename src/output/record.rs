@@ -153,15 +153,17 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
             format!("the keys that begin with {prefix}/ could not be deleted: {why}"),
         );
     }
-    if shown.is_validated { return text + "\n"; }
-            let place = shell_word(&place.to_string());
-            let command = format!("{} validate", context.program());
-            text += &format!("\n{BOLD}To check it:{BOLD:#}\n  {command} {place}\n");
-            if let Some(protocol) = system.protocol().filter(|_| plan.endpoints.is_empty()) {
-                text += &format!("\n{BOLD}To check what its servers did, too:{BOLD:#}\n");
-                text += &format!("  {command} --protocol {protocol} {place}\n");
-            }
-text
+    if shown.is_validated {
+        return text + "\n";
+    }
+    let place = shell_word(&place.to_string());
+    let command = format!("{} validate", context.program());
+    text += &format!("\n{BOLD}To check it:{BOLD:#}\n  {command} {place}\n");
+    if let Some(protocol) = system.protocol().filter(|_| plan.endpoints.is_empty()) {
+        text += &format!("\n{BOLD}To check what its servers did, too:{BOLD:#}\n");
+        text += &format!("  {command} --protocol {protocol} {place}\n");
+    }
+    text
 }
 
 fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {

@@ -6,14 +6,12 @@ use models::registry::{Explained, Listed};
 use serde::Serialize;
 use simulation::{Finding, Report, Symptom};
 
-use super::outcome::{Check, Outcome};
 use super::check::{bounds, real_code, scope_all};
 use super::counterexample::{self, ShownPath};
-use super::formatting::{
-    UNBROKEN, bytes, counted, paragraph, seconds, thousands, width,
-};
+use super::formatting::{UNBROKEN, bytes, counted, paragraph, seconds, thousands, width};
 use super::liveness;
 use super::next_steps::{SavedPath, commands};
+use super::outcome::{Check, Outcome};
 
 #[derive(Serialize)]
 pub(crate) struct Simulated<'a> {
@@ -105,7 +103,7 @@ impl Simulated<'_> {
 
     fn details(&self) -> String {
         let verdict = self.outcome.verdict;
-let mut text = "\n".to_owned();
+        let mut text = "\n".to_owned();
         text.extend(
             self.real.iter().map(|real| real_code::remarks(&real.ignored_fields, &real.remarks)),
         );

@@ -30,9 +30,9 @@ use models::registry::{
 };
 
 use self::plan::{Plan, Task};
-use super::telling::Teller;
 use super::kit;
 use super::real_code::RealCode;
+use super::telling::Teller;
 use crate::args::CheckArgs;
 use crate::files::{ResultFile, html_report};
 use crate::output::check::result_data::{Added, CheckRun, NetworkRun};
@@ -88,7 +88,7 @@ fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
             check_one(plan, protocol, (&*instance, Some(network)))
         }
         Task::Table(ref protocols, ref networks) => {
-network_table::run(plan, protocols, networks.clone())
+            network_table::run(plan, protocols, networks.clone())
         }
     }
 }
@@ -107,7 +107,7 @@ fn check_one(
     let is_expected = instance.known_violation().is_some();
     options.keep_going |=
         example.is_some_and(|one| is_expected || one.kind == PropertyKind::Always);
-let teller = plan.teller()?;
+    let teller = plan.teller()?;
     note_endless_walks(plan, &options);
 
     let began = Instant::now();
@@ -234,7 +234,6 @@ fn search(
     Ok(Searched { other: Some(other), ..Searched::of(checked, watch) })
 }
 
-
 /// Tells the user if a random walk may never end because the user set no limit. The default memory limit is ignored
 /// here, because random walks hardly ever reach it.
 fn note_endless_walks(plan: &Plan<'_>, options: &Options) {
@@ -245,8 +244,6 @@ fn note_endless_walks(plan: &Plan<'_>, options: &Options) {
         );
     }
 }
-
-
 
 /// Finds the property or question for `--example`.
 fn find_example(
@@ -293,8 +290,6 @@ fn path_to_example(
     }
     Some((name, path?))
 }
-
-
 
 /// Says where the path of this check is saved. `stored` says whether the file of `--save` could be written.
 fn saved_path(plan: &Plan<'_>, stored: bool) -> SavedPath {

@@ -7,10 +7,10 @@ use models::registry::{
     Listed, NETWORKS, Request, RequestError, UNBOUNDED_FAULTS, find, nearest, network_of_bug,
 };
 
-use crate::commands::telling::Teller;
-use crate::files::ResultFile;
 use crate::args::{CheckArgs, Format, ReportArgs};
 use crate::commands::real_code::{self, RealCode};
+use crate::commands::telling::Teller;
+use crate::files::ResultFile;
 use crate::output::check::result_data::Asked;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
@@ -73,7 +73,7 @@ impl<'a> Plan<'a> {
             options,
             format: args.output.format,
             save: args.save.clone(),
-reports: &args.reports,
+            reports: &args.reports,
         })
     }
 
@@ -180,8 +180,7 @@ pub(super) fn is_real_code(context: &Context, args: &CheckArgs) -> Result<bool, 
 
 fn table<'a>(protocols: &[&'static dyn Listed], args: &'a CheckArgs) -> Result<Task<'a>, Failure> {
     if args.save.is_some() || args.coverage {
-        let message =
-            "--save and --coverage need one protocol and one network, and not a table";
+        let message = "--save and --coverage need one protocol and one network, and not a table";
         return Err(Failure::new(Kind::Usage, message).hint("name the network with --network"));
     }
     let networks = match args.liveness.network.as_deref() {

@@ -14,9 +14,9 @@ use super::random_runs::RandomRuns;
 use super::{saved_path, unbounded_faults, without_purge};
 use crate::commands::telling::Teller;
 use crate::files::{self, html_report};
-use crate::output::outcome::Outcome;
 use crate::output::check::result_data::{Added, CheckRun, ImpossibleScope};
 use crate::output::next_steps::simulate_command;
+use crate::output::outcome::Outcome;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::interrupt::{self, Watches};
 use crate::runtime::memory;
@@ -37,7 +37,7 @@ struct Explored {
 }
 
 pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit, Failure> {
-let teller = plan.teller()?;
+    let teller = plan.teller()?;
     let options = &plan.options;
     let time = options.limits.time.or(Some(DEFAULT_TIME_LIMIT));
     let limits = Limits { time, ..options.limits.clone() };
@@ -113,8 +113,8 @@ let teller = plan.teller()?;
         && options.limits.states.is_none()
         && options.limits.depth.is_none();
     let random = goes_on.then(|| RandomRuns::take((plan, &options), protocol, &watches.next()));
-let random = random.transpose()?.flatten();
-Ok(finish(plan, &options, (protocol, &explored, &impossible), random, teller))
+    let random = random.transpose()?.flatten();
+    Ok(finish(plan, &options, (protocol, &explored, &impossible), random, teller))
 }
 
 type Instances = Vec<Box<dyn Instance>>;
@@ -179,7 +179,7 @@ fn finish(
     options: &Options,
     (protocol, explored, impossible): (&dyn Listed, &[Explored], &[ImpossibleScope]),
     random: Option<RandomRuns>,
-mut teller: Teller<'_>,
+    mut teller: Teller<'_>,
 ) -> Exit {
     let wrong = explored.iter().position(Explored::is_wrong);
     let found = match (wrong.map(|index| &explored[index]), &random) {

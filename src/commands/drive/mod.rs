@@ -14,11 +14,11 @@ use traces::{Source, TextLines};
 use self::broken_adapter::explain;
 use self::transcript::Transcribed;
 use super::telling::Teller;
-use crate::output::outcome::{Check, Outcome};
 use crate::args::{AdapterArgs, DriveArgs, ReplayArgs, limits};
 use crate::files::{ResultFile, html_report};
 use crate::output::drive::DriveRun;
 use crate::output::formatting::{listed, shell_word};
+use crate::output::outcome::{Check, Outcome};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::{interrupt, memory, waiting};
@@ -38,12 +38,14 @@ pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> 
     (options.suggest, options.walks, options.seed) =
         (args.suggest.is_some(), args.walks, args.seed);
     options.thorough = args.thorough;
-let mut teller = teller(args)?;
+    let mut teller = teller(args)?;
 
     let report = models.with_adapter(&args.adapter, &watch, |adapter| {
         options.limits.time =
             args.time.limit.map(|time| time.saturating_sub(context.began.elapsed()));
-        progress::during("driving the servers", || driver::drive(&*models.correct, adapter, &options, &watch))
+        progress::during("driving the servers", || {
+            driver::drive(&*models.correct, adapter, &options, &watch)
+        })
     })?;
     let mut run = models.describe(context, &report, &options.allowed);
     let text = report.suggestions.text(&options.allowed);
@@ -75,7 +77,8 @@ pub(crate) fn replay(
     ];
     let teller = Teller::new(args.output.format, &args.reports, &others)?;
     if args.reports.report.is_some() && args.adapter.command.is_empty() && saved.bug.is_none() {
-        let page = html_report::difference(context.registry, Some(files::read_difference(&args.file)?))?;
+        let page =
+            html_report::difference(context.registry, Some(files::read_difference(&args.file)?))?;
         let file = args.file.display().to_string();
         let outcome = Outcome::new(
             format!("{file}: inconclusive, the saved difference was not run again"),
@@ -188,20 +191,18 @@ fn teller(args: &DriveArgs) -> Result<Teller<'_>, Failure> {
         return Err(Failure::new(Kind::Usage, message)
             .hint("name another file for --suggest; it will also have the rules of --allow"));
     }
-let others = [
+    let others = [
         (&args.save, ResultFile::Difference),
         (&args.suggest, ResultFile::Rules),
         (&args.adapter.export, ResultFile::Test),
         (&args.adapter.transcript, ResultFile::Transcript),
     ];
-Teller::new(args.output.format, &args.reports, &others)
+    Teller::new(args.output.format, &args.reports, &others)
 }
 
 fn words(args: &AdapterArgs) -> Vec<String> {
     args.command.iter().map(|word| word.to_string_lossy().into_owned()).collect()
 }
-
-
 
 /// Warns of the rules, suggested or used, under which a field may have any value.
 fn warn_of_ignored_fields(context: &Context, report: &Report, args: &AdapterArgs) {

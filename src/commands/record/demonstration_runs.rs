@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use recorder::{Demonstration, System, Watch};
 
-use crate::commands::validate::validate;
 use super::{judging, plan, progress};
 use crate::args::{RecordArgs, all_demonstrations};
+use crate::commands::validate::validate;
 use crate::output;
 use crate::output::record::DemonstrationRow;
 use crate::runtime::command_context::Context;
@@ -97,7 +97,7 @@ fn repeat(
             break;
         }
         let (outcome, _) = validate(&judging(context, args, &directory)?)?.report();
-let place = match outcome.exit() {
+        let place = match outcome.exit() {
             Exit::Holds => 0,
             Exit::Violated => 1,
             _ => 2,

@@ -27,7 +27,8 @@ const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
 pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure> {
     if args.judging != JudgingArgs::default() && (!args.validate || args.demonstrations.is_some()) {
         let message = "the options of `validate` need --validate, and a single recording";
-        let hint = args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
+        let hint =
+            args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
         return Err(Failure::new(Kind::Usage, message).hint(hint));
     }
     if args.cost {
@@ -63,7 +64,10 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
 fn watch_until_ctrl_c(judging: Arc<Attention>) -> Result<Arc<Watch>, Failure> {
     let watch = Arc::new(Watch::default());
     let interrupted = Arc::clone(&watch);
-    interrupt::on_first_ctrl_c(move || { judging.interrupt.store(true, Ordering::Relaxed); interrupted.stop.store(true, Ordering::Relaxed); })?;
+    interrupt::on_first_ctrl_c(move || {
+        judging.interrupt.store(true, Ordering::Relaxed);
+        interrupted.stop.store(true, Ordering::Relaxed);
+    })?;
     Ok(watch)
 }
 
@@ -89,8 +93,8 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         progress::with_faults_and_bar(&watch, system, &plan, || prepared.record(&watch))?;
     got_through(&watch, &directory)?;
     if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
-return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
-}
+        return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
+    }
     let object = if plan::has_transactions(system, args) {
         recorder::TRANSACTIONS
     } else {
@@ -104,7 +108,7 @@ return Err(Failure::new(Kind::Stopped, "interrupted before any operation was rec
         recorded: &recorded,
         refusals: watch.refusals(),
         final_reads: watch.final_reads(),
-is_validated: args.validate,
+        is_validated: args.validate,
     };
     let mut json = output::record::json(&shown);
     if !args.output.format.is_json() {
@@ -150,7 +154,11 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
 }
 
 /// Returns the plan for checking the recording in a directory.
-fn judging<'a>(context: &'a Context, args: &'a RecordArgs, directory: &Path) -> Result<validate::Plan<'a>, Failure> {
+fn judging<'a>(
+    context: &'a Context,
+    args: &'a RecordArgs,
+    directory: &Path,
+) -> Result<validate::Plan<'a>, Failure> {
     let mut plan = validate::Plan::new(context, &args.judging, vec![directory.to_owned()])?;
     plan.format = args.output.format;
     plan.time_limit.get_or_insert(JUDGING_TIME_LIMIT);

@@ -24,7 +24,8 @@ pub(super) fn find(plan: &Plan<'_>) -> Result<(Found, Option<Logs>), Failure> {
         return Ok((histories(plan, &plan.paths)?, None));
     };
     let (began, paths) = (Instant::now(), plan.paths.clone());
-    let mut logs = match waiting::until(|| plan.stops_reading(began), move || protocol.find(&paths)) {
+    let mut logs = match waiting::until(|| plan.stops_reading(began), move || protocol.find(&paths))
+    {
         Ok(logs) => logs.map_err(|error| Failure::new(Kind::File, error.to_string()))?,
         Err(reason) => return Ok((Found::default(), Some((protocol, Err(reason))))),
     };
@@ -66,13 +67,14 @@ fn histories(plan: &Plan<'_>, paths: &[PathBuf]) -> Result<Found, Failure> {
     found.recordings.iter_mut().for_each(|files| files.strip_prefix(&plan.hidden_folder));
     let (witness, report) = (&plan.args.witness, &plan.args.reports.report);
     for path in witness.iter().chain(report) {
-        refuse_input(path, &found.recordings[0])?;
+        found.recordings.iter().try_for_each(|files| refuse_input(path, files))?;
     }
     let rule = match found.recordings.len() {
-        2.. if plan.protocol.is_some() => "--protocol is for the logs and the history of a single run",
+        2.. if plan.protocol.is_some() => {
+            "--protocol is for the logs and the history of a single run"
+        }
         2.. if witness.is_some() => "--witness is for a single recording",
-        2.. if report.is_some() => "--report is for a single recording",
-        2.. if plan.has_page => "only one recording can be opened",
+        2.. if plan.is_served => "only one recording can be opened",
         _ => return Ok(found),
     };
     let message = format!("{rule}, but there are {}", found.recordings.len());
@@ -95,7 +97,12 @@ fn beside_logs(plan: &Plan<'_>, found: &conformance::Found) -> Vec<PathBuf> {
     let named = found.named().filter(|(file, is_log)| {
         !is_log && !is_quiet_log(file) || has_operations(file) && plan.paths.contains(&file.path)
     });
-    plan.paths.iter().filter(is_recording).chain(named.map(|(file, _)| &file.path)).cloned().collect()
+    plan.paths
+        .iter()
+        .filter(is_recording)
+        .chain(named.map(|(file, _)| &file.path))
+        .cloned()
+        .collect()
 }
 
 /// Fails if the user has named a file that is no log. The caller knows that it is no history either.
@@ -126,8 +133,9 @@ pub(super) fn protocols_with_logs(paths: &[PathBuf]) -> Vec<&'static str> {
 /// Returns the advice to use `--protocol`, if there are logs of servers at some paths.
 pub(super) fn advice(paths: &[PathBuf]) -> Option<String> {
     let names = protocols_with_logs(paths).join(" or --protocol ");
-    (!names.is_empty())
-        .then(|| format!("there are logs of servers, which --protocol {names} checks against the model"))
+    (!names.is_empty()).then(|| {
+        format!("there are logs of servers, which --protocol {names} checks against the model")
+    })
 }
 
 /// Adds that advice to the failure to read a history.

@@ -16,7 +16,12 @@ pub(super) const ADVICE: &str =
     "the files were merged into one recording; to check each on its own, add --separately";
 
 /// Returns a warning if the files look independent. `exit` is their verdict together, which `took` this long.
-pub(super) fn warning(plan: &Plan<'_>, recording: &Recording, exit: Exit, took: Duration) -> Option<String> {
+pub(super) fn warning(
+    plan: &Plan<'_>,
+    recording: &Recording,
+    exit: Exit,
+    took: Duration,
+) -> Option<String> {
     let parts = recording.files.parts();
     parts.first()?;
     let (is_shared, overlaps) = shared_processes(recording.judged.history());
@@ -45,7 +50,10 @@ fn shared_processes(history: &History) -> (bool, bool) {
     // For each process, its files with the times of its first and last call there.
     let mut stays: Vec<Vec<(Option<u64>, Option<u64>, usize)>> = Vec::new();
     for (file, span) in history.files.iter().enumerate() {
-        let end = history.files.get(file + 1).map_or(history.operations.len(), |next| next.first_operation);
+        let end = history
+            .files
+            .get(file + 1)
+            .map_or(history.operations.len(), |next| next.first_operation);
         for operation in &history.operations[span.first_operation..end] {
             let (process, at) = (operation.process as usize, time(operation.call));
             stays.resize(stays.len().max(process + 1), Vec::new());
@@ -65,7 +73,9 @@ fn passes_alone(plan: &Plan<'_>, parts: &[RecordingFiles], time: Duration) -> (u
     let plan = Plan { time_limit: Some(time), explain_time: Some(Duration::ZERO), ..plan.clone() };
     let (began, stop) = (Instant::now(), plan.stop());
     let verdict = |part: &RecordingFiles| {
-        let Read::Recorded(history) = reading::read(&plan.since(began), part).ok()? else { return None };
+        let Read::Recorded(history) = reading::read(&plan.since(began), part).ok()? else {
+            return None;
+        };
         let recording = checking::check(&plan.since(began), (part, *history), false).ok()?;
         Some(recording.section(false).outcome.exit())
     };

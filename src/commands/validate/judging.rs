@@ -6,10 +6,10 @@ use checker::linearize::Reason;
 use models::judge::{Answer, Decision, FirstValues, Judge, Misuse, Refusal, decide_as, fitting};
 use traces::History;
 
-use crate::output::validate::{Operations, Remarks};
 use super::initial_values;
 use super::other_conventions::Retrial;
 use super::plan::Plan;
+use crate::output::validate::{Operations, Remarks};
 use crate::progress;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
@@ -18,7 +18,8 @@ pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Operations,
     let began = Instant::now();
     let recorded = history.operations.len();
     let name = history.files.first().map(|span| span.name.clone()).unwrap_or_default();
-    let mut values = plan.args.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
+    let mut values =
+        plan.args.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
     let (object, decision) = progress::judging(&name, &plan.attention, || {
         let (object, decision) = by_object(plan, &mut history, plan.time_limit)?;
         let Some(values) = &mut values else { return Ok((object, decision)) };
@@ -28,7 +29,7 @@ pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Operations,
     })?;
     let first_values = values.map_or(0, |values| values.count());
     let remarks = Remarks { first_values, ..Remarks::default() };
-Ok(Operations { history, recorded, object, decision, remarks })
+    Ok(Operations { history, recorded, object, decision, remarks })
 }
 
 /// Assumes other initial values for keys whose operations cannot be explained, and judges again after each

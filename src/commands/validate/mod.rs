@@ -72,7 +72,8 @@ pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
             Err(failure) if files.parts().is_empty() || logs.is_some() => all.errors.push(failure),
             Err(failure) => {
                 let hints = failure.hint.as_deref().into_iter().chain([independence::ADVICE]);
-                all.errors.push(Failure { hint: Some(Vec::from_iter(hints).join("\n")), ..failure });
+                all.errors
+                    .push(Failure { hint: Some(Vec::from_iter(hints).join("\n")), ..failure });
             }
         }
     }
@@ -98,8 +99,10 @@ fn add_history(
     all: &mut Validation,
 ) -> Result<Option<Failure>, Failure> {
     let began = Instant::now();
-    // Frees the memory of the history before.
-    all.last = None;
+    // Frees the memory of the history before, unless it may be the only one, which the page shows.
+    if all.histories.len() > 1 || plan.args.reports.report.is_none() {
+        all.last = None;
+    }
     let read = match plan.stops_reading(began) {
         Some(_) => Read::Stopped(Reason::Interrupt),
         None => reading::read(plan, files)?,
@@ -116,7 +119,8 @@ fn add_history(
         Read::Recorded(history) => {
             let recording = checking::check(&plan.since(began), (files, *history), is_in_full)?;
             let mut section = recording.section(plan.format.is_json());
-            let warning = independence::warning(plan, &recording, section.outcome.exit(), began.elapsed());
+            let warning =
+                independence::warning(plan, &recording, section.outcome.exit(), began.elapsed());
             section.outcome.warnings.splice(..0, warning);
             all.histories.push(section);
             all.last = Some(recording);
@@ -126,10 +130,11 @@ fn add_history(
 }
 
 pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &mut Teller<'_>) {
-    let judged = validation.last.as_ref().filter(|_| plan.args.witness.is_some()).map(|one| &one.judged);
-    let witness = judged.ok_or("no history was checked").and_then(|judged| {
-        Ok(output::validate::witness(judged.history(), &judged.witness()?))
-    });
+    let judged =
+        validation.last.as_ref().filter(|_| plan.args.witness.is_some()).map(|one| &one.judged);
+    let witness = judged
+        .ok_or("no history was checked")
+        .and_then(|judged| Ok(output::validate::witness(judged.history(), &judged.witness()?)));
     let (kind, why) = (ResultFile::Witness, witness.as_ref().err().copied().unwrap_or_default());
     let file = files::with_content((&plan.args.witness, kind), witness.ok(), why);
     teller.wrote(file.map(|(path, witness)| files::write_json(path, kind, &witness)));
@@ -138,7 +143,7 @@ pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &m
 /// Returns the page with the history and the logs, for a file or for a server.
 pub(crate) fn page(plan: &Plan<'_>, validation: &Validation, is_file: bool) -> Page {
     let mut page = Page::default();
-    if let Some(recording) = &validation.last {
+    if let Some(recording) = validation.last.as_ref().filter(|_| validation.histories.len() == 1) {
         let limits = plan.limits(recording.judged.history().operations.len(), None);
         let options = plan.options(&limits, Duration::ZERO);
         page.history.insert(recording.page(is_file.then_some(&options))).view.file = plan.title();
@@ -151,7 +156,10 @@ pub(crate) fn page(plan: &Plan<'_>, validation: &Validation, is_file: bool) -> P
 
 /// Returns the page of a validation with its outcome, and the whole history for the server.
 #[cfg(feature = "explore")]
-pub(crate) fn for_server(plan: &Plan<'_>, validation: Validation) -> (Page, Option<explorer::Recording>) {
+pub(crate) fn for_server(
+    plan: &Plan<'_>,
+    validation: Validation,
+) -> (Page, Option<explorer::Recording>) {
     let mut page = page(plan, &validation, false);
     page.outcome = validation.report().0.json();
     (page, validation.last.map(|recording| recording.judged.for_server()))

@@ -6,19 +6,19 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use base::limits::{Meter, Resource};
-use conformance::Listed;
 use checker::linearize::{Attention, Level, Limits, Reason};
+use conformance::Listed;
 use models::isolation::{self, Assumption};
 use models::judge::JudgeOptions;
 use traces::{Clock, Dialect, FailedCas, Keys, NilRead, PutReturns};
 
+use crate::args::{
+    ClockArg, FailedCasArg, Format, JudgingArgs, KeysArg, NilReadArg, PutReturnsArg,
+};
 use crate::commands::telling::Teller;
 use crate::files::ResultFile;
-use crate::runtime::error::{Failure, Kind};
-use crate::args::{
-    ClockArg, FailedCasArg, Format, KeysArg, NilReadArg, PutReturnsArg, JudgingArgs,
-};
 use crate::runtime::command_context::Context;
+use crate::runtime::error::{Failure, Kind};
 use crate::runtime::{memory, waiting};
 
 /// Time for the work after a verdict, unless judging took longer. A little less than half a second, because a step
@@ -59,15 +59,22 @@ pub(crate) struct Plan<'a> {
     pub(super) memory_limit: Option<u64>,
     pub(super) explain_time: Option<Duration>,
     pub(crate) format: Format,
-    pub(crate) has_page: bool,
+    /// Whether the explorer will show the result.
+    pub(crate) is_served: bool,
 }
 
 impl<'a> Plan<'a> {
-    pub(crate) fn new(context: &'a Context, args: &'a JudgingArgs, paths: Vec<PathBuf>) -> Result<Plan<'a>, Failure> {
+    pub(crate) fn new(
+        context: &'a Context,
+        args: &'a JudgingArgs,
+        paths: Vec<PathBuf>,
+    ) -> Result<Plan<'a>, Failure> {
         let isolation = args.level.as_deref().and_then(isolation::Level::named);
         if args.any_initial && args.level.is_some() && isolation.is_none() {
             let message = "the argument '--any-initial' cannot be used with a consistency level of single operations";
-            return Err(Failure::new(Kind::Usage, message).hint("leave --level out, or give --initial"));
+            return Err(
+                Failure::new(Kind::Usage, message).hint("leave --level out, or give --initial")
+            );
         }
         let mut dialect = Dialect::default();
         dialect.operation_numbers.clone_from(&args.op_numbers);
@@ -79,9 +86,14 @@ impl<'a> Plan<'a> {
             PutReturnsArg::Nothing => PutReturns::Nothing,
         });
         let is_named = |one: &Assumption| args.assume.iter().any(|name| name == one.name());
-Ok(Plan { context, args, protocol: args.protocol.as_deref().map(|name| protocol(context, name)).transpose()?,
+        Ok(Plan {
+            context,
+            args,
+            protocol: args.protocol.as_deref().map(|name| protocol(context, name)).transpose()?,
             attention: Arc::default(),
-            paths: paths.into(), hidden_folder: PathBuf::new(), is_separate: false,
+            paths: paths.into(),
+            hidden_folder: PathBuf::new(),
+            is_separate: false,
             reading: reading_options(context, args),
             dialect,
             object: None,
@@ -91,7 +103,9 @@ Ok(Plan { context, args, protocol: args.protocol.as_deref().map(|name| protocol(
             time_limit: args.time.limit,
             memory_limit: memory::limit(args.memory.limit),
             explain_time: args.explain_time,
-format: Format::Human, has_page: args.reports.report.is_some(), })
+            format: Format::Human,
+            is_served: false,
+        })
     }
 
     pub(crate) fn teller(&self) -> Result<Teller<'a>, Failure> {
@@ -112,7 +126,8 @@ format: Format::Human, has_page: args.reports.report.is_some(), })
 
     pub(super) fn title(&self) -> String {
         let is_upload = self.hidden_folder != Path::new("");
-        let title = |name: &PathBuf| if is_upload { name.display().to_string() } else { title(name) };
+        let title =
+            |name: &PathBuf| if is_upload { name.display().to_string() } else { title(name) };
         Vec::from_iter(self.names().iter().map(title)).join(", ")
     }
 

@@ -14,7 +14,12 @@ use crate::output::validate::{Operations, Undone};
 use crate::progress;
 
 /// Explains a verdict that `took` this long. Judges the weaker levels only if `shows_weaker`.
-pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration, shows_weaker: bool) {
+pub(super) fn explain(
+    plan: &Plan<'_>,
+    judged: &mut Operations,
+    took: Duration,
+    shows_weaker: bool,
+) {
     progress::during("explaining the verdict", || add_reasons(plan, judged, took, shows_weaker));
     let Operations { decision, remarks, .. } = judged;
     let is_large =

@@ -17,7 +17,8 @@ pub(super) fn check(plan: &Plan<'_>, (protocol, found): Logs, all: &mut Validati
     let mut options = conformance::Options::default();
     options.versions = joined.iter().flat_map(Joined::versions).collect();
     options.is_complete = plan.args.complete;
-    (options.stop, options.wants_excerpt) = (&stop, plan.has_page);
+    options.stop = &stop;
+    options.wants_excerpt = plan.is_served || plan.args.reports.report.is_some();
     let judge = |found| progress::during("checking the logs", || protocol.judge(found, &options));
     let reports = match found.as_ref().map(judge) {
         Ok(Ok(reports)) => reports,

@@ -3,14 +3,12 @@
 use std::time::Duration;
 
 use checker::linearize::Level as Consistency;
-use models::isolation::{
-    self, Assumption, Isolation, Level, OBJECT, Options, Timing, Verdict,
-};
+use models::isolation::{self, Assumption, Isolation, Level, OBJECT, Options, Timing, Verdict};
 use models::judge::as_transactions;
 use traces::{History, NilRead, StepKind};
 
-use crate::output::validate::Transactions;
 use super::plan::Plan;
+use crate::output::validate::Transactions;
 use crate::progress;
 use crate::runtime::error::{Failure, Kind};
 
@@ -40,10 +38,7 @@ pub(super) fn are_wanted(plan: &Plan<'_>, history: &History) -> Result<bool, Fai
 }
 
 /// Judges a recording. Single operations become transactions of one step.
-pub(super) fn judge(
-    plan: &Plan<'_>,
-    history: History,
-) -> Result<Transactions, Failure> {
+pub(super) fn judge(plan: &Plan<'_>, history: History) -> Result<Transactions, Failure> {
     let level = level(plan, &history)?;
     let history =
         as_transactions(history).map_err(|error| Failure::new(Kind::File, error.to_string()))?;
@@ -60,8 +55,10 @@ pub(super) fn judge(
     (options.assumptions, options.time_for_others) = (plan.assumptions.clone(), plan.explain_time);
     (options.limits.time, options.limits.memory) = (plan.time_limit, plan.memory_limit);
     let interrupt = &plan.attention.interrupt;
-    let report = progress::during("judging transactions", || isolation::judge(&history, &options, interrupt));
-Ok(Transactions { history, options, report, depends_on: Vec::new() })
+    let report = progress::during("judging transactions", || {
+        isolation::judge(&history, &options, interrupt)
+    });
+    Ok(Transactions { history, options, report, depends_on: Vec::new() })
 }
 
 /// Returns the isolation level that the user has asked for, or the one that corresponds to their consistency level.
@@ -102,7 +99,7 @@ pub(super) fn explain(plan: &Plan<'_>, judged: &mut Transactions) {
         (Some(plan.explain_time(Duration::ZERO)), Some(Duration::ZERO));
     // A second verdict takes as long as the first one.
     if options.limits.time.is_some_and(|time| time < report.elapsed) {
-return;
+        return;
     }
     let keeps = |history: &History, options: &Options| {
         isolation::judge(history, options, &plan.attention.interrupt).verdict(options.level)

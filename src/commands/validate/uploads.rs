@@ -37,7 +37,7 @@ pub(crate) fn validate(
     let prefix = folder.path().join("").display().to_string();
     let problem = |failure: Failure| Problem::Malformed(failure.message.replace(&prefix, ""));
     let mut plan = Plan::new(context, &args, paths).map_err(problem)?;
-    (plan.object, plan.has_page) = (upload.object.clone(), true);
+    (plan.object, plan.is_served) = (upload.object.clone(), true);
     plan.hidden_folder = folder.path().to_owned();
     Ok(super::for_server(&plan, super::validate(&plan).map_err(problem)?))
 }

@@ -15,13 +15,13 @@ use models::registry::{
 
 use self::result_data::CheckRun;
 use self::scale as check_scale;
-use super::outcome::Outcome;
 use super::counterexample::{self, ShownPath};
 use super::formatting::{
-    BAD, DIM, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability,
-    seconds, shell_word, thousands, width,
+    BAD, DIM, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability, seconds,
+    shell_word, thousands, width,
 };
 use super::next_steps;
+use super::outcome::Outcome;
 use crate::runtime::memory;
 
 type Report = PropertyReport<StateView, EventView>;
@@ -222,7 +222,8 @@ pub(super) fn bounds_of(run: &CheckRun<'_>) -> String {
 /// Describes the bounds, the seeded bug, the script, which is a fixed list of steps before the search, and the parts of
 /// the protocol that have had no effect.
 pub(super) fn scope(run: &CheckRun<'_>) -> String {
-    let mut text = paragraph("  bounds  ", &bounds_of(run), width()) + &unbounded_faults::scope(run);
+    let mut text =
+        paragraph("  bounds  ", &bounds_of(run), width()) + &unbounded_faults::scope(run);
     if let Some(facts) = &run.real {
         text += &paragraph("  timers  ", &real_code::timers(&facts.timers), width());
         text += &real_code::remarks(&facts.ignored_fields, &facts.remarks);

@@ -4,11 +4,11 @@ use checker::system::NetworkKind;
 use implementation::{CountedTimer, Facts, Rerun, Stage, Unchecked};
 use models::registry::Instance;
 
-use crate::output::outcome::Outcome;
-use crate::output::style::plain;
 use super::result_data::CheckRun;
 use crate::output::counterexample;
 use crate::output::formatting::{OPEN, UNBROKEN, and, counted, paragraph, thousands, width};
+use crate::output::outcome::Outcome;
+use crate::output::style::plain;
 
 /// Lists the invariants that were not checked, grouped by the reason, and what was `not_explored`.
 pub(crate) fn not_checked(invariants: &[Unchecked], not_explored: &[&str]) -> Vec<String> {
@@ -277,11 +277,11 @@ pub(crate) fn deviations(rerun: &Rerun) -> Vec<String> {
 /// Returns the report on saved steps that do not show their property any more.
 pub(crate) fn repaired(instance: &dyn Instance, rerun: &Rerun) -> Outcome {
     let (subject, name) = (super::subject(instance), rerun.replayed.property.name);
-let steps = counterexample::steps_as_table(&rerun.replayed.path, 0, width());
-let mut text = format!("\n{}\n", plain(&steps));
+    let steps = counterexample::steps_as_table(&rerun.replayed.path, 0, width());
+    let mut text = format!("\n{}\n", plain(&steps));
     let proviso = "This is one schedule. `check` explores all others.".to_owned();
     for sentence in deviations(rerun).into_iter().chain([proviso]) {
         text += &paragraph("", &sentence, width());
     }
-Outcome::new(format!("{subject}: the saved steps do not violate `{name}` any more"), text)
+    Outcome::new(format!("{subject}: the saved steps do not violate `{name}` any more"), text)
 }

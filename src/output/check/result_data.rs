@@ -9,9 +9,9 @@ use models::registry::{
     Request, SavedCounterexample, StateView, WithinBounds,
 };
 
-use crate::runtime::error::Exit;
 use crate::args::{LivenessArgs, ScaleArgs};
 use crate::output::next_steps::SavedPath;
+use crate::runtime::error::Exit;
 
 /// The choices of the user that a report repeats, or on which its advice depends.
 pub(crate) struct Asked {
@@ -152,7 +152,7 @@ impl NetworkRun {
 
     pub(crate) fn verdict(&self) -> Verdict {
         let verdicts = self.goals.iter().map(|goal| self.verdict_on(goal));
-verdicts.max_by_key(|verdict| Exit::from(*verdict)).unwrap_or(Verdict::Holds)
+        verdicts.max_by_key(|verdict| Exit::from(*verdict)).unwrap_or(Verdict::Holds)
     }
 
     /// Returns the run that shows the worst verdict, if that has one.

@@ -4,14 +4,14 @@
 use checker::Verdict;
 use models::registry::{Covered, Listed};
 
-use crate::output::outcome::Outcome;
-use crate::runtime::error::Exit;
 use super::result_data::CheckRun;
 use super::unbounded_faults;
 use crate::output::check;
 use crate::output::formatting::{
     BAD, GOOD, OPEN, UNBROKEN, padded, paragraph, seconds, thousands, width,
 };
+use crate::output::outcome::Outcome;
+use crate::runtime::error::Exit;
 
 /// Returns the line about one scope. `names` is the length of the longest name of a scope, for alignment.
 pub(crate) fn line(run: &CheckRun<'_>, names: usize) -> String {

@@ -13,12 +13,11 @@ use models::registry::Instance;
 
 pub(crate) use self::json::json;
 use super::check::{bounds, class, subject};
-use super::outcome::{Check, Outcome};
 use super::counterexample::steps_as_table;
 use super::formatting::{
-    BAD, BOLD, GOOD, MOST_NAMES, OPEN, and, bytes, counted, listed, paragraph, seconds, thousands,
-    width,
+    BAD, BOLD, MOST_NAMES, and, bytes, counted, listed, paragraph, seconds, thousands, width,
 };
+use super::outcome::{Check, Outcome};
 
 /// Headings of the rows that say what a verdict leaves out.
 const GAPS: [&str; 4] = ["not asked", "not shown", "ignored", "allowed"];
@@ -86,11 +85,7 @@ fn headline(run: &DriveRun<'_>) -> String {
         }
         (None, _) => format!("inconclusive, {}", open_reason(report)),
     };
-    format!(
-        "{}, scope {}: {verdict}",
-        run.instance.protocol(),
-        run.instance.scope()
-    )
+    format!("{}, scope {}: {verdict}", run.instance.protocol(), run.instance.scope())
 }
 
 /// Says why a run without a difference has no verdict.

@@ -117,5 +117,5 @@ pub(crate) fn table(table: &NetworkTable<'_>, verdict: &'static str) -> impl Ser
         })
     });
     let (networks, cells) = (&table.networks, cells.collect());
- Table { schema: SCHEMA, verdict, networks, cells, total_seconds: table.seconds }
+    Table { schema: SCHEMA, verdict, networks, cells, total_seconds: table.seconds }
 }

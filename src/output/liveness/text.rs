@@ -3,7 +3,6 @@
 use checker::search::liveness::{FirstLeaders, Outlook, Starts, Undecided};
 use models::registry::{GoalView, Instance, LassoView};
 
-use crate::output::outcome::Outcome;
 use super::FAIRNESS;
 use crate::output::check::result_data::{CheckRun, NetworkRun};
 use crate::output::check::{bounds, next_commands, scope, subject};
@@ -11,6 +10,7 @@ use crate::output::counterexample::steps_with_notes;
 use crate::output::formatting::{
     BAD, DIM, bytes, counted, fitted_table, paragraph, seconds, thousands, width,
 };
+use crate::output::outcome::Outcome;
 
 pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> Outcome {
     let Some(worst) = judged.worst() else { return Outcome::default() };
@@ -55,8 +55,8 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> Outcome {
     if let Some(lasso) = judged.lasso() {
         text += &format!("\n{}{}", show(lasso, width()), next_commands(run));
     }
-let (subject, name) = (subject(run.instance), &judged.network.name);
-Outcome::new(format!("{subject}, network {name}: {}", headline(worst)), text)
+    let (subject, name) = (subject(run.instance), &judged.network.name);
+    Outcome::new(format!("{subject}, network {name}: {}", headline(worst)), text)
 }
 
 /// Returns the report on a saved loop that was executed again.
@@ -84,7 +84,6 @@ pub(crate) fn show(lasso: &LassoView, width: usize) -> String {
         conclusion.trim_end()
     )
 }
-
 
 /// Says in one line what the verdict on a goal is.
 pub(crate) fn headline(goal: &GoalView) -> String {

@@ -28,7 +28,9 @@ pub(super) fn report(judged: &Operations) -> serde_json::Value {
     let Operations { history, decision, remarks, .. } = judged;
     let judgement = &decision.judgement;
     let (core, broken_by) = match &judgement.answer {
-        Answer::NotLinearizable(core) => (Some(core_json(history, core, decision.reason.as_ref())), None),
+        Answer::NotLinearizable(core) => {
+            (Some(core_json(history, core, decision.reason.as_ref())), None)
+        }
         Answer::Broken(operations) => (None, Some(operations_json(history, operations))),
         _ => (None, None),
     };

@@ -43,7 +43,11 @@ pub(crate) trait Judged {
     /// Returns the orders that explain all operations, or why there are none.
     fn witness(&self) -> Result<Vec<Vec<u32>>, &'static str>;
     /// With `for_states`, the page also gets the states of the object, because it has no server to ask.
-    fn page(&self, store: &guarantees::Report, for_states: Option<&JudgeOptions<'_>>) -> HistoryPage;
+    fn page(
+        &self,
+        store: &guarantees::Report,
+        for_states: Option<&JudgeOptions<'_>>,
+    ) -> HistoryPage;
     #[cfg(feature = "explore")]
     fn for_server(self: Box<Self>) -> explorer::Recording;
 }

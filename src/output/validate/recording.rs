@@ -46,19 +46,24 @@ impl Recording {
         };
         let values = if worst.level == level.level { "" } else { &level.words };
         let mut outcome = Outcome::new(headline(worst), fact("values", values) + &self.details())
-            .with(Check { took: self.judged.work().1, ..check(worst.level, &file, Some(worst.exit)) });
+            .with(Check {
+                took: self.judged.work().1,
+                ..check(worst.level, &file, Some(worst.exit))
+            });
         for other in &verdicts[1..] {
             let check = check(other.level, &file, Some(other.exit));
             outcome.checks.push(Check { summary: headline(other), ..check });
         }
-        outcome.not_checked = [self.missing.evidence.clone(), self.survey.not_checked(history)].concat();
+        outcome.not_checked =
+            [self.missing.evidence.clone(), self.survey.not_checked(history)].concat();
         let refusals = Warning::of_refusals(history);
         outcome.warnings.extend(refusals.iter().map(|warning| warning.message.clone()));
         let warnings = Vec::from_iter(refusals.into_iter().chain(Warning::of_reader(history)));
         let json = has_json.then(|| self.json(worst, &warnings, &outcome)).unwrap_or_default();
         let mut remarks = self.judged.remarks();
         remarks.extend(warnings.into_iter().map(|one| one.message).chain(self.judged.undone()));
-        let because = if worst.exit == Exit::Violated { worst.because.clone() } else { String::new() };
+        let because =
+            if worst.exit == Exit::Violated { worst.because.clone() } else { String::new() };
         Section { outcome, file, verdict: Some(worst.words.clone()), because, remarks, json }
     }
 

@@ -163,7 +163,6 @@ pub(super) struct Warning {
 }
 
 impl Warning {
-
     /// Returns a warning if the system has refused most operations, because the verdict then covers only the rest.
     pub fn of_refusals(history: &History) -> Option<Warning> {
         let mut errors: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
@@ -226,7 +225,6 @@ pub(crate) fn warnings(history: &History) -> Vec<String> {
     };
     Warning::of_reader(history).into_iter().map(line).collect()
 }
-
 
 /// Returns a sentence if more than half of `all` operations were refused. `error` is the most common reason.
 pub(crate) fn mostly_refused(refused: u64, all: u64, error: &str) -> Option<String> {

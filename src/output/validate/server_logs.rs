@@ -3,17 +3,17 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use checker::linearize::Reason;
 use conformance::{Coverage, Refusal, Report, Suspect, UncheckedFields, Verdict};
 use models::registry::{SCHEMA, compact};
 use serde_json::{Value, json};
-use checker::linearize::Reason;
 
 use super::joined::Joined;
 use super::section::{Section, check, why_stopped};
-use crate::output::outcome::{Check, Outcome};
 use crate::output::formatting::{
-    BOLD, fact, and, bytes, counted, listed, paragraph, seconds, table, thousands, width,
+    BOLD, and, bytes, counted, fact, listed, paragraph, seconds, table, thousands, width,
 };
+use crate::output::outcome::{Check, Outcome};
 use crate::runtime::error::Exit;
 use crate::runtime::memory;
 
@@ -65,7 +65,9 @@ impl ServerLogs {
                 .with(Check { took, ..check(&class, &name, verdict) })
         };
         let mut all = Vec::from_iter(self.reports.iter().map(outcome));
-        if let Some(reason) = self.stopped.filter(|_| all.iter().all(|one| one.exit() == Exit::Holds)) {
+        if let Some(reason) =
+            self.stopped.filter(|_| all.iter().all(|one| one.exit() == Exit::Holds))
+        {
             let when = if all.is_empty() { " while reading" } else { "" };
             all.push(Section::unread(self.name(), reason, &(why_stopped(reason) + when)).outcome);
         }
@@ -104,8 +106,8 @@ impl ServerLogs {
 
     /// Returns a name for the files.
     pub(crate) fn name(&self) -> String {
-let name = |path: &PathBuf| path.display().to_string();
-match &self.paths[..] {
+        let name = |path: &PathBuf| path.display().to_string();
+        match &self.paths[..] {
             [first, _, _, _, ..] => format!(
                 "{} and {}",
                 name(first),
@@ -132,7 +134,11 @@ match &self.paths[..] {
                 let is_stopped = report.explained < report.lines;
                 format!(
                     "unknown, {}",
-                    self.stopped.filter(|_| is_stopped).map(why_stopped).or(reason.clone()).unwrap_or_default()
+                    self.stopped
+                        .filter(|_| is_stopped)
+                        .map(why_stopped)
+                        .or(reason.clone())
+                        .unwrap_or_default()
                 )
             }
         };
@@ -140,7 +146,7 @@ match &self.paths[..] {
     }
 
     /// Returns the report on the logs in one format.
-fn details(&self, report: &Report) -> String {
+    fn details(&self, report: &Report) -> String {
         let servers: Vec<_> = report
             .servers
             .iter()
@@ -167,7 +173,7 @@ fn details(&self, report: &Report) -> String {
         }
         unchecked(&report.fields).iter().for_each(|(name, said)| text += &fact(name, said));
         let notes = report.notes.iter().filter(|note| !report.missing.contains(note));
-text.extend(notes.map(|note| fact("note", note)));
+        text.extend(notes.map(|note| fact("note", note)));
         text += &fact(
             "took",
             &format!("{}, peak memory {}", seconds(self.took.as_secs_f64()), bytes(memory::peak())),

@@ -14,7 +14,7 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         (report.verdict == Verdict::Refused, report.commits.len(), report.explained)
     };
     let report = logs.reports.iter().max_by_key(merit)?;
-let excerpt = report.excerpt.as_ref()?;
+    let excerpt = report.excerpt.as_ref()?;
     let (mut details, explanations) = (verdict(logs, report), logs.explanations());
     if !explanations.is_empty() {
         details.push("The history of the clients is not linearizable.".to_owned());

@@ -5,32 +5,37 @@ use std::cell::OnceCell;
 use std::path::Path;
 
 use checker::linearize::Reason;
-use traces::directory::Missing;
 use models::guarantees::{self, Finding};
 use models::survey::{self, Writes};
 use serde_json::{Value, json};
+use traces::directory::Missing;
 use traces::{Format, History, Timeline};
 
 use super::contradiction_explanation::label;
 use super::judged::Verdict;
 use super::section::why_stopped;
-use crate::output::style::one_line;
 use super::violation::bars;
 use crate::output::formatting::{
     BOLD, DIM, and, counted, fact, listed, paragraph, seconds, thousands, width,
 };
+use crate::output::style::one_line;
 
 pub(crate) struct Survey {
- pub(super) guarantees: guarantees::Report,
- /// Why the guarantees have no verdict.
- stopped: Option<Reason>,
+    pub(super) guarantees: guarantees::Report,
+    /// Why the guarantees have no verdict.
+    stopped: Option<Reason>,
     timeline: Timeline,
     outage: Option<(u64, u64)>,
     writes: Option<Writes>,
 }
 
 impl Survey {
-    pub(crate) fn of(history: &History, object: &str, missing: &Missing, stop: &dyn Fn() -> Option<Reason>) -> Survey {
+    pub(crate) fn of(
+        history: &History,
+        object: &str,
+        missing: &Missing,
+        stop: &dyn Fn() -> Option<Reason>,
+    ) -> Survey {
         let stopped = OnceCell::new();
         let is_stopped = || stop().inspect(|reason| _ = stopped.set(*reason)).is_some();
         let guarantees = guarantees::check_until(history, &is_stopped);
@@ -44,7 +49,8 @@ impl Survey {
             || history.files.iter().any(|file| file.name.ends_with("faults.jsonl"));
         let has_revisions = !history.annotations.revisions.answers.is_empty();
         let writes = ((has_faults || has_revisions)
-            && stop().is_none() && object != "counter"
+            && stop().is_none()
+            && object != "counter"
             && !history.annotations.has_no_clock)
             .then(|| survey::writes(history))
             .flatten();
@@ -68,10 +74,11 @@ impl Survey {
     }
 
     pub(super) fn not_checked(&self, history: &History) -> Vec<String> {
-        let untested = self.guarantees.untested.chunk_by(|one, next| one.1 == next.1).map(|group| {
-            let names = Vec::from_iter(group.iter().map(|(guarantee, _)| guarantee.name()));
-            format!("{}: {}", and(&names), group[0].1)
-        });
+        let untested =
+            self.guarantees.untested.chunk_by(|one, next| one.1 == next.1).map(|group| {
+                let names = Vec::from_iter(group.iter().map(|(guarantee, _)| guarantee.name()));
+                format!("{}: {}", and(&names), group[0].1)
+            });
         let stopped = self.stopped.map(|_| "the guarantees about revisions and watches");
         let others = history.annotations.revisions.unchecked.iter().copied().chain(stopped);
         others.map(str::to_owned).chain(untested).collect()
@@ -97,14 +104,18 @@ impl Survey {
         });
         let mut text = String::new();
         if !history.faults.is_empty() {
-            text += &fact("faults", &format!("{} recorded", thousands(history.faults.len() as u64)));
+            text +=
+                &fact("faults", &format!("{} recorded", thousands(history.faults.len() as u64)));
         }
-        text.extend(self.outage.map(|outage| fact("outage", &self.outage_in_words(history, outage))));
+        text.extend(
+            self.outage.map(|outage| fact("outage", &self.outage_in_words(history, outage))),
+        );
         text += &fact("writes", &writes.unwrap_or_default());
         text += &fact("guarantees", &verdicts.join("; "));
         if !history.events.is_empty() {
             let events = counted(history.events.len() as u64, "event");
-            let ignored = "inside the system, such as messages and elections, which the verdict ignores";
+            let ignored =
+                "inside the system, such as messages and elections, which the verdict ignores";
             text += &fact("protocol", &format!("{events} {ignored}"));
         }
         text
@@ -171,7 +182,8 @@ fn shown(finding: &Finding) -> String {
         text += &format!(
             "  {BOLD}{}{BOLD:#}  {bar}  {} {DIM}({}){DIM:#}\n",
             label(index),
-one_line(&row.text), one_line(&row.whereabouts)
+            one_line(&row.text),
+            one_line(&row.whereabouts)
         );
     }
     text + "\n" + &paragraph("  ", &finding.sentence, width())

@@ -35,10 +35,14 @@ impl Judged for Operations {
             Answer::Kept(_) => Verdict::kept(level),
             Answer::NotLinearizable(core) => Verdict::broken(level, because(&core.operations)),
             Answer::Broken(operations) => Verdict::broken(level, because(operations)),
-            Answer::Unknown(reason) => Verdict::cut_short(level, reason.name(), &why_stopped(*reason)),
+            Answer::Unknown(reason) => {
+                Verdict::cut_short(level, reason.name(), &why_stopped(*reason))
+            }
             Answer::Contradictory(mistake) => Verdict::cut_short(level, "error", mistake),
             Answer::Weakened => match Unproved::of(&self.history) {
-                Unproved { name, message: Some(why), .. } => Verdict::unknown(level, name, why.into()),
+                Unproved { name, message: Some(why), .. } => {
+                    Verdict::unknown(level, name, why.into())
+                }
                 Unproved { name, .. } => Verdict::cut_short(level, name, WEAKENED),
             },
         }
@@ -48,34 +52,34 @@ impl Judged for Operations {
         let Operations { history, recorded, decision: Decision { judgement, .. }, .. } = self;
         let initial = history.names.show(history.conventions.initial);
         let object = format!("{}, initial value {initial}", self.object.name());
-    let format = format!(
-        "{}; a read of nil means {}, a failed compare-and-set {}",
-        history.format_name(),
-        match history.conventions.nil_read {
-            NilRead::Wildcard => "any value",
-            NilRead::Value => "no value",
-        },
-        match history.conventions.failed_cas {
-            FailedCas::Absent => "is ignored",
-            FailedCas::Observed => "found another value",
-        },
-    );
-    let operations = format!(
-        "{}, {} pending, {}",
-        thousands(*recorded as u64),
-        thousands(history.pending() as u64),
-        counted(judgement.keys.unwrap_or(1) as u64, "key"),
-    );
+        let format = format!(
+            "{}; a read of nil means {}, a failed compare-and-set {}",
+            history.format_name(),
+            match history.conventions.nil_read {
+                NilRead::Wildcard => "any value",
+                NilRead::Value => "no value",
+            },
+            match history.conventions.failed_cas {
+                FailedCas::Absent => "is ignored",
+                FailedCas::Observed => "found another value",
+            },
+        );
+        let operations = format!(
+            "{}, {} pending, {}",
+            thousands(*recorded as u64),
+            thousands(history.pending() as u64),
+            counted(judgement.keys.unwrap_or(1) as u64, "key"),
+        );
         fact("object", &object) + &fact("format", &format) + &fact("operations", &operations)
     }
 
     fn work(&self) -> (String, Duration, String) {
         let judgement = &self.decision.judgement;
-    let engines = match (&judgement.engines[..], &judgement.answer) {
-        ([], Answer::Unknown(_)) => "no engine, because a limit was reached first,".to_owned(),
-        ([], _) => "no engine, because there is nothing to order,".to_owned(),
-        (engines, _) => engines.join(" and "),
-    };
+        let engines = match (&judgement.engines[..], &judgement.answer) {
+            ([], Answer::Unknown(_)) => "no engine, because a limit was reached first,".to_owned(),
+            ([], _) => "no engine, because there is nothing to order,".to_owned(),
+            (engines, _) => engines.join(" and "),
+        };
         (engines, judgement.elapsed, fact("weaker", &weaker(judgement)))
     }
 
@@ -101,30 +105,30 @@ impl Judged for Operations {
     fn evidence(&self) -> String {
         let Operations { history, decision, remarks, .. } = self;
         let mut text = String::new();
-    if decision.reason.is_none() {
-        let summary = decision.summary(history, describe);
-        text.extend(summary.as_ref().map(violation::sentence));
-    }
-    match &decision.judgement.answer {
-        Answer::NotLinearizable(core) => {
-            text += &match &decision.reason {
-                Some(reason) => violation::short_reason(history, reason),
-                None => violation::contradiction(history, core),
-            };
-            if let Some(option) = remarks.better_initial {
-                let advice = format!(
-                    "If keys had another initial value than {}, judge the recording with {option}: \
-                     it is then linearizable.",
-                    history.names.show(history.conventions.initial)
-                );
-                text += &paragraph("  ", &advice, width());
-            }
+        if decision.reason.is_none() {
+            let summary = decision.summary(history, describe);
+            text.extend(summary.as_ref().map(violation::sentence));
         }
-        Answer::Broken(operations) => text += &violation::broken_level(history, operations),
-        _ => {}
+        match &decision.judgement.answer {
+            Answer::NotLinearizable(core) => {
+                text += &match &decision.reason {
+                    Some(reason) => violation::short_reason(history, reason),
+                    None => violation::contradiction(history, core),
+                };
+                if let Some(option) = remarks.better_initial {
+                    let advice = format!(
+                        "If keys had another initial value than {}, judge the recording with {option}: \
+                     it is then linearizable.",
+                        history.names.show(history.conventions.initial)
+                    );
+                    text += &paragraph("  ", &advice, width());
+                }
+            }
+            Answer::Broken(operations) => text += &violation::broken_level(history, operations),
+            _ => {}
+        }
+        text
     }
-    text
-}
 
     fn json(&self) -> serde_json::Value {
         json::report(self)
@@ -135,7 +139,9 @@ impl Judged for Operations {
             Answer::Linearizable(orders) => orders.clone(),
             Answer::Kept(Some(order)) => vec![order.clone()],
             Answer::Kept(None) => {
-                return Err("--witness is only possible for the levels linearizable and sequential");
+                return Err(
+                    "--witness is only possible for the levels linearizable and sequential",
+                );
             }
             _ => return Err("no order was found"),
         };
@@ -145,7 +151,11 @@ impl Judged for Operations {
         Ok(orders)
     }
 
-    fn page(&self, store: &guarantees::Report, for_states: Option<&JudgeOptions<'_>>) -> HistoryPage {
+    fn page(
+        &self,
+        store: &guarantees::Report,
+        for_states: Option<&JudgeOptions<'_>>,
+    ) -> HistoryPage {
         let Operations { history, object, decision, .. } = self;
         let mut page = HistoryPage::of_decision(history, *object, decision, &WORDS, store);
         if let Some(options) = for_states {

@@ -44,7 +44,8 @@ impl Judged for Transactions {
             Verdict::Kept => judged::Verdict::kept(level),
             Verdict::Broken => {
                 let finding = self.report.main_finding(self.options.level);
-                let because = finding.map(|one| format!(": {}, in {}", titled(one), lines(&self.history, one)));
+                let because = finding
+                    .map(|one| format!(": {}, in {}", titled(one), lines(&self.history, one)));
                 judged::Verdict::broken(level, because.unwrap_or_default())
             }
             open => {
@@ -118,7 +119,8 @@ impl Judged for Transactions {
             "steps" | "time" => "the search for some levels was cut short; ask for one with --level, or allow more with --explain-time 1min".to_owned(),
             _ => format!("some levels are unknown: {text}"),
         });
-self.of_clock().into_iter()
+        self.of_clock()
+            .into_iter()
             .chain(self.of_earlier_rows())
             .chain(self.of_similar_level())
             .chain(of_lists)
@@ -182,7 +184,6 @@ impl Transactions {
         self.report.verdict(self.options.level)
     }
 
-
     /// Returns the workload: `list-append`, `rw-register`, or `mixed` for both.
     fn workload(&self) -> &'static str {
         match (self.report.lists, self.report.registers) {
@@ -227,7 +228,6 @@ impl Transactions {
             .chain(named)
             .collect()
     }
-
 
     /// Returns the verdicts without those on real time, if there is no clock.
     fn checked(&self) -> impl Iterator<Item = &(Level, Verdict)> {
@@ -286,8 +286,6 @@ impl Transactions {
         (self.report.verdict(other) == verdict)
             .then(|| format!("{name} means {}, which is {}", other.name(), verdict.name()))
     }
-
-
 
     /// Returns the table of all levels, unless they all have one verdict.
     fn levels(&self) -> String {

@@ -78,7 +78,9 @@ impl Validation {
         parts.extend(self.histories.iter().map(|history| history.outcome.clone()));
         if let (Some(history), sentences @ [_, ..]) = (parts.last_mut(), &logs.explanations()[..]) {
             history.details += &format!("\n  {BOLD}What the servers did:{BOLD:#}\n");
-            history.details.extend(sentences.iter().map(|one| paragraph("  ", &format!("{one}."), width())));
+            history
+                .details
+                .extend(sentences.iter().map(|one| paragraph("  ", &format!("{one}."), width())));
         }
         for check in self.failed() {
             let headline = format!("{}: error, so not all was checked", check.name);
@@ -119,11 +121,14 @@ impl Validation {
         let holds = |one: &Section| one.outcome.exit() == Exit::Holds;
         let (in_full, in_short): (Vec<&Section>, Vec<_>) =
             judged.iter().partition(|one| judged.len() == 1 || !is_brief && !holds(one));
-        let mut parts = Vec::from_iter(in_full.iter().map(|one| joined(vec![one.outcome.clone()]).text()));
+        let mut parts =
+            Vec::from_iter(in_full.iter().map(|one| joined(vec![one.outcome.clone()]).text()));
         let listed = in_short.iter().filter(|one| !is_brief || !holds(one));
-        parts.push(listed.map(|one| one.outcome.title() + &one_line(&one.because) + "\n").collect());
+        parts
+            .push(listed.map(|one| one.outcome.title() + &one_line(&one.because) + "\n").collect());
         let about = |label, texts: fn(&Section) -> &Vec<String>| {
-            let all = in_short.iter().flat_map(|one| texts(one).iter().map(|text| (&*one.file, &**text)));
+            let all =
+                in_short.iter().flat_map(|one| texts(one).iter().map(|text| (&*one.file, &**text)));
             grouped(label, all)
         };
         let of = |files: &[LeftOut], label| {
@@ -147,10 +152,12 @@ impl Validation {
         let verdicts = sections.iter().map(|one| one.verdict.as_deref().unwrap_or("not judged"));
         let verdicts = self.errors.iter().map(|_| "with an error").chain(verdicts);
         let counts = groups(verdicts.map(|verdict| ("", verdict))).into_iter();
-        let counts = counts.map(|(verdict, all)| format!("{} {verdict}", thousands(all.len() as u64)));
+        let counts =
+            counts.map(|(verdict, all)| format!("{} {verdict}", thousands(all.len() as u64)));
         let all = (self.histories.len() + self.errors.len()) as u64;
         let apart = if all > 1 { ", each judged separately" } else { "" };
-        let mut text = format!("{}{apart}: {}", counted(all, "recording"), Vec::from_iter(counts).join(", "));
+        let mut text =
+            format!("{}{apart}: {}", counted(all, "recording"), Vec::from_iter(counts).join(", "));
         if !self.left_out.is_empty() {
             text += &format!("; {} left out", counted(self.left_out.len() as u64, "other path"));
         }
@@ -181,5 +188,5 @@ fn groups<'a>(texts: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<(&'a str, 
             None => groups.push((text, vec![file])),
         }
     }
-groups
+    groups
 }
