@@ -8,6 +8,7 @@ mod json;
 mod junit;
 mod limits;
 mod next_steps;
+mod outcomes;
 mod output_files;
 mod transcripts;
 mod waits;

@@ -46,11 +46,11 @@ fn output_to_a_named_pipe_does_not_replace_the_pipe() {
 }
 
 /// Commands with all their options that write a file, and the end of each command.
-const WRITERS: [(&str, &str, &str); 11] = [
+const WRITERS: [(&str, &str, &str); 13] = [
     ("check raft --bug votes-twice", "--save --report --junit", ""),
     ("check --threads 1", "--export --transcript", FAULTY),
     ("simulate --threads 1", "--save --report --junit --export --transcript", FAULTY),
-    ("replay saved.json", "--report --export --transcript", FAULTY),
+    ("replay saved.json", "--save --report --junit --export --transcript", FAULTY),
     (
         "drive raft --scope lone-server",
         "--save --suggest --report --junit --export --transcript",
@@ -58,14 +58,16 @@ const WRITERS: [(&str, &str, &str); 11] = [
     ),
     ("validate one.jsonl", "--witness --report --junit", ""),
     ("validate --protocol raft log.jsonl", "--report --junit", ""),
-    ("measure gossip --runs 1", "--report", ""),
+    ("measure gossip --runs 1", "--report --junit", ""),
+    ("compare raft lone-server", "--report --junit", ""),
+    ("record raft-rs --seconds 2 --out run-$$ --validate", "--witness --report --junit", ""),
     ("generate", "--save", ""),
     ("generate --format jepsen-edn", "--save", ""),
     ("manual .", "", ""),
 ];
 
 /// An adapter whose servers fail at the first timeout.
-const FAULTY: &str = r#"-- sed -u -e 's/.*"timeout".*/{"error":"no"}/;t' -e 's/.*/{"timers":["T"],"state":{"term":0},"dump":0}/'"#;
+pub const FAULTY: &str = r#"-- sed -u -e 's/.*"timeout".*/{"error":"no"}/;t' -e 's/.*/{"timers":["T"],"state":{"term":0},"dump":0}/'"#;
 
 /// Options that only read, and those that `directories_and_transcripts_of_others_are_left_alone` tests.
 const OTHERS: &str = "--allow --hosts --secret-file --schedule --password-file --cacert --cert --key --histories \
@@ -74,7 +76,8 @@ const OTHERS: &str = "--allow --hosts --secret-file --schedule --password-file -
 #[test]
 fn each_option_with_a_file_is_in_a_table() {
     for (verb, option) in in_help(r"(--[a-z-]+) <(?:FILE|DIR|PATH)") {
-        let rows = WRITERS.iter().chain(&[("explore", "--transcript", "")]);
+        let rows =
+            WRITERS.iter().chain(&[("explore", "--transcript --witness --report --junit", "")]);
         let lists = rows.filter(|row| row.0.starts_with(&verb)).map(|row| row.1).chain([OTHERS]);
         assert!(
             lists.flat_map(str::split_whitespace).any(|known| known == option),

@@ -15,8 +15,10 @@ use crate::common::servers::free_port;
 use crate::common::{quorate, shell::shell};
 
 /// Commands that stall, each with its exit code and words of its output at the time limit.
-const STALLS: [(&str, i32, &str); 14] = [
+const STALLS: [(&str, i32, &str); 16] = [
     ("validate -", 3, "reached while reading"),
+    ("explore - --port 0", 3, "reached while reading"),
+    ("replay -", 3, "waiting for standard input"),
     ("validate pipe", 3, "reached while reading"),
     ("validate --protocol raft - --report r.html", 3, "reached while reading"),
     ("validate --protocol zab pipe", 3, "reached while reading"),
@@ -58,9 +60,12 @@ fn write_hosts(path: &Path, ports: &[u16]) {
 #[test]
 fn the_time_limit_and_ctrl_c_end_every_stall() {
     for (verb, _) in in_help("(?m)^ +(--time-limit) <") {
-        // These two talk to no program of the user.
+        // The first two talk to no program of the user, and the limit of `record` is only for its check.
         let has_row = STALLS.iter().any(|(command, ..)| command.starts_with(&verb));
-        assert!(has_row || ["compare", "bench"].contains(&&*verb), "`{verb}` needs a row");
+        assert!(
+            has_row || ["compare", "bench", "record"].contains(&&*verb),
+            "`{verb}` needs a row"
+        );
     }
     at_once(&STALLS, |(command, expected, words)| {
         let folder = tempfile::tempdir().unwrap();
