@@ -41,6 +41,9 @@ pub(crate) fn of_scope(run: &CheckRun<'_>) -> Outcome {
     if let Some(facts) = &run.real {
         outcome.not_checked.extend(real_code::not_checked(&facts.unchecked, &facts.not_explored));
     }
+    if run.added.is_some_and(|added| !added.holds()) {
+        outcome.not_checked.push("unbounded faults, whose search has no verdict".to_owned());
+    }
     if run.verdict() == Verdict::Holds {
         outcome.not_checked.push(format!("anything beyond the bounds {}", check::bounds_of(run)));
     }

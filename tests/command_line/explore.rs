@@ -207,20 +207,17 @@ fn check_writes_a_violation_as_an_html_page() {
     let arguments = ["replay", "cex.json", "--report", "replay.html"];
     let output = common::run(&common::quorate(), &arguments, directory.path());
     assert_eq!(output.status.code(), Some(1), "{output:?}");
-    assert_eq!(page(&directory.path().join("replay.html")), text);
+    assert_eq!(&content(&page(&directory.path().join("replay.html")))["trace"], trace);
 }
 
 #[test]
-fn check_writes_no_html_page_without_a_violation() {
+fn check_writes_only_its_verdict_on_the_page_without_a_violation() {
     let directory = tempfile::tempdir().expect("a directory");
     let arguments =
         ["check", "raft", "--set", "terms=1", "--scope", "small", "--report", "no.html"];
     let output = common::run(&common::quorate(), &arguments, directory.path());
-    assert!(
-        String::from_utf8_lossy(&output.stderr).contains("no.html is not written"),
-        "{output:?}"
-    );
-    assert!(!directory.path().join("no.html").exists());
+    let shown = content(&page(&directory.path().join("no.html")));
+    assert!(shown["outcome"]["verdict"] == "holds" && shown["trace"].is_null(), "{output:?}");
 
     let arguments = [&BUG[..], &["--report", "no/such/folder.html"]].concat();
     let output = common::run(&common::quorate(), &arguments, directory.path());

@@ -55,15 +55,15 @@ const RECORDINGS: &[Row] = &[
     ("validate watch-one-key.jsonl", 0, ": linearizable", ""),
     ("validate watch-no-header.jsonl", 0, ": linearizable", "reliable-watches"),
     ("validate unread-node", 0, ": linearizable", "n1, which got no final reads"),
-    ("validate unfinished", 3, "is unfinished", "the rest of the run"),
-    ("validate interrupted", 3, "was interrupted", "the rest of the run"),
+    ("validate unfinished", 0, "is unfinished", "the rest of the run"),
+    ("validate interrupted", 0, "was interrupted", "the rest of the run"),
     ("validate nil-read.edn watch-gap.jsonl --separately", 1, ": 1 breaks", ""),
     ("validate nil-read.edn unread-node --separately", 0, "2 linearizable", "n1, which"),
     ("validate watch-gap.jsonl empty.jsonl --separately", 2, ": 1 with an error", ""),
     ("record raft-rs --seconds 3 --out run --validate", 0, ": linearizable", ""),
     ("validate --protocol raft run", 0, "conforms", ""),
     ("validate --protocol raft run/servers.jsonl.gz watch-gap.jsonl", 1, "reliable-watches", ""),
-    ("validate --protocol raft run/servers.jsonl.gz unfinished", 3, "unfinished", "the rest"),
+    ("validate --protocol raft run/servers.jsonl.gz unfinished", 0, "conforms", "is unfinished"),
     ("validate --protocol raft run/servers.jsonl.gz empty.jsonl", 2, "error", ""),
     ("validate --protocol raft run/servers.jsonl.gz --memory-limit 1", 3, "memory limit", ""),
     ("validate --protocol raft cut.ndjson.gz", 0, "conforms", "cut.ndjson.gz"),
@@ -177,6 +177,20 @@ fn each_command_with_reports_has_a_row_and_siblings_share_their_options() {
         options.iter().filter(|(verb, it)| verb == "validate" && it != "--separately")
     {
         assert!(options.contains(&("explore".to_owned(), option.clone())), "{option}");
+    }
+}
+
+#[test]
+fn an_interrupted_recording_without_a_violation_is_inconclusive() {
+    let folder = tempfile::tempdir().unwrap();
+    let script = "quorate record raft-rs --seconds 36000 --out run --validate --junit out.xml &
+        while kill -0 $! && ! grep -qs '\"write\".*\"ok\"' run/history.jsonl; do sleep 0.05; done
+        kill $!; wait $!";
+    let printed = shell(script, folder.path());
+    assert_eq!(printed.status.code(), Some(3), "{}", printed.stderr);
+    let junit = std::fs::read_to_string(folder.path().join("out.xml")).unwrap();
+    for text in [printed.stdout, junit] {
+        assert!(text.contains("unknown: the recording was interrupted"), "{text}");
     }
 }
 

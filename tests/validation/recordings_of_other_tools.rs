@@ -66,7 +66,7 @@ fn recordings_that_were_judged_wrongly_have_the_right_verdict() {
             (
                 "store-root",
                 1,
-                "2 recordings, each judged separately: 1 linearizable, 1 not linearizable",
+                "2 recordings, each judged separately: 1 not linearizable, 1 linearizable",
             ),
             ("etcd-report", 0, "operations 2,"),
             (
@@ -124,7 +124,7 @@ fn each_run_of_a_store_is_judged_once_also_in_an_archive() {
                 .status
                 .success()
         );
-        let summary = "2 recordings, each judged separately: 1 linearizable, 1 not linearizable";
+        let summary = "2 recordings, each judged separately: 1 not linearizable, 1 linearizable";
         assert_verdicts(
             folder.path(),
             &[(name, 1, summary), (name, 1, &format!("{name}/{BAD_RUN}: not"))],
@@ -164,7 +164,7 @@ fn a_large_store_has_one_line_for_each_run_that_is_not_linearizable() {
     for part in [
         "and 23 more: the verdict is the opposite with --nil-read value",
         "left out: store/test/crashed/jepsen.log",
-        "201 recordings, each judged separately: 179 linearizable, 20 not linearizable, 1 unknown, 1 with an error; 1 other path left out",
+        "201 recordings, each judged separately: 1 with an error, 20 not linearizable, 1 unknown, 179 linearizable; 1 other path left out",
         "error: store/test/broken/history.edn:1",
     ] {
         assert!(text.contains(part), "{part} is missing in {text}");

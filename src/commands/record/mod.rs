@@ -78,7 +78,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let credentials = credentials::credentials(system, args)?;
     let default = || PathBuf::from(format!("recording-{}-{}", system.name(), plan.seed));
     let directory = args.out.clone().unwrap_or_else(default);
-    let judging = judging(context, args, &directory)?;
+    let mut judging = judging(context, args, &directory)?;
     // The reports may go into the directory of the recording. If it cannot be made, preparing says so.
     let is_new = !directory.exists() && std::fs::create_dir_all(&directory).is_ok();
     let teller = judging.teller();
@@ -120,6 +120,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         return Ok(Exit::Holds);
     }
     // A Ctrl-C that has ended the recording leaves its part to be checked.
+    judging.was_interrupted = recorded.is_interrupted;
     judging.attention.interrupt.store(false, Ordering::Relaxed);
     let validation = validate::validate(&judging)?;
     validate::write_witness(&judging, &validation, &mut teller);

@@ -29,6 +29,7 @@ pub(super) fn check(
         judged,
         survey,
         missing: missing.clone(),
+        was_interrupted: plan.was_interrupted,
         began: plan.context.began,
         memory_limit: plan.memory_limit,
     };

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use traces::History;
 use traces::directory::RecordingFiles;
+use traces::{Clock, History};
 
 use super::checking;
 use super::plan::Plan;
@@ -42,13 +42,13 @@ pub(super) fn warning(
 
 /// Returns whether a process occurs in two files, and whether its times there overlap.
 fn shared_processes(history: &History) -> (bool, bool) {
-    let time = |call: u64| match history.clock {
+    let time = |call: u64| match history.annotations.times.get(call as usize) {
         _ if history.annotations.has_no_clock => None,
-        traces::Clock::Nanoseconds => Some(call),
-        traces::Clock::Order => *history.annotations.times.get(call as usize)?,
+        Some(recorded) if history.clock == Clock::Order => *recorded,
+        _ => Some(call),
     };
     // For each process, its files with the times of its first and last call there.
-    let mut stays: Vec<Vec<(Option<u64>, Option<u64>, usize)>> = Vec::new();
+    let mut stays = Vec::new();
     for (file, span) in history.files.iter().enumerate() {
         let end = history
             .files

@@ -61,6 +61,8 @@ pub(crate) struct Plan<'a> {
     pub(crate) format: Format,
     /// Whether the explorer will show the result.
     pub(crate) is_served: bool,
+    /// Whether Ctrl-C has ended the recording that this command has made.
+    pub(crate) was_interrupted: bool,
 }
 
 impl<'a> Plan<'a> {
@@ -105,6 +107,7 @@ impl<'a> Plan<'a> {
             explain_time: args.explain_time,
             format: Format::Human,
             is_served: false,
+            was_interrupted: false,
         })
     }
 

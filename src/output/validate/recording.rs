@@ -25,6 +25,8 @@ pub(crate) struct Recording {
     pub(crate) judged: Box<dyn Judged>,
     pub(crate) survey: Survey,
     pub(crate) missing: Missing,
+    /// Whether this command has made the recording, and was interrupted at that.
+    pub(crate) was_interrupted: bool,
     /// The start of the process.
     pub(crate) began: Instant,
     pub(crate) memory_limit: Option<u64>,
@@ -33,15 +35,16 @@ pub(crate) struct Recording {
 impl Recording {
     pub(crate) fn section(&self, has_json: bool) -> Section {
         let (history, level) = (self.judged.history(), self.judged.verdict());
-        let early_end = self.missing.early_end.map(str::to_owned);
+        let early_end = self.missing.early_end.filter(|_| self.was_interrupted).map(str::to_owned);
         let early_end = early_end.map(|why| Verdict::unknown("whole-run", "incomplete", why));
         let mut verdicts = vec![level.clone()];
         verdicts.extend(self.survey.verdict().into_iter().chain(early_end));
         verdicts.sort_by_key(|verdict| Reverse(verdict.exit));
 
         let (file, worst) = (title(history), &verdicts[0]);
-        let headline = |verdict: &Verdict| match verdict.exit {
-            Exit::Violated => format!("{file}: {}", verdict.words),
+        let headline = |verdict: &Verdict| match (verdict.exit, self.missing.early_end) {
+            (Exit::Violated, _) => format!("{file}: {}", verdict.words),
+            (Exit::Holds, Some(end)) => format!("{file}: {} so far, but {end}", verdict.words),
             _ => format!("{file}: {}{}", verdict.words, verdict.because),
         };
         let values = if worst.level == level.level { "" } else { &level.words };
@@ -125,7 +128,8 @@ impl Recording {
             "memory_limit_bytes": self.memory_limit,
             "notes": Value::from_iter(self.notes().chain(self.judged.undone())),
             "reason_text": reason_text,
-            "not_checked": outcome.not_checked,
+            "not_checked": history.annotations.revisions.unchecked,
+        "missing": outcome.not_checked,
         });
         let mut parts = [first, own, last, self.survey.json(history)];
         parts.iter_mut().filter_map(Value::as_object_mut).flat_map(std::mem::take).collect()

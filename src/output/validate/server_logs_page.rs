@@ -57,6 +57,7 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         logs.reports.iter().filter_map(|report| account(logs, report)).collect();
     trace.initial["observed"]["refusal"] =
         report.refusal.as_ref().map(|refusal| marks(refusal, &excerpt.lines)).into();
+    trace.initial["observed"]["explanations"] = explanations.into();
     Some(trace)
 }
 
