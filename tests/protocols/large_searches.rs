@@ -384,6 +384,54 @@ fn processes_from_a_file_of_hosts_find_the_counterexample_of_one_process() {
 }
 
 #[test]
+fn a_process_names_the_first_one_if_that_is_lost() {
+    let directory = directory();
+    write_hosts(directory.path());
+    let command = "check raft --scope large --threads 1 --hosts hosts --disk saved";
+    let mut first = start(command, directory.path());
+    wait_for(&directory.path().join("saved"));
+    let second = start(command, directory.path());
+    wait_for(&directory.path().join("saved/process-2/level-0005.rows"));
+    first.kill().and_then(|()| first.wait()).expect("the first process ends");
+    let output = second.wait_with_output().expect("the second process ends");
+    let notes = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(3), "{notes}");
+    assert!(notes.contains("`inconclusive`, because process 1 at 127.0.0.1:"), "{notes}");
+    assert!(!notes.contains("has the report"), "{notes}");
+}
+
+#[test]
+fn a_search_says_why_it_begins_again() {
+    let directory = directory();
+    let check = "quorate check raft --scope small --processes 2 --max-depth 4 --disk";
+    for (change, reason) in [
+        ("true", None),
+        ("cp -r d old", None),
+        ("rm -r d/process-2", Some("0, because d/process-2 (process 2) was missing")),
+        (
+            "cp old/process-2/* d/process-2",
+            Some("0, because d (process 1) and d/process-2 (process 2) are from different runs"),
+        ),
+        ("truncate -s 0 d/quorate-journal-*", Some("0, because the journal in d (process 1) ends")),
+        (
+            "truncate -s -1 d/quorate-journal-*",
+            Some("4, because the journal in d (process 1) ends"),
+        ),
+        ("true", None),
+    ] {
+        let printed = shell(&format!("{change} && {check} d"), directory.path());
+        let notes = printed.stderr;
+        assert_eq!(printed.status.code(), Some(3), "{change}: {notes}");
+        assert_eq!(
+            notes.matches("begins again at depth").count(),
+            usize::from(reason.is_some()),
+            "{change}: {notes}"
+        );
+        assert!(notes.contains(reason.unwrap_or_default()), "{change}: {notes}");
+    }
+}
+
+#[test]
 fn processes_with_different_commands_or_a_wrong_file_of_hosts_are_refused() {
     let (directory, command) = (directory(), "check raft --hosts hosts");
     write_hosts(directory.path());

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use checker::search::scale::{Scale, ScaleError, ScaleReport};
+use checker::search::scale::{Accident, Scale, ScaleError, ScaleReport};
 use checker::{Options, Watch};
 use models::registry::{CheckReport, Instance};
 
@@ -44,6 +44,7 @@ pub(super) fn check(
     if plan.asked.scale.trust_checkpoint {
         scale.trusted.push(PROGRAM.to_owned());
     }
+    scale.on_repetition = Some(&|reason| progress::beside(|| output::note(reason)));
     let mut locks = Vec::new();
     let mut prepare = |index: usize| {
         scale.checkpoint =
@@ -75,7 +76,24 @@ pub(super) fn check(
             "`{name}` is newer than the checkpoint, and the verdict does not cover it"
         ));
     }
+    if !is_first {
+        output::note(&ending(instance.judge(&checked).verdict.name(), facts.accident.as_ref()));
+    }
     Ok((checked, Some(Scaled { facts, is_first, peak_of_others })))
+}
+
+/// Says how the search has ended, for a process that prints no report.
+fn ending(verdict: &str, accident: Option<&Accident>) -> String {
+    match accident {
+        // The lost process may be the first one, and then there is no report.
+        Some(Accident::ProcessLost(which)) => {
+            format!("the verdict is `{verdict}`, because {which}")
+        }
+        Some(accident) => {
+            format!("the verdict is `{verdict}` ({accident}); process 1 has the report")
+        }
+        None => format!("the verdict is `{verdict}`; process 1 has the report"),
+    }
 }
 
 /// Returns the directory of one process. The first process uses the given one itself, so that a run with another

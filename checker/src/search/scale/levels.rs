@@ -6,6 +6,7 @@ use super::audit::Audit;
 use super::block_file::BlockFile;
 use super::checkpoint::{Checkpoint, SavedLevel};
 use super::halt::Halt;
+use super::repetition::{self, Holding};
 use super::settings::ScaleReport;
 use super::storage::{Context, Explored, Storage};
 use crate::search::common::report::Cut;
@@ -30,6 +31,8 @@ pub(super) struct Levels<'a> {
     /// Events that this process has counted in the complete levels.
     pub(super) events: EventCounts,
     pub(super) report: ScaleReport,
+    /// See [`Scale::on_repetition`](super::Scale::on_repetition). `None` once it was called.
+    pub(super) on_repetition: Option<&'a (dyn Fn(&str) + Sync)>,
 }
 
 impl Levels<'_> {
@@ -72,10 +75,22 @@ impl Levels<'_> {
         if self.audit.covers(level) {
             self.audit.compare_events(level, checkpoint)?;
         }
+        let is_recorded = checkpoint.generated(level).is_some();
         let taken = checkpoint.take(context, level, self.storage.paths(level));
-        let run = taken.as_ref().map(|taken| taken.as_ref().map(|(saved, _)| saved.run));
-        let runs = context.exchange.gather(run.map_err(Halt::clone))?;
-        let Some((mut saved, files)) = taken?.filter(|_| runs.iter().all(|run| *run == runs[0]))
+        let own = taken.as_ref().map(|taken| Holding {
+            directory: context.checkpoint.map_or(String::new(), |path| path.display().to_string()),
+            is_recorded,
+            run: taken.as_ref().map(|(saved, _)| saved.run),
+            has_next: self.storage.paths(level + 1).iter().any(|path| path.exists()),
+        });
+        let all = context.exchange.gather(own.map_err(Halt::clone))?;
+        if let Some(reason) = repetition::reason(level, &all)
+            && let Some(tell) = self.on_repetition.take()
+        {
+            tell(&reason);
+        }
+        let Some((mut saved, files)) =
+            taken?.filter(|_| all.iter().all(|one| one.run == all[0].run))
         else {
             return Ok(None);
         };

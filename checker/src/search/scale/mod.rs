@@ -52,6 +52,7 @@ mod in_runs;
 mod journal;
 mod levels;
 mod ownership;
+mod repetition;
 mod row_blocks;
 mod runs;
 mod settings;
@@ -190,6 +191,7 @@ fn explore(
         shown: vec![None; plan.expectations.len()],
         depth: 0,
         first_violation: None,
+        on_repetition: scale.on_repetition,
         events: EventCounts::default(),
         report: ScaleReport { processes: exchange.count, unjudged, ..ScaleReport::default() },
     };

@@ -28,6 +28,9 @@ pub struct Scale<'a> {
     pub trusted: Vec<String>,
     /// Names in `identity` that a checkpoint may lack, because it can be older than they are.
     pub optional: Vec<String>,
+    /// Gets a sentence with the reason as soon as the search repeats work because a journal lacks a level. Called at
+    /// most once in each process. [`ScaleReport::damaged`] has the other reason for repeated work.
+    pub on_repetition: Option<&'a (dyn Fn(&str) + Sync)>,
 }
 
 /// Connections of one process to the other processes of a search. Messages from one process to another arrive in the

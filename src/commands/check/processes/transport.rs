@@ -172,19 +172,14 @@ impl Transport {
         let talk = move || {
             // Leaks the allocator, because dropping it after a broken connection panics again.
             let allocator = Box::leak(Box::new(None));
-            let silent = catch_unwind(AssertUnwindSafe(|| {
-                talk(allocator.insert(Allocator::Tcp(builder.build())), &waiting, &state, &watch)
+            let mut silences = vec![0; count];
+            let talked = catch_unwind(AssertUnwindSafe(|| {
+                let allocator = allocator.insert(Allocator::Tcp(builder.build()));
+                talk(allocator, &waiting, &state, &watch, &mut silences)
             }));
             let mut locked = state.lock();
-            let (lost, how) = match silent {
-                Ok((silent, time)) => {
-                    (silent, format!("has not answered for {:.1} seconds", time.as_secs_f64()))
-                }
-                Err(_) => {
-                    let (lost, how) = locked.broken.unwrap_or((index, ENDED));
-                    (lost, how.to_owned())
-                }
-            };
+            let broken = talked.err().map(|_| locked.broken.unwrap_or((index, ENDED)));
+            let (lost, how) = lost(broken, &silences, most_silent(&watch));
             locked.failure = Some(format!("process {} at {} {how}", lost + 1, names[lost]));
             state.changed.notify_all();
         };
@@ -201,6 +196,10 @@ impl Transport {
     /// Waits until no process needs a further message. Each other process says so to the first one, and ends when the
     /// first one has ended. In the first process, returns the sum of the others' peaks of memory.
     pub(super) fn close(&self, peak: u64) -> u64 {
+        // Lets the others notice a lost process before the end of this one, which they would name instead.
+        if self.count > 2 && self.shared.lock().broken.is_some() {
+            std::thread::sleep(2 * BEAT);
+        }
         if self.index > 0 {
             self.post(0, GOODBYE, peak, Vec::new());
         }
@@ -242,18 +241,34 @@ impl Peers for Transport {
     }
 }
 
-/// Passes frames between timely and the search until a process is silent for too long, and returns its index and
-/// this time. Panics when a connection breaks.
+/// Returns the number of signs of life that a process may miss now.
+fn most_silent(watch: &Watch) -> u32 {
+    let has_to_stop = waiting::why_over().is_some() || watch.stopped() == Some(Cut::Memory);
+    if has_to_stop { MOST_SILENT_AT_STOP } else { MOST_SILENT }
+}
+
+/// Returns the index of the lost process, and what has happened to it. A process that gives up on a silent one breaks
+/// its own connections, so a long silence counts before a `broken` connection.
+fn lost(broken: Option<(usize, &str)>, silences: &[u32], most: u32) -> (usize, String) {
+    let (beats, silent) = silences.iter().copied().zip(0..).max().unwrap_or_default();
+    match broken {
+        Some((lost, how)) if lost == silent || beats <= most / 2 => (lost, how.to_owned()),
+        _ => (silent, format!("has not answered for {:.1} seconds", (BEAT * beats).as_secs_f64())),
+    }
+}
+
+/// Passes frames between timely and the search until a process is silent for too long. `silences` counts the signs of
+/// life that each process has missed. Panics when a connection breaks.
 fn talk(
     allocator: &mut Allocator,
     outgoing: &Receiver<(usize, Frame)>,
     shared: &Shared,
     watch: &Watch,
-) -> (usize, Duration) {
+    silences: &mut [u32],
+) {
     let (index, count) = (allocator.index(), allocator.peers());
     let (pushers, puller) = Box::leak(Box::new(allocator.allocate::<Frame>(0)));
-    let (mut silences, mut unconfirmed, mut last_beat) =
-        (vec![0; count], vec![0; count], Instant::now());
+    let (mut unconfirmed, mut last_beat) = (vec![0; count], Instant::now());
     let mut parts = vec![Vec::new(); count];
     loop {
         allocator.receive();
@@ -277,15 +292,15 @@ fn talk(
         if is_beat {
             last_beat = Instant::now();
         }
-        let has_to_stop = waiting::why_over().is_some() || watch.stopped() == Some(Cut::Memory);
+        let most_silent = most_silent(watch);
         for to in (0..count).filter(|to| *to != index) {
             if is_beat || unconfirmed[to] >= MOST_UNDER_WAY / (4 * count as u64) {
                 let number = std::mem::take(&mut unconfirmed[to]);
                 pushers[to].send(Frame { kind: RECEIPT, from: index, number, content: Vec::new() });
             }
             silences[to] += u32::from(is_beat);
-            if silences[to] > if has_to_stop { MOST_SILENT_AT_STOP } else { MOST_SILENT } {
-                return (to, BEAT * silences[to]);
+            if silences[to] > most_silent {
+                return;
             }
         }
         outgoing.try_iter().for_each(|(to, frame)| pushers[to].send(frame));
@@ -297,6 +312,17 @@ fn talk(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_process_that_gives_up_on_a_silent_one_is_not_named_as_lost() {
+        let named = |broken, silences: [u32; 3]| lost(broken, &silences, MOST_SILENT);
+        assert_eq!(named(Some((1, ENDED)), [0, 1, 2]), (1, ENDED.to_owned()));
+        assert_eq!(
+            named(Some((1, ENDED)), [0, 1, 598]),
+            (2, "has not answered for 59.8 seconds".to_owned())
+        );
+        assert_eq!(named(None, [0, 601, 1]).0, 1);
+    }
 
     #[test]
     fn messages_longer_than_a_frame_arrive_whole_and_in_order() {
