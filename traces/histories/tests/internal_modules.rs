@@ -12,6 +12,8 @@ use traces::Value;
 mod renumber_consecutively;
 #[path = "../src/linearize/collections/segment_trees.rs"]
 mod segment_trees;
+#[path = "../src/linearize/common/sorting.rs"]
+mod sorting;
 #[path = "../src/objects/split_appended_texts.rs"]
 mod split_appended_texts;
 #[path = "../src/linearize/levels/topological_order.rs"]

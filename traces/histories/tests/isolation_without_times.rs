@@ -142,3 +142,33 @@ fn a_large_history_gets_stronger_levels_only_on_request() {
         );
     }
 }
+
+/// Two keys are overwritten. Each reader has a cause that has seen one of the new values, and reads the other old one.
+#[test]
+fn one_causality_violation_is_found_among_many_stale_readers() {
+    let mut options = Options::default();
+    options.level = Level { timing: Timing::Any, isolation: Isolation::Causal };
+    options.time_for_others = Some(std::time::Duration::ZERO);
+    for culprit in [None, Some(70), Some(515), Some(516), Some(12_999)] {
+        let mut random = Rng::with_seed(1);
+        let mut text =
+            "w(0,1,0,0)\nw(1,1,1,1)\nr(0,1,2,2)\nw(2,1,2,2)\nr(1,1,3,3)\nw(3,1,3,3)\n".to_owned();
+        for reader in 4..13_000 {
+            let seen = random.u32(..2);
+            let missed = if culprit == Some(reader) { seen } else { 1 - seen };
+            text +=
+                &format!("r({},1,{reader},{reader})\nr({missed},0,{reader},{reader})\n", seen + 2);
+        }
+        let history = traces::read([Source::bytes("h", text)], &traces::Options::default())
+            .expect("a history");
+        let report = judge(&history, &options, &AtomicBool::new(false));
+        assert_eq!(
+            report.verdict(options.level),
+            culprit.map_or(Verdict::Kept, |_| Verdict::Broken)
+        );
+        assert_eq!(
+            report.findings.first().and_then(|one| one.transactions.last().copied()),
+            culprit
+        );
+    }
+}

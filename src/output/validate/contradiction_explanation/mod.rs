@@ -7,7 +7,7 @@ mod reads_from_faulty_nodes;
 mod two_register_values;
 
 use checker::linearize::Core;
-use models::judge::{found_by, written_by};
+use models::judge::{ShortReason, found_by, written_by};
 use traces::{FailedCas, Function, History, Key, Operation, Outcome, Value, WarningKind};
 
 /// Returns the letter by which an explanation refers to an operation: A to Z, then A1 to Z1, and so on.
@@ -86,7 +86,7 @@ fn has_result(function: Function) -> bool {
 pub(crate) const MOST_EXPLAINED: usize = 40;
 
 /// Text for more than [`MOST_EXPLAINED`] operations that contradict each other. Reports replace it by a
-/// [`ShortReason`](models::judge::ShortReason).
+/// [`ShortReason`].
 const MANY: &str = "There are too many operations to explain how they contradict each other.";
 
 /// Explains in sentences why the operations of a core cannot be ordered. The core of a contradiction is a
@@ -119,6 +119,10 @@ pub(crate) fn explain(history: &History, core: &Core) -> Vec<String> {
             let writers = || writers(history, core, &operations, value);
             sentences.push(overwritten_value(&contradiction, value).unwrap_or_else(writers));
         }
+    }
+    let name = |place| label(core.iter().take_while(|other| **other != place).count());
+    if let Some(difference) = ShortReason::difference(history, core, &name) {
+        sentences.insert(0, format!("{difference}."));
     }
     sentences.extend(excluded_values(history, &operations));
     sentences.push(match operations.len() {

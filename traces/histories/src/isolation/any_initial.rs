@@ -7,7 +7,7 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rustc_hash::FxHashMap;
 use traces::{History, Key, Operation, Outcome, StepKind, Value};
@@ -33,6 +33,8 @@ struct Search<'a> {
     options: &'a Options,
     interrupt: &'a AtomicBool,
     began: Instant,
+    /// Time after `began` at which further attempts have to end.
+    until: Option<Duration>,
     first: Attempt,
     further: Vec<(Chosen, Report)>,
     first_writers: OnceCell<FirstWriters<'a>>,
@@ -46,12 +48,15 @@ pub(super) fn judge(history: &History, options: &Options, interrupt: &AtomicBool
         options,
         interrupt,
         began,
+        until: None,
         first,
         further: Vec::new(),
         first_writers: OnceCell::new(),
     };
     let mut report = search.first.report.clone();
+    let is_small = search.first.is_small;
     let mut settle = |levels: &mut dyn Iterator<Item = Level>, limits: Limits| {
+        search.until = limits.time.map(|time| time.saturating_add(began.elapsed()));
         let budget = Budget::new(&limits, Some(interrupt));
         let verdict = |level| {
             (
@@ -67,9 +72,11 @@ pub(super) fn judge(history: &History, options: &Options, interrupt: &AtomicBool
     let asked = options.level.possible_for(history);
     let mut settled = settle(&mut [asked].into_iter(), options.limits_since(began, steps, None));
     let steps = options.time_for_others.is_none().then_some(STEPS);
+    let time =
+        if is_small { options.time_for_others } else { Some(options.time_after(began.elapsed())) };
     settled.extend(settle(
         &mut Level::all().rev().filter(|level| Level::strongest_for(history).implies(*level)),
-        options.limits_since(began, steps, options.time_for_others),
+        options.limits_since(began, steps, time),
     ));
     for (level, verdict) in &mut report.verdicts {
         let decides = |(other, found): &&(Level, Verdict)| match found {
@@ -146,7 +153,8 @@ impl Search<'_> {
         if let Some((_, report)) = self.further.iter().find(|(other, _)| other == chosen) {
             return Ok(report.clone());
         }
-        let limits = self.options.limits_since(self.began, Some(STEPS + self.first.steps), None);
+        let time = self.until.map(|until| until.saturating_sub(self.began.elapsed()));
+        let limits = self.options.limits_since(self.began, Some(STEPS + self.first.steps), time);
         let options = Options { limits, ..self.options.clone() };
         let Attempt { report, steps, .. } =
             judge_from(self.history, &options, chosen, self.interrupt);

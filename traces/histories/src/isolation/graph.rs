@@ -9,6 +9,10 @@ use rustc_hash::FxHashMap;
 
 use super::level::{Isolation, Level, Timing};
 use super::observed::{Access, INITIAL, NONE, Observed, Source, UNSEEN, by_version, source_among};
+use crate::linearize::common::budget::{Budget, Reason};
+
+/// Estimated bytes for each node while the nodes are sorted, or searched for cycles.
+pub(super) const BYTES_PER_NODE: usize = 48;
 
 /// Numbers the nodes of the transactions. The junctions follow them.
 #[derive(Clone, Copy, Debug)]
@@ -76,8 +80,30 @@ impl Adjacency {
         &self.items[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }
 
+    /// Returns the items of one node after the other.
+    pub fn all(&self) -> &[u32] {
+        &self.items
+    }
+
     pub fn nodes(&self) -> usize {
         self.starts.len() - 1
+    }
+
+    pub fn bytes(&self) -> usize {
+        (self.starts.len() + self.items.len()) * size_of::<u32>()
+    }
+
+    /// Returns the graph with each node replaced by its position in `sorted`.
+    pub fn renumbered(&self, sorted: &[u32], positions: &[u32]) -> Adjacency {
+        let mut starts = Vec::with_capacity(self.starts.len());
+        let mut items = Vec::with_capacity(self.items.len());
+        starts.push(0);
+        for &node in sorted {
+            items.extend_from_slice(self.of(node));
+            starts.push(items.len() as u32);
+        }
+        items.iter_mut().for_each(|node| *node = positions[*node as usize]);
+        Adjacency { starts, items }
     }
 
     /// Returns the graph with all edges turned around.
@@ -117,7 +143,7 @@ struct Builder<'a> {
 }
 
 impl Graph {
-    pub fn new(observed: &Observed, level: Level) -> Graph {
+    pub fn new(observed: &Observed, level: Level, budget: &Budget<'_>) -> Result<Graph, Reason> {
         let nodes = Nodes::new(observed, level);
         let marks = vec![NONE; observed.transactions.len()];
         let mut builder = Builder {
@@ -134,6 +160,7 @@ impl Graph {
         let has_optional = observed.transactions.iter().any(|one| one.is_optional)
             && observed.reads.iter().any(|read| observed.is_optional(read));
         for (key, number) in observed.keys.iter().zip(0..) {
+            budget.check_before(key.span())?;
             let (reads, writes) = observed.accesses(key);
             let certain: Option<Vec<Access>> = has_optional.then(|| {
                 reads.iter().copied().filter(|read| !observed.is_optional(read)).collect()
@@ -154,18 +181,21 @@ impl Graph {
             }
         }
         observed.assumed.iter().for_each(|order| builder.overwritten(order.writes));
-        builder.timing(level.timing);
+        builder.timing(level.timing, budget)?;
         let end = has_optional.then(|| builder.end());
         let all = nodes.count() as usize + builder.junction_times.len();
+        let bytes = (all + builder.edges.len()) * size_of::<u32>();
+        budget.reserve(bytes)?;
         let earlier = Adjacency::new(all, builder.edges.iter().copied());
         let mut causes = Adjacency::default();
         if level.isolation == Isolation::Causal {
             for &index in builder.write_orders.iter().rev() {
                 builder.edges.swap_remove(index);
             }
+            budget.reserve(bytes)?;
             causes = Adjacency::new(all, builder.edges.iter().copied());
         }
-        Graph { level, nodes, earlier, causes, end, junction_times: builder.junction_times }
+        Ok(Graph { level, nodes, earlier, causes, end, junction_times: builder.junction_times })
     }
 
     /// Returns for each node the time at which the recording suggests it.
@@ -188,7 +218,8 @@ impl Graph {
 
     /// Returns all nodes in an order that keeps the dependencies, or `None` if they have a cycle. The order follows the
     /// times as far as possible: a node is early only if a node of an earlier time depends on it.
-    pub fn sorted(&self, times: &[u64]) -> Option<Vec<u32>> {
+    pub fn sorted(&self, times: &[u64], budget: &Budget<'_>) -> Result<Option<Vec<u32>>, Reason> {
+        budget.reserve(times.len() * BYTES_PER_NODE)?;
         let mut by_time: Vec<(u64, u32)> = times.iter().copied().zip(0..).collect();
         by_time.sort_by_number(|(time, _)| *time);
         let (mut is_open, mut is_done) = (vec![false; by_time.len()], vec![false; by_time.len()]);
@@ -199,17 +230,18 @@ impl Graph {
                 is_open[*node as usize] = true;
                 match self.earlier.of(*node).get(std::mem::replace(next, *next + 1)) {
                     Some(&other) if is_done[other as usize] => {}
-                    Some(&other) if is_open[other as usize] => return None,
+                    Some(&other) if is_open[other as usize] => return Ok(None),
                     Some(&other) => stack.push((other, 0)),
                     None => {
                         is_done[*node as usize] = true;
+                        budget.check_at(order.len())?;
                         order.push(*node);
                         stack.pop();
                     }
                 }
             }
         }
-        Some(order)
+        Ok(Some(order))
     }
 }
 
@@ -344,17 +376,19 @@ impl Builder<'_> {
         }
     }
 
-    fn timing(&mut self, timing: Timing) {
+    fn timing(&mut self, timing: Timing, budget: &Budget<'_>) -> Result<(), Reason> {
         if timing == Timing::Any {
-            return;
+            return Ok(());
         }
         let all = &self.observed.transactions;
+        budget.reserve(all.len() * BYTES_PER_NODE)?;
         let mut by_call: Vec<u32> = (0..all.len() as u32).collect();
         by_call.sort_by_number(|&one| all[one as usize].end);
         by_call.sort_by_number(|&one| all[one as usize].call);
         // The returned transactions of each process that no later one of the process is known to follow.
         let mut latest: FxHashMap<u32, Vec<u32>> = FxHashMap::default();
         for &index in &by_call {
+            budget.check_at(index as usize)?;
             let transaction = &all[index as usize];
             let own = latest.entry(transaction.process).or_default();
             let is_before = |other: &u32| all[*other as usize].is_before_in_session(transaction);
@@ -369,6 +403,7 @@ impl Builder<'_> {
         if timing == Timing::RealTime {
             self.real_time(&by_call);
         }
+        Ok(())
     }
 
     /// Adds a chain of junctions, one for each moment at which a call follows a return.

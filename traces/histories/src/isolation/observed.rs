@@ -3,7 +3,6 @@
 
 use std::ops::Range;
 
-use rustc_hash::FxHashMap;
 use traces::Key;
 
 use super::level::{Isolation, Level};
@@ -69,6 +68,13 @@ pub(super) struct KeyAccesses {
     pub witness: u32,
     pub reads: Range<usize>,
     pub writes: Range<usize>,
+}
+
+impl KeyAccesses {
+    /// Returns the positions of its reads and writes among those of all keys.
+    pub fn span(&self) -> Range<usize> {
+        self.reads.start + self.writes.start..self.reads.end + self.writes.end
+    }
 }
 
 /// A read or a write.
@@ -143,6 +149,18 @@ pub(super) fn by_version<'a>(
 }
 
 impl Observed {
+    /// Returns the number of reads and writes.
+    pub fn size(&self) -> usize {
+        self.reads.len() + self.writes.len()
+    }
+
+    /// Returns the memory that a copy needs.
+    pub fn bytes(&self) -> usize {
+        self.size() * size_of::<Access>()
+            + size_of_val(&self.transactions[..])
+            + size_of_val(&self.keys[..])
+    }
+
     pub fn accesses(&self, key: &KeyAccesses) -> (&[Access], &[Access]) {
         (&self.reads[key.reads.clone()], &self.writes[key.writes.clone()])
     }
@@ -275,16 +293,16 @@ impl Observed {
         );
         let mut is_kept = is_chosen;
         part.writes.iter().for_each(|write| is_kept[write.by as usize] = true);
-        let mut numbers = FxHashMap::default();
+        let mut numbers = vec![NONE; self.transactions.len()];
         for (index, transaction) in
             self.transactions.iter().enumerate().filter(|(index, _)| is_kept[*index])
         {
-            numbers.insert(index as u32, part.transactions.len() as u32);
+            numbers[index] = part.transactions.len() as u32;
             part.transactions.push(*transaction);
         }
         let assumed = part.assumed.iter_mut().flat_map(|order| &mut order.writes);
         for access in part.reads.iter_mut().chain(&mut part.writes).chain(assumed) {
-            access.by = numbers[&access.by];
+            access.by = numbers[access.by as usize];
         }
         part
     }

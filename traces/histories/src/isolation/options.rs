@@ -5,6 +5,9 @@ use std::time::{Duration, Instant};
 use super::level::Level;
 use crate::linearize::Limits;
 
+/// Time that the other levels get by default, even after a quick verdict.
+const USUAL_TIME_FOR_OTHERS: Duration = Duration::from_millis(500);
+
 /// A fact about the order of a register's values that the user knows of the system. Without assumptions, every order
 /// is considered. An assumption can only turn a level from kept to broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -58,8 +61,9 @@ pub struct Options {
     pub any_initial: bool,
     /// Limits for all work.
     pub limits: Limits,
-    /// Time for the other levels. If absent, each of them gets a number of steps that grows with the history. A large
-    /// history is then not searched for stronger levels if `level` is weaker than snapshot isolation.
+    /// Time for the other levels, once `level` has its verdict. If absent, as long as the verdict took, or half a second
+    /// if that is more. A large history is then not searched for stronger levels if `level` is weaker than snapshot
+    /// isolation.
     pub time_for_others: Option<Duration>,
 }
 
@@ -76,6 +80,11 @@ impl Default for Options {
 }
 
 impl Options {
+    /// Returns the time for the other levels after a verdict that `took` this long.
+    pub(super) fn time_after(&self, took: Duration) -> Duration {
+        self.time_for_others.unwrap_or(took.max(USUAL_TIME_FOR_OTHERS))
+    }
+
     /// Returns the limits for the rest of a work that has begun at this time, with at most `steps` and `time`.
     pub(super) fn limits_since(
         &self,

@@ -66,7 +66,7 @@ impl Verdict {
             ),
             Undecided::NotAsked => (
                 "not-asked",
-                "the recording is large, and a weak level was asked for; --explain-time 1min checks the others",
+                "they were not asked for, and need more time; --explain-time 1min checks them",
             ),
             Undecided::Weakened => (
                 "weakened",
@@ -105,7 +105,7 @@ pub enum Undecided {
     NoClock,
     /// The verdict depends on which of several equal values a read has seen.
     RepeatedValues,
-    /// The history is large, and a weaker level was asked for.
+    /// Another level was asked for, and this one needs more than the usual time.
     NotAsked,
 }
 

@@ -10,7 +10,7 @@ use traces::{History, Value};
 
 use super::explanation::explain;
 use super::finding::Finding;
-use super::graph::Graph;
+use super::graph::{BYTES_PER_NODE, Graph};
 use super::inference::{Chosen, Inferred, infer};
 use super::level::Level;
 use super::observed::{NONE, Observed};
@@ -22,8 +22,15 @@ use super::words::Words;
 use crate::linearize::common::budget::Budget;
 use crate::linearize::{Limits, Reason};
 
-/// Steps of the search that each level gets at first: in any case, and for each transaction.
+/// Steps of the search that a level gets while the verdict is open: in any case, and for each transaction.
 const STEPS_AT_FIRST: [u64; 2] = [10_000_000, 500];
+
+/// The same for the first round after the verdict, which keeps a hard level from taking the time of the easy ones.
+const STEPS_IF_EASY: [u64; 2] = [200_000, 50];
+
+/// Number of reads and writes up to which that round and the examples ignore the clock, so that a busy machine gives
+/// the same report.
+const SMALL: usize = 25_000;
 
 /// Further steps for the level that was asked for, if there is no limit on time. They take about a minute.
 pub(super) const STEPS_WITHOUT_TIME_LIMIT: u64 = 3_000_000_000;
@@ -48,6 +55,8 @@ pub(super) struct Attempt {
     /// For each key, whether another initial value might explain the history.
     pub is_open: Vec<bool>,
     pub steps: u64,
+    /// See [`SMALL`].
+    pub is_small: bool,
 }
 
 /// Judges a history in which some registers began with `chosen` values.
@@ -63,7 +72,7 @@ pub(super) fn judge_from(
     let mut inferred = inferred.unwrap_or_default();
     let findings = std::mem::take(&mut inferred.tally.0);
     inferred.observed.lacks_times = are_times_misleading(&inferred.observed);
-    let accesses = inferred.observed.reads.len() + inferred.observed.writes.len();
+    let accesses = inferred.observed.size();
     let is_narrow = accesses >= LARGE
         && !options.level.has_snapshots()
         && options.time_for_others.is_none_or(|time| time < began.elapsed());
@@ -80,11 +89,13 @@ pub(super) fn judge_from(
         order: None,
         naming_steps: 0,
         steps: 0,
+        asked,
+        verdict_took: None,
         strongest: if is_narrow { asked } else { possible },
     };
     let doubt = history.annotations.doubt.as_ref().map(|_| Undecided::Doubt);
     if stopped.or(doubt).is_none() {
-        work.settle_all(asked);
+        work.settle_all();
     }
     let lacking = match (
         history.is_weakened(),
@@ -117,7 +128,13 @@ pub(super) fn judge_from(
         proved_by_reads: inferred.proved,
         elapsed: began.elapsed(),
     };
-    Attempt { report, initial: inferred.initial, is_open: inferred.is_open, steps }
+    Attempt {
+        report,
+        initial: inferred.initial,
+        is_open: inferred.is_open,
+        steps,
+        is_small: accesses <= SMALL,
+    }
 }
 
 /// Sorts findings, and drops each cycle whose names also belong to an example for a weaker level.
@@ -145,6 +162,9 @@ struct Work<'a> {
     naming_steps: u64,
     /// Steps that were spent on searches.
     steps: u64,
+    asked: Level,
+    /// Time from `began` until `asked` was found kept or broken.
+    verdict_took: Option<Duration>,
     /// The strongest level that gets a search.
     strongest: Level,
 }
@@ -164,29 +184,89 @@ impl Work<'_> {
         self.options.limits_since(self.began, steps, time)
     }
 
-    fn settle_all(&mut self, asked: Level) {
-        let observed = &self.inferred.observed;
+    fn is_small(&self) -> bool {
+        self.inferred.observed.size() <= SMALL
+    }
 
-        // Otherwise, the attempt for the level that was asked for names the cycles.
-        if !asked.implies(self.strongest) || !self.findings.is_empty() {
-            self.name_cycles(&Graph::new(observed, self.strongest));
+    fn steps_for(&self, [least, each]: [u64; 2]) -> u64 {
+        least + each * self.inferred.observed.transactions.len() as u64
+    }
+
+    /// Starts the time for the other levels, if the level that was asked for has just got its verdict.
+    fn notice_verdict(&mut self) {
+        if matches!(self.verdict(self.asked), Some(Verdict::Kept | Verdict::Broken)) {
+            self.verdict_took.get_or_insert(self.began.elapsed());
         }
-        let steps = STEPS_AT_FIRST[0] + STEPS_AT_FIRST[1] * observed.transactions.len() as u64;
-        self.attempt(asked, self.limits(Some(steps), None));
+    }
+
+    /// Returns the rest of the time for the other levels, or `None` before the verdict.
+    fn time_left(&self) -> Option<Duration> {
+        let took = self.verdict_took?;
+        Some(self.options.time_after(took).saturating_sub(self.began.elapsed() - took))
+    }
+
+    fn time_for_examples(&self) -> Option<Duration> {
+        self.time_left().filter(|_| !self.is_small())
+    }
+
+    fn settle_all(&mut self) {
+        self.notice_verdict();
+        // Otherwise, the attempt for the level that was asked for names the cycles.
+        let needs_names = !self.asked.implies(self.strongest) || !self.findings.is_empty();
+        // The best examples come from the weakest levels, but a large history would wait long for them.
+        if needs_names && self.is_small() {
+            self.name_all_cycles();
+        }
+        self.settle_asked();
+        if self.verdict_took.is_none() {
+            return;
+        }
+        if needs_names && !self.is_small() {
+            self.name_all_cycles();
+        }
+        self.settle_others();
+    }
+
+    fn settle_asked(&mut self) {
+        let steps = self.steps_for(STEPS_AT_FIRST);
+        self.attempt(self.asked, self.limits(Some(steps), None));
+        // An easier level gives the verdict, too, if it is stronger and kept, or weaker and broken.
         let began = Instant::now();
         for level in Level::distinct().rev() {
+            if self.verdict_took.is_some() {
+                return;
+            }
             let time =
                 self.options.time_for_others.map(|time| time.saturating_sub(began.elapsed()));
             self.attempt(level, self.limits(time.is_none().then_some(steps), time));
         }
-        // The level that was asked for gets most of its work last, when the easier levels have their verdicts.
-        let was_cut_short = (asked, Verdict::Unknown(Undecided::Limit(Reason::Steps)));
-        if self.settled.contains(&was_cut_short) {
-            self.settled.retain(|settled| *settled != was_cut_short);
-            let steps =
-                self.options.limits.time.is_none().then_some(steps + STEPS_WITHOUT_TIME_LIMIT);
-            self.attempt(asked, self.limits(steps, None));
+        let steps = self.options.limits.time.is_none().then_some(steps + STEPS_WITHOUT_TIME_LIMIT);
+        self.attempt_again(self.asked, self.limits(steps, None));
+    }
+
+    fn settle_others(&mut self) {
+        // These take polynomial time, while only preparing a search for snapshots may use up the time.
+        let weak = Level::distinct().rev().filter(|level| !level.has_snapshots());
+        if !self.is_small() && !self.asked.has_snapshots() {
+            for level in weak.clone() {
+                self.attempt(level, self.limits(None, self.time_left()));
+            }
         }
+        let steps = self.steps_for(STEPS_IF_EASY);
+        let is_timed = !self.is_small() || self.options.time_for_others.is_some();
+        for level in Level::distinct().rev() {
+            self.attempt(level, self.limits(Some(steps), self.time_left().filter(|_| is_timed)));
+        }
+        for level in weak.chain(Level::distinct().rev().filter(|level| level.has_snapshots())) {
+            self.attempt_again(level, self.limits(None, self.time_left()));
+        }
+    }
+
+    /// Decides a level whose search has run out of steps.
+    fn attempt_again(&mut self, level: Level, limits: Limits) {
+        let was_cut_short = (level, Verdict::Unknown(Undecided::Limit(Reason::Steps)));
+        self.settled.retain(|settled| *settled != was_cut_short);
+        self.attempt(level, limits);
     }
 
     /// Decides a level within `limits`, unless it has a verdict or was tried.
@@ -196,25 +276,33 @@ impl Work<'_> {
         }
         let budget = Budget::new(&limits, Some(self.interrupt));
         if let Err(reason) = self.settle(level, &budget) {
-            self.settled.push((level, Verdict::Unknown(Undecided::Limit(reason))));
+            let is_usual_time_over =
+                self.options.time_for_others.is_none() && self.time_left() == Some(Duration::ZERO);
+            let why = match reason {
+                Reason::Time if is_usual_time_over => Undecided::NotAsked,
+                _ => Undecided::Limit(reason),
+            };
+            self.settled.push((level, Verdict::Unknown(why)));
         }
         self.steps += budget.steps();
+        self.notice_verdict();
     }
 
     /// Decides a level. Builds no graph if a limit is already reached.
     fn settle(&mut self, level: Level, budget: &Budget<'_>) -> Result<(), Reason> {
         budget.spend(0)?;
         let observed = &self.inferred.observed;
-        let graph = &Graph::new(observed, level);
+        let graph = &Graph::new(observed, level, budget)?;
         match decide(observed, graph, budget)? {
             Decision::Order(nodes) => {
+                budget.reserve(nodes.len() * size_of::<([Moment; 2], usize)>())?;
                 let verdict = self.verify(graph, &nodes);
                 self.settled.push((graph.level, verdict));
             }
             Decision::Cycle if level.implies(self.strongest) && !level.has_visibility() => {
-                self.name_cycles(graph)
+                self.name_cycles(graph)?
             }
-            Decision::Cycle => self.name_cycles_of(observed, graph),
+            Decision::Cycle => self.name_cycles_of(observed, graph)?,
             Decision::Ambiguous => {
                 self.settled.push((level, Verdict::Unknown(Undecided::RepeatedValues)))
             }
@@ -255,17 +343,40 @@ impl Work<'_> {
         Verdict::Kept
     }
 
+    fn name_all_cycles(&mut self) {
+        // A limit only leaves levels without a verdict, and their own attempts report it.
+        let _ = self
+            .graph_for_examples(&self.inferred.observed, self.strongest)
+            .and_then(|strict| self.name_cycles(&strict));
+    }
+
+    /// Returns the limits for finding a cycle. A level that is known to be broken needs one even after the time limit.
+    fn limits_for_cycles(&self) -> Limits {
+        Limits { time: self.time_for_examples(), memory: self.options.limits.memory, steps: None }
+    }
+
+    fn graph_for_examples(&self, observed: &Observed, level: Level) -> Result<Graph, Reason> {
+        Graph::new(observed, level, &Budget::new(&self.limits_for_cycles(), Some(self.interrupt)))
+    }
+
+    fn reserve(&self, bytes: usize) -> Result<(), Reason> {
+        Budget::new(&self.limits_for_cycles(), Some(self.interrupt)).reserve(bytes)
+    }
+
     /// Adds findings for the cycles of all levels. Each of them is also a cycle of `strict`, the graph of the strongest
     /// level, so only the transactions on those are looked at.
-    fn name_cycles(&mut self, strict: &Graph) {
+    fn name_cycles(&mut self, strict: &Graph) -> Result<(), Reason> {
+        self.reserve(strict.earlier.nodes() * BYTES_PER_NODE)?;
         let observed = &self.inferred.observed;
         let components = strict.components();
         let on_cycles: Vec<u32> =
             (0..strict.nodes.count()).filter(|&node| components[node as usize] != NONE).collect();
         if on_cycles.is_empty() {
-            return;
+            return Ok(());
         }
-        let part = observed.restricted(&observed.with_sources(&on_cycles));
+        let places = observed.with_sources(&on_cycles);
+        self.reserve(observed.bytes() / observed.transactions.len() * places.len())?;
+        let part = observed.restricted(&places);
         // The levels of visibility have the same certain dependencies as read committed.
         for level in Level::distinct()
             .filter(|level| strict.level.implies(*level) && !level.has_visibility())
@@ -275,16 +386,18 @@ impl Work<'_> {
             // The strongest level is known to be broken, and needs an example even after a limit.
             let is_needed = self.verdict(level).is_none() && (has_time || level == self.strongest);
             if is_needed || has_time && self.naming_steps < STEPS_FOR_NAMES {
-                self.name_cycles_of(&part, &Graph::new(&part, level));
+                self.name_cycles_of(&part, &self.graph_for_examples(&part, level)?)?;
             }
         }
+        Ok(())
     }
 
-    fn name_cycles_of(&mut self, observed: &Observed, graph: &Graph) {
+    fn name_cycles_of(&mut self, observed: &Observed, graph: &Graph) -> Result<(), Reason> {
+        self.reserve(graph.earlier.nodes() * BYTES_PER_NODE)?;
         let cycles = graph.short_cycles(observed, MOST_NAMED, STEPS_FOR_AN_EXAMPLE as usize);
         self.naming_steps += graph.earlier.nodes() as u64 / 4;
         if cycles.is_empty() {
-            return;
+            return Ok(());
         }
         let part = observed.restricted(&observed.with_sources(&cycles.concat()));
         // Long cycles take long to explain, and are worth it only if there are no short ones.
@@ -294,11 +407,12 @@ impl Work<'_> {
                 self.add_findings(&part, cycle, graph.level);
             }
         }
+        Ok(())
     }
 
     /// Explains transactions that break a level. Keeps the smallest example of each anomaly.
     fn add_findings(&mut self, observed: &Observed, places: &[u32], level: Level) {
-        let limits = self.limits(Some(STEPS_FOR_AN_EXAMPLE), None);
+        let limits = self.limits(Some(STEPS_FOR_AN_EXAMPLE), self.time_for_examples());
         let budget = Budget::new(&limits, Some(self.interrupt));
         for finding in explain(Words(self.history), observed, (places, level), &budget) {
             // The name of an example is certain only if there was time to try it on the weaker levels.
@@ -315,5 +429,6 @@ impl Work<'_> {
             }
         }
         self.naming_steps += budget.steps();
+        self.notice_verdict();
     }
 }

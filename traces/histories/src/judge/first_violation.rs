@@ -21,6 +21,9 @@ pub(super) fn find(
     time: Duration,
     options: &JudgeOptions<'_>,
 ) -> Option<u32> {
+    if options.stops(history).is_some() {
+        return None;
+    }
     let began = Instant::now();
     let of = |place: u32| &history.operations[place as usize];
     let keys: FxHashSet<_> = contradiction.members.iter().map(|&place| of(place).key).collect();

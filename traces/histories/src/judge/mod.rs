@@ -4,6 +4,7 @@
 //! Objects implement [`Recorded`]. The rest of the program uses [`Judge`], which has no type parameters.
 
 mod choose_object;
+mod differences;
 mod explain;
 mod first_violation;
 mod initial_values;
@@ -16,10 +17,12 @@ mod weaker_levels;
 
 use std::time::{Duration, Instant};
 
-use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 use traces::{Function, History, Outcome};
 
+use crate::linearize::common::budget::Budget;
+use crate::linearize::common::renumber_consecutively::ConsecutiveNumbers;
+use crate::linearize::common::sorting::sort_by_time;
 use crate::linearize::{
     Attention, Contradiction, Core, Entry, Level, Limits, Object, Reason, RequiredOrder, Typed,
     Untyped, Verdict, check_untyped, core_untyped, verify_untyped,
@@ -150,6 +153,14 @@ pub struct JudgeOptions<'a> {
     pub attention: &'a Attention,
 }
 
+impl JudgeOptions<'_> {
+    /// Returns the limit that forbids translating a large recording, which cannot be stopped halfway.
+    fn stops(&self, history: &History) -> Option<Reason> {
+        let budget = Budget::new(self.limits, Some(&self.attention.interrupt));
+        budget.check_before(0..history.operations.len()).err()
+    }
+}
+
 /// The verdict on a recording. Operations are given as indices in [`History::operations`](traces::History).
 #[derive(Clone, Debug)]
 pub struct Judgement {
@@ -257,6 +268,14 @@ impl<T: Recorded> Judge for Of<T> {
     }
 
     fn decide(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
+        if let Some(reason) = options.stops(history) {
+            return Ok(unjudged(
+                Answer::Unknown(reason),
+                history,
+                history.operations.len(),
+                options.level,
+            ));
+        }
         numbered::<T, _>(history, |recorded| recorded.decide(options))?
     }
 
@@ -266,12 +285,18 @@ impl<T: Recorded> Judge for Of<T> {
         contradiction: &Contradiction,
         options: &JudgeOptions<'_>,
     ) -> Option<Core> {
+        if options.stops(history).is_some() {
+            return None;
+        }
         let began = Instant::now();
         let left = || options.core_time.saturating_sub(began.elapsed());
         numbered::<T, _>(history, |recorded| recorded.core(contradiction, left(), options)).ok()
     }
 
     fn weaker(&self, history: &History, options: &JudgeOptions<'_>) -> Vec<(Level, Weaker)> {
+        if let Some(reason) = options.stops(history) {
+            return vec![(Level::Sequential, Weaker::Unknown(reason))];
+        }
         let began = Instant::now();
         let left = || options.weaker_time.saturating_sub(began.elapsed());
         let levels = |recorded: &Numbered<'_>| weaker_levels::weaker(recorded, left(), options);
@@ -291,6 +316,19 @@ fn numbered<T: Recorded, R>(
     let Translated { object, entries, places } = T::translate(history)?;
     let (typed, entries) = Typed::from_owned(&object, entries);
     Ok(work(&Numbered::new(&typed, entries, &places, history)))
+}
+
+/// Returns a decision for which no engine has run.
+fn unjudged(answer: Answer, history: &History, operations: usize, level: Level) -> Decision {
+    Decision::from(Judgement {
+        answer,
+        engines: Vec::new(),
+        keys: Some(history.names.keys().max(1)),
+        operations,
+        elapsed: Duration::ZERO,
+        level,
+        weaker: Vec::new(),
+    })
 }
 
 /// Whether the recording keeps the level that was judged.
@@ -330,15 +368,9 @@ impl<'a> Numbered<'a> {
     /// Judges the recording by the level in `options`.
     fn decide(&self, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
         let mut decision = match options.level {
-            _ if self.history.annotations.doubt.is_some() => Decision::from(Judgement {
-                answer: Answer::Weakened,
-                engines: Vec::new(),
-                keys: Some(self.history.names.keys().max(1)),
-                operations: self.entries.len(),
-                elapsed: Duration::ZERO,
-                level: options.level,
-                weaker: Vec::new(),
-            }),
+            _ if self.history.annotations.doubt.is_some() => {
+                unjudged(Answer::Weakened, self.history, self.entries.len(), options.level)
+            }
             Level::Linearizable => self.linearizability(options),
             _ => Decision::from(self.weaker_level(options)?),
         };
@@ -360,7 +392,7 @@ impl<'a> Numbered<'a> {
                 let of = |place: &u32| &self.history.operations[*place as usize];
                 let mut operations = members.clone();
                 operations.retain(|place| of(place).outcome != Outcome::Pending);
-                operations.sort_cold_by_key(|place| (of(place).call, *place));
+                sort_by_time(&mut operations, |place| (of(place).call, *place));
                 operations.dedup();
                 contradiction = Some(Contradiction { members, suspects });
                 Answer::NotLinearizable(Core {
@@ -370,19 +402,25 @@ impl<'a> Numbered<'a> {
                 })
             }
         };
-        // Counts the keys of the recording. The number of parts that the engine has judged can be larger,
-        // because the engine judges each element of a set separately, for example.
-        let keys = self.places.iter().map(|&place| self.history.operations[place as usize].key);
         let judgement = Judgement {
             answer,
             engines: report.engines().map(|engine| engine.name()).collect(),
-            keys: report.is_by_key.then(|| keys.collect::<FxHashSet<_>>().len()),
+            keys: report.is_by_key.then(|| self.keys()),
             operations: self.entries.len(),
             elapsed: report.elapsed,
             level: options.level,
             weaker: Vec::new(),
         };
         Decision { judgement, reason: None, contradiction }
+    }
+
+    /// Counts the keys. An engine can have judged more parts, such as one for each element of a set.
+    fn keys(&self) -> usize {
+        let mut keys = ConsecutiveNumbers::new(self.history.names.keys() + 1);
+        for &place in self.places {
+            keys.of(key(&self.history.operations[place as usize]));
+        }
+        keys.len() as usize
     }
 
     /// Finds the core of a contradiction whose operations are given as indices in the history.
@@ -448,10 +486,8 @@ impl<'a> Numbered<'a> {
     /// history.
     fn linearizable(&self, orders: &[Vec<u32>]) -> Answer {
         let Numbered { object, entries, processes, .. } = self;
-        for order in orders {
-            if let Err(mistake) = verify_untyped(*object, entries, order, order) {
-                return Answer::Contradictory(mistake.to_string());
-            }
+        if let Err(mistake) = verify_untyped(*object, entries, orders) {
+            return Answer::Contradictory(mistake.to_string());
         }
         let orders = with_silent_operations(
             *object,

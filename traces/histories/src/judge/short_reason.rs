@@ -6,6 +6,7 @@
 
 use traces::{Function, History, NilRead, Operation, Outcome, Value};
 
+use super::differences::{self, LONG};
 use super::translate::{found_by, has_failed, has_result, written_by};
 use crate::linearize::Core;
 
@@ -55,7 +56,21 @@ impl ShortReason {
             _ => return ShortReason::naming(history, &[&others[..], &[last]].concat(), describe),
         };
         rows.extend(narrator.row(vec![last], ""));
-        Some(ShortReason { sentence: format!("{cause}."), rows, first_unexplained: None })
+        Some(ShortReason {
+            sentence: narrator.with_difference(places, &cause),
+            rows,
+            first_unexplained: None,
+        })
+    }
+
+    /// Says which part of a list or of a long value matters among operations that contradict each other, as in
+    /// `B lacks 121, which A has`. `name` names an operation by its index in the history.
+    pub fn difference(
+        history: &History,
+        places: &[u32],
+        name: &dyn Fn(u32) -> String,
+    ) -> Option<String> {
+        differences::find(history, &Vec::from_iter(places.iter().rev().copied()), places, name)
     }
 
     /// Says only that the last of these operations contradicts the others, of which it names the last two.
@@ -74,7 +89,7 @@ impl ShortReason {
         let singles = named.iter().chain([&last]).map(|&place| narrator.row(vec![place], ""));
         let rows = [narrator.row(unnamed.to_vec(), "before them")].into_iter().chain(singles);
         Some(ShortReason {
-            sentence: format!("{} {cause}.", narrator.name(last)),
+            sentence: narrator.with_difference(places, &format!("{} {cause}", narrator.name(last))),
             rows: rows.flatten().collect(),
             first_unexplained: None,
         })
@@ -205,7 +220,35 @@ impl Narrator<'_> {
         };
         rows.extend(self.row(vec![last], ""));
         let place = first_unexplained.map_or("There is no order".to_owned(), |_| self.cut(last));
-        Some(ShortReason { sentence: format!("{place}: {cause}."), rows, first_unexplained })
+        // Most operations of a core that is not minimal have nothing to do with the violation.
+        let compared = if core.is_minimal { &core.operations } else { suspects };
+        let difference =
+            differences::find(self.history, &[last], compared, &|one| self.brief_name(one));
+        let difference = difference.map_or(String::new(), |clause| format!("; {clause}"));
+        Some(ShortReason {
+            sentence: format!("{place}: {cause}{difference}."),
+            rows,
+            first_unexplained,
+        })
+    }
+
+    /// Makes a sentence of `cause`, which begins with what the shortened values of the operations may hide.
+    fn with_difference(&self, places: &[u32], cause: &str) -> String {
+        match ShortReason::difference(self.history, places, &|one| self.brief_name(one)) {
+            Some(clause) => format!("{}: {cause}.", clause.replacen("the", "The", 1)),
+            None => format!("{cause}."),
+        }
+    }
+
+    /// Names an operation without its values.
+    fn brief_name(&self, place: u32) -> String {
+        let operation = self.of(place);
+        let preposition = if operation.line == 0 { "" } else { "in " };
+        format!(
+            "the {} {preposition}{}",
+            operation.function.name(&self.history.names),
+            self.line(place)
+        )
     }
 
     /// Returns the operation that returned last.
@@ -297,11 +340,10 @@ impl Narrator<'_> {
 
     /// Formats a value, without the end of a long one.
     fn show(&self, value: Value) -> String {
-        const MOST: usize = 60;
         let shown = self.history.names.show(value).to_string();
         shown
             .char_indices()
-            .nth(MOST)
+            .nth(LONG)
             .map_or(shown.clone(), |(end, _)| format!("{}…", &shown[..end]))
     }
 

@@ -76,9 +76,11 @@ pub(super) fn weaker(
         let levels_left = (Level::ALL.len() - index) as u32;
         let time = time.saturating_sub(began.elapsed()) / if index == 1 { 2 } else { levels_left };
         // Begins no level without time, because the engines prepare a large recording before they look at the clock.
-        if time.is_zero() {
+        if let Some(reason) =
+            options.stops(recorded.history).or(time.is_zero().then_some(Reason::Time))
+        {
             let is_defined = index == 1 || has_guarantees(recorded.object, &recorded.entries);
-            known.extend(is_defined.then_some((level, Weaker::Unknown(Reason::Time))));
+            known.extend(is_defined.then_some((level, Weaker::Unknown(reason))));
             continue;
         }
         let limits = Limits { time: Some(time), ..limits.clone() };

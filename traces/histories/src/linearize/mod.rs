@@ -149,6 +149,18 @@ pub struct Report {
 }
 
 impl Report {
+    /// Returns the report of a judgement that a limit has ended outside of the engines.
+    fn unknown(reason: Reason) -> Report {
+        Report {
+            verdict: Verdict::Unknown(reason),
+            engines: [0; Engine::ALL.len()],
+            parts: 0,
+            is_by_key: false,
+            steps: 0,
+            elapsed: Duration::ZERO,
+        }
+    }
+
     /// The engines that judged at least one part of the history, the fastest first.
     pub fn engines(&self) -> impl Iterator<Item = Engine> {
         let used = Engine::ALL.into_iter().zip(self.engines);
@@ -220,9 +232,16 @@ fn judge_by_process(
     // verdict. An order counts only if it keeps the sequence of every process, and a violation only if the
     // assumption is certainly true.
     for assumed in ties.assumptions() {
-        let report = judge_by_time(object, &ties.resolved(history, assumed), budget, attention);
+        let report = match ties.resolved(history, assumed, budget) {
+            Ok(resolved) => judge_by_time(object, &resolved, budget, attention),
+            Err(reason) => return Report::unknown(reason),
+        };
         match &report.verdict {
-            Verdict::Linearizable(orders) if !ties.allow(history, orders) => {}
+            Verdict::Linearizable(orders) => match ties.allow(history, orders, budget) {
+                Ok(true) => return report,
+                Ok(false) => {}
+                Err(reason) => return Report::unknown(reason),
+            },
             Verdict::NotLinearizable(_) if assumed.is_guess() => budget.reopen(),
             _ => return report,
         }
@@ -374,6 +393,7 @@ fn judge(
         return (outcome, Engine::Versions);
     }
     let by_values = |register: &Register| {
+        budget.check_before(0..members.len()).ok()?;
         violations_in_unambiguous_values::refute(register)
             .or_else(|| guessed_reads_from::decide(register, budget))
     };
@@ -382,6 +402,9 @@ fn judge(
     }
     if let Some(decided) = by_sorting(object, history, members, budget) {
         return decided;
+    }
+    if let Err(reason) = budget.check_before(0..members.len()) {
+        return (Outcome::Unknown(reason), Engine::DepthFirst);
     }
     if register.as_ref().is_some_and(|register| register.pending() <= MOST_PENDING) {
         let mut short_search = budget.allowance(SHORT_SEARCH_STEPS * members.len() as u64);
@@ -395,6 +418,9 @@ fn judge(
     loop {
         turn += 1;
         *budget = budget.of_turn(turn, place);
+        if let Err(reason) = budget.check_before(0..members.len()) {
+            return (Outcome::Unknown(reason), Engine::DepthFirst);
+        }
         if let Some(of_register) = &register {
             match frontier::search(of_register, &mut budget.allowance(steps)) {
                 Some(Outcome::Unknown(reason)) if budget.exhausted().is_some() => {

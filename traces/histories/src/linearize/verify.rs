@@ -37,34 +37,36 @@ pub fn verify<T: Object>(
     let mut state = object.initial();
     let mut apply = |place: usize| object.apply(&mut state, &history[place].operation);
     let times = |place: usize| (history[place].call, history[place].end);
-    verify_order(history.len(), members, order, &times, &mut apply)
+    verify_order(&mut vec![false; history.len()], members, order, &times, &mut apply)
 }
 
-/// Like [`verify`], for a type-erased object.
+/// Like [`verify`], for a type-erased object and the orders of several parts. Does not look for missing operations.
 #[cfg(feature = "recordings")]
 pub(crate) fn verify_untyped(
     object: &dyn crate::linearize::common::untyped_object::Untyped,
     history: &[Entry<u32>],
-    members: &[u32],
-    order: &[u32],
+    orders: &[Vec<u32>],
 ) -> Result<(), Mistake> {
-    let mut run = object.run();
-    let mut apply = |place: usize| run.apply(history[place].operation);
+    // A table for each part would take quadratic time with many keys.
+    let mut expected = vec![false; history.len()];
     let times = |place: usize| (history[place].call, history[place].end);
-    verify_order(history.len(), members, order, &times, &mut apply)
+    orders.iter().try_for_each(|order| {
+        let mut run = object.run();
+        let mut apply = |place: usize| run.apply(history[place].operation);
+        verify_order(&mut expected, order, order, &times, &mut apply)
+    })
 }
 
-/// Verifies an order of `members`, which are some of the `length` operations of a history. `times` returns
+/// Verifies an order of `members`. `expected` has `false` for each operation of the history. `times` returns
 /// the times of call and return of an operation. `apply` executes an operation, and returns whether the
 /// object allows it after the previous ones.
 fn verify_order(
-    length: usize,
+    expected: &mut [bool],
     members: &[u32],
     order: &[u32],
     times: &dyn Fn(usize) -> (u64, u64),
     apply: &mut dyn FnMut(usize) -> bool,
 ) -> Result<(), Mistake> {
-    let mut expected = vec![false; length];
     for &member in members {
         expected[member as usize] = true;
     }

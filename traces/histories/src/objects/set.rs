@@ -185,8 +185,10 @@ fn elements(
     match operation.result {
         Value::List(list) if has_result(operation) => {
             let list = history.names.list(list).iter();
-            let elements: BTreeSet<u32> = list.map(|&element| numbers.of(element)).collect();
-            Ok(Some(elements.into_iter().collect()))
+            let mut elements: Vec<u32> = list.map(|&element| numbers.of(element)).collect();
+            elements.sort_unstable();
+            elements.dedup();
+            Ok(Some(elements.into()))
         }
         Value::Nil => Ok(has_found_nothing(history, operation).then(Box::default)),
         other => {

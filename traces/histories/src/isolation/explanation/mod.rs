@@ -47,7 +47,7 @@ pub(super) fn explain(
 
 /// Whether the transactions break a level, or `None` if a limit was reached.
 fn breaks(observed: &Observed, level: Level, budget: &Budget<'_>) -> Option<bool> {
-    let decision = decide(observed, &Graph::new(observed, level), budget).ok()?;
+    let decision = decide(observed, &Graph::new(observed, level, budget).ok()?, budget).ok()?;
     Some(matches!(decision, Decision::Cycle | Decision::Impossible(_)))
 }
 

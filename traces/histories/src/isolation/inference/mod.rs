@@ -23,6 +23,9 @@ use key_steps::{Collector, KeyStep};
 /// Number of steps from which threads share the keys.
 const STEPS_FOR_THREADS: usize = 10_000;
 
+/// Estimated bytes for each step on the key that is being looked at.
+const BYTES_PER_STEP: usize = 100;
+
 /// Initial values that replace the likely ones.
 pub(super) type Chosen = BTreeMap<Key, Value>;
 
@@ -51,6 +54,7 @@ pub(super) fn infer(
     chosen: &Chosen,
     budget: &Budget<'_>,
 ) -> Result<Inferred, Reason> {
+    budget.reserve(history.operations.len() * size_of::<(Transaction, Steps<'_>)>())?;
     let transaction = |(operation, place): (&traces::Operation, u32)| Transaction {
         place,
         process: operation.process,
@@ -68,6 +72,8 @@ pub(super) fn infer(
             has_failed: matches!(one.outcome, Outcome::Failed { .. }),
         })
         .collect();
+    budget
+        .reserve(steps.iter().map(|one| one.all.len()).sum::<usize>() * size_of::<(u32, u32)>())?;
     let (places, starts) = by_key(history, &steps);
     let keys = Keys {
         history,
@@ -82,11 +88,18 @@ pub(super) fn infer(
     drop((steps, places));
     let mut inferred = parts
         .into_iter()
-        .reduce(|all, part| Ok(all?.followed_by(part?)))
+        .reduce(|all, part| {
+            let (all, part) = (all?, part?);
+            budget.reserve(part.observed.bytes())?;
+            Ok(all.followed_by(part))
+        })
         .transpose()?
         .unwrap_or_default();
     inferred.observed.transactions = transactions;
-    settle_unknown_outcomes(&mut inferred);
+    if !inferred.observed.transactions.iter().all(Transaction::has_returned) {
+        budget.reserve(inferred.observed.bytes())?;
+        settle_unknown_outcomes(&mut inferred);
+    }
     Ok(inferred)
 }
 
@@ -145,6 +158,7 @@ impl Keys<'_> {
     }
 
     fn infer(&self, keys: Range<usize>, budget: &Budget<'_>) -> Result<Inferred, Reason> {
+        budget.check_limits()?;
         let Keys { history, options, transactions, .. } = *self;
         let (observed, tally, unwritten) = Default::default();
         let mut collector =
@@ -156,16 +170,14 @@ impl Keys<'_> {
         };
         let mut of_key = Vec::new();
         for (index, key) in keys.enumerate() {
-            if index % 256 == 0 {
-                budget.spend(0)?;
-            }
+            let span = self.starts[key]..self.starts[key + 1];
+            budget.check_before(span.clone())?;
+            budget.reserve(span.len() * BYTES_PER_STEP)?;
             of_key.clear();
-            of_key.extend(self.places[self.starts[key]..self.starts[key + 1]].iter().map(
-                |&(by, index)| {
-                    let Steps { all, is_ok, has_failed } = self.steps[by as usize];
-                    KeyStep { step: all[index as usize], by, index, is_ok, has_failed }
-                },
-            ));
+            of_key.extend(self.places[span].iter().map(|&(by, index)| {
+                let Steps { all, is_ok, has_failed } = self.steps[by as usize];
+                KeyStep { step: all[index as usize], by, index, is_ok, has_failed }
+            }));
             let Some(key) = of_key.first().map(|first| first.step.key) else { continue };
             let has = |kind| of_key.iter().any(|one| one.step.kind == kind);
             let is_register = has(StepKind::Write);
@@ -232,9 +244,6 @@ fn settle_unknown_outcomes(inferred: &mut Inferred) {
     let mut is_committed: Vec<bool> =
         all.transactions.iter().map(Transaction::has_returned).collect();
     let (returned, mut may_be_seen) = (is_committed.clone(), is_committed.clone());
-    if returned.iter().all(|has| *has) {
-        return;
-    }
     for key in &all.keys {
         let (reads, writes) = all.accesses(key);
         if key.is_list {

@@ -6,7 +6,9 @@
 
 use crate::isolation::graph::{Graph, Nodes};
 use crate::isolation::level::{Isolation, Level, Timing};
-use crate::isolation::observed::{Access, INITIAL, Observed, by_version, with_version};
+use crate::isolation::observed::{
+    Access, INITIAL, KeyAccesses, Observed, by_version, with_version,
+};
 use crate::linearize::Reason;
 use crate::linearize::common::budget::Budget;
 
@@ -59,14 +61,10 @@ pub(super) fn replace_times(
     times: &mut [u64],
     budget: &Budget<'_>,
 ) -> Result<(), Reason> {
-    let with = |timing| {
-        let certain = Graph::new(observed, Level { timing, isolation: Isolation::ReadCommitted });
-        certain.sorted(&certain.times(observed)).map(|sorted| (certain, sorted))
-    };
     if observed.transactions.len() < FEW {
         return Ok(());
     }
-    let Some((certain, sorted)) = with(Timing::Sessions).or_else(|| with(Timing::Any)) else {
+    let Some((certain, sorted)) = certain_order(observed, budget)? else {
         return Ok(());
     };
     let (nodes, depths) = (graph.nodes, depths(&certain, &sorted));
@@ -76,7 +74,7 @@ pub(super) fn replace_times(
     let mut estimate = Estimate { nodes, times: first.collect(), bounds: Vec::new() };
     // The levels of visibility have no choices that could be wrong, so that the depths suffice.
     let (rounds, mut registers) = if graph.level.has_snapshots() {
-        (ROUNDS[1], registers(observed))
+        (ROUNDS[1], registers(observed, budget)?)
     } else {
         (0, Vec::new())
     };
@@ -92,7 +90,12 @@ pub(super) fn replace_times(
                 .for_each(|&one| estimate.order(nodes.commit(one), nodes.begin(later)));
         }
         if round >= ROUNDS[0] {
-            registers.iter_mut().for_each(|versions| estimate.order_versions(versions));
+            let mut done = 0;
+            for versions in &mut registers {
+                budget.check_before(done..done + versions.len())?;
+                done += versions.len();
+                estimate.order_versions(versions);
+            }
         }
         estimate.move_nodes();
     }
@@ -102,6 +105,21 @@ pub(super) fn replace_times(
         .zip(estimate.times)
         .for_each(|(time, new)| *time = ((new - earliest) * 1e6) as u64);
     Ok(())
+}
+
+/// Returns the certain dependencies, with the sessions if these add no cycle, and an order that keeps them.
+fn certain_order(
+    observed: &Observed,
+    budget: &Budget<'_>,
+) -> Result<Option<(Graph, Vec<u32>)>, Reason> {
+    for timing in [Timing::Sessions, Timing::Any] {
+        let level = Level { timing, isolation: Isolation::ReadCommitted };
+        let certain = Graph::new(observed, level, budget)?;
+        if let Some(sorted) = certain.sorted(&certain.times(observed), budget)? {
+            return Ok(Some((certain, sorted)));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns for each node the mean of its earliest and its latest possible layer.
@@ -124,8 +142,12 @@ fn depths(graph: &Graph, sorted: &[u32]) -> Vec<f64> {
         .collect()
 }
 
-fn registers(observed: &Observed) -> Vec<Vec<Version<'_>>> {
-    let versions = |key| {
+fn registers<'a>(
+    observed: &'a Observed,
+    budget: &Budget<'_>,
+) -> Result<Vec<Vec<Version<'a>>>, Reason> {
+    let versions = |key: &KeyAccesses| {
+        budget.check_before(key.span())?;
         let (reads, writes) = observed.accesses(key);
         let all = [(None, INITIAL)]
             .into_iter()
@@ -138,7 +160,7 @@ fn registers(observed: &Observed) -> Vec<Vec<Version<'_>>> {
                 middle: 0.0,
             }
         };
-        all.map(version).collect()
+        Ok(all.map(version).collect())
     };
     observed
         .keys

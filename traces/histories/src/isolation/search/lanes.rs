@@ -13,6 +13,7 @@ use crate::isolation::level::Isolation;
 use crate::isolation::observed::{
     Access, INITIAL, NONE, Observed, Source, UNSEEN, by_version, source_among, with_version,
 };
+use crate::linearize::common::budget::{Budget, Reason};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Event {
@@ -43,10 +44,16 @@ pub(super) struct Lanes {
 impl Lanes {
     /// Builds the lanes for the level of a graph. `sorted` is the order of its nodes. Returns `None` if every
     /// topological order of the graph keeps the level.
-    pub fn new(observed: &Observed, graph: &Graph, sorted: &[u32]) -> Option<Lanes> {
+    pub fn new(
+        observed: &Observed,
+        graph: &Graph,
+        sorted: &[u32],
+        budget: &Budget<'_>,
+    ) -> Result<Option<Lanes>, Reason> {
         let positions = positions(sorted);
         let mut events = Vec::new();
         for (accesses, key) in observed.keys.iter().zip(0..) {
+            budget.check_before(accesses.span())?;
             let (reads, writes) = observed.accesses(accesses);
             let event = |node, value, is_write| Event {
                 node,
@@ -93,6 +100,15 @@ impl Lanes {
                 );
             }
         }
+        Lanes::of_events(events, &positions, budget)
+    }
+
+    /// Finds the wrong reads among the events of all lanes. Returns `None` if there are none.
+    fn of_events(
+        events: Vec<Event>,
+        positions: &[u32],
+        budget: &Budget<'_>,
+    ) -> Result<Option<Lanes>, Reason> {
         let numbered =
             events.iter().zip(0..events.len() as u32).filter(|(event, _)| event.node != NONE);
         let is_wrong = |(event, _): &(&Event, u32)| {
@@ -104,16 +120,19 @@ impl Lanes {
             .map(|(event, number)| (positions[event.node as usize], number))
             .collect();
         suspects.sort_unstable_by(|one, other| other.cmp(one));
-        suspects.first()?;
+        if suspects.is_empty() {
+            return Ok(None);
+        }
+        budget.reserve((positions.len() + events.len()) * size_of::<u32>())?;
         let of_node =
-            Adjacency::new(sorted.len(), numbered.map(|(event, number)| (event.node, number)));
-        Some(Lanes {
+            Adjacency::new(positions.len(), numbered.map(|(event, number)| (event.node, number)));
+        Ok(Some(Lanes {
             events,
             of_node,
             suspects: suspects.into_iter().map(|(_, number)| number).collect(),
             excused: Vec::new(),
             steps: 0,
-        })
+        }))
     }
 
     /// Returns the number of reads that are left to check.

@@ -24,10 +24,10 @@ pub(super) fn decide(
 ) -> Result<Decision, Reason> {
     budget.spend(graph.earlier.nodes() as u64)?;
     let mut times = graph.times(observed);
-    let Some(mut sorted) = graph.sorted(&times) else { return Ok(Decision::Cycle) };
+    let Some(mut sorted) = graph.sorted(&times, budget)? else { return Ok(Decision::Cycle) };
     if observed.lacks_times && graph.level.isolation > Isolation::ReadCommitted {
         estimate::replace_times(observed, graph, &mut times, budget)?;
-        sorted = graph.sorted(&times).unwrap_or(sorted);
+        sorted = graph.sorted(&times, budget)?.unwrap_or(sorted);
     }
     match graph.level.has_visibility() {
         true => visibility::decide(observed, graph, &sorted, budget),

@@ -69,6 +69,11 @@ pub(super) struct Order<'a> {
 }
 
 impl<'a> Order<'a> {
+    /// Returns the memory that an order needs for a graph, with its reversed edges.
+    pub fn bytes(graph: &Adjacency) -> usize {
+        graph.bytes() + graph.nodes() * size_of::<([[u32; 2]; 2], u64, Visit)>()
+    }
+
     /// Begins with the topological order `sorted`. Nodes without an entry in `spans` have no times.
     pub fn new(fixed: [&'a Adjacency; 2], spans: &'a [[u64; 2]], sorted: &[u32]) -> Order<'a> {
         let count = sorted.len();

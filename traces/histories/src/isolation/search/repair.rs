@@ -41,9 +41,11 @@ pub(super) fn decide(
 ) -> Result<Decision, Reason> {
     let has_repeats = observed.has_repeated_values();
     let needs_lanes = graph.level.has_snapshots() || graph.end.is_some() || has_repeats;
-    let Some(lanes) = needs_lanes.then(|| Lanes::new(observed, graph, &sorted)).flatten() else {
+    let lanes = if needs_lanes { Lanes::new(observed, graph, &sorted, budget)? } else { None };
+    let Some(lanes) = lanes else {
         return Ok(Decision::Order(sorted));
     };
+    budget.reserve(Order::bytes(&graph.earlier))?;
     let later = graph.earlier.reversed();
     let (level, nodes) = (graph.level, graph.nodes);
     let timed = (0..nodes.count())
@@ -71,12 +73,8 @@ pub(super) fn decide(
     let (mut open, mut restarts) = (None, Restarts::default());
     while let Some(choice) = open.take().or_else(|| search.next_choice()) {
         search.order.steps += 1;
-        if search.order.steps + search.lanes.steps > STEPS_BETWEEN_CHECKS {
-            budget.spend(
-                std::mem::take(&mut search.order.steps) + std::mem::take(&mut search.lanes.steps),
-            )?;
-        }
-        let Err(mut conflict) = search.choose(choice) else { continue };
+        search.spend(budget)?;
+        let Err(mut conflict) = search.choose(choice, budget)? else { continue };
         let Some(latest) = conflict
             .choices
             .iter()
@@ -176,6 +174,14 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
+    /// Passes the steps to the budget, if there are enough for a check of the limits.
+    fn spend(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
+        if self.order.steps + self.lanes.steps <= STEPS_BETWEEN_CHECKS {
+            return Ok(());
+        }
+        budget.spend(std::mem::take(&mut self.order.steps) + std::mem::take(&mut self.lanes.steps))
+    }
+
     /// Returns the choice for the next wrong read, or `None` if all reads are right.
     fn next_choice(&mut self) -> Option<u32> {
         let (labels, nodes, transactions) =
@@ -218,8 +224,8 @@ impl Search<'_> {
     /// Puts the first possible remedy of a choice into force.
     ///
     /// # Errors
-    /// No remedy is possible, because of the returned conflict.
-    fn choose(&mut self, number: u32) -> Result<(), Conflict> {
+    /// A limit was reached, or no remedy is possible, because of the returned conflict.
+    fn choose(&mut self, number: u32, budget: &Budget<'_>) -> Result<Result<(), Conflict>, Reason> {
         let (remedies, involved) = self.remedies(number);
         for remedy in remedies {
             if self.choices[number as usize]
@@ -229,13 +235,14 @@ impl Search<'_> {
             {
                 continue;
             }
+            self.spend(budget)?;
             match self.apply(remedy, number) {
                 Ok(edges) => {
                     self.clock += 1;
                     let choice = &mut self.choices[number as usize];
                     (choice.remedy, choice.edges, choice.made_at) =
                         (remedy.source, edges, self.clock);
-                    return Ok(());
+                    return Ok(Ok(()));
                 }
                 Err(Cycle { nodes, mut owners }) => {
                     owners.retain(|&owner| owner != number);
@@ -258,7 +265,7 @@ impl Search<'_> {
             numbers.sort_unstable();
             numbers.dedup();
         }
-        Err(conflict)
+        Ok(Err(conflict))
     }
 
     /// Adds the edges of a remedy, or none of them.

@@ -3,9 +3,10 @@
 //! They share one rule: if a writer of a key is *visible* to a read, it comes no later than the write that the read
 //! returned. Visibility does not depend on the order of writes, so the rule leaves no choices. Only writers between a
 //! read and its source in the current order can violate it. Each pass adds an edge for those that are visible, until
-//! there are none, or an edge closes a cycle.
+//! there are none, or an edge closes a cycle. After the first pass, only reads near a node that has moved are checked.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
 use super::decision::Decision;
 use super::order::{Order, positions};
@@ -17,6 +18,12 @@ use crate::isolation::observed::{
 use crate::linearize::Reason;
 use crate::linearize::common::budget::Budget;
 
+/// Number of readers whose causes are found together. With thousands of clients, each group has to go far back.
+const GROUP: usize = 512;
+
+/// A bit for each reader of a group.
+type Readers = [u128; GROUP / 128];
+
 /// A read whose origin is certain.
 #[derive(Clone, Copy)]
 struct Read {
@@ -25,6 +32,24 @@ struct Read {
     key: u32,
     /// The transaction with the last write that the read has seen, or [`NONE`].
     source: u32,
+}
+
+/// A read with writers of its key between its source and itself.
+#[derive(Clone, Copy)]
+struct StaleRead {
+    /// Position of its transaction in the order.
+    reader: u32,
+    /// Index in [`Search::reads`].
+    read: u32,
+    first: u32,
+    count: u32,
+}
+
+impl StaleRead {
+    /// Returns the indices of these writers among the sorted writers of all keys.
+    fn missed(&self) -> Range<usize> {
+        self.first as usize..(self.first + self.count) as usize
+    }
 }
 
 struct Search<'a> {
@@ -38,8 +63,8 @@ struct Search<'a> {
     reasons: Vec<[u32; 2]>,
     /// For each transaction, the last reader that was found to have seen it, and the first step in which it did.
     seen_by: Vec<(u32, u32)>,
-    /// For each node, a bit for each reader of the current group that it has caused.
-    effects: Vec<u64>,
+    /// For each node, whether it has moved since the last pass began. True before the first pass.
+    has_moved: Vec<bool>,
 }
 
 pub(super) fn decide(
@@ -48,7 +73,10 @@ pub(super) fn decide(
     sorted: &[u32],
     budget: &Budget<'_>,
 ) -> Result<Decision, Reason> {
-    let (reads, later) = (certain_reads(observed), graph.earlier.reversed());
+    budget.reserve(observed.reads.len() * size_of::<(Read, u32)>())?;
+    let reads = certain_reads(observed);
+    budget.reserve(Order::bytes(&graph.earlier))?;
+    let later = graph.earlier.reversed();
     let numbered = reads.iter().map(|read| read.access.by).zip(0..reads.len() as u32);
     let mut search = Search {
         observed,
@@ -58,7 +86,7 @@ pub(super) fn decide(
         order: Order::new([&graph.earlier, &later], &[], sorted),
         reasons: Vec::new(),
         seen_by: vec![(NONE, 0); sorted.len()],
-        effects: vec![0; sorted.len()],
+        has_moved: vec![true; sorted.len()],
     };
     let sorted = loop {
         let (edges, sorted) = (search.reasons.len(), search.order.nodes());
@@ -73,13 +101,14 @@ pub(super) fn decide(
     if reads.len() == observed.reads.len() {
         return Ok(Decision::Order(sorted));
     }
+    budget.reserve(observed.bytes())?;
     // Trying all sources of repeated values would take exponential time.
     let Some(guessed) = with_likely_sources(observed, &positions(&sorted)) else {
         return Ok(Decision::Ambiguous);
     };
-    let graph = Graph::new(&guessed, graph.level);
+    let graph = Graph::new(&guessed, graph.level, budget)?;
     let decision = graph
-        .sorted(&graph.times(&guessed))
+        .sorted(&graph.times(&guessed), budget)?
         .map(|sorted| decide(&guessed, &graph, &sorted, budget));
     Ok(decision
         .transpose()?
@@ -106,6 +135,12 @@ fn certain_reads(observed: &Observed) -> Vec<Read> {
         }
     }
     all
+}
+
+/// Returns the indices of the sorted `positions` that lie after a source and before its reader.
+fn between(positions: &[u32], source: Option<u32>, reader: u32) -> Range<usize> {
+    let start = positions.partition_point(|one| Some(*one) <= source);
+    start..start + positions[start..].partition_point(|one| *one < reader)
 }
 
 fn appends_in(read: Access, appends: &[Access]) -> &[Access] {
@@ -144,71 +179,101 @@ fn with_likely_sources(observed: &Observed, positions: &[u32]) -> Option<Observe
 impl Search<'_> {
     /// Checks all reads in the order `sorted`. Returns the nodes of a contradiction, if there is one.
     fn pass(&mut self, sorted: &[u32], budget: &Budget<'_>) -> Result<Option<Vec<u32>>, Reason> {
-        let (observed, positions) = (self.observed, positions(sorted));
-        let mut writers: Vec<u32> =
-            observed.writes.iter().map(|write| positions[write.by as usize]).collect();
-        observed.keys.iter().for_each(|key| writers[key.writes.clone()].sort_unstable());
-        let between = |read: &Read| {
-            let all = &writers[observed.keys[read.key as usize].writes.clone()];
-            let (source, reader) =
-                (positions.get(read.source as usize), positions[read.access.by as usize]);
-            let later = &all[all.partition_point(|writer| Some(writer) <= source)..];
-            &later[..later.partition_point(|writer| *writer < reader)]
-        };
-        let missed: Vec<&[u32]> = self.reads.iter().map(between).collect();
-        let (reads, of_reader) = (self.reads, self.of_reader);
-        let own = |reader: u32| {
-            of_reader
-                .of(reader)
-                .iter()
-                .map(|&index| (&reads[index as usize], missed[index as usize]))
-        };
-        let earliest = |reader: &u32| own(*reader).filter_map(|(_, missed)| missed.first()).min();
-        let stale: Vec<u32> =
-            sorted.iter().copied().filter(|node| earliest(node).is_some()).collect();
+        let positions = positions(sorted);
+        budget
+            .reserve(self.observed.writes.len() * size_of::<u32>() + self.graph.causes.bytes())?;
+        let mut writers =
+            Vec::from_iter(self.observed.writes.iter().map(|write| positions[write.by as usize]));
+        let stale = self.stale_reads((sorted, &positions), &mut writers, budget)?;
+        self.has_moved.fill(false);
         let is_causal = self.graph.level.isolation == Isolation::Causal;
-        for group in stale.chunks(u64::BITS as usize) {
-            if is_causal {
-                let from =
-                    group.iter().filter_map(earliest).min().map_or(0, |first| *first as usize);
-                self.mark_causes(
-                    group,
-                    &sorted[from..=positions[group[group.len() - 1] as usize] as usize],
-                );
+        let causes = (is_causal && !stale.is_empty())
+            .then(|| self.graph.causes.renumbered(sorted, &positions));
+        let by_reader = Vec::from_iter(stale.chunk_by(|one, other| one.reader == other.reader));
+        let mut effects = Effects::default();
+        for group in by_reader.chunks(GROUP) {
+            if let Some(causes) = &causes {
+                let first_missed =
+                    group.iter().copied().flatten().map(|one| writers[one.missed().start]);
+                let readers = Vec::from_iter(group.iter().map(|own| own[0].reader));
+                effects.fill(causes, first_missed.min().unwrap_or(0), &readers, budget)?;
             }
-            for (bit, &reader) in group.iter().enumerate() {
+            for (bit, own) in group.iter().enumerate() {
                 if !is_causal {
-                    self.mark_sources(reader);
+                    self.mark_sources(sorted[own[0].reader as usize]);
                 }
-                for (read, missed) in own(reader) {
-                    self.order.steps += missed.len() as u64;
-                    for writer in missed.iter().rev().map(|position| sorted[*position as usize]) {
-                        if self.is_visible(writer, read.access, bit)
-                            && let Err(nodes) = self.put_before_source(writer, read)
-                        {
+                for one in *own {
+                    let read = &self.reads[one.read as usize];
+                    self.order.steps += one.missed().len() as u64;
+                    for &position in writers[one.missed()].iter().rev() {
+                        let writer = sorted[position as usize];
+                        let is_visible = match is_causal {
+                            true => effects.has(position, bit),
+                            false => self.is_seen(writer, read.access),
+                        };
+                        if is_visible && let Err(nodes) = self.put_before_source(writer, read) {
                             return Ok(Some(nodes));
                         }
                     }
                 }
+                if bit % 64 == 0 {
+                    budget.spend(std::mem::take(&mut self.order.steps))?;
+                }
             }
-            budget.spend(std::mem::take(&mut self.order.steps))?;
         }
         Ok(None)
     }
 
-    /// Fills `effects` for the nodes in `window`, a part of the order that has all `readers`.
-    fn mark_causes(&mut self, readers: &[u32], window: &[u32]) {
-        window.iter().for_each(|node| self.effects[*node as usize] = 0);
-        readers.iter().zip(0..).for_each(|(reader, bit)| self.effects[*reader as usize] = 1 << bit);
-        for &node in window.iter().rev() {
-            let effects = self.effects[node as usize];
-            self.graph
-                .causes
-                .of(node)
-                .iter()
-                .for_each(|cause| self.effects[*cause as usize] |= effects);
+    /// Returns the reads that this pass has to check, in the order of their transactions. `writers` has the position
+    /// of each write, and is sorted within the keys of these reads.
+    ///
+    /// If a source, a missed writer and a reader have all stayed in place, the last pass found the writer invisible.
+    fn stale_reads(
+        &self,
+        (sorted, positions): (&[u32], &[u32]),
+        writers: &mut [u32],
+        budget: &Budget<'_>,
+    ) -> Result<Vec<StaleRead>, Reason> {
+        let has_moved = Vec::from_iter(sorted.iter().map(|node| self.has_moved[*node as usize]));
+        let (mut stale, mut moved_writers) = (Vec::new(), Vec::new());
+        let (mut key, mut is_sorted) = (NONE, false);
+        for (index, read) in self.reads.iter().enumerate() {
+            budget.check_at(index)?;
+            let writes = &self.observed.keys[read.key as usize].writes;
+            let all = &mut writers[writes.clone()];
+            if read.key != key {
+                (key, is_sorted) = (read.key, false);
+                moved_writers.clear();
+                moved_writers
+                    .extend(all.iter().copied().filter(|writer| has_moved[*writer as usize]));
+                moved_writers.sort_unstable();
+            }
+            let source = positions.get(read.source as usize).copied();
+            let reader = positions[read.access.by as usize];
+            let is_new = has_moved[reader as usize]
+                || source.is_some_and(|source| has_moved[source as usize])
+                || !between(&moved_writers, source, reader).is_empty();
+            if !is_new {
+                continue;
+            }
+            if !std::mem::replace(&mut is_sorted, true) {
+                all.sort_unstable();
+            }
+            let missed = between(all, source, reader);
+            if !missed.is_empty() {
+                let first = (writes.start + missed.start) as u32;
+                stale.push(StaleRead {
+                    reader,
+                    read: index as u32,
+                    first,
+                    count: missed.len() as u32,
+                });
+            }
         }
-        self.order.steps += window.len() as u64;
+        budget.reserve(stale.len() * size_of::<(StaleRead, u32)>())?;
+        let numbered = stale.iter().map(|one| one.reader).zip(0..stale.len() as u32);
+        let of_reader = Adjacency::new(sorted.len(), numbered);
+        Ok(of_reader.all().iter().map(|index| stale[*index as usize]).collect())
     }
 
     /// Fills `seen_by` for the transactions whose values `reader` has read.
@@ -228,18 +293,18 @@ impl Search<'_> {
         }
     }
 
-    fn is_visible(&self, writer: u32, read: Access, bit: usize) -> bool {
+    /// Whether a writer is visible to a read under the levels below causal.
+    fn is_seen(&self, writer: u32, read: Access) -> bool {
         let (level, (reader, step)) = (self.graph.level, self.seen_by[writer as usize]);
-        let [first, second] =
-            [writer, read.by].map(|one| &self.observed.transactions[one as usize]);
+        let all = &self.observed.transactions;
+        let (first, second) = (&all[writer as usize], &all[read.by as usize]);
         match level.isolation {
             Isolation::MonotonicAtomicView => reader == read.by && step < read.step,
-            Isolation::ReadAtomic => {
+            _ => {
                 reader == read.by
                     || level.timing >= Timing::Sessions && first.is_before_in_session(second)
                     || level.timing == Timing::RealTime && first.end < second.call
             }
-            _ => self.effects[writer as usize] >> bit & 1 == 1,
         }
     }
 
@@ -253,7 +318,8 @@ impl Search<'_> {
         }
         let owner = self.reasons.len() as u32;
         self.reasons.push(reason);
-        self.order.add([writer, read.source], owner, &mut |_, _| {}).map(drop).map_err(|cycle| {
+        let mut moved = |node: u32, _: &[u64]| self.has_moved[node as usize] = true;
+        self.order.add([writer, read.source], owner, &mut moved).map(drop).map_err(|cycle| {
             let owners = cycle.owners.into_iter().chain([owner]);
             owners
                 .flat_map(|owner| self.chain(self.reasons[owner as usize]))
@@ -267,7 +333,7 @@ impl Search<'_> {
         if self.graph.level.isolation != Isolation::Causal {
             return vec![writer, reader];
         }
-        let (mut next, mut queue) = (vec![None; self.effects.len()], VecDeque::from([reader]));
+        let (mut next, mut queue) = (vec![None; self.seen_by.len()], VecDeque::from([reader]));
         while let Some(node) = queue.pop_front().filter(|node| *node != writer) {
             for &cause in self.graph.causes.of(node) {
                 if next[cause as usize].is_none() {
@@ -277,5 +343,46 @@ impl Search<'_> {
             }
         }
         std::iter::successors(Some(writer), |node| next[*node as usize]).collect()
+    }
+}
+
+/// The readers of a group that each node in a part of the order has caused. Nodes are given by their positions, so
+/// that the part is in one piece of memory, and stays in the cache however long the history is.
+#[derive(Default)]
+struct Effects {
+    from: u32,
+    of_nodes: Vec<Readers>,
+}
+
+impl Effects {
+    /// Finds the effects of the nodes from the position `from` to the last of the sorted `readers`.
+    fn fill(
+        &mut self,
+        causes: &Adjacency,
+        from: u32,
+        readers: &[u32],
+        budget: &Budget<'_>,
+    ) -> Result<(), Reason> {
+        let length = readers.last().map_or(0, |last| (last + 1 - from) as usize);
+        budget.reserve(length.saturating_sub(self.of_nodes.capacity()) * size_of::<Readers>())?;
+        self.from = from;
+        self.of_nodes.clear();
+        self.of_nodes.resize(length, Readers::default());
+        for (bit, reader) in readers.iter().enumerate() {
+            self.of_nodes[(reader - from) as usize][bit / 128] = 1 << (bit % 128);
+        }
+        for index in (0..length).rev() {
+            let [a, b, c, d] = self.of_nodes[index];
+            for cause in causes.of(from + index as u32) {
+                let Some(cause) = cause.checked_sub(from) else { continue };
+                let known = &mut self.of_nodes[cause as usize];
+                *known = [known[0] | a, known[1] | b, known[2] | c, known[3] | d];
+            }
+        }
+        budget.spend(length as u64)
+    }
+
+    fn has(&self, position: u32, bit: usize) -> bool {
+        self.of_nodes[(position - self.from) as usize][bit / 128] >> (bit % 128) & 1 == 1
     }
 }

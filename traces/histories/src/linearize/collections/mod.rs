@@ -116,6 +116,7 @@ fn decide_distinct(
     discipline: Discipline,
     budget: &Budget<'_>,
 ) -> Option<Outcome> {
+    budget.check_before(0..members.len()).ok()?;
     let mut transfers = match Transfers::new(object, history, members)? {
         Err(places) => return Some(Outcome::Violation(places)),
         Ok(transfers) => transfers,
@@ -124,6 +125,7 @@ fn decide_distinct(
         Discipline::Queue => transfers.assign_lost_takes(),
         _ => transfers.assume_earliest_takes(),
     }
+    budget.check_before(0..members.len()).ok()?;
     let outcome = match transfers.find_gaps(history) {
         Err(places) => Outcome::Violation(places),
         Ok(()) if discipline == Discipline::Queue => {

@@ -1,10 +1,11 @@
 //! Limits on the work for a verdict, shared by all threads that work on it.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-use base::limits::{Meter, Resource};
+use base::limits::{Meter, Resource, resident_bytes};
 
 /// Limits on the work for a verdict, each `None` if there is no limit. If one is reached, the verdict is
 /// unknown, and never wrong.
@@ -49,6 +50,12 @@ impl Reason {
 /// Number of steps between two checks of the limits. Small, because one step can take a millisecond if the
 /// object is large.
 pub(crate) const STEPS_BETWEEN_CHECKS: u64 = 32;
+
+/// Number of items between two checks of the limits in a pass over a history.
+const ITEMS_BETWEEN_CHECKS: usize = 4096;
+
+/// Smallest allocation in bytes that is worth a measurement of the memory.
+const LEAST_RESERVED: usize = 1 << 20;
 
 /// Resources that all threads together have used, and their limits.
 #[derive(Debug)]
@@ -143,14 +150,42 @@ impl<'a> Budget<'a> {
         if self.is_decided() {
             return Err(Reason::Interrupt);
         }
-        match self.reached(spent) {
-            None => Ok(()),
-            Some(reason) => {
-                let code = Reason::ALL.iter().position(|&r| r == reason).unwrap_or(0) as u8 + 1;
-                let _ = self.shared.exhausted.compare_exchange(0, code, Relaxed, Relaxed);
-                Err(reason)
-            }
+        self.reached(spent).map_or(Ok(()), |reason| Err(self.exhaust(reason)))
+    }
+
+    /// Ends the work of all threads.
+    fn exhaust(&self, reason: Reason) -> Reason {
+        let code = Reason::ALL.iter().position(|&r| r == reason).unwrap_or(0) as u8 + 1;
+        let _ = self.shared.exhausted.compare_exchange(0, code, Relaxed, Relaxed);
+        reason
+    }
+
+    /// Checks the limits before a phase that needs about `bytes` of memory, and cannot stop halfway. A small phase is
+    /// always allowed.
+    pub(crate) fn reserve(&self, bytes: usize) -> Result<(), Reason> {
+        if bytes < LEAST_RESERVED {
+            return Ok(());
         }
+        self.check_limits()?;
+        match self.shared.limits.memory {
+            Some(most) if resident_bytes() + bytes as u64 > most => {
+                Err(self.exhaust(Reason::Memory))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks the limits now and then in a long pass, which has come to the item `index`.
+    #[inline]
+    pub(crate) fn check_at(&self, index: usize) -> Result<(), Reason> {
+        self.check_before(index..index + 1)
+    }
+
+    /// Like [`Budget::check_at`], before several items.
+    #[inline]
+    pub(crate) fn check_before(&self, items: Range<usize>) -> Result<(), Reason> {
+        let is_due = items.start / ITEMS_BETWEEN_CHECKS < items.end / ITEMS_BETWEEN_CHECKS;
+        if is_due { self.check_limits() } else { Ok(()) }
     }
 
     /// Checks the limits without counting a step.

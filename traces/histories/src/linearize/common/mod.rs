@@ -6,4 +6,5 @@ pub(crate) mod object;
 pub(crate) mod operation_slots;
 pub(crate) mod outcome;
 pub(crate) mod renumber_consecutively;
+pub(crate) mod sorting;
 pub(crate) mod untyped_object;

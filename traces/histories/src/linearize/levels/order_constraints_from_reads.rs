@@ -80,7 +80,7 @@ pub(super) fn saturate(
     if acts.iter().any(|act| act.access.is_none()) {
         return Ok(Found::Nothing);
     }
-    let mut facts = match Facts::new(acts, chains, initial, waits_for) {
+    let mut facts = match Facts::new(acts, chains, initial, waits_for, budget)? {
         Ok(facts) => facts,
         Err(cycle) => return Ok(Found::Cycle(cycle)),
     };
@@ -135,7 +135,8 @@ impl<'a> Facts<'a> {
         chains: &'a [Vec<u32>],
         initial: &[u32],
         waits_for: &[(u32, u32)],
-    ) -> Result<Self, Cycle> {
+        budget: &Budget<'_>,
+    ) -> Result<Result<Self, Cycle>, Reason> {
         let mut place = vec![0; acts.len()];
         for chain in chains {
             chain.iter().zip(0..).for_each(|(&act, index)| place[act as usize] = index);
@@ -152,9 +153,12 @@ impl<'a> Facts<'a> {
             after: vec![Vec::new(); acts.len()],
             past: Vec::new(),
         };
-        facts.find_sources(initial)?;
-        facts.list();
-        for &(one, other) in waits_for {
+        if let Err(cycle) = facts.find_sources(initial) {
+            return Ok(Err(cycle));
+        }
+        facts.list(budget)?;
+        for (index, &(one, other)) in waits_for.iter().enumerate() {
+            budget.check_at(index)?;
             facts.after[one as usize].push(other);
         }
         for reader in facts.happened.clone() {
@@ -162,7 +166,7 @@ impl<'a> Facts<'a> {
                 facts.demand(facts.source[reader as usize], reader);
             }
         }
-        Ok(facts)
+        Ok(Ok(facts))
     }
 
     /// Finds the operations that must have happened, and the writes whose values they returned. If a value
@@ -213,13 +217,14 @@ impl<'a> Facts<'a> {
     }
 
     /// Fills `readers` and `writes` with the operations that must have happened.
-    fn list(&mut self) {
+    fn list(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
         let mut happened = vec![false; self.acts.len()];
         self.happened.iter().for_each(|&act| happened[act as usize] = true);
         for chain in self.chains {
             let mut last: FxHashMap<(u32, u32), u32> = FxHashMap::default();
             let mut writes: FxHashMap<u32, Vec<u32>> = FxHashMap::default();
             for &act in chain.iter().filter(|&&act| happened[act as usize]) {
+                budget.check_at(act as usize)?;
                 let key = self.acts[act as usize].key;
                 if self.is_reader(act) {
                     last.insert((key, self.source[act as usize]), act);
@@ -235,6 +240,7 @@ impl<'a> Facts<'a> {
                 self.writes.entry(key).or_default().push(list);
             }
         }
+        Ok(())
     }
 
     fn demand(&mut self, one: u32, other: u32) {
@@ -255,6 +261,7 @@ impl<'a> Facts<'a> {
             let next = self.next_in_chain(act);
             self.after[act as usize].iter().chain(&next).for_each(|&o| missing[o as usize] += 1);
         }
+        budget.reserve((count * width - self.past.len()) * size_of::<u32>())?;
         self.past.clear();
         self.past.resize(count * width, 0);
         let mut ready: Vec<u32> =

@@ -50,7 +50,10 @@ pub(in super::super) fn judge(
     required: RequiredOrder,
     budget: &Budget<'_>,
 ) -> Outcome {
-    let acts = Acts::new(object, history, processes, required);
+    let acts = match Acts::new(object, history, processes, required, budget) {
+        Ok(acts) => acts,
+        Err(reason) => return Outcome::Unknown(reason),
+    };
     let found = saturate(&acts.all, &acts.chains, &acts.initial, &acts.waits_for, budget);
     let conditions = match found {
         Err(reason) => return Outcome::Unknown(reason),
@@ -64,7 +67,8 @@ pub(in super::super) fn judge(
         Ok(Found::Conditions(conditions)) => conditions,
         Ok(Found::Nothing) => Vec::new(),
     };
-    match Search::new(object, history, &acts, &conditions).run(budget) {
+    let search = Search::new(object, history, &acts, &conditions, budget);
+    match search.and_then(|search| search.run(budget)) {
         Ok(Some(order)) => Outcome::Linearizable(order),
         Ok(None) => Outcome::Violation(Vec::new()),
         Err(reason) => Outcome::Unknown(reason),
@@ -91,12 +95,15 @@ impl Acts {
         history: &[Entry<u32>],
         processes: &[u32],
         required: RequiredOrder,
-    ) -> Acts {
+        budget: &Budget<'_>,
+    ) -> Result<Acts, Reason> {
+        budget.check_before(0..history.len())?;
         let is_by_key = is_by_key(object, history);
         let key_of = |place: u32| {
             object.key(history[place as usize].operation).filter(|_| is_by_key).unwrap_or(0)
         };
         let accesses = accesses(object, history);
+        budget.check_before(0..history.len())?;
         let access_of = |place: u32| accesses[place as usize].map(|(_, access)| access);
         let is_read = |place: u32| object.is_read_only(history[place as usize].operation);
         let is_noticed = |place: &u32| {
@@ -119,6 +126,7 @@ impl Acts {
         for session in sessions(history, processes, &sequences, &used) {
             let mut own = Vec::new();
             for place in session {
+                budget.check_at(acts.all.len())?;
                 let next = keys.len() as u32;
                 let entry = &history[place as usize];
                 let index = acts.all.len() as u32;
@@ -145,8 +153,8 @@ impl Acts {
             acts.add_chain(own);
         }
         acts.keys = keys.len() as u32;
-        acts.join_chains(history, processes, &sequences, required);
-        acts
+        acts.join_chains(history, processes, &sequences, required, budget)?;
+        Ok(acts)
     }
 
     /// Fills `waits_for` with conditions between operations of different chains. A process with overlapping
@@ -159,7 +167,8 @@ impl Acts {
         processes: &[u32],
         sequences: &Sequences<'_>,
         required: RequiredOrder,
-    ) {
+        budget: &Budget<'_>,
+    ) -> Result<(), Reason> {
         let place = |act: u32| self.all[act as usize].place;
         let process = |act: u32| processes[place(act) as usize];
         let is_before = |one: u32, other: u32| {
@@ -177,6 +186,8 @@ impl Acts {
         for group in groups.filter(|group| group.len() > 1) {
             for (own, chain) in group.iter().enumerate() {
                 for &act in chain {
+                    let pairs = act as usize * group.len();
+                    budget.check_before(pairs..pairs + group.len())?;
                     for other in group.iter().enumerate().filter(|(other, _)| *other != own) {
                         let returned = other.1.partition_point(|&one| is_before(one, act));
                         let last = returned.checked_sub(1).map(|last| (other.1[last], act));
@@ -186,6 +197,7 @@ impl Acts {
             }
         }
         self.waits_for = waits_for;
+        Ok(())
     }
 
     fn add_chain(&mut self, chain: Vec<u32>) {
@@ -306,10 +318,12 @@ impl<'a> Search<'a> {
         history: &'a [Entry<u32>],
         acts: &'a Acts,
         conditions: &[(u32, u32)],
-    ) -> Self {
+        budget: &Budget<'_>,
+    ) -> Result<Self, Reason> {
         let count = acts.all.len();
         let (mut missing, mut after) = (vec![0; count], vec![Vec::new(); count]);
-        for &(one, other) in conditions.iter().chain(&acts.waits_for) {
+        for (index, &(one, other)) in conditions.iter().chain(&acts.waits_for).enumerate() {
+            budget.check_at(index)?;
             missing[other as usize] += 1;
             after[one as usize].push(other);
         }
@@ -332,7 +346,7 @@ impl<'a> Search<'a> {
             steps: 0,
         };
         search.number_values();
-        search
+        Ok(search)
     }
 
     /// Assigns a number to each pair of a key and a value, and counts the operations that need or write it.

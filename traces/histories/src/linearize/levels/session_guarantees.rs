@@ -25,15 +25,15 @@
 //! cycle. A pending write took effect if a read returned its value. If this write is a compare-and-set, it
 //! has also read a value, and the search assigns a write to it as well.
 
-use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use super::split_into_sessions::sessions;
 use super::topological_order::Order;
 use super::{Level, LevelVerdict};
-use crate::linearize::common::budget::{Budget, STEPS_BETWEEN_CHECKS};
+use crate::linearize::common::budget::{Budget, Reason, STEPS_BETWEEN_CHECKS};
 use crate::linearize::common::history::Entry;
 use crate::linearize::common::object::Access;
+use crate::linearize::common::sorting::sort_by_time;
 use crate::linearize::common::untyped_object::Untyped;
 use crate::linearize::preparation::equal_times::Sequences;
 use crate::linearize::preparation::independent_parts::is_by_key;
@@ -54,10 +54,12 @@ pub(super) fn judge(
     processes: &[u32],
     budget: &Budget<'_>,
 ) -> LevelVerdict {
-    let Some(facts) = Facts::new(object, history, processes) else {
+    let Some(initial) = object.initial_value().filter(|_| is_defined(object, history)) else {
         return LevelVerdict::Undefined;
     };
-    Search::new(level, &facts).run(budget)
+    Facts::new(object, history, processes, initial, budget)
+        .and_then(|facts| Ok(Search::new(level, &facts, budget)?.run(budget)))
+        .unwrap_or_else(LevelVerdict::Unknown)
 }
 
 /// An operation of a register.
@@ -92,14 +94,20 @@ struct Facts {
 }
 
 impl Facts {
-    fn new(object: &dyn Untyped, history: &[Entry<u32>], processes: &[u32]) -> Option<Facts> {
-        let initial = object.initial_value()?;
+    fn new(
+        object: &dyn Untyped,
+        history: &[Entry<u32>],
+        processes: &[u32],
+        initial: u32,
+        budget: &Budget<'_>,
+    ) -> Result<Facts, Reason> {
+        budget.check_before(0..history.len())?;
         let mut keys = FxHashMap::default();
         let mut used = Vec::new();
         let mut accesses = Vec::with_capacity(history.len());
         let is_by_key = is_by_key(object, history);
         for (place, entry) in history.iter().enumerate() {
-            let access = match object.access(entry.operation)? {
+            let access = match object.access(entry.operation).unwrap_or(Access::Nothing) {
                 Access::Cas(from, to) if from == to => Access::Read(from),
                 access => access,
             };
@@ -111,9 +119,11 @@ impl Facts {
         }
         let mut operations = Vec::with_capacity(used.len());
         let sequences = Sequences::new(history, processes);
+        budget.check_before(0..history.len())?;
         let sessions = sessions(history, processes, &sequences, &used);
         for (number, session) in sessions.into_iter().enumerate() {
             for place in session {
+                budget.check_at(operations.len())?;
                 let entry = &history[place as usize];
                 let key = object.key(entry.operation).filter(|_| is_by_key);
                 let next = keys.len() as u32;
@@ -133,7 +143,7 @@ impl Facts {
                 });
             }
         }
-        operations.sort_cold_by_key(|operation| (operation.turn, operation.place));
+        sort_by_time(&mut operations, |one| (one.call, (one.turn, one.place)));
         let mut facts = Facts {
             operations,
             keys: keys.len() as u32,
@@ -141,16 +151,17 @@ impl Facts {
             writers: FxHashMap::default(),
             all_writers: FxHashMap::default(),
         };
-        facts.look_back();
-        Some(facts)
+        facts.look_back(budget)?;
+        Ok(facts)
     }
 
     /// For each operation, finds the last earlier reads and writes of its session. Fills `writers` and
     /// `all_writers`.
-    fn look_back(&mut self) {
+    fn look_back(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
         let mut reads: FxHashMap<(u32, u32), u32> = FxHashMap::default();
         let mut writes: FxHashMap<(u32, u32), u32> = FxHashMap::default();
         for index in 0..self.operations.len() as u32 {
+            budget.check_at(index as usize)?;
             let operation = &mut self.operations[index as usize];
             let Operation { session, key, access, is_pending, .. } = *operation;
             let of = |last: &FxHashMap<(u32, u32), u32>, key| {
@@ -176,6 +187,7 @@ impl Facts {
                 writes.insert((session, key), index);
             }
         }
+        Ok(())
     }
 
     /// Returns a write whose value a read may have returned. `place` is an index in the list of candidates,
@@ -253,7 +265,7 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    fn new(level: Level, facts: &'a Facts) -> Self {
+    fn new(level: Level, facts: &'a Facts, budget: &Budget<'_>) -> Result<Self, Reason> {
         let count = facts.operations.len();
         let mut search = Search {
             level,
@@ -271,9 +283,10 @@ impl<'a> Search<'a> {
                 search.reads.push(index as u32);
                 search.is_awake[index] = true;
             }
+            budget.check_at(index)?;
             search.begin(index as u32);
         }
-        search
+        Ok(search)
     }
 
     /// Returns the number that stands for a write in `order`.

@@ -4,6 +4,7 @@ use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 use crate::linearize::common::history::Entry;
+use crate::linearize::common::sorting::sort_by_time;
 use crate::linearize::preparation::equal_times::Sequences;
 
 /// Returns the operations of each session as indices in the history, in the order of their calls. Only the
@@ -19,7 +20,7 @@ pub(super) fn sessions(
     used: &[u32],
 ) -> Vec<Vec<u32>> {
     let mut by_call: Vec<u32> = used.to_vec();
-    by_call.sort_cold_by_key(|&place| history[place as usize].turn());
+    sort_by_time(&mut by_call, |&place| history[place as usize].turn());
     let mut sessions: Vec<Vec<u32>> = Vec::new();
     // For each session, its last operation that is not pending. The next operation of the session must be
     // called after the return of this one.

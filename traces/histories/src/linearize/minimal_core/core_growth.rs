@@ -12,6 +12,7 @@
 use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 
+use crate::linearize::common::budget::Budget;
 use crate::linearize::common::history::Entry;
 use crate::linearize::common::untyped_object::{States, Untyped};
 
@@ -47,7 +48,7 @@ impl<'a> Remaining<'a> {
         history: &'a [Entry<u32>],
         mut places: Vec<u32>,
     ) -> Remaining<'a> {
-        places.sort_cold_by_key(|&place| std::cmp::Reverse(history[place as usize].call));
+        places.sort_by_number(|&place| u64::MAX - history[place as usize].call);
         let mut is_remaining = vec![false; history.len()];
         places.iter().for_each(|&place| is_remaining[place as usize] = true);
         Remaining { object, history, places, is_remaining }
@@ -56,16 +57,16 @@ impl<'a> Remaining<'a> {
     /// Removes and returns operations that this order does not explain. There are three cases: operations that
     /// come later in the order than their returns allow, all equal to each other; one operation whose recorded
     /// result is impossible at its position; or one operation that is missing in the order and fits nowhere.
-    /// Returns an empty list if no such operation is found.
-    pub(crate) fn take_contradicting(&mut self, order: &[u32]) -> Vec<u32> {
-        let contradicting = self.contradicting(order);
+    /// Returns an empty list if no such operation is found within the limits.
+    pub(crate) fn take_contradicting(&mut self, order: &[u32], budget: &Budget<'_>) -> Vec<u32> {
+        let contradicting = self.contradicting(order, budget);
         contradicting.iter().for_each(|&place| self.is_remaining[place as usize] = false);
         self.places.retain(|&place| self.is_remaining[place as usize]);
         contradicting
     }
 
     /// Finds the operations for [`take_contradicting`](Self::take_contradicting), without removing them.
-    fn contradicting(&self, order: &[u32]) -> Vec<u32> {
+    fn contradicting(&self, order: &[u32], budget: &Budget<'_>) -> Vec<u32> {
         let late = self.late(order);
         if !late.is_empty() {
             return late;
@@ -75,6 +76,9 @@ impl<'a> Remaining<'a> {
         // `known`.
         let mut states = vec![0];
         for &place in order {
+            if budget.check_limits().is_err() {
+                return Vec::new();
+            }
             let operation = self.history[place as usize].operation;
             match known.step(states[states.len() - 1], operation) {
                 Some(next) => states.push(next),
@@ -91,6 +95,9 @@ impl<'a> Remaining<'a> {
         let mut missing = None;
         let count = known.len();
         for &other in others.take(MOST_LOOKED_AT) {
+            if budget.check_limits().is_err() {
+                return Vec::new();
+            }
             // Removes the states that the attempt with the previous operation has added, to save memory.
             known.truncate(count);
             match self.fit(other, order, &states, &mut *known) {

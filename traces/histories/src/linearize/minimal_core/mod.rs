@@ -26,6 +26,7 @@ use super::{Attention, Contradiction, Verdict, judge_by_process};
 use crate::linearize::common::budget::{Budget, Limits};
 use crate::linearize::common::history::Entry;
 use crate::linearize::common::object::{Object, Transfer};
+use crate::linearize::common::sorting::sort_by_time;
 use crate::linearize::common::untyped_object::{Typed, Untyped};
 use crate::linearize::preparation::equal_times::Ties;
 
@@ -83,6 +84,7 @@ pub(crate) fn core_untyped(
         limits,
         attention,
         began: Instant::now(),
+        budget: Budget::new(limits, Some(&attention.interrupt)),
         is_certain: true,
         elements: Vec::new(),
         lost: Vec::new(),
@@ -91,9 +93,11 @@ pub(crate) fn core_untyped(
         return search.core_of_elements();
     }
     let candidates = search.candidates(&contradiction.suspects);
-    search.members = search.relevant(&candidates);
+    if !search.is_over() {
+        search.members = search.relevant(&candidates);
+    }
     let mut operations = search.needed(&[], false, &candidates);
-    operations.sort_cold_by_key(|&place| (history[place as usize].call, place));
+    sort_by_time(&mut operations, |&place| (history[place as usize].call, place));
     Core { operations, is_minimal: search.is_certain, is_by_element: false }
 }
 
@@ -123,6 +127,8 @@ struct CoreSearch<'a> {
     limits: &'a Limits,
     attention: &'a Attention,
     began: Instant,
+    /// The limits of the whole search. Counts no steps.
+    budget: Budget<'a>,
     /// Whether the engines could judge every subset so far within the limits. If not, the core may not be
     /// minimal.
     is_certain: bool,
@@ -142,34 +148,40 @@ impl CoreSearch<'_> {
         if self.object.discipline().is_none() {
             return false;
         }
-        // The operations on each element, by its key and number: objects with different keys do not share
-        // elements.
-        let mut groups: FxHashMap<(Option<u32>, u32), Vec<u32>> = FxHashMap::default();
-        let mut alone = Vec::new();
+        // The operations with their elements, by key and number: objects with different keys do not share
+        // elements. A take that found nothing has its own index instead.
+        let mut all = Vec::new();
         for &place in &self.members {
             let operation = self.history[place as usize].operation;
             match self.object.transfer(operation) {
                 Some(Transfer::Put(element) | Transfer::Take(element)) => {
-                    let element = (self.object.key(operation), element);
-                    groups.entry(element).or_default().push(place);
+                    all.push((Ok((self.object.key(operation), element)), place))
                 }
-                Some(Transfer::Empty) => alone.push(vec![place]),
+                Some(Transfer::Empty) => all.push((Err(place), place)),
                 Some(Transfer::Lost) if self.history[place as usize].is_pending() => {
                     self.lost.push(place);
                 }
                 _ => return false,
             }
         }
-        let is_suspected: FxHashSet<u32> = suspects.iter().copied().collect();
-        let all: Vec<Vec<u32>> = groups.into_values().chain(alone).collect();
-        let (first, others): (Vec<_>, Vec<_>) =
-            all.into_iter().partition(|group| group.iter().any(|p| is_suspected.contains(p)));
-        self.elements = first;
-        let suspected: Vec<u32> = (0..self.elements.len() as u32).collect();
-        if suspected.is_empty() || !self.contradict(&suspected) {
-            self.elements.extend(others);
+        let grouped = |is_wanted: &dyn Fn(&_) -> bool| {
+            let mut groups: FxHashMap<_, Vec<u32>> = FxHashMap::default();
+            for (element, place) in all.iter().filter(|(element, _)| is_wanted(element)) {
+                groups.entry(*element).or_default().push(*place);
+            }
+            Vec::from_iter(groups.into_values())
+        };
+        let suspects: FxHashSet<u32> = suspects.iter().copied().collect();
+        let suspected: FxHashSet<_> = all
+            .iter()
+            .filter(|(_, place)| suspects.contains(place))
+            .map(|(element, _)| element)
+            .collect();
+        self.elements = grouped(&|element| suspected.contains(element));
+        if suspected.is_empty() || !self.contradict(&Vec::from_iter(0..suspected.len() as u32)) {
+            self.elements = grouped(&|_| true);
         }
-        self.elements.sort_cold_by_key(|group| group[0]);
+        self.elements.sort_by_number(|group| group[0].into());
         true
     }
 
@@ -179,7 +191,7 @@ impl CoreSearch<'_> {
         let needed = self.needed(&[], false, &candidates);
         let places = needed.iter().flat_map(|&element| &self.elements[element as usize]);
         let mut operations: Vec<u32> = places.copied().collect();
-        operations.sort_cold_by_key(|&place| (self.history[place as usize].call, place));
+        sort_by_time(&mut operations, |&place| (self.history[place as usize].call, place));
         Core { operations, is_minimal: self.is_certain, is_by_element: true }
     }
 
@@ -227,15 +239,16 @@ impl CoreSearch<'_> {
         let is_complete = |place: &u32| !self.history[*place as usize].is_pending();
         let suspects: Vec<u32> = suspects.iter().copied().filter(is_complete).collect();
         let mut all: Vec<u32> = self.members.iter().copied().filter(is_complete).collect();
-        all.sort_cold_by_key(|&place| (end(place), place));
+        sort_by_time(&mut all, |&place| (end(place), place));
         let mut found = suspects;
         if !self.contradict(&found) {
-            let suspected = all.iter().position(|place| found.contains(place)).unwrap_or(0);
+            let suspects: FxHashSet<u32> = found.into_iter().collect();
+            let suspected = all.iter().position(|place| suspects.contains(place)).unwrap_or(0);
             all.truncate(self.first_unexplained(&all, suspected) + 1);
             found = self.grown(&all).unwrap_or(all);
         }
         self.is_certain = true;
-        found.sort_cold_by_key(|&place| (self.history[place as usize].call, place));
+        sort_by_time(&mut found, |&place| (self.history[place as usize].call, place));
         found.dedup();
         found
     }
@@ -266,6 +279,7 @@ impl CoreSearch<'_> {
     /// operations that contradict the order of those selected so far. Returns `None` if this leads to no
     /// contradiction.
     fn grown(&mut self, all: &[u32]) -> Option<Vec<u32>> {
+        self.budget.check_limits().ok()?;
         let (&last, others) = all.split_last()?;
         let mut others = Remaining::new(self.object, self.history, others.to_vec());
         let mut found = vec![last];
@@ -274,7 +288,7 @@ impl CoreSearch<'_> {
                 Answer::Contradiction => return Some(found),
                 Answer::Unknown => return None,
                 Answer::Order(order) => {
-                    let more = others.take_contradicting(&order);
+                    let more = others.take_contradicting(&order, &self.budget);
                     if more.is_empty() {
                         return None;
                     }
@@ -289,9 +303,9 @@ impl CoreSearch<'_> {
         matches!(self.ask(strong), Answer::Contradiction)
     }
 
-    /// Whether the time limit for the whole search is reached.
+    /// Whether the whole search has reached a limit, or was interrupted.
     fn is_over(&self) -> bool {
-        self.limits.time.is_some_and(|time| self.began.elapsed() >= time)
+        self.budget.check_limits().is_err()
     }
 
     /// Asks an engine whether the operations `strong` can be ordered while the results of all others are

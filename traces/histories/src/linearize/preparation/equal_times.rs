@@ -36,7 +36,9 @@ use std::iter::once;
 use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::linearize::common::budget::{Budget, Reason};
 use crate::linearize::common::history::Entry;
+use crate::linearize::common::sorting::sort_by_time;
 
 /// Decides which of two operations of the same process came first.
 #[derive(Debug)]
@@ -48,11 +50,9 @@ pub(crate) struct Sequences<'a> {
 
 impl<'a> Sequences<'a> {
     pub(crate) fn new(history: &[Entry<u32>], processes: &'a [u32]) -> Sequences<'a> {
-        let mut order: Vec<u32> = (0..history.len() as u32).collect();
-        order.sort_cold_by_key(|&place| history[place as usize].turn());
         let mut free_at: FxHashMap<u32, u64> = FxHashMap::default();
         let mut hasty = FxHashSet::default();
-        for place in order {
+        for place in by_turn(history) {
             let (process, entry) = (processes[place as usize], &history[place as usize]);
             let free_at = free_at.entry(process).or_insert(0);
             if entry.call < *free_at {
@@ -71,6 +71,13 @@ impl<'a> Sequences<'a> {
         let is_tie = first.end == second.call && first.turn() != second.turn();
         first.end < second.call || is_tie && !self.hasty.contains(&self.processes[one as usize])
     }
+}
+
+/// Returns the indices of all operations, such that those of each process are in sequence.
+fn by_turn(history: &[Entry<u32>]) -> Vec<u32> {
+    let mut order: Vec<u32> = (0..history.len() as u32).collect();
+    sort_by_time(&mut order, |&place| history[place as usize].turn());
+    order
 }
 
 /// An assumption about times at which several processes return and call again.
@@ -109,27 +116,19 @@ impl<'a> Ties<'a> {
             return None;
         }
         let sequences = Sequences::new(history, processes);
-        let of = |place: usize| (processes[place], &history[place]);
-        // Pairs of a time and a process. In `before`, an operation that took time returned to the process at
-        // this time; in `after`, the process called such an operation; in `within`, it ran an operation that
-        // took no time.
-        let (mut before, mut within, mut after) =
-            (FxHashSet::default(), FxHashSet::default(), FxHashSet::default());
-        for (process, entry) in (0..history.len()).map(of) {
-            if entry.takes_time() {
-                before.insert((entry.end, process));
-                after.insert((entry.call, process));
-            } else {
-                within.insert((entry.call, process));
+        let mut last_turns = FxHashMap::default();
+        let mut moments = Vec::new();
+        for place in by_turn(history) {
+            let (process, turn) = (processes[place as usize], history[place as usize].turn());
+            // Equal turns follow each other only if both took no time, and then their order is unknown.
+            let is_tied = last_turns
+                .insert(process, turn)
+                .is_some_and(|last| last.1 == turn.0 && last != turn);
+            if is_tied && !sequences.hasty.contains(&process) {
+                moments.push((turn.0, process));
             }
         }
         let mut tied: FxHashMap<u64, Vec<u32>> = FxHashMap::default();
-        let is_tied = |moment: &(u64, u32)| {
-            let parts = [&before, &within, &after].map(|part| usize::from(part.contains(moment)));
-            parts.iter().sum::<usize>() > 1 && !sequences.hasty.contains(&moment.1)
-        };
-        let mut moments: Vec<(u64, u32)> =
-            before.iter().chain(&within).copied().filter(is_tied).collect();
         moments.sort_unstable();
         moments.dedup();
         moments.into_iter().for_each(|(time, process)| tied.entry(time).or_default().push(process));
@@ -147,12 +146,19 @@ impl<'a> Ties<'a> {
 
     /// Returns the history with new times that express the assumption: where a return and a call of one
     /// process have the same time, the return gets an earlier time than the call if `assumed` says so.
-    pub(crate) fn resolved(&self, history: &[Entry<u32>], assumed: Assumed) -> Vec<Entry<u32>> {
+    pub(crate) fn resolved(
+        &self,
+        history: &[Entry<u32>],
+        assumed: Assumed,
+        budget: &Budget<'_>,
+    ) -> Result<Vec<Entry<u32>>, Reason> {
+        budget.reserve(size_of_val(history))?;
         let returned = history.iter().filter(|entry| !entry.is_pending());
         let mut times: Vec<u64> =
             history.iter().map(|entry| entry.call).chain(returned.map(|entry| entry.end)).collect();
         times.sort_unstable();
         times.dedup();
+        budget.check_before(0..history.len())?;
         let ranks = self.ranks(history, assumed);
         // Replaces each time by `last + 1` consecutive times, which are numbered from 0 here. Each process in
         // `ranks` has a position `rank` in an assumed sequence. The process returns at number `2 * rank`,
@@ -161,7 +167,8 @@ impl<'a> Ties<'a> {
         // last, so that their operations remain concurrent with all others at this time.
         let last = 2 * (ranks.values().max().unwrap_or(&0) + 1);
         let number = |time: u64| (last + 1) * times.partition_point(|&other| other < time) as u64;
-        let resolve = |(entry, &process): (&Entry<u32>, &u32)| {
+        let resolve = |(index, (entry, &process)): (usize, (&Entry<u32>, &u32))| {
+            budget.check_at(index)?;
             let mut entry = entry.clone();
             let takes_time = entry.takes_time();
             let offsets = |time| match (ranks.get(&(time, process)), takes_time) {
@@ -174,9 +181,9 @@ impl<'a> Ties<'a> {
             if !entry.is_pending() {
                 entry.end = number(entry.end) + end;
             }
-            entry
+            Ok(entry)
         };
-        history.iter().zip(self.processes).map(resolve).collect()
+        history.iter().zip(self.processes).enumerate().map(resolve).collect()
     }
 
     /// Returns the sequence in which processes are assumed to return and call again at each time. Keys are
@@ -208,9 +215,16 @@ impl<'a> Ties<'a> {
     /// Whether `orders`, which were found under an assumption about some processes, are valid for all
     /// processes. That is the case if the calls and returns at each time can be arranged such that they fit
     /// the orders, and every process returns before it calls again.
-    pub(crate) fn allow(&self, history: &[Entry<u32>], orders: &[Vec<u32>]) -> bool {
+    pub(crate) fn allow(
+        &self,
+        history: &[Entry<u32>],
+        orders: &[Vec<u32>],
+        budget: &Budget<'_>,
+    ) -> Result<bool, Reason> {
         let mut events = Events::default();
         for (place, (entry, &process)) in history.iter().zip(self.processes).enumerate() {
+            budget.check_at(place)?;
+            events.make_room(budget)?;
             let is_tied = |time: u64| self.tied.get(&time).is_some_and(|t| t.contains(&process));
             let takes_time = entry.takes_time();
             let [call, end] = [Event::Call(place as u32), Event::Return(place as u32)];
@@ -234,6 +248,8 @@ impl<'a> Ties<'a> {
             // visited so far.
             let mut called: FxHashMap<u64, Event> = FxHashMap::default();
             for &place in order {
+                budget.check_at(place as usize)?;
+                events.make_room(budget)?;
                 let Entry { call, end, .. } = history[place as usize];
                 if let Some(&calls) = called.get(&end).filter(|_| self.tied.contains_key(&end)) {
                     events.demand(calls, Event::Return(place));
@@ -247,7 +263,7 @@ impl<'a> Ties<'a> {
                 }
             }
         }
-        events.have_an_order()
+        Ok(events.have_an_order())
     }
 }
 
@@ -288,6 +304,16 @@ struct Events {
 }
 
 impl Events {
+    /// Makes room for the events of one operation. The table grows in a single large step.
+    fn make_room(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
+        const MOST_OF_AN_OPERATION: usize = 6;
+        if self.numbers.len() + MOST_OF_AN_OPERATION > self.numbers.capacity() {
+            budget.reserve(2 * self.numbers.len() * size_of::<(Event, u32)>())?;
+            self.numbers.reserve(MOST_OF_AN_OPERATION);
+        }
+        Ok(())
+    }
+
     fn number(&mut self, event: Event) -> u32 {
         let next = self.after.len() as u32;
         let number = *self.numbers.entry(event).or_insert(next);

@@ -55,8 +55,8 @@ pub(crate) fn find_at_any_time(object: &dyn Untyped, history: &[Entry<u32>]) -> 
             let (key, access) = (key(entry.operation), object.access(entry.operation)?);
             Some(TimedAccess { key, access, call: 0, end: 0, is_pending: entry.is_pending() })
         };
-        let accesses: Option<Vec<TimedAccess>> = history.iter().map(access_of).collect();
-        find(initial, accesses?.iter().copied())
+        history.iter().try_for_each(|entry| object.access(entry.operation).map(drop))?;
+        find(initial, history.iter().filter_map(access_of))
     };
     place.map(|place| place as u32)
 }

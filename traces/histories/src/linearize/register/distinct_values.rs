@@ -33,6 +33,7 @@ use base::sort::SharedSort;
 
 use super::{Effect, Operation, Register};
 use crate::linearize::common::outcome::Outcome;
+use crate::linearize::common::sorting::sort_by_time;
 
 /// Stands for no operation and no cluster.
 const NONE: u32 = u32::MAX;
@@ -250,7 +251,7 @@ impl<'a> Clusters<'a> {
             let (first, last) = (self.end(chain.first), self.call(chain.last));
             (first.min(last), first < last)
         };
-        chains.sort_unstable_by_key(rank);
+        sort_by_time(&mut chains, rank);
         let mut earliest: Option<&Chain> = None;
         for chain in chains.iter().rev() {
             match earliest {

@@ -28,6 +28,7 @@ pub(crate) fn decide(register: &Register, budget: &Budget<'_>) -> Option<Outcome
     if !register.additions.is_empty() {
         return None;
     }
+    budget.check_before(0..register.operations.len()).ok()?;
     let (mut register, failed) = register.without_failed();
     register.drop_needless();
     let mut guess = Guess::new(&register)?;
