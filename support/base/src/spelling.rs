@@ -24,8 +24,8 @@ pub fn letters(text: &str) -> impl Iterator<Item = u8> {
 /// Finds a field of an object in any spelling.
 pub fn field<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
     let fields = object.as_object()?;
-    let respelled = || fields.iter().find(|(known, _)| is_same(known, name));
-    fields.get(name).or_else(|| respelled().map(|(_, value)| value))
+    let respelled = fields.iter().filter(|(known, _)| is_same(known, name));
+    fields.get(name).or_else(|| respelled.max_by_key(|(known, _)| *known).map(|(_, value)| value))
 }
 
 /// Returns the name in `known` that `name` spells. `synonyms` has other words, each before the name that it means.
@@ -128,8 +128,10 @@ impl<'de> Keys<'de> {
             }
         }
         if !std::mem::replace(&mut self.is_at_end, true) {
-            // Another spelling of the name wins over a synonym.
-            self.respelled.sort_by_key(|(meant, name, _)| is_same(meant, name));
+            // Another spelling of the name wins over a synonym. The order of the keys never decides.
+            self.respelled.sort_by_key(|&(meant, ref name, value)| {
+                (is_same(meant, name), name.clone(), value.get())
+            });
         }
         while let Some((meant, name, value)) = self.respelled.pop() {
             if let Some(index) = index(meant).filter(|index| self.given >> index & 1 == 0) {
@@ -225,10 +227,11 @@ mod tests {
 
     #[test]
     fn the_nearest_spelling_wins_in_any_order_and_the_others_are_named() {
-        let names = ["voted_for", "VotedFor", "vote", "_voted_for"];
+        let names = ["voted_for", "votedFor", "VotedFor", "vote", "_voted_for"];
         for (rank, better) in names.iter().enumerate() {
             for worse in &names[rank + 1..] {
                 for text in [json!({*better: 1, *worse: "x"}), json!({*worse: "x", *better: 1})] {
+                    assert!(*worse == "_voted_for" || field(&text, "voted_for") == Some(&json!(1)));
                     let text = text.to_string();
                     let read = Spelled::<State>::parse(&text).expect(&text);
                     assert_eq!((read.voted_for, read.unknown), (Some(1), vec![(*worse).into()]));
