@@ -3,13 +3,14 @@
 //! map. This module interprets the fields of the event.
 
 use crate::error::{Problem, ProblemAtLine, short};
+use crate::event_fields::{Event, moment, natural, steps_in, version};
 use crate::history_builder::arguments_and_results::{
-    interpret_result, needs_argument, returns_observation, store_refusal,
+    interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
 use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
-use crate::syntax::edn::{Raw, Scanner};
-use crate::syntax::step_parser::{StepContext, has_steps};
+use crate::syntax::edn::Raw;
+use crate::syntax::step_parser::{StepContext, Steps, find_steps};
 use crate::{Clock, Function, Key, Keys, Names, Operation, Outcome, Value, WarningKind};
 
 /// Name of the process that injects faults. All other processes are clients.
@@ -18,37 +19,6 @@ pub(crate) const NEMESIS: &str = "nemesis";
 /// Warning about a line of the type `info` that belongs to no call.
 pub(crate) const INFO_WITHOUT_CALL: &str =
     "left out: an :info without a call, such as a line about the set-up of a test";
-
-/// A call or a return, with its fields as they are written.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Event<'a> {
-    pub line: u32,
-    pub process: Raw<'a>,
-    pub kind: Raw<'a>,
-    pub function: Raw<'a>,
-    pub value: Option<Raw<'a>>,
-    /// Result of the operation, for returns in which the field `value` repeats the argument.
-    pub result: Option<Raw<'a>>,
-    pub key: Option<Raw<'a>>,
-    pub time: Option<Raw<'a>>,
-    pub index: Option<Raw<'a>>,
-    pub version: Option<Raw<'a>>,
-    pub node: Option<Raw<'a>>,
-    /// Reason why the operation failed or has an unknown outcome.
-    pub error: Option<Raw<'a>>,
-}
-
-/// Returns the field `name` of an event, which is `process` or `f`. Transactions need neither, because their steps
-/// say what they do. Without a process, all transactions belong to one.
-pub(crate) fn needed<'a>(
-    (name, field): (&'static str, Option<Raw<'a>>),
-    value: Option<Raw<'a>>,
-    line: u32,
-) -> Result<Raw<'a>, ProblemAtLine> {
-    let usual = Raw::edn(if name == "f" { b":txn" } else { b"0" }, line);
-    let field = field.or_else(|| value.is_some_and(has_steps).then_some(usual));
-    field.ok_or_else(|| Problem::Missing(name).at(line))
-}
 
 /// Facts from the events so far that are needed to interpret the next event.
 #[derive(Debug, Default)]
@@ -111,6 +81,7 @@ impl Events {
             }
             Err(problem) => return Err(problem),
         };
+        name_unused_fields(event, builder);
         let number = builder.names().intern_process(process) as usize;
         if number >= self.processes.len() {
             self.processes.resize(number + 1, State::Idle);
@@ -234,8 +205,11 @@ impl Events {
         event: &Event<'_>,
         builder: &mut HistoryBuilder<'_>,
     ) -> Result<usize, ProblemAtLine> {
-        let name = event.function.word()?;
-        if steps_in(event).is_some() || builder.names_transaction(&name) {
+        let name = event.name()?;
+        let may_read = || matches!(builder.function(&name, 0), Err(_) | Ok(Function::Read));
+        if steps_in(event).is_some_and(|(steps, _)| are_certain(steps) || may_read())
+            || builder.names_transaction(&name)
+        {
             parse_steps(event, false, builder)?;
             let operation = call(process, Function::Read, Value::Nil, at, event.line);
             let operation = Operation { node: node(event, builder)?, ..operation };
@@ -270,7 +244,9 @@ impl Events {
         let mut ended = operation;
         ended.outcome = if is_ok { Outcome::Ok { at } } else { Outcome::Failed { at } };
         builder.history.annotations.set_return_line(called, event.line);
-        if builder.history.steps(&operation).is_some() || is_ok && steps_in(event).is_some() {
+        if builder.history.steps(&operation).is_some()
+            || is_ok && steps_in(event).is_some_and(|(steps, _)| are_certain(steps))
+        {
             if is_ok && event.value.is_some_and(|value| !value.is_nil()) {
                 parse_steps(event, true, builder)?;
                 notice_other_changes(&operation, event.line, builder);
@@ -282,7 +258,7 @@ impl Events {
         }
         let returns_previous = is_ok
             && operation.function == Function::Write
-            && builder.returns_previous(operation.function, &event.function.word()?);
+            && builder.returns_previous(operation.function, &event.name()?);
         if is_ok {
             let keyed = self.keyed.unwrap_or(Keyed::Not);
             let (key, result) = split(keyed, operation.function, event, builder)?;
@@ -340,7 +316,7 @@ impl Events {
         if builder.history.steps(operation).is_some() {
             return Ok(());
         }
-        let function = event.function.word()?;
+        let function = event.name()?;
         if builder.function(&function, event.function.line)? == operation.function {
             return Ok(());
         }
@@ -350,15 +326,28 @@ impl Events {
     }
 }
 
-/// Returns the steps in an event, if its value has any, and the group of keys if the value is a tuple with one.
-fn steps_in<'a>(event: &Event<'a>) -> Option<(Raw<'a>, Option<Raw<'a>>)> {
-    let value = event.value.filter(|value| matches!(value.bytes.last(), Some(b']' | b')')))?;
-    if has_steps(value) {
-        return Some((value, event.key));
+fn are_certain(steps: Raw<'_>) -> bool {
+    find_steps(steps) == Some(Steps::Certain)
+}
+
+/// Names the fields of a client's event that mean nothing for its type.
+#[inline]
+fn name_unused_fields(event: &Event<'_>, builder: &mut HistoryBuilder<'_>) {
+    if is_set(event.result)
+        && (builder.history.header.schema.is_none() || event.kind.bytes == b":invoke")
+    {
+        builder.unused_field("result", "here: a result is the `value` of a return", event.line);
     }
-    let is_nested = matches!(value.bytes, [.., b']' | b')' | b' ', _]);
-    let [group, inner] = is_nested.then(|| value.exactly())??;
-    has_steps(inner).then_some((inner, Some(group)))
+    if let Some(error) = event.error.filter(|error| !error.is_nil())
+        && matches!(event.kind.bytes, b":ok" | b":invoke")
+        && error.word().ok().is_none_or(|text| is_error(&text))
+    {
+        builder.unused_field("error", "unless the type is `fail` or `info`", event.line);
+    }
+}
+
+fn is_set(field: Option<Raw<'_>>) -> bool {
+    field.is_some_and(|field| !field.is_nil())
 }
 
 /// Parses the steps of a transaction into the buffer of the builder. A value of nil has no steps.
@@ -371,6 +360,11 @@ fn parse_steps(
     let whole = (whole.unwrap_or(Raw::edn(b"[]", event.line)), event.key);
     let is_list = matches!(whole.0.bytes, [b'[', b'[', b':' | b'"', ..]);
     let (steps, group) = if is_list { whole } else { steps_in(event).unwrap_or(whole) };
+    let has_two_keys = is_set(event.key) && steps.bytes.len() < whole.0.bytes.len();
+    let has_result = is_answered && is_set(event.result) && builder.history.header.schema.is_some();
+    let unused =
+        [("version", is_set(event.version)), ("key", has_two_keys), ("result", has_result)];
+    builder.unused_fields(unused, "in this transaction", event.line);
     let context = StepContext { group: value(group, builder)?, is_answered };
     builder.step_parser.parse(steps, context, &mut builder.history)
 }
@@ -393,8 +387,19 @@ fn add_fault(
 ) -> Result<(), ProblemAtLine> {
     let detail = event.value.filter(|value| !value.is_nil());
     let detail = detail.map(|value| value.word().unwrap_or_else(|_| value.text().into()));
+    let unused = [
+        ("key", event.key),
+        ("result", event.result),
+        ("version", event.version),
+        ("node", event.node),
+    ];
+    builder.unused_fields(
+        unused.map(|(name, field)| (name, is_set(field))),
+        "in a fault",
+        event.line,
+    );
     let when = FaultTime { at, until: None, line: event.line };
-    let (process, function) = (event.process.word()?, event.function.word()?);
+    let (process, function) = (event.process.word()?, event.name()?);
     builder.fault(&process, &function, detail.as_deref(), when);
     Ok(())
 }
@@ -414,7 +419,7 @@ fn complete(
     // shows that the return belongs to another call.
     let may_differ = || {
         let is_explained = builder.put_returns().is_some();
-        function == Write && (is_explained || event.function.word().is_ok_and(|f| f != "write"))
+        function == Write && (is_explained || event.name().is_ok_and(|f| f != "write"))
     };
     if returns_observation(function) {
         operation.result = value;
@@ -436,6 +441,9 @@ fn complete(
 
 /// Returns the name of a client, or `None` for a keyword such as `:nemesis`, which never names a client.
 fn client(process: Raw<'_>, names: &mut Names) -> Result<Option<Value>, ProblemAtLine> {
+    if let Some(number) = process.plain_number() {
+        return Ok(Some(Value::Int(number)));
+    }
     let wrong = || {
         let expected = "a number, or a keyword such as :nemesis for a process that is not a client";
         let found = short(&process.text());
@@ -454,11 +462,14 @@ fn client(process: Raw<'_>, names: &mut Names) -> Result<Option<Value>, ProblemA
     text.parse().map(|number| Some(Value::Int(number))).map_err(|_| wrong())
 }
 
+#[inline(always)]
 fn value(raw: Option<Raw<'_>>, builder: &mut HistoryBuilder<'_>) -> Result<Value, ProblemAtLine> {
-    raw.map_or(Ok(Value::Nil), |raw| raw.value(builder.names()))
+    let Some(raw) = raw else { return Ok(Value::Nil) };
+    raw.value(builder.names())
 }
 
 /// Returns the argument or the result of a call of `function`.
+#[inline(always)]
 fn own_value(
     function: Function,
     raw: Option<Raw<'_>>,
@@ -494,12 +505,16 @@ fn detect(event: &Event<'_>, function: Function, keys: Keys) -> Keyed {
 }
 
 /// Returns the key and the actual value of an event.
+#[inline(always)]
 fn split(
     keyed: Keyed,
     function: Function,
     event: &Event<'_>,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(Option<Key>, Value), ProblemAtLine> {
+    if keyed != Keyed::Field && is_set(event.key) {
+        builder.unused_field("key", "because the first call has none", event.line);
+    }
     let (key, inner) = match keyed {
         Keyed::Not => return Ok((None, own_value(function, event.value, builder)?)),
         Keyed::Field => {
@@ -529,29 +544,7 @@ fn flat<'a>(function: Function, event: &Event<'a>) -> Option<[Raw<'a>; 3]> {
     event.value.filter(|_| function == Function::Cas)?.exactly()
 }
 
-fn natural(field: &'static str, raw: Raw<'_>) -> Result<u64, ProblemAtLine> {
-    let plain = Scanner::whole(raw.bytes, raw.line).plain_number().map(|number| number as u64);
-    let number = plain.or_else(|| std::str::from_utf8(raw.bytes).ok()?.parse().ok());
-    number.ok_or_else(|| {
-        let found = short(&raw.text());
-        Problem::Wrong { field, expected: "0 or a positive whole number", found }.at(raw.line)
-    })
-}
-
-/// Parses the time in the field `field`. `u64::MAX` is refused, because it stands for the end of pending
-/// operations.
-fn moment(field: &'static str, raw: Raw<'_>) -> Result<u64, ProblemAtLine> {
-    let number = natural(field, raw)?;
-    let found = || short(&raw.text());
-    let late = || Problem::Wrong { field, expected: "less than 2^64 - 1", found: found() };
-    if number < u64::MAX { Ok(number) } else { Err(late().at(raw.line)) }
-}
-
-fn version(event: &Event<'_>) -> Result<Option<std::num::NonZeroU64>, ProblemAtLine> {
-    let Some(raw) = event.version.filter(|raw| !raw.is_nil()) else { return Ok(None) };
-    natural("version", raw).map(std::num::NonZeroU64::new)
-}
-
+#[inline(always)]
 fn node(
     event: &Event<'_>,
     builder: &mut HistoryBuilder<'_>,

@@ -48,7 +48,16 @@ impl FunctionNames {
     }
 
     /// Returns the function with this name, or an error with the most similar known name.
+    #[inline(always)]
     pub fn find(&self, name: &str) -> Result<Function, Problem> {
+        match name {
+            "read" => Ok(Function::Read),
+            "write" => Ok(Function::Write),
+            _ => self.look_up(name),
+        }
+    }
+
+    fn look_up(&self, name: &str) -> Result<Function, Problem> {
         if let Some(function) = self.0.get(name) {
             return Ok(*function);
         }

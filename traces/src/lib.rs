@@ -8,6 +8,7 @@ mod bytes;
 mod calls_and_returns;
 pub mod directory;
 mod error;
+mod event_fields;
 mod formats;
 mod function_names;
 mod history;

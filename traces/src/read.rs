@@ -113,6 +113,9 @@ fn read_one(
         Format::PorcupineKv if porcupine_json::is_operation(first_object(input.window())) => {
             open.requests.read(&mut input, builder)?;
         }
+        Format::JepsenEdn | Format::PorcupineKv if is_json(input.window()) => {
+            jepsen_json::read(&mut input, &mut open.events, builder)?
+        }
         Format::JepsenEdn | Format::PorcupineKv => {
             jepsen_edn::read(&mut input, &mut open.events, builder)?
         }
@@ -195,6 +198,12 @@ fn recognise(bytes: &[u8]) -> Option<(Format, bool)> {
     if plume::is_step(text) {
         return Some((Format::default(), true));
     }
+    // Depending on its first key, a map can begin like JSON, or like a line of a log.
+    if let found @ Some((_, true)) = recognise_edn(bytes)
+        && !first_object(text).starts_with(b"]")
+    {
+        return found;
+    }
     if jepsen_json::is_json(text) || text.starts_with(b"{}") {
         return recognise_json(text).map(|format| (format, true));
     }
@@ -211,6 +220,10 @@ fn recognise(bytes: &[u8]) -> Option<(Format, bool)> {
         bytes.split(|byte| *byte == b'\n').any(is_of_jepsen).then_some((Format::JepsenLog, false))
     };
     recognise_edn(bytes).or_else(log)
+}
+
+fn is_json(text: &[u8]) -> bool {
+    jepsen_json::is_json(text) && !matches!(recognise_edn(text), Some((_, true)))
 }
 
 /// Fields of the first object in a file, from which the format is recognised.
@@ -310,7 +323,7 @@ fn recognise_edn(bytes: &[u8]) -> Option<(Format, bool)> {
     if scanner.peek() != Some(b'{') {
         return None;
     }
-    Some(match jepsen_edn::event(&mut scanner) {
+    Some(match jepsen_edn::event(&mut scanner, &mut Vec::new()) {
         Ok(event) if event.key.is_some() => (Format::PorcupineKv, true),
         event => (Format::JepsenEdn, event.is_ok()),
     })

@@ -156,6 +156,11 @@ fn files_without_times_are_read_as_in_the_cases() {
     cases("without-times.txt", &Options::default());
 }
 
+#[test]
+fn unusual_fields_and_steps_are_read_as_in_the_cases() {
+    cases("fields.txt", &Options::default());
+}
+
 /// Steps with the long names `read` and `write` never take the fast paths.
 #[test]
 fn plain_steps_are_read_like_all_others() {

@@ -6,6 +6,7 @@ mod directories;
 mod etcd;
 mod external_recordings;
 mod fault_periods;
+mod fields;
 mod history_format_page;
 mod passwords;
 mod random_files;

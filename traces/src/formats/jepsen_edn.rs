@@ -1,11 +1,15 @@
 //! EDN files with one map for each call and each return. These are the histories of Jepsen, whose maps may
 //! be in one vector or list, and the key-value logs of Porcupine.
 
-use super::{jepsen_json, json_lines};
+use std::borrow::Cow;
+
+use super::json_lines;
 use crate::bytes::text_decoding::Input;
-use crate::calls_and_returns::{Event, Events, needed};
+use crate::calls_and_returns::Events;
 use crate::error::{Problem, ProblemAtLine, short};
+use crate::event_fields::{Event, needed};
 use crate::history_builder::HistoryBuilder;
+use crate::history_builder::unread_fields::Within;
 use crate::syntax::edn::{Raw, Scanner, Stop};
 
 /// Reads all maps of a file, and adds the calls, returns and faults in them to the history.
@@ -15,18 +19,14 @@ pub(crate) fn read(
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
     header(input, builder)?;
-    if jepsen_json::is_json(input.window()) {
-        return jepsen_json::read(input, events, builder);
-    }
     // Closing bracket of the current vector or list, and the line in which it was opened.
     let mut within: Option<(u8, u32)> = None;
     loop {
         let mut scanner = Scanner::new(input.window(), input.line(), input.is_at_end());
-        let step = step(&mut scanner, &mut within);
+        let step = step(&mut scanner, &mut within, events, builder);
         let (at, line) = (scanner.at(), scanner.line());
         match step {
-            Ok(Step::Event(event)) => events.add(&event, builder)?,
-            Ok(Step::Other) => {}
+            Ok(Step::Read) => {}
             Ok(Step::End) if !input.is_at_end() => {
                 input.double()?;
                 continue;
@@ -69,28 +69,38 @@ fn header(input: &mut Input, builder: &mut HistoryBuilder<'_>) -> Result<(), Pro
     }
     let Some((length, _)) = input.next_line()? else { return Ok(()) };
     let line = std::str::from_utf8(&input.window()[HEADER.len()..length]);
-    match line.ok().filter(|line| line.starts_with('{')) {
-        Some(line) => json_lines::header(line, input.line(), builder),
-        None => Ok(()),
+    if let Some(line) = line.ok().filter(|line| line.starts_with('{')) {
+        json_lines::header::read(line, input.line(), builder)?;
+        if builder.header_values.counter.is_some() {
+            builder.unused_field("versions", "in EDN", input.line());
+        }
     }
+    Ok(())
 }
 
-/// Next element of a file.
-#[expect(clippy::large_enum_variant, reason = "only one exists at a time, and it is never stored")]
-enum Step<'a> {
-    Event(Event<'a>),
-    /// A bracket or the name of a tag, which needs no further action.
-    Other,
+/// The result of reading the next element of a file.
+enum Step {
+    /// It was a map, a bracket or the name of a tag.
+    Read,
     /// The rest of the file is empty.
     End,
 }
 
-fn step<'a>(scanner: &mut Scanner<'a>, within: &mut Option<(u8, u32)>) -> Result<Step<'a>, Stop> {
+fn step(
+    scanner: &mut Scanner<'_>,
+    within: &mut Option<(u8, u32)>,
+    events: &mut Events,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<Step, Stop> {
     scanner.skip_blank()?;
     let line = scanner.line();
     match scanner.peek() {
         None => return Ok(Step::End),
-        Some(b'{') => return event(scanner).map(Step::Event),
+        Some(b'{') => {
+            let mut unknown = Vec::new();
+            events.add(&event(scanner, &mut unknown)?, builder)?;
+            builder.unknown_fields(Within::Jepsen, &mut unknown, line);
+        }
         // Jepsen writes `#jepsen.history.Op{…}`. The tag is not needed, because the map shows what it is.
         Some(b'#') => scanner.tag()?,
         Some(open @ (b'[' | b'(')) if within.is_none() => {
@@ -111,19 +121,28 @@ fn step<'a>(scanner: &mut Scanner<'a>, within: &mut Option<(u8, u32)>) -> Result
                 .into());
         }
     }
-    Ok(Step::Other)
+    Ok(Step::Read)
 }
 
-/// Reads the map at the position of the scanner.
-pub(crate) fn event<'a>(scanner: &mut Scanner<'a>) -> Result<Event<'a>, Stop> {
-    const NAMES: [&str; 11] = [
-        "process", "type", "f", "value", "result", "key", "time", "index", "version", "node",
-        "error",
-    ];
+const NAMES: [&str; 11] =
+    ["process", "type", "f", "value", "result", "key", "time", "index", "version", "node", "error"];
+
+/// Reads the map at the position of the scanner, and adds the names of other fields than [`NAMES`] to `unknown`.
+#[inline(always)]
+pub(crate) fn event<'a>(
+    scanner: &mut Scanner<'a>,
+    unknown: &mut Vec<Cow<'a, str>>,
+) -> Result<Event<'a>, Stop> {
     let line = scanner.line();
     scanner.advance();
     let mut fields: [Option<Raw<'a>>; 11] = [None; 11];
     loop {
+        if let Some((number, value)) =
+            scanner.plain_entry(|text| usual_name(text).filter(|name| fields[name.0].is_none()))
+        {
+            fields[number] = Some(value);
+            continue;
+        }
         scanner.skip_blank()?;
         if scanner.peek() == Some(b'}') {
             scanner.advance();
@@ -133,6 +152,8 @@ pub(crate) fn event<'a>(scanner: &mut Scanner<'a>) -> Result<Event<'a>, Stop> {
         let value = scanner.raw()?;
         let keyword = name.bytes.strip_prefix(b":").unwrap_or_default();
         let Some(number) = NAMES.iter().position(|known| known.as_bytes() == keyword) else {
+            unknown
+                .push(String::from_utf8_lossy(name.bytes.strip_prefix(b":").unwrap_or(name.bytes)));
             continue;
         };
         if fields[number].replace(value).is_some() {
@@ -155,4 +176,18 @@ pub(crate) fn event<'a>(scanner: &mut Scanner<'a>) -> Result<Event<'a>, Stop> {
         node,
         error,
     })
+}
+
+/// If a text begins with a frequent keyword and a space, returns its index in [`NAMES`] and the rest of the text.
+#[inline(always)]
+fn usual_name(text: &[u8]) -> Option<(usize, &[u8])> {
+    match text.get(1..3)? {
+        b"pr" => Some((0, text.strip_prefix(b":process ")?)),
+        b"ty" => Some((1, text.strip_prefix(b":type ")?)),
+        b"f " => Some((2, text.strip_prefix(b":f ")?)),
+        b"va" => Some((3, text.strip_prefix(b":value ")?)),
+        b"ti" => Some((6, text.strip_prefix(b":time ")?)),
+        b"in" => Some((7, text.strip_prefix(b":index ")?)),
+        _ => None,
+    }
 }

@@ -3,14 +3,17 @@
 use serde_json::value::RawValue;
 
 use crate::bytes::text_decoding::Input;
-use crate::calls_and_returns::{Event, Events, needed};
+use crate::calls_and_returns::Events;
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
+use crate::event_fields::{Event, needed};
 use crate::history_builder::HistoryBuilder;
+use crate::history_builder::unread_fields::Within;
 use crate::syntax::edn::Raw;
+use crate::syntax::json_members::Members;
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::syntax;
 
-/// Whether a text is JSON. In EDN, the first key of a map is a keyword and not a string.
+/// Whether a text begins like JSON. In EDN, the keys of a map are rarely strings.
 pub(crate) fn is_json(text: &[u8]) -> bool {
     let text = text.trim_ascii_start();
     let text = text.strip_prefix(b"[").map_or(text, <[u8]>::trim_ascii_start);
@@ -31,6 +34,8 @@ pub(crate) fn read(
         let text = text.map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
         let fields: Fields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
         events.add(&fields.event(line)?, builder)?;
+        let mut unknown = fields.others.0.into_iter().map(|(name, _)| name).collect();
+        builder.unknown_fields(Within::Jepsen, &mut unknown, line);
         place.consume(input);
     }
     Ok(())
@@ -51,6 +56,8 @@ struct Fields<'a> {
     version: Option<&'a RawValue>,
     node: Option<&'a RawValue>,
     error: Option<&'a RawValue>,
+    #[serde(flatten)]
+    others: Members<'a>,
 }
 
 impl<'a> Fields<'a> {

@@ -8,8 +8,9 @@
 
 use crate::WarningKind;
 use crate::bytes::text_decoding::Input;
-use crate::calls_and_returns::{Event, Events};
+use crate::calls_and_returns::Events;
 use crate::error::{Problem, ProblemAtLine};
+use crate::event_fields::Event;
 use crate::history_builder::HistoryBuilder;
 use crate::syntax::edn::{Raw, Scanner};
 

@@ -8,6 +8,7 @@ use serde_json::value::RawValue;
 
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
+use crate::history_builder::unread_fields::Within;
 use crate::syntax::json_scalar::{Scalar, syntax};
 use crate::{EventKind, Names, ProtocolEvent, Text};
 
@@ -36,7 +37,9 @@ struct Fields<'a> {
     value: Option<&'a RawValue>,
 }
 
-impl spelling::Fields for Fields<'_> {}
+impl spelling::Fields for Fields<'_> {
+    const SYNONYMS: &'static [(&'static str, &'static str)] = &[("node_id", "node")];
+}
 
 /// Reads an event from a line.
 pub(crate) fn read(
@@ -44,7 +47,9 @@ pub(crate) fn read(
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
-    let fields = Spelled::<Fields>::parse(text).map_err(|error| syntax(&error, line))?;
+    let Spelled { fields, mut unknown } =
+        Spelled::<Fields>::parse(text).map_err(|error| syntax(&error, line))?;
+    builder.unknown_fields(Within::ProtocolEvent, &mut unknown, line);
     let name = fields.event.text("event", line)?;
     if ONLY_FOR_MODELS.contains(&name) {
         return Ok(());

@@ -158,8 +158,9 @@ impl History {
     #[must_use]
     pub fn zero(&self) -> u64 {
         let calls = self.operations.iter().map(|operation| operation.call);
-        let first = calls.chain(self.faults.iter().map(|fault| fault.at)).min().unwrap_or(0);
-        if self.clock == Clock::Order && first < 1 << 52 { 0 } else { first }
+        let times = calls.chain(self.faults.iter().map(|fault| fault.at));
+        let counts_from_0 = self.clock == Clock::Order && times.clone().any(|time| time < 1 << 52);
+        if counts_from_0 { 0 } else { times.min().unwrap_or(0) }
     }
 
     /// Returns all faults with their ends. The end is in the same line of the file, or in a line of its own

@@ -48,11 +48,16 @@ const MISMATCH: [&str; 9] = [
 /// Error texts that mean "no error", from writers that have an error field in every line.
 const NO_ERROR: [&str; 5] = ["", "false", "[]", "{}", "()"];
 
+/// Whether the text of a field `error` tells of one.
+pub(crate) fn is_error(text: &str) -> bool {
+    !NO_ERROR.contains(&text.trim())
+}
+
 /// Marks a failed operation as refused, by storing the error as its result. A refused operation says nothing
 /// about the value of the object. A compare-and-set is not marked if the error says that it found another
 /// value than the expected one, because this does say something about the value.
 pub(crate) fn store_refusal(operation: &mut Operation, error: &str, names: &mut Names) {
-    if NO_ERROR.contains(&error.trim()) {
+    if !is_error(error) {
         return;
     }
     let lower = error.to_lowercase();

@@ -123,9 +123,7 @@ fn sum(kind: WarningKind, found: impl Iterator<Item = (usize, u64)>) -> Option<F
 /// called. Within one process such times are no tie, because a process waits for its answer before it calls
 /// again.
 pub(crate) fn first_tie(operations: &[Operation]) -> Option<Found> {
-    let returned = operations.iter().filter(|operation| operation.outcome != Outcome::Pending);
-    let mut calls: Vec<(u64, u32)> = operations.iter().map(|o| (o.call, o.process)).collect();
-    let mut ends: Vec<(u64, u32)> = returned.map(|o| (o.end(), o.process)).collect();
+    let [mut calls, mut ends] = possible_ties(operations)?;
     // Packs the time and the process into one number, because numbers are compared without a branch.
     let key = |&(time, process): &(u64, u32)| (u128::from(time) << 32) | u128::from(process);
     calls.sort_unstable_by_key(key);
@@ -146,8 +144,40 @@ pub(crate) fn first_tie(operations: &[Operation]) -> Option<Found> {
             count += pairs as u64;
         }
     }
-    let first = operations.iter().position(|operation| Some(operation.call) == first)?;
+    let time = first?;
+    let first = operations.iter().position(|operation| operation.call == time)?;
     Some((WarningKind::Tie, first, count))
+}
+
+/// Returns the times and processes of the calls, and of the returns, whose time shares a bit of a small table with one
+/// of the other kind. Few do, so that little has to be sorted.
+fn possible_ties(operations: &[Operation]) -> Option<[Vec<(u64, u32)>; 2]> {
+    const BITS_FOR_EACH: usize = 16;
+    let bits = (operations.len() * BITS_FOR_EACH).next_power_of_two().max(64);
+    let place = |time: u64| {
+        let bit = (time ^ (time >> bits.ilog2())) as usize & (bits - 1);
+        (bit / 64, 1_u64 << (bit % 64))
+    };
+    let mut table = vec![[0; 2]; bits / 64];
+    for operation in operations {
+        for (kind, (word, bit)) in
+            [place(operation.call), place(operation.end())].into_iter().enumerate()
+        {
+            table[word][kind] |= bit;
+        }
+    }
+    table.iter().find(|[calls, ends]| calls & ends != 0)?;
+    let is_shared = |(word, bit): (usize, u64)| table[word][0] & table[word][1] & bit != 0;
+    let (mut calls, mut ends) = (Vec::new(), Vec::new());
+    for operation in operations {
+        if is_shared(place(operation.call)) {
+            calls.push((operation.call, operation.process));
+        }
+        if operation.outcome != Outcome::Pending && is_shared(place(operation.end())) {
+            ends.push((operation.end(), operation.process));
+        }
+    }
+    Some([calls, ends])
 }
 
 /// Removes the entries with this time, and all earlier ones, from the beginning of a sorted list. Returns only
@@ -266,6 +296,25 @@ mod tests {
         operations.push(operation(0, 6, 7));
         let reused = (WarningKind::UsedAfterUnknown, 5, 1);
         assert_eq!(found(&operations), [reused, (WarningKind::Overlap, 3, 1)]);
+    }
+
+    #[test]
+    fn ties_are_counted_as_by_a_comparison_of_all_pairs() {
+        for seed in 0..500 {
+            let mut random = fastrand::Rng::with_seed(seed);
+            let unit = 10_u64.pow(random.u32(..12));
+            let mut time = || random.u64(..=seed) * unit;
+            let all: Vec<_> = (0..20).map(|index| operation(index % 3, time(), time())).collect();
+            let ties = |one: &Operation| {
+                all.iter()
+                    .filter(|next| next.process != one.process && next.call == one.end())
+                    .count() as u64
+            };
+            assert_eq!(
+                first_tie(&all).map_or(0, |found| found.2),
+                all.iter().map(ties).sum::<u64>()
+            );
+        }
     }
 
     #[test]

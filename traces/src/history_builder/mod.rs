@@ -6,6 +6,7 @@ pub(crate) mod lint;
 pub(crate) mod lock_answers;
 pub(crate) mod unanswered_calls;
 pub(crate) mod unjudged_fields;
+pub(crate) mod unread_fields;
 
 use std::collections::BTreeMap;
 
@@ -38,6 +39,8 @@ pub(crate) struct HistoryBuilder<'a> {
     /// The first line without times, and the number of such operations.
     untimed: Option<(u32, u64)>,
     has_times: bool,
+    /// The unknown fields that were named, each with the index of its notice.
+    unknown_names: Vec<(String, usize)>,
     functions: FunctionNames,
     ids: Ids,
     sequences: Sequences,
@@ -74,6 +77,7 @@ impl<'a> HistoryBuilder<'a> {
             watch_places: BTreeMap::new(),
             untimed: None,
             has_times: false,
+            unknown_names: Vec::new(),
             functions,
             ids: Ids::default(),
             sequences: Sequences::default(),

@@ -67,6 +67,15 @@ impl Objects {
         Ok(None)
     }
 
+    /// Returns the whole lines of valid text in the window, if each line is an object. Reading them at once is faster.
+    pub fn whole_lines<'a>(&self, input: &'a Input) -> &'a str {
+        let window = if self.layout == Some(Layout::Lines) { input.window() } else { &[] };
+        let lines = |text: &'a [u8]| {
+            str::from_utf8(&text[..memchr::memrchr(b'\n', text).map_or(0, |last| last + 1)])
+        };
+        lines(window).or_else(|error| lines(&window[..error.valid_up_to()])).unwrap_or_default()
+    }
+
     fn next_spread(&mut self, input: &mut Input) -> Result<Option<Place>, ProblemAtLine> {
         loop {
             skip_blank(input)?;

@@ -31,6 +31,14 @@ pub(crate) fn is_given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<boo
     IgnoredAny::deserialize(deserializer).map(|_| true)
 }
 
+/// Deserializes a field in which `null` is a value, and differs from an absent field.
+pub(crate) fn is_there<'de: 'a, 'a, D>(deserializer: D) -> Result<Option<Scalar<'a>>, D::Error>
+where
+    D: Deserializer<'de>,
+{
+    Scalar::deserialize(deserializer).map(Some)
+}
+
 /// Description of a JSON object in [`Scalar::Other`].
 pub(crate) const OBJECT: &str = "an object";
 
@@ -56,6 +64,15 @@ impl Scalar<'_> {
         matches!(self, Scalar::Nothing)
     }
 
+    /// Whether this is what Go writes for a field that was never set.
+    pub(crate) fn is_zero(&self) -> bool {
+        match self {
+            Scalar::Nothing | Scalar::Bool(false) | Scalar::Int(0) => true,
+            Scalar::Text(text) => text.is_empty(),
+            _ => false,
+        }
+    }
+
     pub(crate) fn shown(&self) -> String {
         match self {
             Scalar::Nothing => "null".into(),
@@ -69,6 +86,7 @@ impl Scalar<'_> {
         }
     }
 
+    #[cold]
     pub(crate) fn wrong(
         &self,
         field: &'static str,
@@ -78,6 +96,7 @@ impl Scalar<'_> {
         Problem::Wrong { field, expected, found: self.shown() }.at(line)
     }
 
+    #[inline(always)]
     pub(crate) fn natural(&self, field: &'static str, line: u32) -> Result<u64, ProblemAtLine> {
         let number = match self {
             Scalar::Int(number) => u64::try_from(*number).ok(),
@@ -93,6 +112,7 @@ impl Scalar<'_> {
 
     /// Interprets the value of the field `field` as a time. `u64::MAX` is refused, because it stands for the
     /// end of pending operations.
+    #[inline(always)]
     pub(crate) fn moment(&self, field: &'static str, line: u32) -> Result<u64, ProblemAtLine> {
         // Accepts a rounded number, because some writers compute nanoseconds from seconds as a float.
         if let Scalar::Rounded(number) = self {
@@ -103,6 +123,7 @@ impl Scalar<'_> {
         is_time.then_some(number).ok_or_else(|| self.wrong(field, "less than 2^64 - 1", line))
     }
 
+    #[inline(always)]
     pub(crate) fn text(&self, field: &'static str, line: u32) -> Result<&str, ProblemAtLine> {
         match self {
             Scalar::Nothing => Err(Problem::Missing(field).at(line)),
@@ -111,6 +132,7 @@ impl Scalar<'_> {
         }
     }
 
+    #[inline(always)]
     pub(crate) fn optional_text(
         &self,
         field: &'static str,
@@ -138,6 +160,7 @@ impl Scalar<'_> {
         found.map(|(_, value)| Some(*value)).ok_or_else(|| self.wrong(field, expected, line))
     }
 
+    #[inline(always)]
     pub(crate) fn value(
         &self,
         field: &'static str,
@@ -149,19 +172,26 @@ impl Scalar<'_> {
             Scalar::Bool(value) => Value::Bool(*value),
             Scalar::Int(number) => Value::Int(*number),
             Scalar::Text(text) => Value::Text(names.intern(text)),
-            Scalar::List(items) => {
-                let mut values = Vec::with_capacity(items.len());
-                for item in items {
-                    values.push(item.value(field, names, line)?);
-                }
-                Value::List(names.intern_list(&values))
-            }
+            Scalar::List(items) => list(items, field, names, line)?,
             Scalar::Large(_) | Scalar::Rounded(_) | Scalar::Other(_) => {
                 let expected = "null, true, false, a whole number of 64 bits, a text, or a list";
                 return Err(self.wrong(field, expected, line));
             }
         })
     }
+}
+
+fn list(
+    items: &[Scalar<'_>],
+    field: &'static str,
+    names: &mut Names,
+    line: u32,
+) -> Result<Value, ProblemAtLine> {
+    let mut values = Vec::with_capacity(items.len());
+    for item in items {
+        values.push(item.value(field, names, line)?);
+    }
+    Ok(Value::List(names.intern_list(&values)))
 }
 
 impl<'de: 'a, 'a> Deserialize<'de> for Scalar<'a> {

@@ -1,6 +1,7 @@
 //! Second layer of reading: from text to values of JSON and EDN.
 
 pub(crate) mod edn;
+pub(crate) mod json_members;
 pub(crate) mod json_object_splitter;
 pub(crate) mod json_scalar;
 pub(crate) mod step_parser;

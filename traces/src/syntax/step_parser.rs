@@ -17,22 +17,50 @@ fn kind_named(name: &[u8]) -> Option<StepKind> {
     }
 }
 
-/// Whether a value is a step, or a list that begins with a step.
-pub(crate) fn has_steps(value: Raw<'_>) -> bool {
-    let mut scanner = Scanner::whole(value.bytes, value.line);
-    if scanner.open().is_none() {
-        return false;
-    }
-    let close = scanner.open();
-    let is_named = scanner.raw().is_ok_and(|name| kind_named(name.bytes).is_some());
-    let has_three = is_named && scanner.raw().is_ok() && scanner.raw().is_ok();
-    has_three && close.map_or_else(|| value.exactly::<3>().is_some(), |close| scanner.close(close))
+/// How clearly a value consists of steps.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Steps {
+    /// It is a step with a value, or a list with one before anything but short reads.
+    Certain,
+    /// It is a list of reads such as `[:r key]`, which could also be the pairs in a value of a register or a set.
+    ShortReads,
 }
 
-/// Whether a JSON value is a step, or a list that begins with a step.
-pub(crate) fn has_json_steps(value: &Scalar<'_>) -> bool {
-    let Scalar::List(items) = value else { return false };
-    json_step(value).or_else(|| json_step(items.first()?)).is_some()
+/// Recognises steps in a value.
+pub(crate) fn find_steps(value: Raw<'_>) -> Option<Steps> {
+    let mut scanner = Scanner::whole(value.bytes, value.line);
+    let outer = scanner.open()?;
+    loop {
+        let inner = scanner.open();
+        let kind = kind_named(scanner.raw().ok()?.bytes)?;
+        let Some(inner) = inner else {
+            let [name, ..] = value.exactly::<3>()?;
+            return kind_named(name.bytes).and(Some(Steps::Certain));
+        };
+        scanner.raw().ok()?;
+        if kind != StepKind::Read || !scanner.close(inner) {
+            return (scanner.raw().is_ok() && scanner.close(inner)).then_some(Steps::Certain);
+        } else if scanner.close(outer) {
+            return Some(Steps::ShortReads);
+        }
+    }
+}
+
+/// Recognises steps in a JSON value.
+#[inline]
+pub(crate) fn find_json_steps(value: &Scalar<'_>) -> Option<Steps> {
+    let Scalar::List(items) = value else { return None };
+    match items.iter().find(|item| short_read(item).is_none()) {
+        Some(item) => json_step(value).or_else(|| json_step(item)).and(Some(Steps::Certain)),
+        None => items.first().and(Some(Steps::ShortReads)),
+    }
+}
+
+/// Returns the key of a step such as `["r",1]`.
+fn short_read<'a>(step: &'a Scalar<'a>) -> Option<&'a Scalar<'a>> {
+    let Scalar::List(parts) = step else { return None };
+    let [Scalar::Text(name), key] = &parts[..] else { return None };
+    (kind_named(name.as_bytes())? == StepKind::Read).then_some(key)
 }
 
 fn json_step<'a>(step: &'a Scalar<'a>) -> Option<(StepKind, &'a Scalar<'a>, &'a Scalar<'a>)> {
@@ -101,7 +129,11 @@ impl StepParser {
                 scanner.raw().ok().and_then(|name| kind_named(name.bytes)).ok_or_else(wrong)?;
             let key = next_value(&mut scanner, value, history)?;
             let key = key_in(context.group, key, history);
-            let step = self.with_value((kind, key), &mut scanner, (value, context), history)?;
+            let may_be_short = kind == StepKind::Read && !context.is_answered;
+            let step = match may_be_short && scanner.clone().close(inner.unwrap_or(close)) {
+                true => Step::unanswered(key),
+                false => self.with_value((kind, key), &mut scanner, (value, context), history)?,
+            };
             self.steps.push(step);
             if inner.is_some_and(|inner| !scanner.close(inner)) {
                 return Err(wrong());
@@ -143,11 +175,18 @@ impl StepParser {
     ) -> Result<(), ProblemAtLine> {
         self.steps.clear();
         let items = match value {
-            Scalar::List(items) if json_step(value).is_none() => &items[..],
+            Scalar::List(items) if json_step(value).is_none() && short_read(value).is_none() => {
+                &items[..]
+            }
             single => std::slice::from_ref(single),
         };
         for item in items {
-            let Some((kind, key, value)) = json_step(item) else {
+            let asked = || {
+                short_read(item)
+                    .filter(|_| !context.is_answered)
+                    .map(|key| (StepKind::Read, key, &Scalar::Nothing))
+            };
+            let Some((kind, key, value)) = json_step(item).or_else(asked) else {
                 let found = item.value("value", &mut history.names, line)?;
                 let found = short(&history.names.show(found).to_string());
                 return Err(Problem::Transaction { found }.at(line));

@@ -17,6 +17,7 @@
 mod report_lines;
 mod revisions;
 mod single_client;
+mod unknown_fields;
 mod whole_requests;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -24,8 +25,10 @@ use serde::Deserialize;
 
 use crate::bytes::text_decoding::Input;
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
+use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
+use crate::syntax::json_scalar::is_given;
 use crate::{Function, Key, LeftOut, Operation, Outcome, Value, WarningKind, Weakened};
 use report_lines::{
     Condition, Expected, ParsedStep, Range, ReportLine, Step, StepResult, Transaction, Watch,
@@ -52,8 +55,14 @@ pub(crate) struct Report {
 
 /// Whether a JSON object describes a watch, and not a request with its response.
 fn is_watch(object: &[u8]) -> bool {
-    let inside = object.strip_prefix(b"{").unwrap_or_default().trim_ascii_start();
-    inside.starts_with(b"\"Request\"")
+    #[derive(Default, Deserialize)]
+    #[serde(default)]
+    struct Marks {
+        #[serde(rename = "Input", deserialize_with = "is_given")]
+        is_request: bool,
+    }
+    memchr::memmem::find(object, b"\"Request\"").is_some()
+        && !serde_json::from_slice(object).is_ok_and(|marks: Marks| marks.is_request)
 }
 
 /// Reads all JSON objects of a file, and adds the requests in them to the history.
@@ -67,6 +76,7 @@ pub(crate) fn read(
         let (line, bytes) = (input.line(), place.of(input));
         if is_watch(bytes) {
             let watch: Watch = parse(bytes, line)?;
+            builder.unknown_fields(Within::EtcdWatch, &mut unknown_fields::of_watch(&watch), line);
             revisions::add_watch(&watch, line, builder)?;
             for response in watch.responses.unwrap_or_default() {
                 for _ in response.events.unwrap_or_default() {
@@ -75,6 +85,8 @@ pub(crate) fn read(
             }
         } else {
             let entry = parse(bytes, line)?;
+            let mut unknown = unknown_fields::of_request(&entry);
+            builder.unknown_fields(Within::EtcdRequest, &mut unknown, line);
             report.add(&entry, line, builder)?;
             report.whole.add(&entry, line, builder);
             revisions::add_answer(&entry, line, builder);

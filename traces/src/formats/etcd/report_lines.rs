@@ -1,5 +1,5 @@
 //! The JSON objects in a report. The names of the fields are those of Go's encoder. Fields that are not
-//! needed are missing here.
+//! needed are in `others`.
 
 use std::borrow::Cow;
 
@@ -8,6 +8,7 @@ use serde::Deserialize;
 use crate::Value;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
+use crate::syntax::json_members::Members;
 
 /// A request with its response.
 #[derive(Debug, Deserialize)]
@@ -21,6 +22,8 @@ pub(super) struct ReportLine<'a> {
     pub(super) output: Response<'a>,
     #[serde(default, rename = "Return")]
     pub(super) end: i64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -32,6 +35,8 @@ pub(super) struct Request<'a> {
     pub(super) range: Option<Range<'a>>,
     #[serde(borrow, default)]
     pub(super) txn: Option<Transaction<'a>>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 /// A read of one key, or of all keys from `start` up to `end`, without `end`.
@@ -46,6 +51,8 @@ pub(super) struct Range<'a> {
     /// Largest number of keys in the answer, or 0.
     pub(super) limit: i64,
     pub(super) keys_only: bool,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -57,6 +64,8 @@ pub(super) struct Transaction<'a> {
     pub(super) operations_on_success: Option<Vec<Step<'a>>>,
     #[serde(borrow, default)]
     pub(super) operations_on_failure: Option<Vec<Step<'a>>>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 /// Condition that a key has this revision or version. If both are 0, the key must not exist.
@@ -69,6 +78,8 @@ pub(super) struct Condition<'a> {
     pub(super) expected_revision: u64,
     #[serde(default)]
     pub(super) expected_version: i64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 /// A condition of a transaction: the revision or the version that a key must have.
@@ -101,6 +112,8 @@ pub(super) struct Step<'a> {
     pub(super) put: Put<'a>,
     #[serde(borrow, default)]
     pub(super) delete: Delete<'a>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -112,6 +125,8 @@ pub(super) struct Put<'a> {
     pub(super) value: Content<'a>,
     #[serde(rename = "LeaseID")]
     pub(super) lease: i64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -119,6 +134,8 @@ pub(super) struct Put<'a> {
 pub(super) struct Delete<'a> {
     #[serde(borrow)]
     pub(super) key: Cow<'a, str>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 /// A value. If the value is long, the report contains only its hash.
@@ -128,6 +145,8 @@ pub(super) struct Content<'a> {
     #[serde(borrow)]
     pub(super) value: Cow<'a, str>,
     pub(super) hash: u32,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -147,6 +166,8 @@ pub(super) struct Response<'a> {
     pub(super) persisted: bool,
     #[serde(default)]
     pub(super) partial_response: bool,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 impl Response<'_> {
@@ -164,6 +185,8 @@ pub(super) struct TransactionResult<'a> {
     pub(super) failure: bool,
     #[serde(borrow, default)]
     pub(super) results: Option<Vec<StepResult<'a>>>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 /// Result of a step: the keys that a read found, or the number of keys that a deletion deleted.
@@ -173,6 +196,8 @@ pub(super) struct StepResult<'a> {
     #[serde(borrow, rename = "KVs")]
     pub(super) kvs: Option<Vec<KeyValue<'a>>>,
     pub(super) deleted: i64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -187,23 +212,29 @@ pub(super) struct KeyValue<'a> {
     /// Number of writes since the key was created.
     #[serde(default)]
     pub(super) version: u64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 /// A watch with its responses.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Watch<'a> {
-    pub(super) request: WatchRequest,
+    pub(super) request: WatchRequest<'a>,
     #[serde(borrow)]
     pub(super) responses: Option<Vec<WatchResponse<'a>>>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
-pub(super) struct WatchRequest {
+pub(super) struct WatchRequest<'a> {
     pub(super) key: String,
     pub(super) revision: i64,
     pub(super) with_prefix: bool,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -214,6 +245,8 @@ pub(super) struct WatchResponse<'a> {
     pub(super) is_progress_notify: bool,
     pub(super) revision: i64,
     pub(super) time: i64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -227,6 +260,8 @@ pub(super) struct WatchEvent<'a> {
     pub(super) revision: u64,
     pub(super) is_create: bool,
     pub(super) prev_value: Option<PreviousValue<'a>>,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -235,6 +270,8 @@ pub(super) struct PreviousValue<'a> {
     #[serde(borrow)]
     pub(super) value: Content<'a>,
     pub(super) mod_revision: u64,
+    #[serde(borrow, flatten)]
+    pub(super) others: Members<'a>,
 }
 
 impl Range<'_> {

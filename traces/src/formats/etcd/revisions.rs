@@ -113,7 +113,7 @@ pub(super) fn add_watch(
         let progress = positive(response.revision).filter(|_| response.is_progress_notify);
         responses.push(Response { origin, events, previous, progress });
     }
-    let report_lines::WatchRequest { key, revision, with_prefix } = &watch.request;
+    let report_lines::WatchRequest { key, revision, with_prefix, .. } = &watch.request;
     if *revision < 0 {
         unchecked("where a watch from a negative revision begins", builder);
     }

@@ -4,95 +4,166 @@
 
 use std::borrow::Cow;
 
-use base::spelling::{Spelled, letters};
+use base::spelling::is_same;
 
 use super::Fields;
+use super::watches::WatchLine;
 use crate::syntax::json_scalar::Scalar;
 use crate::syntax::step_parser::PlainStep;
 use crate::{StepKind, Value};
 
-/// Returns the fields of a plain object, or `None` for any other line.
-pub(super) fn fields(text: &str) -> Option<Spelled<'_, Fields<'_>>> {
-    let mut plain = Plain { text, at: 0 };
-    let mut read = Spelled::<Fields<'_>>::default();
-    let mut seen = 0_u16;
-    plain.take(b'{')?;
+/// The names of [`Fields`]. Other spellings of them, such as `Key`, are left to the complete parser.
+const NAMES: [&str; 16] = [
+    "process", "key", "f", "type", "invoke", "return", "id", "node", "version", "error",
+    "revision", "value", "result", "schema", "event", "watch",
+];
+
+/// A plain line that was read.
+pub(super) struct Line {
+    /// Number of bytes, with the line break.
+    pub length: usize,
+    pub has_lists: bool,
+}
+
+/// Reads the first line of a text into empty `fields`, if it is a plain operation or fault.
+pub(super) fn operation<'a>(
+    text: &'a str,
+    fields: &mut Fields<'a>,
+    unknown: &mut Vec<Cow<'a, str>>,
+) -> Option<Line> {
+    let mut plain = Plain::inside(text)?;
     loop {
-        let name = plain.string()?;
-        plain.skip_blank();
-        plain.take(b':')?;
-        plain.skip_blank();
-        let value = match (name == "value").then(|| plain.steps()).flatten() {
-            Some(steps) => {
-                read.fields.plain_steps = steps;
-                Scalar::List(Vec::new())
+        // Writers keep to one order of fields. For the usual one, a single round reads them all.
+        let start = plain.at;
+        plain.field("\"process\":", 0, &mut fields.process)?;
+        plain.field("\"key\":", 1, &mut fields.key)?;
+        plain.field("\"f\":", 2, &mut fields.f)?;
+        if plain.name("\"value\":", 3) {
+            let value = fields.value.get_or_insert_default();
+            if plain.peek()? == b'['
+                && let Some((steps, end)) = plain.steps()
+            {
+                (fields.plain_steps, *value) = (steps, Scalar::List(Vec::new()));
+                (plain.at, plain.has_lists) = (end, true);
+                plain.after_value()?;
+            } else {
+                plain.value(value)?;
             }
-            None => plain.scalar(0)?,
-        };
-        let bit = set(&mut read.fields, name, value)?;
-        if bit == 0 {
-            read.unknown.push(name.into());
         }
-        // A repeated field is a mistake, which the complete parser reports.
-        if seen & bit != 0 {
-            return None;
+        plain.field("\"type\":", 4, &mut fields.kind)?;
+        if plain.name("\"result\":", 5) {
+            plain.value(fields.result.get_or_insert_default())?;
         }
-        seen |= bit;
-        plain.skip_blank();
-        if plain.take(b',').is_none() {
-            plain.take(b'}')?;
-            return (plain.at == text.len()).then_some(read);
+        plain.field("\"invoke\":", 6, &mut fields.invoke)?;
+        plain.field("\"return\":", 7, &mut fields.end)?;
+        if plain.peek()? == b'}' {
+            return Some(Line { length: plain.end()?, has_lists: plain.has_lists });
         }
-        plain.skip_blank();
+        plain.field("\"node\":", 8, &mut fields.node)?;
+        plain.field("\"version\":", 9, &mut fields.version)?;
+        plain.field("\"revision\":", 10, &mut fields.revision)?;
+        plain.field("\"error\":", 11, &mut fields.error)?;
+        plain.field("\"id\":", 12, &mut fields.id)?;
+        if plain.at == start {
+            let is_known = |name: &str| NAMES.iter().rev().any(|known| is_same(known, name));
+            unknown.push(plain.string().filter(|name| !is_known(name))?.into());
+            plain.take(b':')?;
+            plain.skip_blank();
+            plain.value(&mut Scalar::Nothing)?;
+        }
     }
 }
 
-/// Stores a value in its field. Returns a bit that stands for the field, so that the caller notices repeated
-/// fields. Returns `None` if the line is not an operation and therefore not plain.
-fn set<'a>(fields: &mut Fields<'a>, name: &str, value: Scalar<'a>) -> Option<u16> {
-    let (field, bit) = match name {
-        "process" => (&mut fields.process, 1),
-        "key" => (&mut fields.key, 1 << 1),
-        "f" => (&mut fields.f, 1 << 2),
-        "type" => (&mut fields.kind, 1 << 3),
-        "invoke" => (&mut fields.invoke, 1 << 4),
-        "return" => (&mut fields.end, 1 << 5),
-        "id" => (&mut fields.id, 1 << 6),
-        "node" => (&mut fields.node, 1 << 7),
-        "version" => (&mut fields.version, 1 << 8),
-        "error" => (&mut fields.error, 1 << 9),
-        "revision" => (&mut fields.revision, 1 << 12),
-        "value" => {
-            fields.value = Some(value);
-            return Some(1 << 10);
+/// Reads the first line of a text, if it is a plain response of a watch. Also returns its length.
+pub(super) fn watch(text: &str) -> Option<(WatchLine<'_>, usize)> {
+    let mut plain = Plain::inside(text)?;
+    let mut fields = WatchLine::default();
+    while plain.peek()? != b'}' {
+        let start = plain.at;
+        plain.field("\"watch\":", 0, &mut fields.watch)?;
+        plain.field("\"from\":", 1, &mut fields.from)?;
+        plain.field("\"node\":", 2, &mut fields.node)?;
+        plain.field("\"at\":", 3, &mut fields.at)?;
+        if plain.name("\"events\":", 4) {
+            let Scalar::List(events) = plain.scalar(0)? else { return None };
+            let parts =
+                |event| if let Scalar::List(parts) = event { parts.try_into().ok() } else { None };
+            fields.events = Some(events.into_iter().map(parts).collect::<Option<_>>()?);
+            plain.after_value()?;
         }
-        "result" => {
-            fields.result = Some(value);
-            return Some(1 << 11);
+        if plain.at == start {
+            return None;
         }
-        "schema" | "event" | "watch" => return None,
-        _ if is_respelled(name) => return None,
-        _ => return Some(0),
-    };
-    *field = value;
-    Some(bit)
+    }
+    (!fields.watch.is_nothing()).then_some((fields, plain.end()?))
 }
 
-/// Whether a name, such as `Key`, is another spelling of a field. The complete parser reads those.
-#[cold]
-fn is_respelled(name: &str) -> bool {
-    let usual: String = letters(name).map(char::from).collect();
-    name.is_ascii()
-        && usual != name
-        && set(&mut Fields::default(), &usual, Scalar::Nothing) != Some(0)
-}
-
+/// A place in a line. Methods that are not inlined take a copy, so that the original can stay in registers.
+#[derive(Clone, Copy)]
 struct Plain<'a> {
     text: &'a str,
     at: usize,
+    /// A bit for each field that was read. A repeated field is a mistake, which the complete parser reports.
+    seen: u16,
+    has_lists: bool,
 }
 
 impl<'a> Plain<'a> {
+    fn inside(text: &'a str) -> Option<Plain<'a>> {
+        text.starts_with('{').then_some(Plain { text, at: 1, seen: 0, has_lists: false })
+    }
+
+    /// Returns the length of the line, if it ends after the brace that is next.
+    fn end(self) -> Option<usize> {
+        match self.rest() {
+            [_] => Some(self.at + 1),
+            [_, b'\n', ..] => Some(self.at + 2),
+            [_, b'\r', b'\n', ..] => Some(self.at + 3),
+            _ => None,
+        }
+    }
+
+    /// Reads a field if its name is next. Returns `None` if its value is not plain.
+    #[inline(always)]
+    fn field(&mut self, name: &str, bit: u32, field: &mut Scalar<'a>) -> Option<()> {
+        if self.name(name, bit) { self.value(field) } else { Some(()) }
+    }
+
+    /// Skips a name with its quotes and its colon, if it is next and new. Returns whether it did.
+    #[inline(always)]
+    fn name(&mut self, name: &str, bit: u32) -> bool {
+        let is_next = self.seen >> bit & 1 == 0 && self.rest().starts_with(name.as_bytes());
+        if is_next {
+            self.seen |= 1 << bit;
+            self.at += name.len();
+            self.skip_blank();
+        }
+        is_next
+    }
+
+    /// Reads a value into an empty field, which therefore needs no drop.
+    #[inline(always)]
+    fn value(&mut self, field: &mut Scalar<'a>) -> Option<()> {
+        std::mem::forget(std::mem::replace(field, self.scalar(0)?));
+        self.after_value()
+    }
+
+    /// Goes on to the next name, or to the closing brace.
+    #[inline(always)]
+    fn after_value(&mut self) -> Option<()> {
+        if self.rest().starts_with(b",\"") {
+            self.at += 1;
+            return Some(());
+        }
+        let next = if self.take(b',').is_some() { b'"' } else { b'}' };
+        self.skip_blank();
+        (self.peek()? == next).then_some(())
+    }
+
+    fn rest(&self) -> &'a [u8] {
+        &self.text.as_bytes()[self.at..]
+    }
+
     fn peek(&self) -> Option<u8> {
         self.text.as_bytes().get(self.at).copied()
     }
@@ -107,16 +178,17 @@ impl<'a> Plain<'a> {
         }
     }
 
+    #[inline(always)]
     fn string(&mut self) -> Option<&'a str> {
         self.take(b'"')?;
         let rest = &self.text.as_bytes()[self.at..];
         let end = rest.iter().position(|&byte| byte == b'"' || byte == b'\\' || byte < b' ')?;
         let start = self.at;
         self.at += end + 1;
-        (rest[end] == b'"').then(|| &self.text[start..start + end])
+        self.text.get(start..start + end).filter(|_| rest[end] == b'"')
     }
 
-    #[inline]
+    #[inline(always)]
     fn scalar(&mut self, depth: usize) -> Option<Scalar<'a>> {
         match self.peek()? {
             b'"' => self.string().map(|text| Scalar::Text(Cow::Borrowed(text))),
@@ -124,49 +196,53 @@ impl<'a> Plain<'a> {
             b't' => self.word("true", Scalar::Bool(true)),
             b'f' => self.word("false", Scalar::Bool(false)),
             // Deeper lists than those in the steps of a transaction are left to the complete parser, which limits them.
-            b'[' if depth < 3 => self.list(depth + 1),
+            b'[' if depth < 3 => {
+                let (items, end) = self.list(depth + 1)?;
+                (self.at, self.has_lists) = (end, true);
+                Some(Scalar::List(items))
+            }
             _ => self.number().map(Scalar::Int),
         }
     }
 
-    /// Reads a list of steps such as `["w",1,2]`, or nothing. As scalars, each step would need an allocation.
-    fn steps(&mut self) -> Option<Vec<PlainStep>> {
-        let (mut ahead, mut steps) = (Plain { ..*self }, Vec::new());
-        ahead.take(b'[')?;
+    /// Returns a list of steps such as `["w",1,2]`, and its end. As scalars, each step would need an allocation.
+    fn steps(mut self) -> Option<(Vec<PlainStep>, usize)> {
+        let mut steps = Vec::new();
+        self.take(b'[')?;
         loop {
             let [b'[', b'"', name @ (b'r' | b'w'), b'"', b',', ..] =
-                ahead.text.as_bytes()[ahead.at..]
+                self.text.as_bytes()[self.at..]
             else {
                 return None;
             };
-            ahead.at += 5;
-            ahead.skip_blank();
-            let key = ahead.number()?;
-            ahead.take(b',')?;
-            ahead.skip_blank();
-            let value = match ahead.peek()? {
-                b'n' => ahead.word("null", Value::Nil)?,
-                _ => Value::Int(ahead.number()?),
+            self.at += 5;
+            self.skip_blank();
+            let key = self.number()?;
+            self.take(b',')?;
+            self.skip_blank();
+            let value = match self.peek()? {
+                b'n' => self.word("null", Value::Nil)?,
+                _ => Value::Int(self.number()?),
             };
-            ahead.take(b']')?;
+            self.take(b']')?;
             steps.push((if name == b'r' { StepKind::Read } else { StepKind::Write }, key, value));
-            if ahead.take(b']').is_some() {
-                *self = ahead;
-                return Some(steps);
+            if self.take(b']').is_some() {
+                return Some((steps, self.at));
             }
-            ahead.take(b',')?;
-            ahead.skip_blank();
+            self.take(b',')?;
+            self.skip_blank();
         }
     }
 
+    #[inline(always)]
     fn word<T>(&mut self, word: &str, value: T) -> Option<T> {
-        let is_there = self.text[self.at..].starts_with(word);
+        let is_there = self.rest().starts_with(word.as_bytes());
         self.at += word.len();
         is_there.then_some(value)
     }
 
-    /// Reads a whole number with at most 18 digits, which always fits into 64 bits.
-    #[inline]
+    /// Reads a whole number with at most 18 digits, which always fits into 64 bits. The caller checks what follows.
+    #[inline(always)]
     fn number(&mut self) -> Option<i64> {
         let is_negative = self.take(b'-').is_some();
         let start = self.at;
@@ -177,15 +253,15 @@ impl<'a> Plain<'a> {
         }
         let length = self.at - start;
         let has_zeros = length > 1 && self.text.as_bytes()[start] == b'0';
-        let is_whole = !matches!(self.peek(), Some(b'.' | b'e' | b'E'));
-        let is_plain = (1..=18).contains(&length) && !has_zeros && is_whole;
+        let is_plain = (1..=18).contains(&length) && !has_zeros;
         is_plain.then(|| if is_negative { -number } else { number })
     }
 
-    fn list(&mut self, depth: usize) -> Option<Scalar<'a>> {
+    /// Returns a list and its end.
+    fn list(mut self, depth: usize) -> Option<(Vec<Scalar<'a>>, usize)> {
         self.take(b'[')?;
         if self.take(b']').is_some() {
-            return Some(Scalar::List(Vec::new()));
+            return Some((Vec::new(), self.at));
         }
         // Lists that a transaction has read tend to be long.
         let mut items = Vec::with_capacity(if depth < 3 { 4 } else { 32 });
@@ -194,7 +270,7 @@ impl<'a> Plain<'a> {
             items.push(self.scalar(depth)?);
             self.skip_blank();
             if self.take(b',').is_none() {
-                return self.take(b']').map(|()| Scalar::List(items));
+                return self.take(b']').map(|()| (items, self.at));
             }
         }
     }
@@ -248,7 +324,10 @@ mod tests {
                 text += &format!("\"{name}\":{value}");
             }
             text += if round % 9 == 0 { pieces[rng.usize(..pieces.len())] } else { "}" };
-            let Some(Spelled { fields: found, .. }) = fields(&text) else { continue };
+            let mut found = Fields::default();
+            if operation(&text, &mut found, &mut Vec::new()).is_none() {
+                continue;
+            }
             plain += 1;
             let expected: Fields = serde_json::from_str(&text).expect("it is JSON");
             assert_eq!(format!("{found:?}"), format!("{expected:?}"), "{text}");

@@ -2,13 +2,14 @@
 //! docs/history-format.md.
 
 mod fast_parser;
+pub(super) mod header;
 mod revisions;
+mod watches;
 
 use std::borrow::Cow;
 use std::num::NonZeroU64;
 
 use base::spelling::{self, Spelled};
-use serde::de::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use super::protocol_events;
@@ -17,17 +18,15 @@ use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::function_names::is_get_and_set;
 use crate::history_builder::arguments_and_results::{
-    has_no_argument, interpret_result, needs_argument, returns_observation, store_refusal,
+    has_no_argument, interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
 use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
-use crate::history_builder::{FaultTime, HeaderValues, HistoryBuilder, call};
-use crate::revisions::Counter;
+use crate::history_builder::unread_fields::Within;
+use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
-use crate::syntax::json_scalar::{OBJECT, Scalar, is_given, syntax};
-use crate::syntax::step_parser::{PlainStep, StepContext, has_json_steps};
-use crate::{
-    Clock, FailedCas, Function, Header, Keys, Names, NilRead, Operation, Outcome, PutReturns, Value,
-};
+use crate::syntax::json_scalar::{OBJECT, Scalar, is_given, is_there, syntax};
+use crate::syntax::step_parser::{PlainStep, StepContext, Steps, find_json_steps};
+use crate::{Function, Keys, Names, Operation, Outcome, Value};
 
 /// Version of the format.
 pub(crate) const SCHEMA: u64 = 1;
@@ -46,8 +45,45 @@ pub(crate) fn read(
         add(place.of(input), input.line(), is_first, builder)?;
         is_first = false;
         place.consume(input);
+        let text = objects.whole_lines(input);
+        let lines = add_lines(text, input.line(), builder)?;
+        input.consume(text.len(), lines);
     }
     Ok(())
+}
+
+/// Adds whole lines, none of which is the first of its file. Returns their number.
+fn add_lines(
+    mut text: &str,
+    first: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<u32, ProblemAtLine> {
+    let mut line = first;
+    let mut unknown = Vec::new();
+    while !text.is_empty() {
+        let mut fields = Fields::default();
+        if let Some(plain) = fast_parser::operation(text, &mut fields, &mut unknown) {
+            add_operation(&text[..plain.length], &fields, &mut unknown, line, builder)?;
+            text = &text[plain.length..];
+            if !plain.has_lists {
+                // Nothing is on the heap, and dropping each field would take a tenth of the time.
+                std::mem::forget(fields);
+            }
+        } else if let Some((response, length)) = fast_parser::watch(text) {
+            watches::add_response(&response, line, builder)?;
+            text = &text[length..];
+        } else {
+            let (own, rest) = text.split_once('\n').unwrap_or((text, ""));
+            let own = own.strip_prefix('\u{feff}').unwrap_or(own).trim_ascii();
+            if !own.is_empty() {
+                add(own.as_bytes(), line, false, builder)?;
+            }
+            text = rest;
+        }
+        unknown.clear();
+        line = line.saturating_add(1);
+    }
+    Ok(line - first)
 }
 
 fn add(
@@ -60,38 +96,58 @@ fn add(
         return Err(Problem::syntax("a line must be a JSON object, which begins with `{`").at(line));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-    let Spelled { fields, mut unknown } = match fast_parser::fields(text) {
-        Some(fields) => fields,
-        None => Spelled::parse(text).map_err(|error| syntax(&error, line))?,
-    };
+    let mut read = Spelled::<Fields<'_>>::default();
+    if fast_parser::operation(text, &mut read.fields, &mut read.unknown).is_none() {
+        read = Spelled::parse(text).map_err(|error| syntax(&error, line))?;
+    }
+    let Spelled { fields, mut unknown } = read;
     if fields.process.is_nothing() && fields.is_header {
         if !is_first {
             return Err(Problem::Header("a header must be the first line of its file").at(line));
         }
-        return header(text, line, builder);
+        header::read(text, line, builder)?;
+        if builder.header_values.keys == Keys::Tuples {
+            builder.unused_field("keys", "in JSON lines, where operations have a `key`", line);
+        }
+        return Ok(());
     }
     if fields.process.is_nothing() && fields.is_event {
         return protocol_events::read(text, line, builder);
     }
     if fields.process.is_nothing() && fields.is_watch {
-        return revisions::add_response(text, line, builder);
+        return watches::read(text, line, builder);
     }
+    let marks =
+        [("schema", fields.is_header), ("event", fields.is_event), ("watch", fields.is_watch)];
+    builder.unused_fields(marks, "beside `process`", line);
+    add_operation(text, &fields, &mut unknown, line, builder)
+}
+
+/// Adds a line with an operation or a fault.
+fn add_operation(
+    text: &str,
+    fields: &Fields<'_>,
+    unknown: &mut Vec<Cow<'_, str>>,
+    line: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<(), ProblemAtLine> {
     if let Scalar::Text(process) = &fields.process
         && process == NEMESIS
     {
-        return fault(text, &fields, line, builder);
+        builder.unknown_fields(Within::Fault, unknown, line);
+        return fault(text, fields, line, builder);
     }
     // A known function without a time is a mistake, because the operation may have taken effect.
     if let (Scalar::Text(kind), Scalar::Text(name)) = (&fields.kind, &fields.f)
         && fields.invoke.is_nothing()
         && kind == "info"
-        && !is_transaction(&fields, builder)
+        && !is_transaction(fields, builder)
         && builder.function(name, line).is_err()
     {
         builder.notice(INFO_WITHOUT_CALL, line);
         return Ok(());
     }
-    let operation = operation(text, &fields, line, builder)?;
+    let operation = operation(text, fields, line, builder)?;
     if builder.counter().is_some() {
         revisions::add_answer(
             &operation,
@@ -99,10 +155,9 @@ fn add(
             builder,
         );
     } else if !fields.revision.is_nothing() {
-        unknown.push("revision".into());
+        builder.unused_field("revision", "because the header lacks `versions`", line);
     }
-    unknown.extend(fields.is_watch.then(|| "watch".into()));
-    name_unknown(&unknown, line, builder);
+    builder.unknown_fields(Within::Operation, unknown, line);
     if fields.is_call() {
         return builder.unanswered_call(operation);
     }
@@ -110,18 +165,6 @@ fn add(
         builder.id("id", fields.id.natural("id", line)?, line)?;
     }
     builder.timed_operation(operation).map(drop)
-}
-
-/// Tells the user of fields that are not read, because a misspelt `key` or `initial` changes the verdict.
-fn name_unknown(names: &[Cow<'_, str>], line: u32, builder: &mut HistoryBuilder<'_>) {
-    // A recording may use values as the names of fields.
-    const MOST_NOTICES: usize = 20;
-    for name in names {
-        if builder.history.annotations.notices.len() < MOST_NOTICES {
-            let name = short(name);
-            builder.notice(&["the field `", &name, "` is unknown, and was ignored"].concat(), line);
-        }
-    }
 }
 
 /// Fields of a line with an operation or a fault. All other lines are also parsed into this type first, to
@@ -171,53 +214,18 @@ struct Fields<'a> {
 }
 
 impl spelling::Fields for Fields<'_> {}
-impl spelling::Fields for HeaderFields<'_> {}
 impl spelling::Fields for Answer<'_> {}
 impl spelling::Fields for Detail<'_> {}
 
 impl Fields<'_> {
+    fn has_result(&self) -> bool {
+        self.result.as_ref().is_some_and(|result| !result.is_nothing())
+    }
+
     /// Whether the line was written at the call of an operation, without its end.
     fn is_call(&self) -> bool {
         matches!(&self.kind, Scalar::Text(kind) if kind == CALL)
     }
-}
-
-/// Fields of a header.
-#[derive(Debug, Default, serde::Deserialize)]
-#[serde(default)]
-struct HeaderFields<'a> {
-    #[serde(borrow)]
-    schema: Scalar<'a>,
-    #[serde(borrow)]
-    object: Scalar<'a>,
-    // Here `null` is a value, and differs from an absent field.
-    #[serde(borrow, deserialize_with = "is_there")]
-    initial: Option<Scalar<'a>>,
-    #[serde(borrow)]
-    clock: Scalar<'a>,
-    #[serde(borrow)]
-    nil_read: Scalar<'a>,
-    #[serde(borrow)]
-    failed_cas: Scalar<'a>,
-    /// Whether values are tuples with a key. Only for a header in a file of Jepsen's format.
-    #[serde(borrow)]
-    keys: Scalar<'a>,
-    #[serde(borrow)]
-    put_returns: Scalar<'a>,
-    #[serde(borrow)]
-    versions: Scalar<'a>,
-    #[serde(borrow)]
-    until: Scalar<'a>,
-    /// The stamp of `generate --save`.
-    #[serde(rename = "written_by")]
-    _written_by: serde::de::IgnoredAny,
-}
-
-fn is_there<'de: 'a, 'a, D>(deserializer: D) -> Result<Option<Scalar<'a>>, D::Error>
-where
-    D: Deserializer<'de>,
-{
-    Scalar::deserialize(deserializer).map(Some)
 }
 
 fn operation(
@@ -261,25 +269,19 @@ fn operation(
         builder.given_up(operation, at);
     }
     operation.node = fields.node.optional_text("node", builder.names(), line)?;
+    let error = if fields.error.is_zero() { None } else { error(text, fields, line)? };
+    if error.is_some() && matches!(kind, "ok" | CALL) {
+        builder.unused_field("error", "unless the type is `fail` or `info`", line);
+    }
     if is_transaction {
-        let context = StepContext { group: key, is_answered: kind == "ok" };
-        let result = fields
-            .result
-            .as_ref()
-            .filter(|result| context.is_answered && matches!(result, Scalar::List(_)));
-        let steps =
-            result.or(fields.value.as_ref()).ok_or_else(|| Problem::Missing("value").at(line))?;
-        builder.step_parser.parse_json((steps, line), context, &mut builder.history)?;
-        for &step in fields.plain_steps.iter().filter(|_| result.is_none()) {
-            builder.step_parser.push(step, context, &mut builder.history);
-        }
+        parse_steps(fields, StepContext { group: key, is_answered: kind == "ok" }, line, builder)?;
         return Ok(builder.transaction(operation));
     }
     if kind == "ok" || kind == "fail" && function == Function::Cas {
         store_result(&mut operation, text, fields, line, builder)?;
     }
     if kind == "fail"
-        && let Scalar::Text(error) = &fields.error
+        && let Some(error) = error
     {
         store_refusal(&mut operation, error, builder.names());
     }
@@ -288,6 +290,43 @@ fn operation(
         operation.version = NonZeroU64::new(fields.version.natural("version", line)?);
     }
     Ok(operation)
+}
+
+/// Returns the field `error`, if it tells of one. A code or an object counts as it is written.
+fn error<'a>(
+    text: &'a str,
+    fields: &'a Fields<'_>,
+    line: u32,
+) -> Result<Option<&'a str>, ProblemAtLine> {
+    let error = match &fields.error {
+        Scalar::Text(error) => Some(&**error),
+        _ => Spelled::<Detail>::parse(text).map_err(|e| syntax(&e, line))?.error.map(RawValue::get),
+    };
+    Ok(error.filter(|error| is_error(error)))
+}
+
+/// Parses the steps of a transaction into the buffer of the builder.
+fn parse_steps(
+    fields: &Fields<'_>,
+    context: StepContext,
+    line: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<(), ProblemAtLine> {
+    let result = fields
+        .result
+        .as_ref()
+        .filter(|result| context.is_answered && matches!(result, Scalar::List(_)));
+    let steps =
+        result.or(fields.value.as_ref()).ok_or_else(|| Problem::Missing("value").at(line))?;
+    builder.step_parser.parse_json((steps, line), context, &mut builder.history)?;
+    for &step in fields.plain_steps.iter().filter(|_| result.is_none()) {
+        builder.step_parser.push(step, context, &mut builder.history);
+    }
+    let has_other_result = context.is_answered && result.is_none() && fields.has_result();
+    let has_other_version = !fields.version.is_zero() && builder.counter().is_none();
+    let unused = [("result", has_other_result), ("version", has_other_version)];
+    builder.unused_fields(unused, "in this transaction", line);
+    Ok(())
 }
 
 /// Returns the times of the call and of the return, or `u64::MAX` for no return.
@@ -321,9 +360,19 @@ fn times(
 
 /// Whether a line is about a transaction, by its steps or by the name of its function.
 fn is_transaction(fields: &Fields<'_>, builder: &HistoryBuilder<'_>) -> bool {
-    !fields.plain_steps.is_empty()
-        || fields.value.as_ref().is_some_and(has_json_steps)
-        || matches!(&fields.f, Scalar::Text(name) if builder.names_transaction(name))
+    let name = if let Scalar::Text(name) = &fields.f { &**name } else { "" };
+    match fields.value.as_ref().and_then(find_json_steps) {
+        Some(Steps::Certain) => true,
+        Some(Steps::ShortReads) => match builder.function(name, 0) {
+            // A read of a register or a set may have its result in `value`.
+            Ok(Function::Read) => {
+                fields.result.as_ref().and_then(find_json_steps) == Some(Steps::Certain)
+                    || !matches!(&fields.kind, Scalar::Text(kind) if kind == "ok")
+            }
+            other => other.is_err(),
+        },
+        None => !fields.plain_steps.is_empty() || builder.names_transaction(name),
+    }
 }
 
 /// Stores the result of an operation that has returned. `text` is the line, and `fields` are its fields.
@@ -386,12 +435,13 @@ struct Answer<'a> {
     result: &'a RawValue,
 }
 
-/// The field `value` of a fault, as it is written.
+/// The `value` of a fault and the `error` of an operation, as they are written.
 #[derive(Debug, Default, serde::Deserialize)]
 #[serde(default)]
 struct Detail<'a> {
     #[serde(borrow)]
     value: Option<&'a RawValue>,
+    error: Option<&'a RawValue>,
 }
 
 fn fault(
@@ -418,78 +468,20 @@ fn fault(
         Some(Scalar::Text(text)) => Some(&**text),
         Some(_) => detail.value.map(RawValue::get),
     };
+    let unused = [
+        ("key", &fields.key),
+        ("node", &fields.node),
+        ("version", &fields.version),
+        ("revision", &fields.revision),
+        ("result", fields.result.as_ref().unwrap_or(&Scalar::Nothing)),
+    ];
+    builder.unused_fields(
+        unused.map(|(name, field)| (name, !field.is_nothing())),
+        "in a fault",
+        line,
+    );
     builder.fault(NEMESIS, function, detail, FaultTime { at, until, line });
     Ok(())
-}
-
-/// Reads a header and stores it in the history.
-pub(crate) fn header(
-    text: &str,
-    line: u32,
-    builder: &mut HistoryBuilder<'_>,
-) -> Result<(), ProblemAtLine> {
-    let fields = Spelled::<HeaderFields>::parse(text).map_err(|error| syntax(&error, line))?;
-    name_unknown(&fields.unknown, line, builder);
-    let schema = fields.schema.natural("schema", line)?;
-    if schema != SCHEMA {
-        return Err(fields.schema.wrong("schema", "1", line));
-    }
-    let object = match &fields.object {
-        Scalar::Nothing => None,
-        object => Some(object.text("object", line)?.to_owned()),
-    };
-    let clock = fields.clock.one_of(
-        "clock",
-        "`ns`, `order` or `none`",
-        &[("ns", Clock::Nanoseconds), ("order", Clock::Order), ("none", Clock::Order)],
-        line,
-    )?;
-    let nil_read = fields.nil_read.one_of(
-        "nil_read",
-        "`value` or `wildcard`",
-        &[("value", NilRead::Value), ("wildcard", NilRead::Wildcard)],
-        line,
-    )?;
-    let failed_cas = fields.failed_cas.one_of(
-        "failed_cas",
-        "`absent` or `observed`",
-        &[("absent", FailedCas::Absent), ("observed", FailedCas::Observed)],
-        line,
-    )?;
-    let initial = match &fields.initial {
-        None => None,
-        Some(initial) => Some(initial.value("initial", builder.names(), line)?),
-    };
-    let keys = match fields.keys {
-        Scalar::Nothing => Keys::Detect,
-        Scalar::Bool(false) => Keys::None,
-        Scalar::Bool(true) => Keys::Tuples,
-        ref other => return Err(other.wrong("keys", "true or false", line)),
-    };
-    let header = Header { schema: Some(SCHEMA as u32), object };
-    let put_returns = fields.put_returns.one_of(
-        "put_returns",
-        "`old` or `nothing`",
-        &[("old", PutReturns::Old), ("nothing", PutReturns::Nothing)],
-        line,
-    )?;
-    if !fields.until.is_nothing() {
-        builder.history.annotations.until = Some(fields.until.moment("until", line)?);
-    }
-    let counters = [("revision", Counter::Revision), ("zxid", Counter::Zxid)];
-    let counter = fields.versions.one_of("versions", "`revision` or `zxid`", &counters, line)?;
-    let has_no_clock = matches!(&fields.clock, Scalar::Text(name) if name == "none");
-    let values = HeaderValues {
-        nil_read,
-        failed_cas,
-        initial,
-        clock,
-        has_no_clock,
-        keys,
-        put_returns,
-        counter,
-    };
-    builder.header(header, values, line)
 }
 
 fn value(

@@ -1,11 +1,9 @@
-//! Keeps the revisions of operations, and reads the lines of watches.
+//! Keeps the revisions of operations.
 
-use base::spelling::{self, Spelled};
-
-use crate::error::{Problem, ProblemAtLine};
+use crate::error::ProblemAtLine;
 use crate::history_builder::HistoryBuilder;
-use crate::revisions::{Answer, Change, Origin, Response, Watch};
-use crate::syntax::json_scalar::{Scalar, syntax};
+use crate::revisions::{Answer, Change, Origin};
+use crate::syntax::json_scalar::Scalar;
 use crate::{Function, Operation, Outcome, Value};
 
 /// Adds the answer to an operation. `current` is its field `revision`.
@@ -32,16 +30,16 @@ pub(super) fn add_answer(
         }));
     } else if let Some(revision) = version {
         let key = operation.key.unwrap_or_else(|| builder.names().intern_key(Value::Nil));
-        let change = |value| Change { revision, key, value };
+        let change = |value| vec![Change { revision, key, value }];
         match (function, result) {
-            (Function::Write | Function::Add, _) if is_ok => changes.push(change(Some(argument))),
-            (Function::Delete, _) if is_ok => changes.push(change(Some(Value::Nil))),
+            (Function::Write | Function::Add, _) if is_ok => changes = change(Some(argument)),
+            (Function::Delete, _) if is_ok => changes = change(Some(Value::Nil)),
             (Function::Cas, _) if is_ok => {
-                changes.push(change(builder.names().pair(argument).map(|pair| pair.1)))
+                changes = change(builder.names().pair(argument).map(|pair| pair.1))
             }
             // The version of a set, or of a key without a value, is that of the whole store.
             (_, Value::List(_) | Value::Nil) => {}
-            (Function::Read | Function::Cas, _) => found.push(change(Some(result))),
+            (Function::Read | Function::Cas, _) => found = change(Some(result)),
             _ => {}
         }
     }
@@ -57,62 +55,6 @@ pub(super) fn add_answer(
         found,
         as_of: current,
     });
-}
-
-/// One response of a watch over all keys.
-#[derive(Debug, Default, serde::Deserialize)]
-#[serde(default)]
-struct WatchLine<'a> {
-    #[serde(borrow)]
-    watch: Scalar<'a>,
-    from: Scalar<'a>,
-    node: Scalar<'a>,
-    at: Scalar<'a>,
-    events: Option<Vec<[Scalar<'a>; 3]>>,
-    progress: Scalar<'a>,
-    compacted: Scalar<'a>,
-}
-
-impl spelling::Fields for WatchLine<'_> {}
-
-pub(super) fn add_response(
-    text: &str,
-    line: u32,
-    builder: &mut HistoryBuilder<'_>,
-) -> Result<(), ProblemAtLine> {
-    let fields = Spelled::<WatchLine>::parse(text).map_err(|error| syntax(&error, line))?;
-    // A misspelt `events` would look like lost events.
-    if fields.events.is_none() && fields.progress.is_nothing() && fields.compacted.is_nothing() {
-        return Err(Problem::Missing("events").at(line));
-    }
-    let mut events = Vec::new();
-    for [revision, key, value] in fields.events.iter().flatten() {
-        let (key, value) = (
-            key.value("events", builder.names(), line)?,
-            value.value("events", builder.names(), line)?,
-        );
-        let (revision, key) = (revision.natural("events", line)?, builder.names().intern_key(key));
-        events.push(Change { revision, key, value: Some(value) });
-    }
-    let node = fields.node.optional_text("node", builder.names(), line)?;
-    let origin = Origin { node, ..builder.origin(line, fields.at.moment("at", line)?) };
-    let (from, progress) =
-        (positive(&fields.from, "from", line)?, positive(&fields.progress, "progress", line)?);
-    if builder.counter().is_none() {
-        builder.notice(
-            "watches are not compared with writes, because the header lacks `versions`",
-            line,
-        );
-    }
-    let watches = &mut builder.revisions.watches;
-    let known =
-        builder.watch_places.entry(fields.watch.natural("watch", line)?).or_insert(watches.len());
-    if watches.get(*known).is_none_or(|watch| from.is_some() && watch.from != from) {
-        *known = watches.len();
-        watches.push(Watch { key: String::new(), is_prefix: true, from, responses: Vec::new() });
-    }
-    watches[*known].responses.push(Response { origin, events, previous: Vec::new(), progress });
-    Ok(())
 }
 
 /// Reads a revision. 0 stands for none.

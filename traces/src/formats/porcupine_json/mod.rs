@@ -118,15 +118,47 @@ fn operation(
         }
         _ => function != Function::Read && !meaning.returns_previous && request.found == Some(true),
     };
-    if shows_value {
+    for message in
+        unused_fields(request, function, habits).chain(shows_value.then_some(OF_PREVIOUS))
+    {
         let History { annotations, files, .. } = &mut builder.history;
-        annotations.notice(OF_PREVIOUS, &files[request.file].name, line);
+        annotations.notice(message, &files[request.file].name, line);
     }
     if function == Function::Delete && argument != Value::Nil {
         function = Function::Write;
     }
     let called = call(request.process, function, argument, request.call, line);
     Ok(Operation { key: request.key, outcome, result, ..called })
+}
+
+/// Returns a notice for each field that is set, but has no meaning for `function`.
+fn unused_fields(
+    request: &Request,
+    function: Function,
+    habits: &Habits,
+) -> impl Iterator<Item = &'static str> {
+    let is_set = |value| !habits.is_zero(value);
+    let second = if request.has_numbered_arguments { request.value } else { request.expected };
+    let has_no_argument = matches!(function, Function::Read | Function::Delete);
+    let notices = [
+        (
+            function != Function::Cas && is_set(second),
+            "`Expected` or `Arg2` is ignored outside of a cas",
+        ),
+        (
+            has_no_argument && is_set(request.written(function)),
+            "`Value` is ignored in the `Input` of a get or delete",
+        ),
+        (
+            function != Function::Write && request.version > Some(0),
+            "`Version` is ignored in an `Input`, except for a put",
+        ),
+        (
+            request.result_version > 0 && !(habits.has_versions && function == Function::Read),
+            "`Version` is ignored in an `Output`, except for a get where puts expect versions",
+        ),
+    ];
+    notices.into_iter().filter_map(|(applies, message)| applies.then_some(message))
 }
 
 /// Returns how a request has ended. An error without a known meaning leaves the outcome unknown, which is never

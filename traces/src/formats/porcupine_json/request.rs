@@ -1,21 +1,19 @@
 //! Parses one of Porcupine's operations. The names of the fields in `Input` and `Output` differ between users, so
 //! each field is known by several names, in capital or small letters.
 
-use std::collections::BTreeMap;
-
+use base::sort::SharedSort;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
+use crate::history_builder::unread_fields::Within;
+use crate::syntax::json_members::Members;
 use crate::syntax::json_scalar::{Scalar, syntax};
 use crate::{Error, Function, Key, Names, Value};
 
 /// Times from this one on mean that an operation never returned. Most users write the largest `int64`.
 const NEVER: u64 = 1 << 62;
-
-/// Maximum number of warnings about fields with unknown names.
-const MOST_NOTICES: usize = 8;
 
 /// One operation, with the fields of its `Input` and `Output`. A missing value is nil.
 #[derive(Debug, Default)]
@@ -33,7 +31,7 @@ pub(super) struct Request {
     pub value: Value,
     pub expected: Value,
     /// Whether the arguments are called `Arg1` and `Arg2`, which are stored in `expected` and `value`.
-    has_numbered_arguments: bool,
+    pub has_numbered_arguments: bool,
     /// Version that a put expects.
     pub version: Option<u64>,
     pub result: Value,
@@ -80,9 +78,9 @@ struct Fields<'a> {
     output: Option<&'a RawValue>,
     #[serde(borrow, default, rename = "Return", alias = "return")]
     end: Scalar<'a>,
+    #[serde(borrow, flatten)]
+    others: Members<'a>,
 }
-
-type Members<'a> = BTreeMap<String, Scalar<'a>>;
 
 /// Whether the text begins with one of Porcupine's operations that is not a request in a report of etcd, which has
 /// the same outer fields.
@@ -91,7 +89,7 @@ pub(crate) fn is_operation(text: &[u8]) -> bool {
     let Some(Ok(fields)) = objects.next() else { return false };
     let Ok(input) = serde_json::from_str::<Members<'_>>(fields.input.get()) else { return true };
     let kinds = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];
-    let is_of_etcd = ["Txn", "Range", "LeaseGrant"].iter().any(|name| input.contains_key(*name))
+    let is_of_etcd = ["Txn", "Range", "LeaseGrant"].iter().any(|name| input.get(name).is_some())
         || matches!(input.get("Type"), Some(Scalar::Text(kind)) if kinds.contains(&&**kind));
     !is_of_etcd
 }
@@ -118,6 +116,7 @@ impl Request {
         let file = builder.history.files.len().saturating_sub(1);
         let process = builder.names().intern_process(client);
         let mut request = Request { file, line, process, call, end, ..Request::default() };
+        builder.unknown_fields(Within::Porcupine, &mut fields.others.set_in_go().collect(), line);
         request.read_input(fields.input.get(), builder)?;
         if let Some(output) = fields.output {
             request.read_output(output.get(), builder)?;
@@ -150,47 +149,28 @@ impl Request {
             let expected = "an object with fields such as Op, Key and Value";
             Problem::Wrong { field: "Input", expected, found: short(text) }.at(line)
         })?;
-        self.has_empty_input = members.is_empty();
-        for (name, scalar) in &members {
+        self.has_empty_input = members.0.is_empty();
+        for (role, name, scalar) in by_role(&members, role_in_input, line, builder)? {
             let names = builder.names();
-            match (plain(name).as_str(), scalar) {
-                (
-                    "op" | "operation" | "optype" | "opcode" | "kind" | "type" | "cmd" | "command",
-                    _,
-                )
-                | ("method" | "action" | "f", _) => self.kind = scalar.value("Op", names, line)?,
-                ("write" | "iswrite" | "put" | "isput", Scalar::Bool(is_put)) => {
-                    self.kind = put_or_get(*is_put, names);
+            match role {
+                InInput::Op => {
+                    self.kind = match (plain(name).trim_start_matches("is"), scalar) {
+                        ("write" | "put", Scalar::Bool(is_put)) => put_or_get(*is_put, names),
+                        ("read" | "get", Scalar::Bool(is_get)) => put_or_get(!is_get, names),
+                        _ => scalar.value("Op", names, line)?,
+                    }
                 }
-                ("read" | "isread" | "get" | "isget", Scalar::Bool(is_get)) => {
-                    self.kind = put_or_get(!is_get, names);
-                }
-                ("key" | "k", _) => {
+                InInput::Key => {
                     let key = scalar.value("Key", names, line)?;
                     self.key = builder.key(key);
                 }
-                (
-                    "value" | "val" | "v" | "arg" | "new" | "newvalue" | "newval" | "to" | "arg2",
-                    _,
-                ) => {
-                    // A type can have `Value` for a put and `New` for a compare-and-set. The unused one is zero.
-                    let value = scalar.value("Value", names, line)?;
-                    if self.value == Value::Nil || !is_zero(scalar) {
-                        self.value = value;
-                    }
+                InInput::Value => self.value = scalar.value("Value", names, line)?,
+                InInput::Expected => {
+                    self.has_numbered_arguments = plain(name) == "arg1";
+                    let field = if self.has_numbered_arguments { "Arg1" } else { "Expected" };
+                    self.expected = scalar.value(field, names, line)?;
                 }
-                ("expected" | "expect" | "expectedvalue" | "old" | "oldvalue" | "oldval", _)
-                | ("from" | "prev" | "compare", _) => {
-                    self.expected = scalar.value("Expected", names, line)?;
-                }
-                ("arg1", _) => {
-                    self.expected = scalar.value("Arg1", names, line)?;
-                    self.has_numbered_arguments = true;
-                }
-                ("version" | "expectedversion", _) => {
-                    self.version = Some(scalar.natural("Version", line)?);
-                }
-                _ => unjudged(name, scalar, line, builder),
+                InInput::Version => self.version = Some(scalar.natural("Version", line)?),
             }
         }
         Ok(())
@@ -208,25 +188,23 @@ impl Request {
             return Ok(());
         }
         let members: Members<'_> = serde_json::from_str(text).map_err(|e| syntax(&e, line))?;
-        self.has_empty_output = members.is_empty();
+        self.has_empty_output = members.0.is_empty();
         let mut is_unknown = false;
-        for (name, scalar) in &members {
-            match (plain(name).as_str(), scalar) {
-                ("value" | "val" | "v" | "result", _) => {
-                    self.result = scalar.value("Value", builder.names(), line)?;
+        for (role, name, scalar) in by_role(&members, role_in_output, line, builder)? {
+            let is_true = !scalar.is_zero();
+            match role {
+                InOutput::Value => self.result = scalar.value("Value", builder.names(), line)?,
+                InOutput::Found => {
+                    self.found = Some(is_true != matches!(&*plain(name), "notfound" | "missing"))
                 }
-                ("found" | "exists" | "present", Scalar::Bool(found)) => self.found = Some(*found),
-                ("notfound" | "missing", Scalar::Bool(missing)) => self.found = Some(!missing),
-                ("ok" | "success" | "succeeded" | "swapped" | "applied", Scalar::Bool(ok)) => {
+                InOutput::Ok(_) => {
                     // With `Ok` beside `Swapped`, a compare-and-set needs both, but other functions only one.
-                    self.is_partly_ok |= self.ok.is_some_and(|other| other != *ok);
-                    self.ok = Some(*ok || self.ok == Some(true));
+                    self.is_partly_ok |= self.ok.is_some_and(|other| other != is_true);
+                    self.ok = Some(is_true || self.ok == Some(true));
                 }
-                ("unknown" | "timeout" | "timedout" | "pending" | "maybe", Scalar::Bool(is))
-                | ("indeterminate" | "failed", Scalar::Bool(is)) => is_unknown |= is,
-                ("err" | "error", _) => (self.fate, self.has_error_field) = (fate(scalar), true),
-                ("version", _) => self.result_version = scalar.natural("Version", line)?,
-                _ => unjudged(name, scalar, line, builder),
+                InOutput::Unknown(_) => is_unknown |= is_true,
+                InOutput::Error => (self.fate, self.has_error_field) = (fate(scalar), true),
+                InOutput::Version => self.result_version = scalar.natural("Version", line)?,
             }
         }
         if is_unknown {
@@ -234,6 +212,92 @@ impl Request {
         }
         Ok(())
     }
+}
+
+/// The role of a field in `Input`.
+#[derive(PartialEq)]
+enum InInput {
+    Op,
+    Key,
+    Value,
+    Expected,
+    Version,
+}
+
+fn role_in_input(name: &str, is_flag: bool) -> Option<InInput> {
+    Some(match &*plain(name) {
+        "op" | "operation" | "optype" | "opcode" | "kind" | "type" | "cmd" | "command"
+        | "method" | "action" | "f" => InInput::Op,
+        "write" | "iswrite" | "put" | "isput" | "read" | "isread" | "get" | "isget" if is_flag => {
+            InInput::Op
+        }
+        "key" | "k" => InInput::Key,
+        "value" | "val" | "v" | "arg" | "new" | "newvalue" | "newval" | "to" | "arg2" => {
+            InInput::Value
+        }
+        "expected" | "expect" | "expectedvalue" | "old" | "oldvalue" | "oldval" | "from"
+        | "prev" | "compare" | "arg1" => InInput::Expected,
+        "version" | "expectedversion" => InInput::Version,
+        _ => return None,
+    })
+}
+
+/// The role of a field in `Output`. Flags that count together have a role for each name.
+#[derive(PartialEq)]
+enum InOutput<'a> {
+    Value,
+    Found,
+    Ok(&'a str),
+    Unknown(&'a str),
+    Error,
+    Version,
+}
+
+fn role_in_output(name: &str, is_flag: bool) -> Option<InOutput<'_>> {
+    Some(match &*plain(name) {
+        "value" | "val" | "v" | "result" => InOutput::Value,
+        "err" | "error" => InOutput::Error,
+        "version" => InOutput::Version,
+        _ if !is_flag => return None,
+        "found" | "exists" | "present" | "notfound" | "missing" => InOutput::Found,
+        "ok" | "success" | "succeeded" | "swapped" | "applied" => InOutput::Ok(name),
+        "unknown" | "timeout" | "timedout" | "pending" | "maybe" | "indeterminate" | "failed" => {
+            InOutput::Unknown(name)
+        }
+        _ => return None,
+    })
+}
+
+/// Returns one field for each role, and names all others that are set. A type can have `Value` for a put and `New` for
+/// a compare-and-set, of which the unused one is zero.
+fn by_role<'a, R: PartialEq>(
+    members: &'a Members<'a>,
+    role_of: fn(&'a str, bool) -> Option<R>,
+    line: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<Vec<(R, &'a str, &'a Scalar<'a>)>, ProblemAtLine> {
+    let mut all: Vec<_> = members.0.iter().map(|(name, value)| (&**name, value)).collect();
+    all.sort_cold_by_key(|&(name, value)| (!value.is_zero(), !value.is_nothing(), name));
+    let mut chosen = Vec::<(R, &str, &Scalar<'_>)>::new();
+    let mut unknown = Vec::new();
+    for (name, value) in all.into_iter().rev() {
+        let Some(role) = role_of(name, matches!(value, Scalar::Bool(_))) else {
+            unknown.extend((!value.is_zero()).then(|| name.into()));
+            continue;
+        };
+        match chosen.iter().find(|(taken, ..)| *taken == role) {
+            None => chosen.push((role, name, value)),
+            Some((_, other, _)) if *other == name => {
+                return Err(Problem::syntax(format!("`{}` occurs twice", short(name))).at(line));
+            }
+            Some(_) if value.is_zero() => {}
+            Some((_, other, _)) => {
+                builder.unused_field(&short(name), &format!("beside `{}`", short(other)), line)
+            }
+        }
+    }
+    builder.unknown_fields(Within::Porcupine, &mut unknown, line);
+    Ok(chosen)
 }
 
 /// Returns a name in small letters, with only its letters and digits.
@@ -245,26 +309,10 @@ fn put_or_get(is_put: bool, names: &mut Names) -> Value {
     Value::Text(names.intern(if is_put { "put" } else { "get" }))
 }
 
-/// Whether a field has the value that Go writes if the field was never set.
-fn is_zero(scalar: &Scalar<'_>) -> bool {
-    match scalar {
-        Scalar::Nothing | Scalar::Bool(false) | Scalar::Int(0) => true,
-        Scalar::Text(text) => text.is_empty(),
-        _ => false,
-    }
-}
-
-/// Warns of a field with an unknown name, unless the field was never set.
-fn unjudged(name: &str, scalar: &Scalar<'_>, line: u32, builder: &mut HistoryBuilder<'_>) {
-    if !is_zero(scalar) && builder.history.annotations.notices.len() < MOST_NOTICES {
-        builder.notice(&format!("the field `{}` is not judged", short(name)), line);
-    }
-}
-
 /// Interprets the field with the error. Go writes most values of the type `error` as `{}`.
 fn fate(error: &Scalar<'_>) -> Fate {
     match error {
-        _ if is_zero(error) => Fate::Answered,
+        _ if error.is_zero() => Fate::Answered,
         Scalar::Text(text) => match plain(text).trim_start_matches("err") {
             "ok" => Fate::Answered,
             "nokey" | "notfound" | "keynotfound" => Fate::NoKey,

@@ -5,6 +5,8 @@
 //! gigabyte, so Quorate has its own parser. The parser is small, because it only skips the forms that
 //! histories do not need.
 
+mod plain_forms;
+
 use std::borrow::Cow;
 
 use super::json_scalar::{Scalar, syntax};
@@ -51,7 +53,7 @@ impl<'a> Raw<'a> {
 
     /// Whether the form is `nil`, or `null` in JSON.
     pub fn is_nil(&self) -> bool {
-        self.bytes == if self.is_json { &b"null"[..] } else { b"nil" }
+        if self.is_json { self.bytes == b"null" } else { self.bytes == b"nil" }
     }
 
     /// Returns the form as text, for messages and for values that are kept as in the file.
@@ -71,7 +73,13 @@ impl<'a> Raw<'a> {
     }
 
     /// Returns the forms in a vector or list, if there are exactly `N`.
+    #[inline]
     pub fn exactly<const N: usize>(&self) -> Option<[Raw<'a>; N]> {
+        self.plain_atoms().or_else(|| self.any_forms())
+    }
+
+    #[inline(never)]
+    fn any_forms<const N: usize>(&self) -> Option<[Raw<'a>; N]> {
         let mut scanner = Scanner::whole(self.bytes, self.line);
         if scanner.peek() == Some(b'#') {
             scanner.tag().ok()?;
@@ -92,11 +100,17 @@ impl<'a> Raw<'a> {
     }
 
     /// Converts the form to a value.
+    #[inline(always)]
     pub fn value(&self, names: &mut Names) -> Result<Value, ProblemAtLine> {
-        let mut scanner = Scanner::whole(self.bytes, self.line);
-        if let Some(number) = scanner.plain_number() {
-            return Ok(Value::Int(number));
+        match self.plain_number() {
+            Some(number) => Ok(Value::Int(number)),
+            None if self.is_nil() => Ok(Value::Nil),
+            None => self.any_value(names),
         }
+    }
+
+    fn any_value(&self, names: &mut Names) -> Result<Value, ProblemAtLine> {
+        let mut scanner = Scanner::whole(self.bytes, self.line);
         if self.is_json {
             let text = std::str::from_utf8(self.bytes);
             let text = text.map_err(|_| Problem::syntax(NOT_UTF8).at(self.line))?;
@@ -121,26 +135,6 @@ pub(crate) struct Scanner<'a> {
 /// Bytes that count as blanks. This is a table, because the scanner looks up every byte of a file.
 const SPACE: [bool; 256] = table(b" ,\t\r\n\x0c");
 const DELIMITER: [bool; 256] = table(b" ,\t\r\n\x0c\"()[]{};");
-/// The usual bytes of atoms, none of which has a special meaning at any place.
-const ORDINARY: [bool; 256] = table(b":-0123456789abcdefghijklmnopqrstuvwxyz");
-
-/// For each byte, its effect on the depth of vectors. Bytes that plain vectors lack make them too deep.
-const NESTING: [i32; 256] = {
-    let mut effects = [DEEPEST as i32; 256];
-    let mut byte = 0;
-    while byte < 256 {
-        effects[byte] = match byte as u8 {
-            b'[' => 1,
-            b']' => -1,
-            b' ' | b',' => 0,
-            _ if ORDINARY[byte] => 0,
-            _ => effects[byte],
-        };
-        byte += 1;
-    }
-    effects
-};
-
 const fn table(bytes: &[u8]) -> [bool; 256] {
     let mut table = [false; 256];
     let mut index = 0;
@@ -269,15 +263,12 @@ impl<'a> Scanner<'a> {
     /// Returns the next form as it is written.
     #[inline]
     pub fn raw(&mut self) -> Result<Raw<'a>, Stop> {
-        // Fast path: most forms are short atoms.
         self.skip_spaces();
-        let rest = &self.bytes[self.at..];
-        let length = rest.iter().take_while(|byte| ORDINARY[usize::from(**byte)]).count();
-        if length > 0 && rest.get(length).is_some_and(|byte| is_delimiter(*byte)) {
-            self.at += length;
-            return Ok(Raw::edn(&rest[..length], self.line));
-        }
-        self.any_raw()
+        let Some((atom, _)) = plain_forms::atom(&self.bytes[self.at..]) else {
+            return self.any_raw();
+        };
+        self.at += atom.len();
+        Ok(Raw::edn(atom, self.line))
     }
 
     fn any_raw(&mut self) -> Result<Raw<'a>, Stop> {
@@ -302,22 +293,6 @@ impl<'a> Scanner<'a> {
         let is_next = self.skip_blank().is_ok() && self.peek() == Some(close);
         self.at += usize::from(is_next);
         is_next
-    }
-
-    /// Reads the next form if it consists of at most 18 digits, which always fit into 64 bits. Long lists have little
-    /// else, and this path is several times as fast as the one for any form.
-    #[inline]
-    pub fn plain_number(&mut self) -> Option<i64> {
-        let start = self.at + usize::from(matches!(self.peek(), Some(b' ' | b',')));
-        let (mut at, mut number) = (start, 0_i64);
-        while let Some(digit @ b'0'..=b'9') = self.bytes.get(at) {
-            number = number.wrapping_mul(10).wrapping_add(i64::from(digit - b'0'));
-            at += 1;
-        }
-        let has_end = self.bytes.get(at).map_or(self.is_whole, |byte| is_delimiter(*byte));
-        let is_plain = has_end && (1..=18).contains(&(at - start));
-        is_plain.then(|| self.at = at)?;
-        Some(number)
     }
 
     /// Skips the `#` and the name of a tag. The caller has seen the `#`.
@@ -353,23 +328,6 @@ impl<'a> Scanner<'a> {
             }
             Some(_) => self.atom().map(drop),
         }
-    }
-
-    /// Skips the next vector if it has only plain atoms and further vectors, in one line. Returns whether it did. Such
-    /// vectors are most of a history of transactions, and need only their brackets to be counted.
-    fn skip_plain_vector(&mut self, depth: usize) -> bool {
-        let mut open = 0;
-        for (length, &byte) in self.bytes[self.at..].iter().enumerate() {
-            // Adds without a branch, because the processor cannot predict where the brackets are.
-            open += NESTING[usize::from(byte)];
-            if open == 0 {
-                self.at += length + 1;
-                return true;
-            } else if open as usize + depth >= DEEPEST {
-                break;
-            }
-        }
-        false
     }
 
     fn skip_until(&mut self, close: u8, depth: usize) -> Result<(), Stop> {
