@@ -22,9 +22,10 @@ pub fn span(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
     if timeline.unit() != "ns" || history.annotations.has_no_clock {
         return None;
     }
-    let first = timeline.at(recorded(history).map(|one| one.call).min()?);
-    let last = timeline
-        .at(recorded(history).map(|one| history.waited_until(one).unwrap_or(one.call)).max()?);
+    let (first, last) = recorded(history)
+        .map(|one| (one.call, history.waited_until(one).unwrap_or(one.call)))
+        .reduce(|all, one| (all.0.min(one.0), all.1.max(one.1)))?;
+    let (first, last) = (timeline.at(first), timeline.at(last));
     (last.saturating_sub(first) >= SHORTEST).then_some((first, last))
 }
 
@@ -39,12 +40,21 @@ pub fn longest_outage(history: &History, timeline: &Timeline) -> Option<(u64, u6
         .filter(|one| matches!(one.outcome, Outcome::Ok { .. }))
         .map(Operation::end);
     // Some requests in a report of etcd are no operations.
-    let answers = history.annotations.revisions.answers.iter().map(|answer| answer.origin.end);
-    let answers = answers.filter(|_| history.format == Format::EtcdReport);
-    let ends = successes.chain(answers).map(|end| timeline.at(end).clamp(first, last));
-    let mut times: Vec<u64> = [first].into_iter().chain(ends).chain([last]).collect();
-    times.sort_unstable();
-    times.windows(2).rev().map(|pair| (pair[0], pair[1])).max_by_key(|(from, to)| to - from)
+    let answers = match history.format {
+        Format::EtcdReport => &history.annotations.revisions.answers[..],
+        _ => &[],
+    };
+    let ends = successes.chain(answers.iter().map(|answer| answer.origin.end));
+    // No gap within a period that is shorter than the mean gap is the longest, so the times need no sorting.
+    let period = ((last - first) / (history.operations.len() + answers.len() + 1) as u64).max(1);
+    let mut periods = vec![(u64::MAX, 0); ((last - first) / period) as usize + 1];
+    ends.map(|end| timeline.at(end).clamp(first, last)).chain([first, last]).for_each(|time| {
+        let (earliest, latest) = &mut periods[((time - first) / period) as usize];
+        (*earliest, *latest) = (time.min(*earliest), time.max(*latest));
+    });
+    periods.retain(|(earliest, latest)| earliest <= latest);
+    let gaps = periods.windows(2).rev().map(|pair| (pair[0].1, pair[1].0));
+    gaps.max_by_key(|(from, to)| to - from).or(Some((first, last)))
 }
 
 /// The acknowledged writes of a recording.
@@ -68,7 +78,7 @@ pub fn writes(history: &History) -> Option<Writes> {
     for operation in recorded(history) {
         let Operation { key, argument, result, .. } = *operation;
         let names = &history.names;
-        let mut write = |key, value| written.push((key, value, operation));
+        let mut write = |key, value| written.push((key, value, operation.end()));
         match (operation.outcome, operation.function) {
             (Outcome::Failed { .. }, Function::Cas)
                 if result != Value::Nil && names.refusal(result).is_none() =>
@@ -107,30 +117,42 @@ pub fn writes(history: &History) -> Option<Writes> {
         }
     }
     let mut writes = Writes { acknowledged: written.len() as u64, ..Writes::default() };
-    for (key, value, write) in written {
-        if seen.values.get(&(key, value)).is_none_or(|end| *end <= write.end()) {
+    for (key, value, end) in written {
+        let reads = seen.of(key);
+        if reads.values.get(&value).is_none_or(|seen| *seen <= end) {
             writes.unconfirmed += 1;
-            writes.never_read +=
-                u64::from(seen.keys.get(&key).is_none_or(|call| *call < write.end()));
+            writes.never_read += u64::from(reads.last_call.is_none_or(|call| call < end));
         }
     }
     Some(writes)
 }
 
+/// The reads of each key. Recordings use few keys at a time, whose own tables then stay in the processor's cache.
 #[derive(Default)]
-struct Seen {
-    /// For each value of each key, the last return of an operation that has seen it.
-    values: FxHashMap<(Option<Key>, Value), u64>,
-    /// For each key, the last call of an operation that has read it.
-    keys: FxHashMap<Option<Key>, u64>,
+struct Seen(Vec<Reads>);
+
+#[derive(Default)]
+struct Reads {
+    /// For each value, the last return of an operation that has seen it.
+    values: FxHashMap<Value, u64>,
+    last_call: Option<u64>,
 }
 
 impl Seen {
+    fn of(&mut self, key: Option<Key>) -> &mut Reads {
+        let place = key.map_or(0, |key| key.index() + 1);
+        if place >= self.0.len() {
+            self.0.resize_with(place + 1, Reads::default);
+        }
+        &mut self.0[place]
+    }
+
     fn add(&mut self, key: Option<Key>, values: &[Value], by: &Operation) {
-        let raise = |last: &mut u64, time: u64| *last = time.max(*last);
-        raise(self.keys.entry(key).or_default(), by.call);
-        values
-            .iter()
-            .for_each(|value| raise(self.values.entry((key, *value)).or_default(), by.end()));
+        let reads = self.of(key);
+        reads.last_call = reads.last_call.max(Some(by.call));
+        for value in values {
+            let last = reads.values.entry(*value).or_default();
+            *last = by.end().max(*last);
+        }
     }
 }

@@ -155,6 +155,67 @@ fn unconfirmed_writes_and_the_longest_outage_are_counted() {
     assert_eq!(outage, Some((1_000_000_001, 4_000_000_001)));
 }
 
+#[test]
+fn the_longest_outage_is_the_first_longest_gap_between_sorted_returns() {
+    for seed in 0..300 {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let mut times: Vec<_> =
+            (0..=seed % 30).map(|_| random.u64(1..seed + 2) * 1_000_003).collect();
+        let line = |end| {
+            format!(r#"{{"process":0,"f":"delete","type":"ok","invoke":0,"return":{end}}}"#) + "\n"
+        };
+        let history = read(&times.iter().map(line).collect::<String>());
+        times.push(0);
+        times.sort_unstable();
+        let gaps = times.windows(2).rev().map(|pair| (pair[0], pair[1]));
+        let expected = gaps.max_by_key(|(from, to)| to - from);
+        assert_eq!(survey::longest_outage(&history, &Timeline::of(&history)), expected);
+    }
+}
+
+/// The oracle knows which keys each way of writing a watch means, and shares nothing with the reader.
+#[test]
+fn a_watch_of_a_key_or_a_prefix_must_receive_the_changes_of_exactly_its_keys() {
+    let keys = [r#""a""#, r#""ab""#, r#""b""#, "1", "12"];
+    let selections: [(&str, &[usize]); 7] = [
+        (r#""key":null"#, &[0, 1, 2, 3, 4]),
+        (r#""key":"a""#, &[0]),
+        (r#""key":1"#, &[3]),
+        (r#""prefix":"a""#, &[0, 1]),
+        (r#""prefix":"1""#, &[3, 4]),
+        (r#""key":"a","prefix":false"#, &[0]),
+        (r#""Key":"a","WithPrefix":true"#, &[0, 1]),
+    ];
+    let mut verdicts = BTreeSet::new();
+    for seed in 0..1_000 {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let (selection, watched) = selections[random.usize(..selections.len())];
+        let from = random.u64(1..4);
+        let start = ["from", "start_revision"][random.usize(..2)];
+        let (mut lines, mut due, mut received) = (Vec::new(), Vec::new(), Vec::new());
+        for at in 1..12 {
+            let index = random.usize(..keys.len());
+            let (key, is_due) = (keys[index], at >= from && watched.contains(&index));
+            let write = format!(r#""f":"write","key":{key},"value":{at},"version":{at}"#);
+            lines.push(format!(
+                r#"{{"process":0,{write},"type":"ok","invoke":{at},"return":{at}}}"#
+            ));
+            due.extend(is_due.then_some(at));
+            if is_due != (random.u8(..15) == 0) {
+                let events = format!(r#""at":{at},"events":[[{at},{key},{at}]]"#);
+                lines.push(format!(r#"{{"watch":0,{selection},"{start}":{from},{events}}}"#));
+                received.push(at);
+            }
+        }
+        random.shuffle(&mut lines);
+        let text = format!("{{\"schema\":1,\"versions\":\"revision\"}}\n{}", lines.join("\n"));
+        let is_kept = broken(&read(&text)).is_empty();
+        assert_eq!(is_kept, due.starts_with(&received), "{text}");
+        verdicts.insert((selection, is_kept));
+    }
+    assert_eq!(verdicts.len(), 2 * selections.len());
+}
+
 // ---- Random reports ----------------------------------------------------------------------------
 
 const KEYS: [&str; 4] = ["a", "ab", "b", "ba"];

@@ -49,7 +49,7 @@ pub fn check_until(history: &History, stop: &dyn Fn() -> bool) -> Option<Report>
     let (recorded, mut findings) = (&*history.annotations.revisions, Findings::new(history));
     let pace = Pace::new(stop);
     revisions::check_increasing(recorded, &pace, &mut findings);
-    let changes = Changes::collect(recorded, &pace, &mut findings);
+    let changes = Changes::collect(history, &pace, &mut findings);
     changes.check_repeats(history, &pace, &mut findings);
     changes.check_reads(recorded, &pace, &mut findings);
     watches::check(history, &changes, &pace, &mut findings);

@@ -33,10 +33,11 @@ pub(super) struct Changes<'a> {
 impl<'a> Changes<'a> {
     /// Collects the changes, and checks that all clients agree on them.
     pub(super) fn collect(
-        recorded: &'a Revisions,
+        history: &'a History,
         pace: &Pace<'_>,
         findings: &mut Findings<'_>,
     ) -> Changes<'a> {
+        let recorded = &*history.annotations.revisions;
         let mut changes = Changes::default();
         let writers = changes.add_writes(recorded, pace, findings);
         let events = responses(recorded).flat_map(|(watch, response)| {
@@ -64,9 +65,10 @@ impl<'a> Changes<'a> {
                 *first = Known { change, evidence, ..*first };
             }
         }
-        let mut later = BTreeMap::new();
+        let mut later = vec![None; history.names.keys()];
         for (&(revision, key), &place) in pace.over(changes.places.iter().rev()) {
-            changes.known[place].next = later.insert(key, revision).and_then(NonZeroU64::new);
+            changes.known[place].next =
+                std::mem::replace(&mut later[key.index()], NonZeroU64::new(revision));
         }
         changes
     }
@@ -211,7 +213,10 @@ fn only_requests<'a>(
         let single =
             operation.key.map(|key| (key, pair.map_or(operation.argument, |(_, new)| new)));
         let steps = history.steps(operation).into_iter().flatten().filter(|step| step.is_change());
-        for written in steps.map(|step| (step.key, step.value())).chain(single) {
+        for written in steps
+            .map(|step| (step.key, step.value()))
+            .chain(single.filter(|one| one.1 != Value::Nil))
+        {
             requests
                 .entry(written)
                 .and_modify(|only| *only = None)
