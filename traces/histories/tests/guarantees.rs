@@ -142,7 +142,7 @@ fn the_check_can_be_stopped_at_each_of_its_questions() {
         assert_eq!(asked.get(), last + u32::from(report.is_none()));
         report.is_none()
     };
-    assert!((0..).take_while(is_stopped_at).count() > 20);
+    assert!((0..).take_while(is_stopped_at).count() > 15);
 }
 
 #[test]

@@ -137,8 +137,9 @@ pub(crate) fn event<'a>(
     scanner.advance();
     let mut fields: [Option<Raw<'a>>; 11] = [None; 11];
     loop {
-        if let Some((number, value)) =
-            scanner.plain_entry(|text| usual_name(text).filter(|name| fields[name.0].is_none()))
+        if let Some((number, rest)) = usual_name(scanner.rest())
+            && fields[number].is_none()
+            && let Some(value) = scanner.plain_value(rest)
         {
             fields[number] = Some(value);
             continue;

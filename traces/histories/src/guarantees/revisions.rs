@@ -1,6 +1,6 @@
 //! The guarantees about revisions: they are unique, they increase, and reads agree with them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
 
 use traces::revisions::{Answer, Change, Response, Revisions, Watch};
@@ -133,14 +133,17 @@ impl<'a> Changes<'a> {
         pace: &Pace<'_>,
         findings: &mut Findings<'_>,
     ) {
-        let mut requests = None;
+        // Each acknowledged change has a successful request of its own, so only the values of others can be wrong.
+        let unacknowledged = pace.over(&self.known).filter(|known| known.step.is_none());
+        let mut suspects = BTreeSet::new();
+        suspects.extend(unacknowledged.filter_map(|known| written_by(known.change)));
+        if suspects.is_empty() {
+            return;
+        }
+        let mut requests = only_requests(history, &suspects, pace);
         // Changes before the first acknowledged one may be left from an earlier run with the same values.
         for known in pace.over(self.in_order()).skip_while(|known| known.step.is_none()) {
-            let Some(value) = known.change.value.filter(|value| *value != Value::Nil) else {
-                continue;
-            };
-            let written = (known.change.key, value);
-            let requests = requests.get_or_insert_with(|| only_requests(history, pace));
+            let Some(written) = written_by(known.change) else { continue };
             let Some(Some((request, seen))) = requests.get_mut(&written) else { continue };
             match (*request, seen.replace(known)) {
                 (Operation { outcome: Outcome::Failed { .. }, line, .. }, _) => {
@@ -194,6 +197,10 @@ impl<'a> Changes<'a> {
     }
 }
 
+fn written_by(change: &Change) -> Option<(Key, Value)> {
+    Some((change.key, change.value.filter(|value| *value != Value::Nil)?))
+}
+
 fn are_of_one_watch(one: Evidence<'_>, other: Evidence<'_>) -> bool {
     matches!((one, other), (Evidence::Event(one, ..), Evidence::Event(other, ..)) if std::ptr::eq(one, other))
 }
@@ -201,9 +208,10 @@ fn are_of_one_watch(one: Evidence<'_>, other: Evidence<'_>) -> bool {
 /// An operation, with room for the change that it has made.
 type Request<'a> = (&'a Operation, Option<&'a Known<'a>>);
 
-/// Returns the operation that writes each value of each key, or `None` if several do.
+/// Returns the operation that writes each of these values, or `None` if several do.
 fn only_requests<'a>(
     history: &'a History,
+    values: &BTreeSet<(Key, Value)>,
     pace: &Pace<'_>,
 ) -> BTreeMap<(Key, Value), Option<Request<'a>>> {
     let mut requests = BTreeMap::new();
@@ -213,10 +221,8 @@ fn only_requests<'a>(
         let single =
             operation.key.map(|key| (key, pair.map_or(operation.argument, |(_, new)| new)));
         let steps = history.steps(operation).into_iter().flatten().filter(|step| step.is_change());
-        for written in steps
-            .map(|step| (step.key, step.value()))
-            .chain(single.filter(|one| one.1 != Value::Nil))
-        {
+        let all = steps.map(|step| (step.key, step.value())).chain(single);
+        for written in all.filter(|written| values.contains(written)) {
             requests
                 .entry(written)
                 .and_modify(|only| *only = None)
@@ -262,21 +268,12 @@ pub(super) fn check_increasing(recorded: &Revisions, pace: &Pace<'_>, findings: 
     let notifications = responses(recorded).filter_map(|(watch, response)| {
         Some((response.origin.end, response.progress?, Evidence::Progress(watch, response)))
     });
-    // The times at which the highest revision rose.
-    let mut records = BTreeMap::<u64, (u64, Evidence<'_>)>::new();
-    for (end, revision, evidence) in pace.over(answers.chain(events).chain(notifications)) {
-        if records.range(..=end).next_back().is_none_or(|(_, record)| record.0 < revision) {
-            while let Some((&later, record)) = records.range(end..).next()
-                && record.0 <= revision
-            {
-                records.remove(&later);
-            }
-            records.insert(end, (revision, evidence));
-        }
-    }
+    let records = rises(pace.over(answers.chain(events).chain(notifications)));
+    let records: Vec<_> = pace.over(&records).map(|(end, record)| (*end, record)).collect();
+    let mut before = 0;
     for answer in pace.over(&recorded.answers).filter(|answer| answer.is_current) {
-        let before = records.range(..answer.origin.call).next_back();
-        let Some((_, &(highest, evidence))) = before else { continue };
+        before = partition_near(&records, before, |(end, _)| *end < answer.origin.call);
+        let Some(&(_, &(highest, evidence))) = records[..before].last() else { continue };
         findings.tested(Guarantee::IncreasingRevisions);
         if answer.revision < highest || answer.revision == highest && !answer.changes.is_empty() {
             let sentence = match answer.changes.is_empty() {
@@ -293,5 +290,40 @@ pub(super) fn check_increasing(recorded: &Revisions, pace: &Pace<'_>, findings: 
                 sentence,
             );
         }
+    }
+}
+
+/// Takes times with the revisions that were received then, and keeps those at which the highest revision rose.
+fn rises<'a>(
+    received: impl Iterator<Item = (u64, u64, Evidence<'a>)>,
+) -> BTreeMap<u64, (u64, Evidence<'a>)> {
+    let mut records = BTreeMap::<u64, (u64, Evidence<'a>)>::new();
+    for (end, revision, evidence) in received {
+        // Lines mostly come in the order of their ends, and then need no search.
+        let last = records.last_key_value().filter(|(time, _)| **time <= end);
+        let is_last = last.is_some();
+        let before = last.or_else(|| records.range(..=end).next_back());
+        if before.is_none_or(|(_, record)| record.0 < revision) {
+            while !is_last
+                && let Some((&later, record)) = records.range(end..).next()
+                && record.0 <= revision
+            {
+                records.remove(&later);
+            }
+            records.insert(end, (revision, evidence));
+        }
+    }
+    records
+}
+
+/// Like `partition_point`, but faster if the point is near `guess`.
+fn partition_near<T>(items: &[T], guess: usize, is_before: impl Fn(&T) -> bool) -> usize {
+    let mut reach = 1;
+    loop {
+        let (from, to) = (guess.saturating_sub(reach), items.len().min(guess + reach));
+        if items[..from].last().is_none_or(&is_before) && !items.get(to).is_some_and(&is_before) {
+            return from + items[from..to].partition_point(is_before);
+        }
+        reach *= 8;
     }
 }

@@ -144,7 +144,14 @@ impl<'a> Plain<'a> {
     /// Reads a value into an empty field, which therefore needs no drop.
     #[inline(always)]
     fn value(&mut self, field: &mut Scalar<'a>) -> Option<()> {
-        std::mem::forget(std::mem::replace(field, self.scalar(0)?));
+        let mut set = |value| std::mem::forget(std::mem::replace(field, value));
+        // Frequent values are stored at once, because the processor stalls if it copies a scalar that it has just made.
+        match self.peek()? {
+            b'0'..=b'9' => set(Scalar::Int(self.number()?)),
+            b'"' => set(Scalar::Text(Cow::Borrowed(self.string()?))),
+            b'n' => set(self.word("null", Scalar::Nothing)?),
+            _ => set(self.scalar(0)?),
+        }
         self.after_value()
     }
 
@@ -185,7 +192,7 @@ impl<'a> Plain<'a> {
         let end = rest.iter().position(|&byte| byte == b'"' || byte == b'\\' || byte < b' ')?;
         let start = self.at;
         self.at += end + 1;
-        self.text.get(start..start + end).filter(|_| rest[end] == b'"')
+        if rest[end] == b'"' { Some(self.text.split_at(start).1.split_at(end).0) } else { None }
     }
 
     #[inline(always)]
@@ -241,7 +248,7 @@ impl<'a> Plain<'a> {
         is_there.then_some(value)
     }
 
-    /// Reads a whole number with at most 18 digits, which always fits into 64 bits. The caller checks what follows.
+    /// Reads a whole number that fits into 64 bits. The caller checks what follows.
     #[inline(always)]
     fn number(&mut self) -> Option<i64> {
         let is_negative = self.take(b'-').is_some();
@@ -253,7 +260,8 @@ impl<'a> Plain<'a> {
         }
         let length = self.at - start;
         let has_zeros = length > 1 && self.text.as_bytes()[start] == b'0';
-        let is_plain = (1..=18).contains(&length) && !has_zeros;
+        // 19 digits, as in the nanoseconds of a date, can overflow only into the sign.
+        let is_plain = (1..=19).contains(&length) && number >= 0 && !has_zeros;
         is_plain.then(|| if is_negative { -number } else { number })
     }
 
@@ -307,6 +315,7 @@ mod tests {
             "\"é\"",
             "123456789012345678",
             "1234567890123456789",
+            "9223372036854775808",
             "nul",
             "\"more\":",
             "[1, 2]",

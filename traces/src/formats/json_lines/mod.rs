@@ -359,6 +359,7 @@ fn times(
 }
 
 /// Whether a line is about a transaction, by its steps or by the name of its function.
+#[inline(always)]
 fn is_transaction(fields: &Fields<'_>, builder: &HistoryBuilder<'_>) -> bool {
     let name = if let Scalar::Text(name) = &fields.f { &**name } else { "" };
     match fields.value.as_ref().and_then(find_json_steps) {
@@ -484,11 +485,13 @@ fn fault(
     Ok(())
 }
 
+#[inline(always)]
 fn value(
     field: &'static str,
     scalar: Option<&Scalar<'_>>,
     names: &mut Names,
     line: u32,
 ) -> Result<Value, ProblemAtLine> {
-    scalar.map_or(Ok(Value::Nil), |scalar| scalar.value(field, names, line))
+    let Some(scalar) = scalar else { return Ok(Value::Nil) };
+    scalar.value(field, names, line)
 }

@@ -46,17 +46,18 @@ impl<'a> Raw<'a> {
 }
 
 impl<'a> Scanner<'a> {
-    /// Reads an entry of a map with the comma after it, or nothing. `key` splits the key and a space off a text.
+    /// Returns the text that was not read yet.
+    pub fn rest(&self) -> &'a [u8] {
+        &self.bytes[self.at..]
+    }
+
+    /// Reads a plain value of a map with the comma after it, or nothing. `rest` is the text after its key.
     #[inline(always)]
-    pub fn plain_entry<K>(
-        &mut self,
-        key: impl FnOnce(&'a [u8]) -> Option<(K, &'a [u8])>,
-    ) -> Option<(K, Raw<'a>)> {
-        let (key, rest) = key(&self.bytes[self.at..])?;
+    pub fn plain_value(&mut self, rest: &'a [u8]) -> Option<Raw<'a>> {
         let (value, rest) = if rest.starts_with(b"[") { vector(rest, 1)? } else { atom(rest)? };
         let ([b',', b' ', rest @ ..] | [b' ', rest @ ..] | rest) = rest;
         self.at = self.bytes.len() - rest.len();
-        Some((key, Raw::edn(value, self.line)))
+        Some(Raw::edn(value, self.line))
     }
 
     /// Reads the next form if it consists of at most 18 digits, which always fit into 64 bits. Long lists have little
@@ -86,7 +87,12 @@ impl<'a> Scanner<'a> {
 /// Splits an atom of ordinary bytes off a text.
 #[inline(always)]
 pub(super) fn atom(text: &[u8]) -> Option<(&[u8], &[u8])> {
-    let length = text.iter().position(|byte| !ORDINARY[usize::from(*byte)])?;
+    let is_end = |byte: &u8| !ORDINARY[usize::from(*byte)];
+    // The compiler unrolls a loop of a fixed length.
+    let length = match text.first_chunk::<12>().and_then(|first| first.iter().position(is_end)) {
+        Some(length) => length,
+        None => text.iter().position(is_end)?,
+    };
     (length > 0 && is_delimiter(text[length])).then(|| text.split_at(length))
 }
 
