@@ -87,12 +87,7 @@ impl<'a> Scanner<'a> {
 /// Splits an atom of ordinary bytes off a text.
 #[inline(always)]
 pub(super) fn atom(text: &[u8]) -> Option<(&[u8], &[u8])> {
-    let is_end = |byte: &u8| !ORDINARY[usize::from(*byte)];
-    // The compiler unrolls a loop of a fixed length.
-    let length = match text.first_chunk::<12>().and_then(|first| first.iter().position(is_end)) {
-        Some(length) => length,
-        None => text.iter().position(is_end)?,
-    };
+    let length = text.iter().position(|byte| !ORDINARY[usize::from(*byte)])?;
     (length > 0 && is_delimiter(text[length])).then(|| text.split_at(length))
 }
 
