@@ -1,5 +1,6 @@
 //! The error type of this crate, with hints for the user.
 
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use traces::passwords::Passwords;
@@ -95,7 +96,25 @@ impl Error {
             Error::Port { .. } => {
                 Some("without --base-port, the recorder chooses free ports itself".to_owned())
             }
+            Error::File { what, .. } => lack_of_room(what).map(str::to_owned),
             _ => None,
         }
     }
+}
+
+/// Returns advice if a problem ends with an error of the operating system that says that a file cannot grow.
+fn lack_of_room(what: &str) -> Option<&'static str> {
+    let code = what.strip_suffix(')')?.rsplit_once("(os error ")?.1.parse().ok()?;
+    Some(match io::Error::from_raw_os_error(code).kind() {
+        ErrorKind::StorageFull => {
+            "the disk is full; free some space, or choose another disk with --out"
+        }
+        ErrorKind::QuotaExceeded => {
+            "the disk quota is used up; free some space, or choose another disk with --out"
+        }
+        ErrorKind::FileTooLarge => {
+            "the file size limit is reached; raise `ulimit -f`, or record fewer --seconds"
+        }
+        _ => return None,
+    })
 }

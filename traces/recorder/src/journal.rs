@@ -1,13 +1,14 @@
 //! Writes the files of a recording line by line: each operation when it returns, and each fault when it ends.
-//! Therefore the history can be checked for linearizability even if this program is killed.
+//! Therefore the history can be checked for linearizability even if this program is killed. After a failed write,
+//! nothing more is written to any file, so that they are as a kill would have left them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
-use std::io::{self, Write};
-use std::path::Path;
-use std::sync::Mutex;
+use std::io::Write;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
 
 use crate::fault_schedule::moment;
 use crate::transaction::{Reply, Task};
@@ -40,24 +41,32 @@ pub struct Journal {
     processes: AtomicU32,
     /// For each key, the number of calls that may have changed it.
     changed: Mutex<BTreeMap<u64, u64>>,
+    watch: Arc<Watch>,
 }
 
-/// A file to which lines are added, with the first error that occurred while writing to it.
+/// A file to which lines are added.
 struct Lines {
     file: File,
     /// Lines that were not passed to the operating system yet.
     waiting: Vec<u8>,
     /// Maximum length of `waiting` in bytes. As soon as there are more, all of them are written to the file.
     most: usize,
-    error: Option<io::Error>,
+    path: PathBuf,
+    watch: Arc<Watch>,
 }
 
 impl Lines {
-    fn open(path: &Path, is_buffered: bool) -> Result<Lines, Error> {
+    fn open(path: &Path, is_buffered: bool, watch: &Arc<Watch>) -> Result<Lines, Error> {
         let file = File::create(path)
             .map_err(|error| Error::file(path, format!("cannot be written: {error}")))?;
         let most = if is_buffered { BLOCK } else { 0 };
-        Ok(Lines { file, waiting: Vec::with_capacity(most + 256), most, error: None })
+        Ok(Lines {
+            file,
+            waiting: Vec::with_capacity(most + 256),
+            most,
+            path: path.to_owned(),
+            watch: Arc::clone(watch),
+        })
     }
 
     /// Adds a line. Returns whether `waiting` is full and has to be written.
@@ -67,18 +76,12 @@ impl Lines {
     }
 
     fn write(&mut self) {
-        if let Err(error) = self.file.write_all(&self.waiting) {
-            self.error.get_or_insert(error);
+        if self.watch.written().is_ok()
+            && let Err(error) = self.file.write_all(&self.waiting)
+        {
+            self.watch.fail(&self.path, &error);
         }
         self.waiting.clear();
-    }
-
-    fn finish(mut self, path: &Path) -> Result<(), Error> {
-        self.write();
-        match self.error {
-            None => Ok(()),
-            Some(error) => Err(Error::file(path, format!("cannot be written: {error}"))),
-        }
     }
 }
 
@@ -120,9 +123,11 @@ impl Journal {
         directory: &Path,
         Header { object, failed_cas, versions, until }: Header,
         is_buffered: bool,
+        watch: &Arc<Watch>,
     ) -> Result<Journal, Error> {
-        let open =
-            |name, is_buffered| Lines::open(&directory.join(name), is_buffered).map(Mutex::new);
+        let open = |name, is_buffered| {
+            Lines::open(&directory.join(name), is_buffered, watch).map(Mutex::new)
+        };
         let journal = Journal {
             calls: open(CALLS, is_buffered)?,
             operations: open(HISTORY, is_buffered)?,
@@ -131,17 +136,19 @@ impl Journal {
             watches: None,
             processes: AtomicU32::new(0),
             changed: Mutex::default(),
+            watch: Arc::clone(watch),
         };
         let versions = versions.map(|name| format!(",\"versions\":\"{name}\"")).unwrap_or_default();
         journal.add_operation(&format!(
             "{{\"schema\":1,\"object\":\"{object}\",\"initial\":null,\"clock\":\"ns\",\
              \"nil_read\":\"value\",\"failed_cas\":\"{failed_cas}\"{versions},\"until\":{until}}}\n"
         ));
+        journal.flush()?;
         Ok(journal)
     }
 
     pub(crate) fn open_watches(&mut self, directory: &Path) -> Result<(), Error> {
-        self.watches = Some(Mutex::new(Lines::open(&directory.join(WATCHES), false)?));
+        self.watches = Some(Mutex::new(Lines::open(&directory.join(WATCHES), false, &self.watch)?));
         Ok(())
     }
 
@@ -278,17 +285,20 @@ impl Journal {
         add(&self.faults, &format!("{line}\n"));
     }
 
+    /// Writes all waiting lines, the calls first. Fails if any write of the recording has failed.
+    fn flush(&self) -> Result<(), Error> {
+        for lines in [&self.calls, &self.operations] {
+            if let Ok(mut lines) = lines.lock() {
+                lines.write();
+            }
+        }
+        self.watch.written()
+    }
+
     /// Writes all waiting lines, and deletes the file of calls, because every call now has a line with its
     /// outcome in the file of operations.
     pub(crate) fn finish(self, directory: &Path) -> Result<(), Error> {
-        let watches = self.watches.map(|lines| (lines, WATCHES));
-        for (lines, name) in
-            [(self.operations, HISTORY), (self.faults, FAULTS)].into_iter().chain(watches)
-        {
-            if let Ok(lines) = lines.into_inner() {
-                lines.finish(&directory.join(name))?;
-            }
-        }
+        self.flush()?;
         let calls = directory.join(CALLS);
         std::fs::remove_file(&calls)
             .map_err(|error| Error::file(&calls, format!("cannot be removed: {error}")))
@@ -388,7 +398,7 @@ mod tests {
     #[test]
     fn the_files_of_a_journal_are_read_as_a_history() {
         let directory = tempfile::tempdir().expect("a directory");
-        let journal = Journal::open(directory.path(), Header::default(), false);
+        let journal = Journal::open(directory.path(), Header::default(), false, &Arc::default());
         let journal = journal.expect("it is opened");
         let watch = Watch::default();
         let ok = Outcome::Ok(Returned::Nothing, Some(7));
@@ -432,7 +442,7 @@ mod tests {
     #[test]
     fn the_most_frequent_error_is_reported_as_the_obstacle() {
         let directory = tempfile::tempdir().expect("a directory");
-        let journal = Journal::open(directory.path(), Header::default(), false);
+        let journal = Journal::open(directory.path(), Header::default(), false, &Arc::default());
         let journal = journal.expect("it is opened");
         let watch = Watch::default();
         assert!(watch.obstacle().is_some_and(|why| why.contains("before any client called")));
@@ -451,6 +461,34 @@ mod tests {
         assert_eq!(watch.obstacle(), None);
     }
 
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn no_read_is_written_after_the_call_of_its_write_was_lost() {
+        for is_buffered in [false, true] {
+            let directory = tempfile::tempdir().expect("a directory");
+            std::os::unix::fs::symlink("/dev/full", directory.path().join(CALLS)).expect("a link");
+            let watch = Arc::default();
+            let journal = Journal::open(directory.path(), Header::default(), is_buffered, &watch);
+            let journal = journal.expect("it is opened");
+            let called = |process, call| {
+                let task = Task::Single(Request { key: 0, call });
+                Called { process, node: 0, task, at: 1, revision: None }
+            };
+            journal.called(&called(0, Call::Write(7)));
+            journal.returned(
+                &called(1, Call::Read),
+                2,
+                &Outcome::Ok(Returned::Number(7), None),
+                &watch,
+            );
+            let error = journal.finish(directory.path()).expect_err("the disk is full");
+            assert!(watch.is_stopped() && error.to_string().contains(CALLS), "{error}");
+            assert!(error.hint().is_some_and(|hint| hint.starts_with("the disk is full")));
+            let history = std::fs::read_to_string(directory.path().join(HISTORY)).expect("text");
+            assert_eq!(history.lines().count(), 1, "{history}");
+        }
+    }
+
     fn read(directory: &Path) -> traces::History {
         let sources = traces::directory::sources(directory).expect("a recording");
         traces::read(sources, &traces::Options::default()).expect("a history")
@@ -461,7 +499,8 @@ mod tests {
     fn unfinished_recordings_contain_the_write_of_every_read_value() {
         for is_buffered in [false, true] {
             let directory = tempfile::tempdir().expect("a directory");
-            let journal = Journal::open(directory.path(), Header::default(), is_buffered);
+            let journal =
+                Journal::open(directory.path(), Header::default(), is_buffered, &Arc::default());
             let journal = journal.expect("it is opened");
             let watch = Watch::default();
             for value in 0..3_000 {

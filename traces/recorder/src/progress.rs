@@ -1,8 +1,11 @@
 //! The progress of a recording: its counts, and lines for the user.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, OnceLock};
+
+use crate::Error;
 
 /// Progress of a recording, for a caller who shows it and may stop the recording.
 #[derive(Debug, Default)]
@@ -26,6 +29,8 @@ pub struct Watch {
     /// Number of writes that have succeeded.
     pub(crate) acknowledged: AtomicU64,
     pub(crate) final_reads: OnceLock<FinalReads>,
+    /// The first file that could not be written, with the problem.
+    failed_write: OnceLock<(PathBuf, String)>,
 }
 
 /// The result of reading all written keys at each node, after the faults.
@@ -151,6 +156,17 @@ impl Watch {
         if let Ok(mut now) = self.now.lock() {
             *now = what.into();
         }
+    }
+
+    /// Ends the recording, because one of its files cannot be written.
+    pub(crate) fn fail(&self, path: &Path, error: &std::io::Error) {
+        self.failed_write.get_or_init(|| (path.to_owned(), format!("cannot be written: {error}")));
+        self.stop.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns the error of the first write that has failed.
+    pub(crate) fn written(&self) -> Result<(), Error> {
+        self.failed_write.get().map_or(Ok(()), |(path, what)| Err(Error::file(path, what)))
     }
 
     pub(crate) fn is_stopped(&self) -> bool {

@@ -100,8 +100,8 @@ fn records_of(
     clients: usize,
     buffered: bool,
 ) -> Result<RecordCost, Error> {
-    let journal = Journal::open(directory, Header::default(), buffered)?;
-    let watch = Watch::default();
+    let watch = std::sync::Arc::default();
+    let journal = Journal::open(directory, Header::default(), buffered, &watch)?;
     let mut times: Vec<u64> = std::thread::scope(|scope| {
         let of = |_| scope.spawn(|| write(&journal, &watch, clock));
         let all: Vec<_> = (0..clients).map(of).collect();

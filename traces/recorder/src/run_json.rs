@@ -3,6 +3,7 @@
 //! leaves a file with all facts that were known until then.
 
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::SystemTime;
 
 use serde_json::{Value, json};
@@ -69,10 +70,10 @@ pub struct Recorded {
 }
 
 /// Contents of `run.json`, as far as they are known.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub(crate) struct RunDescription {
     path: PathBuf,
-    fields: Value,
+    fields: Mutex<Value>,
 }
 
 impl RunDescription {
@@ -109,24 +110,27 @@ impl RunDescription {
             "clock": if is_embedded { "virtual" } else { "monotonic" },
             "finished": false,
         });
-        RunDescription { path: directory.join(RUN), fields }
+        RunDescription { path: directory.join(RUN), fields: Mutex::new(fields) }
     }
 
-    fn with(&self, more: Value) -> RunDescription {
-        let mut description = self.clone();
-        if let (Value::Object(fields), Value::Object(more)) = (&mut description.fields, more) {
+    fn fields(&self) -> MutexGuard<'_, Value> {
+        self.fields.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn with(&self, more: Value) -> &RunDescription {
+        if let (Value::Object(fields), Value::Object(more)) = (&mut *self.fields(), more) {
             fields.extend(more);
         }
-        description
+        self
     }
 
-    /// Returns a copy for a recording in which clients run transactions.
-    pub(crate) fn of_transactions(&self) -> RunDescription {
+    /// Notes that clients run transactions.
+    pub(crate) fn of_transactions(&self) -> &RunDescription {
         self.with(json!({ "object": TRANSACTIONS }))
     }
 
-    /// Returns a copy with the facts about the cluster that was started.
-    pub(crate) fn started(&self, ran: &RecordedCluster) -> RunDescription {
+    /// Adds the facts about the cluster that was started.
+    pub(crate) fn started(&self, ran: &RecordedCluster) -> &RunDescription {
         self.with(json!({
             "version": ran.version,
             "node_commands": ran.commands,
@@ -136,8 +140,14 @@ impl RunDescription {
         }))
     }
 
-    /// Returns a copy with the results.
-    pub(crate) fn finished(&self, recorded: &Recorded, watch: &Watch) -> RunDescription {
+    /// Adds the time of the wall clock at which the history has the time 0.
+    pub(crate) fn began(&self, zero: SystemTime) -> &RunDescription {
+        let zero = zero.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        self.with(json!({ "zero_unix_seconds": zero.as_secs_f64() }))
+    }
+
+    /// Adds the results.
+    pub(crate) fn finished(&self, recorded: &Recorded, watch: &Watch) -> &RunDescription {
         let description = self.started(&recorded.ran).with(json!({
             "finished": true,
             "seconds": recorded.seconds,
@@ -152,8 +162,8 @@ impl RunDescription {
         }
     }
 
-    /// Returns a copy with the error that ended the recording.
-    pub(crate) fn failed(&self, error: &Error) -> RunDescription {
+    /// Adds the error that ended the recording.
+    pub(crate) fn failed(&self, error: &Error) -> &RunDescription {
         self.with(json!({ "error": error.to_string() }))
     }
 
@@ -161,9 +171,11 @@ impl RunDescription {
     pub(crate) fn write(&self) -> Result<(), Error> {
         let failed =
             |error: std::io::Error| Error::file(&self.path, format!("cannot be written: {error}"));
-        let text = format!("{:#}\n", self.fields);
+        let text = format!("{:#}\n", *self.fields());
         let new = self.path.with_extension("json.new");
-        std::fs::write(&new, text).map_err(failed)?;
+        std::fs::write(&new, text)
+            .inspect_err(|_| drop(std::fs::remove_file(&new)))
+            .map_err(failed)?;
         std::fs::rename(&new, &self.path).map_err(failed)
     }
 }

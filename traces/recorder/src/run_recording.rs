@@ -4,6 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
+use nix::sys::signal::{SigSet, Signal};
+
 use crate::journal::{CALLS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
 use crate::slow_disk::SlowDisk;
@@ -98,7 +100,8 @@ impl Prepared<'_> {
         Prepared { settings, ..self }
     }
 
-    /// Runs the recording. Starts a cluster first, unless the plan names one that already runs.
+    /// Runs the recording. Starts a cluster first, unless the plan names one that already runs. Blocks SIGXFSZ in this
+    /// thread.
     ///
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
@@ -120,8 +123,10 @@ impl Prepared<'_> {
             .for_each(|(_, value)| passwords.add(value));
         let description =
             RunDescription::of(system.name(), system.is_embedded(), plan, &directory, &passwords);
-        let description =
-            if transactions.is_some() { description.of_transactions() } else { description };
+        if transactions.is_some() {
+            description.of_transactions();
+        }
+        survive_file_size_limit();
         description.write()?;
         plan.schedule.write(&directory.join(SCHEDULE))?;
         let is_buffered = system.is_embedded();
@@ -132,7 +137,7 @@ impl Prepared<'_> {
             versions: system.versions(),
             until: plan.duration.as_nanos() as u64,
         };
-        let mut journal = Journal::open(&directory, header, is_buffered)?;
+        let mut journal = Journal::open(&directory, header, is_buffered, watch)?;
         if !watchers.is_empty() {
             journal.open_watches(&directory)?;
         }
@@ -152,8 +157,8 @@ impl Prepared<'_> {
         let ran = ran
             .map(|ran| ran.masked(&output.passwords))
             .map_err(|error| error.masked(&output.passwords));
-        output.journal.finish(&directory)?;
-        let ran = ran.inspect_err(|error| {
+        // A failed write comes first, because other errors may only follow from it.
+        let ran = output.journal.finish(&directory).and(ran).inspect_err(|error| {
             drop(output.description.failed(error).write());
             remove_if_useless(&output.directory, watch.counts().operations);
         })?;
@@ -181,6 +186,12 @@ pub fn record(
     watch: &Arc<Watch>,
 ) -> Result<Recorded, Error> {
     prepare(system, plan, directory)?.record(watch)
+}
+
+/// Makes a write beyond `ulimit -f` fail, in this thread and those that it starts. Its signal would end the program
+/// before the faults are healed.
+fn survive_file_size_limit() {
+    let _ = SigSet::from(Signal::SIGXFSZ).thread_block();
 }
 
 /// Removes the directory of a recording without any operation, so that the user can try the same command

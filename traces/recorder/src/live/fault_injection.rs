@@ -345,13 +345,19 @@ impl<'a> FaultInjector<'a> {
         if step.fault == Kind::Command {
             if let Some(command) = &self.plan.commands[usize::from(!is_begin)] {
                 let open = || {
-                    Log::open(&self.output.directory.join("commands.log"), &self.output.passwords)
-                        .ok()
+                    Log::open(
+                        &self.output.directory.join("commands.log"),
+                        &self.output.passwords,
+                        &self.output.watch,
+                    )
+                    .ok()
                 };
                 self.log = self.log.take().or_else(open);
+                // A command that heals must not fail because it prints to a full disk.
+                let log = self.log.as_mut().filter(|_| self.output.watch.written().is_ok());
                 // The recording continues even if the command cannot be run. The log has the output of the
                 // command.
-                let _ = self.log.as_mut().map(|log| shell(command, log, COMMAND_TIMEOUT));
+                let _ = shell(command, log, COMMAND_TIMEOUT);
             }
             return;
         }

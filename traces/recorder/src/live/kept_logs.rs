@@ -18,8 +18,10 @@ pub(super) fn keep(from: &Path, directory: &Path) -> io::Result<()> {
     };
     let folder = (1..).map(name).find(|folder| !folder.exists()).unwrap_or_default();
     std::fs::create_dir(&folder)?;
-    for entry in std::fs::read_dir(from)? {
-        let entry = entry?;
+    // Oldest first, so that a copy that fails leaves no gap.
+    let mut entries = std::fs::read_dir(from)?.collect::<io::Result<Vec<_>>>()?;
+    entries.sort_by_key(std::fs::DirEntry::file_name);
+    for entry in entries {
         let (source, mut copy, mut piece) = (File::open(entry.path())?, None, Vec::new());
         while (&source).take(ZEROS as u64).read_to_end(&mut piece)? > 0 {
             let is_end = piece[..] == [0; ZEROS][..piece.len()];

@@ -2,10 +2,13 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
+use std::sync::Arc;
 
 use traces::passwords::Passwords;
+
+use crate::Watch;
 
 /// Length in bytes at which a line is broken, so that output without line breaks cannot fill the memory.
 const LONGEST_LINE: usize = 16 << 20;
@@ -30,10 +33,17 @@ struct Unmasked {
     /// Beginning of a line whose end was not written yet.
     line: Vec<u8>,
     passwords: Passwords,
+    path: PathBuf,
+    watch: Arc<Watch>,
 }
 
 impl Log {
-    pub(crate) fn open(path: &Path, passwords: &Passwords) -> io::Result<Log> {
+    /// Opens a log. Any failure to write it, now or later, ends the recording.
+    pub(crate) fn open(path: &Path, passwords: &Passwords, watch: &Arc<Watch>) -> io::Result<Log> {
+        Log::create(path, passwords, watch).inspect_err(|error| watch.fail(path, error))
+    }
+
+    fn create(path: &Path, passwords: &Passwords, watch: &Arc<Watch>) -> io::Result<Log> {
         let file = OpenOptions::new().create(true).append(true).open(path)?;
         if passwords.is_empty() {
             return Ok(Log { file, unmasked: None });
@@ -48,6 +58,8 @@ impl Log {
                 reader,
                 line: Vec::new(),
                 passwords: passwords.clone(),
+                path: path.to_owned(),
+                watch: Arc::clone(watch),
             }),
         })
     }
@@ -62,17 +74,20 @@ impl Log {
             .into())
     }
 
-    /// Copies the complete lines that processes have written since the last call. Ignores errors, because a recording
-    /// is useful without its logs.
+    /// Copies the complete lines that processes have written since the last call.
     pub(crate) fn copy(&mut self) {
-        let Some(Unmasked { reader, line, passwords, .. }) = &mut self.unmasked else { return };
-        while let Ok(1..) = reader.take((LONGEST_LINE - line.len()) as u64).read_until(b'\n', line)
-        {
+        let Some(unmasked) = &mut self.unmasked else { return };
+        loop {
+            let Unmasked { reader, line, .. } = unmasked;
+            let Ok(1..) = reader.take((LONGEST_LINE - line.len()) as u64).read_until(b'\n', line)
+            else {
+                return;
+            };
             if line.len() == LONGEST_LINE {
                 line.push(b'\n');
             }
             if line.ends_with(b"\n") {
-                write_masked(&mut self.file, line, passwords);
+                unmasked.write_line(&mut self.file);
             }
         }
     }
@@ -81,15 +96,23 @@ impl Log {
 impl Drop for Log {
     fn drop(&mut self) {
         self.copy();
-        if let Some(Unmasked { line, passwords, .. }) = &mut self.unmasked {
-            write_masked(&mut self.file, line, passwords);
+        if let Some(unmasked) = &mut self.unmasked {
+            unmasked.write_line(&mut self.file);
         }
     }
 }
 
-fn write_masked(file: &mut File, line: &mut Vec<u8>, passwords: &Passwords) {
-    let _ = file.write_all(passwords.masked(&String::from_utf8_lossy(line)).as_bytes());
-    line.clear();
+impl Unmasked {
+    /// Masks the line and writes it, unless a write has failed: a gap in a log could accuse its server.
+    fn write_line(&mut self, file: &mut File) {
+        let masked = self.passwords.masked(&String::from_utf8_lossy(&self.line));
+        if self.watch.written().is_ok()
+            && let Err(error) = file.write_all(masked.as_bytes())
+        {
+            self.watch.fail(&self.path, &error);
+        }
+        self.line.clear();
+    }
 }
 
 /// Returns the last lines of a log, indented.
@@ -116,7 +139,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let (path, mut passwords) = (folder.path().join("log"), Passwords::default());
         passwords.add("s3cret");
-        let mut log = Log::open(&path, &passwords).expect("a log");
+        let mut log = Log::open(&path, &passwords, &Arc::default()).expect("a log");
         for part in ["one\ntwo s3", "cret\nthree s3c", "ret"] {
             let mut printing = std::process::Command::new("printf");
             printing.arg(part).stdout(log.stream().expect("a stream")).status().expect("it runs");

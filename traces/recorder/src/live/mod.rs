@@ -22,7 +22,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use self::background::{Background, Store};
 use self::clients::Client;
@@ -370,6 +370,9 @@ fn run(
     setup: &Setup,
 ) -> Option<Error> {
     let (clock, fatal) = (Clock::start(), OnceLock::new());
+    if let Err(error) = output.description.began(SystemTime::now()).write() {
+        return Some(error);
+    }
     let (faulty_nodes, left) = (FaultyNodes::default(), &Mutex::default());
     let are_done = Arc::new(AtomicBool::new(false));
     let background = server.store().map(|store| {
@@ -495,9 +498,8 @@ fn try_start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluste
     layout.ports.release();
     let endpoints = members.iter().map(|member| member.endpoint.clone()).collect();
     let nodes = names.into_iter().zip(members).zip(directories);
-    let nodes = nodes.map(|((name, member), directory)| {
-        Node::new(name, member.command, directory, &output.passwords)
-    });
+    let nodes =
+        nodes.map(|((name, member), directory)| Node::new(name, member.command, directory, output));
     let mut cluster =
         Cluster { nodes: nodes.collect(), endpoints, network, keep_data: plan.keep_data };
     for node in &mut cluster.nodes {

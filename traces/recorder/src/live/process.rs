@@ -12,6 +12,7 @@ use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, Stdio};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use nix::sys::signal::{Signal, kill, killpg};
@@ -20,8 +21,8 @@ use traces::passwords::Passwords;
 
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
-use crate::Error;
 use crate::slow_disk::SlowDisk;
+use crate::{Error, Output, Watch};
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
 /// The node runs in the background, so that Ctrl-C in the terminal does not reach it. The shell exits with
@@ -50,6 +51,7 @@ pub(crate) struct Node {
     /// Folder within the data whose files are kept when the data is deleted.
     pub(crate) write_ahead_log: Option<&'static str>,
     passwords: Passwords,
+    watch: Arc<Watch>,
     running: Option<Running>,
 }
 
@@ -70,14 +72,15 @@ impl Node {
         name: String,
         command: Vec<String>,
         directory: PathBuf,
-        passwords: &Passwords,
+        output: &Output,
     ) -> Node {
         Node {
             name,
             command,
             directory,
             write_ahead_log: None,
-            passwords: passwords.clone(),
+            passwords: output.passwords.clone(),
+            watch: Arc::clone(&output.watch),
             running: None,
         }
     }
@@ -99,8 +102,11 @@ impl Node {
             log: String::new(),
         };
         let spawn = || -> std::io::Result<(Child, Log)> {
-            let (log, mut command) = (Log::open(&self.log(), &self.passwords)?, Command::new("sh"));
+            let (log, mut command) =
+                (Log::open(&self.log(), &self.passwords, &self.watch)?, Command::new("sh"));
             command.args(["-c", SUPERVISOR, "sh"]).args(&self.command);
+            // Many logs name no zone, and only in UTC do their times fit `zero_unix_seconds`.
+            command.env("TZ", "UTC");
             command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log.stream()?);
             Ok((command.process_group(0).spawn()?, log))
         };
@@ -177,6 +183,7 @@ impl Node {
         let data = Node::data(&self.directory);
         let kept =
             self.write_ahead_log.map_or(Ok(()), |folder| keep(&data.join(folder), &self.directory));
+        let kept = kept.inspect_err(|error| self.watch.fail(&self.directory.join("wal"), error));
         if data.exists() { std::fs::remove_dir_all(data).and(kept) } else { Ok(()) }
     }
 
@@ -202,12 +209,17 @@ impl Drop for Node {
 }
 
 /// Runs a shell command of the user, and kills it after the time `patience`.
-pub(crate) fn shell(command: &str, log: &mut Log, patience: Duration) -> std::io::Result<()> {
+pub(crate) fn shell(
+    command: &str,
+    log: Option<&mut Log>,
+    patience: Duration,
+) -> std::io::Result<()> {
+    let stream = || log.as_ref().map_or(Ok(Stdio::null()), |log| log.stream());
     let mut child = Command::new("sh")
         .args(["-c", command])
         .stdin(Stdio::null())
-        .stdout(log.stream()?)
-        .stderr(log.stream()?)
+        .stdout(stream()?)
+        .stderr(stream()?)
         .process_group(0)
         .spawn()?;
     let until = Instant::now() + patience;
@@ -219,7 +231,9 @@ pub(crate) fn shell(command: &str, log: &mut Log, patience: Duration) -> std::io
         }
         std::thread::sleep(Duration::from_millis(10));
     }
-    log.copy();
+    if let Some(log) = log {
+        log.copy();
+    }
     Ok(())
 }
 

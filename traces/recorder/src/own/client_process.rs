@@ -34,7 +34,7 @@ impl ClientProcess {
         let (program, log_path) =
             (command.first().cloned().unwrap_or_default(), output.directory.join(LOG));
         let spawn = || -> std::io::Result<(LineProcess, Log)> {
-            let log = Log::open(&log_path, &output.passwords)?;
+            let log = Log::open(&log_path, &output.passwords, &output.watch)?;
             Ok((LineProcess::start(command, log.stream()?, GRACE)?, log))
         };
         let (process, log) = spawn().map_err(|error| {

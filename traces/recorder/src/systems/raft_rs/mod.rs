@@ -252,12 +252,12 @@ impl System for RaftRs {
         let path = output.directory.join(server_log::FILE);
         let failed = |error| Error::file(&path, format!("cannot be written: {error}"));
         let log = if output.keeps_server_logs {
-            ServerLog::create(&path).map_err(failed)?
+            ServerLog::create(&path, &output.watch).map_err(failed)?
         } else {
             ServerLog::default()
         };
         simulation::run(plan, bug.map(|(_, bug)| *bug), output, &log);
-        log.finish().map_err(failed)?;
+        log.finish();
         Ok(RecordedCluster { version: "raft 0.7".to_owned(), ..RecordedCluster::default() })
     }
 }

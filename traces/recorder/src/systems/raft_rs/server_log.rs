@@ -5,8 +5,9 @@ use std::cell::RefCell;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, Write as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -14,6 +15,8 @@ use protobuf::Message as _;
 use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message, MessageType};
 use raft::storage::MemStorage;
 use raft::{Raft, StateRole};
+
+use crate::Watch;
 
 /// Name of the file in the directory of a recording.
 pub(super) const FILE: &str = "servers.jsonl.gz";
@@ -26,31 +29,61 @@ const PIECE: usize = 64 << 10;
 pub(super) struct ServerLog(Option<Rc<RefCell<Writer>>>);
 
 struct Writer {
-    file: GzEncoder<File>,
+    file: GzEncoder<Watched>,
     text: String,
     now: u64,
-    /// The first error, which is reported at the end.
-    result: io::Result<()>,
+}
+
+impl Writer {
+    fn compress(&mut self) {
+        // The file reports its own errors.
+        let _ = self.file.write_all(self.text.as_bytes());
+        self.text.clear();
+    }
+}
+
+/// A file that takes nothing after its first failed write, so that readers see a cut and no corrupt data.
+struct Watched {
+    file: File,
+    path: PathBuf,
+    watch: Arc<Watch>,
+    has_failed: bool,
+}
+
+impl io::Write for Watched {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if !self.has_failed
+            && let Err(error) = self.file.write_all(bytes)
+        {
+            self.has_failed = true;
+            self.watch.fail(&self.path, &error);
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
 }
 
 impl ServerLog {
-    pub(super) fn create(path: &Path) -> io::Result<ServerLog> {
-        let file = GzEncoder::new(File::create(path)?, Compression::fast());
-        Ok(ServerLog(Some(Rc::new(RefCell::new(Writer {
-            file,
-            text: String::new(),
-            now: 0,
-            result: Ok(()),
-        })))))
+    pub(super) fn create(path: &Path, watch: &Arc<Watch>) -> io::Result<ServerLog> {
+        let file = Watched {
+            file: File::create(path)?,
+            path: path.to_owned(),
+            watch: Arc::clone(watch),
+            has_failed: false,
+        };
+        let file = GzEncoder::new(file, Compression::fast());
+        Ok(ServerLog(Some(Rc::new(RefCell::new(Writer { file, text: String::new(), now: 0 })))))
     }
 
     /// Writes the rest of the file.
-    pub(super) fn finish(&self) -> io::Result<()> {
-        let Some(writer) = &self.0 else { return Ok(()) };
-        let Writer { file, text, result, .. } = &mut *writer.borrow_mut();
-        std::mem::replace(result, Ok(()))?;
-        file.write_all(std::mem::take(text).as_bytes())?;
-        file.try_finish()
+    pub(super) fn finish(&self) {
+        let Some(writer) = &self.0 else { return };
+        let writer = &mut *writer.borrow_mut();
+        writer.compress();
+        let _ = writer.file.try_finish();
     }
 
     /// Sets the time of the following lines.
@@ -63,16 +96,14 @@ impl ServerLog {
     /// Writes a line, to which `fields` adds further fields.
     fn line(&self, event: &str, node: u64, fields: impl FnOnce(&mut String) -> std::fmt::Result) {
         let Some(writer) = &self.0 else { return };
-        let Writer { file, text, now, result } = &mut *writer.borrow_mut();
+        let writer = &mut *writer.borrow_mut();
+        let Writer { text, now, .. } = writer;
         // Writing to a string cannot fail.
         let _ = write!(text, r#"{{"event":"{event}","node":"n{node}","at":{now}"#)
             .and_then(|()| fields(text));
         text.push_str("}\n");
         if text.len() >= PIECE {
-            if result.is_ok() {
-                *result = file.write_all(text.as_bytes());
-            }
-            text.clear();
+            writer.compress();
         }
     }
 

@@ -361,7 +361,7 @@ fn write_files(
     std::fs::write(directory.join("hosts"), names)?;
     let logging = "log4j.rootLogger=INFO, OUT\nlog4j.appender.OUT=org.apache.log4j.ConsoleAppender\n\
                    log4j.appender.OUT.layout=org.apache.log4j.PatternLayout\n\
-                   log4j.appender.OUT.layout.ConversionPattern=%d{HH:mm:ss,SSS} %-5p %c{1} %m%n\n";
+                   log4j.appender.OUT.layout.ConversionPattern=%d{ISO8601} %-5p %c{1} %m%n\n";
     std::fs::write(directory.join("log4j.properties"), logging)
 }
 
