@@ -12,12 +12,7 @@ use crate::lines::evidence::{Contradiction, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observation::Cluster;
 use crate::lines::spool::{Place, Spool};
-
-/// Tells long work whether to stop.
-pub type Stop<'a> = &'a (dyn Fn() -> bool + Sync);
-
-/// Number of lines between two calls of [`Stop`].
-pub(crate) const LINES_BETWEEN_STOPS: u64 = 4096;
+use crate::pace::{LINES_BETWEEN_STOPS, Stop};
 
 /// Greatest term or index that a log may contain, so that sums of them cannot overflow.
 pub(crate) const GREATEST_NUMBER: u64 = 1 << 56;
@@ -242,7 +237,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         Ok(())
     }
 
-    fn check_stop(&mut self) -> Result<(), Error> {
+    pub(crate) fn check_stop(&mut self) -> Result<(), Error> {
         self.calls += 1;
         let stops = self.calls.is_multiple_of(LINES_BETWEEN_STOPS) && (self.stop)();
         if stops { Err(Error::Stopped) } else { Ok(()) }

@@ -3,6 +3,7 @@
 use std::io::Read;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -12,7 +13,8 @@ use crate::error::Error;
 use crate::input::files::{self, File};
 use crate::lines::location::Location;
 use crate::lines::spool::Place;
-use crate::logs::{Format, Logs, Stop};
+use crate::logs::{Format, Logs};
+use crate::pace::{Pace, Stop};
 use crate::report::Report;
 use crate::text_logs::Marks;
 use crate::validation::judge::Case;
@@ -93,14 +95,12 @@ impl Found {
         unknown.map(|(file, _)| file).filter(|file| file.cut.is_found())
     }
 
-    /// Iterates over the files that the user has named, each with whether it is a log. Beside other logs, a file that is
-    /// cut off within its first line counts as one.
+    /// Iterates over the files that the user has named, each with whether it is a log.
     pub fn named(&self) -> impl Iterator<Item = (&File, bool)> {
-        let has_logs = self.logs().next().is_some();
         self.files
             .iter()
             .filter(|(file, _)| file.is_named)
-            .map(move |(file, format)| (file, format.is_some() || has_logs && file.is_stump()))
+            .map(|(file, format)| (file, format.is_some()))
     }
 }
 
@@ -108,7 +108,8 @@ impl Found {
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct Options<'a> {
-    /// Ends the work early, with the verdict *unknown*.
+    /// Ends the work early, with the verdict *unknown* or [`Error::Stopped`]. A refusal that was found by then is
+    /// reported, perhaps without an account and an excerpt.
     pub stop: Stop<'a>,
     /// Versions that clients saw, for [`Report::commits`].
     pub versions: Vec<u64>,
@@ -149,22 +150,23 @@ impl<P: Protocol> Listed for P {
     }
 
     fn judge(&self, found: &Found, options: &Options<'_>) -> Result<Vec<Report>, Error> {
+        // Work that stops frees its memory, after which the caller might let the rest go on.
+        let is_stopped = AtomicBool::new(false);
+        let stop = || {
+            if (options.stop)() {
+                is_stopped.store(true, Relaxed);
+            }
+            is_stopped.load(Relaxed)
+        };
+        let options = &Options { stop: &stop, ..options.clone() };
         let mut reports = Vec::new();
-        for (number, format) in P::FORMATS.iter().enumerate() {
-            let files = found.files.iter().filter(|(_, known)| *known == Some(number));
-            let mut files: Vec<_> = files.map(|(file, _)| file).collect();
-            // The disks of different servers may be equal.
-            if format.unit == "line" {
-                files::remove_copies(&mut files);
+        let judged = (0..P::FORMATS.len())
+            .try_for_each(|number| judge_format::<P>(number, found, options, &mut reports));
+        match (judged, reports.iter_mut().find(|report| report.refusal.is_some())) {
+            (Err(Error::Stopped), Some(refused)) => {
+                refused.missing.push("the check was stopped before the end of the logs".to_owned())
             }
-            if !files.is_empty() {
-                let mut logs = Logs::new(options.stop);
-                logs.is_complete = options.is_complete && found.cut_unknown().next().is_none();
-                (format.read)(&files, &mut logs)?;
-                for logs in clusters(logs, (format, &files), found) {
-                    reports.push(report::<P>((format, &files), logs, options)?);
-                }
-            }
+            (judged, _) => judged?,
         }
         if let Some(report) = reports.last_mut() {
             report.notes.extend(found.left_out());
@@ -172,6 +174,39 @@ impl<P: Protocol> Listed for P {
         }
         Ok(reports)
     }
+}
+
+/// Adds the reports on the files in one format. After a stop, still adds the refusals that its reader has found.
+fn judge_format<P: Protocol>(
+    number: usize,
+    found: &Found,
+    options: &Options<'_>,
+    reports: &mut Vec<Report>,
+) -> Result<(), Error> {
+    let format = &P::FORMATS[number];
+    let files = found.files.iter().filter(|(_, known)| *known == Some(number));
+    let mut files: Vec<_> = files.map(|(file, _)| file).collect();
+    if files.is_empty() {
+        return Ok(());
+    }
+    // The disks of different servers may be equal.
+    if format.unit == "line" {
+        let pace = Pace::new(options.stop);
+        files::remove_copies(&mut files, &pace);
+        pace.check()?;
+    }
+    let mut logs = Logs::new(options.stop);
+    logs.is_complete = options.is_complete && found.cut_unknown().next().is_none();
+    let mut result = (format.read)(&files, &mut logs);
+    for mut logs in clusters(logs, (format, &files), found) {
+        if result.is_ok() {
+            result = report::<P>((format, &files), &mut logs, options).map(|one| reports.push(one));
+        }
+        if matches!(result, Err(Error::Stopped)) {
+            reports.extend(Case::<P>::refused_before_stop(&logs, format));
+        }
+    }
+    result
 }
 
 /// Returns the logs of each cluster, with the cuts that concern it.
@@ -223,15 +258,15 @@ fn recognise<P: Protocol>(file: &mut File) -> Result<Option<usize>, Error> {
 
 fn report<P: Protocol>(
     (format, files): (&Format<P::Line>, &[&File]),
-    mut logs: Logs<'_, P::Line>,
+    logs: &mut Logs<'_, P::Line>,
     options: &Options<'_>,
 ) -> Result<Report, Error> {
     let observed = logs.observed.take();
-    let mut case = Case::<P>::new(&logs, format.name, options.stop)?;
+    let mut case = Case::<P>::new(logs, format.name, options.stop)?;
     let observed = observed.unwrap_or_else(|| std::mem::take(&mut case.observed));
     let (judged, account) = rayon::join(
         || case.judge(format),
-        || account::tell(observed, &logs.files, P::TERM, P::remedy),
+        || account::tell(observed, &logs.files, P::TERM, P::remedy, &Pace::new(options.stop)),
     );
     let (mut report, setup) = judged?;
     report.account = account;
@@ -241,7 +276,7 @@ fn report<P: Protocol>(
     };
     let mut focus = report.refusal.as_ref().and_then(|refusal| place(&refusal.at));
     let earlier = report.refusal.as_ref().and_then(|refusal| place(refusal.earlier.as_ref()?));
-    if !options.versions.is_empty() {
+    if !options.versions.is_empty() && !(options.stop)() {
         let indices = format.versions.map(|versions| versions(files)).transpose()?;
         let index = |version: &u64| match &indices {
             Some(indices) => Some((*version, *indices.get(usize::try_from(*version).ok()?)?)),

@@ -10,6 +10,7 @@ use super::Outcome;
 use crate::cluster::log_tree::Term;
 use crate::input::timestamps::{SECOND, latest};
 use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation};
+use crate::pace::Pace;
 
 /// A few servers, each once.
 #[derive(Clone, Default, PartialEq)]
@@ -150,12 +151,13 @@ impl<'a> Campaign<'a> {
     }
 }
 
-/// Returns all campaigns, by their beginning.
-pub(super) fn find(cluster: &Cluster) -> Vec<Campaign<'_>> {
+/// Returns all campaigns, by their beginning; `None` after a stop.
+pub(super) fn find<'a>(cluster: &'a Cluster, pace: &Pace<'_>) -> Option<Vec<Campaign<'a>>> {
     let mut by_candidate: BTreeMap<_, _> =
-        cluster.logs.iter().map(|(id, lines)| (*id, own(lines, cluster))).collect();
+        cluster.logs.iter().map(|(id, lines)| (*id, own(lines, cluster, pace))).collect();
     let mut contested = FxHashSet::default();
-    for line in cluster.merged(|line| matches!(line.kind, Kind::Answers { .. })) {
+    let answers = cluster.merged(pace, |line| matches!(line.kind, Kind::Answers { .. })).ok()?;
+    for line in pace.over(answers) {
         match line.peer {
             Some(candidate) => {
                 add_answer(by_candidate.entry(candidate).or_default(), candidate, line, cluster)
@@ -163,24 +165,25 @@ pub(super) fn find(cluster: &Cluster) -> Vec<Campaign<'_>> {
             None => contested.extend(line.term),
         }
     }
-    let mut all: Vec<_> = by_candidate.into_values().flatten().collect();
+    let mut all = pace.collect(by_candidate.into_values().flatten()).ok()?;
     all.sort_cold_by_key(|campaign| (campaign.begin.time, campaign.term));
     let winners: FxHashMap<_, _> =
-        cluster.lines().filter_map(|line| line.term.zip(line.leader())).collect();
-    for campaign in all.iter_mut().filter(|campaign| campaign.outcome != Outcome::Won) {
+        pace.over(cluster.lines()).filter_map(|line| line.term.zip(line.leader())).collect();
+    for campaign in pace.over(&mut all).filter(|campaign| campaign.outcome != Outcome::Won) {
         let winner = campaign.term.and_then(|term| winners.get(&term)).copied();
         campaign.outcome =
             outcome(campaign, winner, campaign.term.is_some_and(|term| contested.contains(&term)));
         campaign.winner =
             winner.filter(|_| matches!(campaign.outcome, Outcome::Won | Outcome::Lost));
     }
-    join(all)
+    pace.check().ok()?;
+    Some(join(all))
 }
 
-fn own<'a>(lines: &'a [Observation], cluster: &Cluster) -> Vec<Campaign<'a>> {
+fn own<'a>(lines: &'a [Observation], cluster: &Cluster, pace: &Pace<'_>) -> Vec<Campaign<'a>> {
     let (mut all, mut open) = (Vec::new(), None::<Campaign<'_>>);
     let (mut prelude, mut voters, mut timeouts) = (None, None, 0);
-    for line in lines {
+    for line in pace.over(lines) {
         voters = line.voters().or(voters);
         if let Some(campaign) = &mut open {
             timeouts += u32::from(line.kind == Kind::TimesOut);

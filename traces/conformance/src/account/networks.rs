@@ -5,6 +5,7 @@ use super::campaigns::{Campaign, Peers};
 use super::reigns::Course;
 use crate::input::timestamps::SECOND;
 use crate::lines::observation::{Id, Kind, Observation};
+use crate::pace::Pace;
 
 /// Number of elections that make a pattern.
 const REPEATS: usize = 3;
@@ -19,9 +20,15 @@ pub(super) struct Star<'a> {
 }
 
 /// Returns the longest occurrence of each network.
-pub(super) fn find<'a>(course: &Course<'a>, campaigns: &[Campaign<'a>]) -> Vec<Star<'a>> {
+pub(super) fn find<'a>(
+    course: &Course<'a>,
+    campaigns: &[Campaign<'a>],
+    pace: &Pace<'_>,
+) -> Vec<Star<'a>> {
     let (mut stars, mut rest) = (Vec::<Star<'_>>::new(), campaigns);
-    while let [first, later @ ..] = rest {
+    while let [first, later @ ..] = rest
+        && pace.goes_on()
+    {
         let Some(hub) = only_contact(course, first) else {
             rest = later;
             continue;
@@ -33,7 +40,7 @@ pub(super) fn find<'a>(course: &Course<'a>, campaigns: &[Campaign<'a>]) -> Vec<S
                     || only_contact(course, &pair[1]) == Some(hub))
         };
         let run;
-        (run, rest) = rest.split_at(1 + rest.windows(2).take_while(fits).count());
+        (run, rest) = rest.split_at(1 + pace.over(rest.windows(2)).take_while(fits).count());
         if let Some(new) = star(course, hub, run)
             && stars.iter().all(|old| old.network != new.network || old.elections < new.elections)
         {

@@ -7,6 +7,7 @@ use super::Cause;
 use crate::cluster::log_tree::Term;
 use crate::input::timestamps::{SECOND, Time, latest};
 use crate::lines::observation::{Cluster, Id, Kind, Observation, Warning};
+use crate::pace::Pace;
 
 pub(super) struct Reign<'a> {
     pub leader: Id,
@@ -39,12 +40,12 @@ impl<'a> Course<'a> {
         self.between(from + 1, until).iter().find(is_loss).copied()
     }
 
-    pub(super) fn reigns(&self) -> Vec<Reign<'a>> {
+    pub(super) fn reigns(&self, pace: &Pace<'_>) -> Vec<Reign<'a>> {
         let is_claim = |line: &&&Observation| matches!(line.kind, Kind::Leader { .. });
         let mut known: FxHashSet<_> =
-            self.lines.iter().filter(is_claim).map(|line| (line.term, line.author)).collect();
+            pace.over(&self.lines).filter(is_claim).map(|line| (line.term, line.author)).collect();
         let mut reigns = Vec::<Reign<'_>>::new();
-        for line in &self.lines {
+        for line in pace.over(&self.lines) {
             let Some(leader) = line.leader() else { continue };
             let is_new = match line.term {
                 _ if is_claim(&line) => true,
@@ -74,7 +75,7 @@ impl<'a> Course<'a> {
         }) {
             close.sort_cold_by_key(|reign| reign.term);
         }
-        for index in 0..reigns.len() {
+        for index in pace.over(0..reigns.len()) {
             let next = reigns.get(index + 1).map(|next| next.begin);
             self.end(&mut reigns[index], next);
         }

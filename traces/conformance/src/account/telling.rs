@@ -11,6 +11,7 @@ use super::{
     Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange, networks,
 };
 use crate::lines::observation::{Cluster, Id, Kind, Observation, Warning};
+use crate::pace::Pace;
 
 use crate::input::timestamps::{self, SECOND, Time, latest};
 use crate::lines::location::Location;
@@ -29,17 +30,19 @@ struct Teller<'a> {
     files: &'a [String],
 }
 
-/// Returns `None` if the lines show neither a leader nor an election. `term` is the protocol's word for a term.
+/// Returns `None` if the lines show neither a leader nor an election, or after a stop.
+/// `term` is the protocol's word for a term.
 pub(crate) fn tell(
     mut cluster: Cluster,
     files: &[String],
     term: &'static str,
     remedy: fn(&str) -> Option<(&'static str, &'static str)>,
+    pace: &Pace<'_>,
 ) -> Option<Account> {
     let has_times = cluster.has_times();
-    set_times(&mut cluster, has_times);
-    let course = Course { cluster: &cluster, lines: cluster.merged(|_| true) };
-    let (reigns, campaigns) = (course.reigns(), campaigns::find(&cluster));
+    set_times(&mut cluster, has_times, pace);
+    let course = Course { cluster: &cluster, lines: cluster.merged(pace, |_| true).ok()? };
+    let (reigns, campaigns) = (course.reigns(pace), campaigns::find(&cluster, pace)?);
     if reigns.is_empty() && campaigns.is_empty() {
         return None;
     }
@@ -50,15 +53,19 @@ pub(crate) fn tell(
         sentence: teller.words.star(&star),
         remedy: remedy(star.network),
     };
-    let patterns = networks::find(&teller.course, &campaigns).into_iter().map(pattern).collect();
+    let patterns =
+        networks::find(&teller.course, &campaigns, pace).into_iter().map(pattern).collect();
+    pace.check().ok()?;
     let (spans, end) = (teller.spans(&campaigns), *teller.course.lines.last()?);
     let gaps = spans.iter().filter(|span| span.reign.is_none() && !span.is_uncertain);
     let leaderless: Time = gaps.map(|gap| gap.until.unwrap_or(end).time - gap.from.time).sum();
+    pace.check().ok()?;
     let summary = teller.summary(&campaigns, leaderless);
-    let elections = repeats(campaigns);
+    let elections = repeats(campaigns, pace);
     let skipped = [spans.len().saturating_sub(2 * MOST), elections.len().saturating_sub(MOST)];
     let mut lanes: Vec<_> =
-        cluster.logs.iter().map(|(server, lines)| teller.lane(*server, lines)).collect();
+        cluster.logs.iter().map(|(server, lines)| teller.lane(*server, lines, pace)).collect();
+    pace.check().ok()?;
     lanes.sort_cold_by_key(|one| one.label.clone());
     Some(Account {
         summary,
@@ -81,11 +88,11 @@ pub(crate) fn tell(
 }
 
 /// Makes the times of each server rise. Lines without times are put in the order of the terms and their phases.
-fn set_times(cluster: &mut Cluster, has_times: bool) {
+fn set_times(cluster: &mut Cluster, has_times: bool, pace: &Pace<'_>) {
     let mut ranked = Vec::new();
     for lines in cluster.logs.values_mut() {
         let (mut time, mut rank) = (0, (0, 0));
-        for line in lines {
+        for line in pace.over(lines) {
             time = line.time.max(time);
             line.time = time;
             let phase = match line.kind {
@@ -110,11 +117,11 @@ fn set_times(cluster: &mut Cluster, has_times: bool) {
 }
 
 /// Merges the consecutive campaigns of a candidate that fail in the same way, and counts them.
-fn repeats(campaigns: Vec<Campaign<'_>>) -> Vec<(Campaign<'_>, u64)> {
+fn repeats<'a>(campaigns: Vec<Campaign<'a>>, pace: &Pace<'_>) -> Vec<(Campaign<'a>, u64)> {
     let (mut all, mut last) =
         (Vec::<(Campaign<'_>, u64)>::new(), BTreeMap::<Id, (usize, usize)>::new());
     let mut wins = 0;
-    for next in campaigns {
+    for next in pace.over(campaigns) {
         wins += usize::from(next.outcome == Outcome::Won);
         let earlier = last.get(&next.candidate).map(|(at, then)| (&mut all[*at], *then == wins));
         if let Some(((first, count), is_same_reign)) = earlier
@@ -325,9 +332,9 @@ impl<'a> Teller<'a> {
         }
     }
 
-    fn lane(&self, server: Id, lines: &'a [Observation]) -> Lane {
+    fn lane(&self, server: Id, lines: &'a [Observation], pace: &Pace<'_>) -> Lane {
         let (mut roles, mut before) = (Vec::<(&str, &Observation)>::new(), None::<&Observation>);
-        for line in lines {
+        for line in pace.over(lines) {
             if let Some(before) = before.filter(|_| line.is_start() && !roles.is_empty()) {
                 // A crash leaves no line, but its peers notice it.
                 roles.extend(

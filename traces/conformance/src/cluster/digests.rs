@@ -1,9 +1,10 @@
 //! Compares the payloads of entries. Two entries with the same term and index must have the same payload, of which
 //! only a digest of four bytes is kept.
 
+use std::collections::BTreeMap;
 use std::hash::Hasher;
 
-use rustc_hash::{FxHashMap, FxHasher};
+use rustc_hash::FxHasher;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
@@ -29,9 +30,10 @@ pub(crate) fn digest_of_json(payload: &RawValue) -> u32 {
     }
 }
 
-/// The first digest that was seen for each term and index; 0 where none was seen.
+/// The first digest that was seen for each term and index; 0 where none was seen. A hash table would triple its
+/// memory in one step, past any limit.
 #[derive(Default)]
-pub(crate) struct Digests(FxHashMap<(u64, u64), [u32; BUCKET as usize]>);
+pub(crate) struct Digests(BTreeMap<(u64, u64), [u32; BUCKET as usize]>);
 
 impl Digests {
     pub(crate) fn knows(&self, term: u64, index: u64) -> bool {

@@ -12,6 +12,7 @@ use traces::{Source, TextLines};
 use crate::error::Error;
 use crate::input::cuts::{Cut, UpToCut};
 use crate::input::rotation;
+use crate::pace::Pace;
 
 /// Greatest number of bytes that are unpacked from archives, because a small archive can fill a disk.
 const MOST_UNPACKED: u64 = 8 << 30;
@@ -68,11 +69,6 @@ impl File {
         ["log", ".out", ".txt", "messages"]
             .iter()
             .any(|end| rotation::family(&self.name).ends_with(end))
-    }
-
-    /// Returns whether the file is cut off within its first line.
-    pub(crate) fn is_stump(&self) -> bool {
-        self.cut.is_found() && self.text().is_ok_and(|text| text.beginning().is_empty())
     }
 
     fn open(&self) -> Result<std::fs::File, Error> {
@@ -177,20 +173,21 @@ fn with_archives_unpacked(given: Vec<File>) -> Result<Vec<File>, Error> {
 }
 
 /// Removes the files that have the same bytes as an earlier one.
-pub(crate) fn remove_copies(files: &mut Vec<&File>) {
+pub(crate) fn remove_copies(files: &mut Vec<&File>, pace: &Pace<'_>) {
     let mut by_size = std::collections::HashMap::<_, Vec<&File>>::new();
     files.retain(|file| {
         let known = by_size.entry(file.path.metadata().map_or(0, |kind| kind.len())).or_default();
-        let is_new = !known.iter().any(|other| are_equal(file, other).unwrap_or(false));
+        let is_new = !known.iter().any(|other| are_equal(file, other, pace).unwrap_or(false));
         known.extend(is_new.then_some(file));
         is_new
     });
 }
 
-pub(crate) fn are_equal(one: &File, other: &File) -> Option<bool> {
+pub(crate) fn are_equal(one: &File, other: &File, pace: &Pace<'_>) -> Option<bool> {
     let (mut one, mut other) =
         (BufReader::new(one.open().ok()?), BufReader::new(other.open().ok()?));
     loop {
+        pace.goes_on().then_some(())?;
         let (first, second) = (one.fill_buf().ok()?, other.fill_buf().ok()?);
         let length = first.len().min(second.len());
         if length == 0 || first[..length] != second[..length] {

@@ -7,8 +7,10 @@ use rustc_hash::FxHashMap;
 
 use crate::cluster::log_tree::{Index, Term};
 use crate::cluster::servers::{Names, Server};
+use crate::error::Error;
 use crate::input::timestamps::Time;
 use crate::lines::spool::Place;
+use crate::pace::Pace;
 
 /// A name, or a set of names, by its number in the [`Glossary`].
 pub(crate) type Id = u32;
@@ -36,7 +38,7 @@ pub struct Observation {
     pub(crate) is_guessed: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
     Starts {
         log: Option<End>,
@@ -114,7 +116,7 @@ pub(crate) enum Kind {
     Warns(Warning),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Answer {
     Granted,
     LogTooShort,
@@ -123,7 +125,7 @@ pub(crate) enum Answer {
     Refused,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Warning {
     SlowDisk,
     LateHeartbeat,
@@ -298,10 +300,14 @@ impl Cluster {
     }
 
     /// Returns some lines of all servers, by time.
-    pub(crate) fn merged(&self, is_wanted: impl Fn(&Observation) -> bool) -> Vec<&Observation> {
-        let mut lines: Vec<_> = self.lines().filter(|line| is_wanted(line)).collect();
+    pub(crate) fn merged(
+        &self,
+        pace: &Pace<'_>,
+        is_wanted: impl Fn(&Observation) -> bool,
+    ) -> Result<Vec<&Observation>, Error> {
+        let mut lines = pace.collect(pace.over(self.lines()).filter(|line| is_wanted(line)))?;
         lines.sort_by_key(|line| line.time);
-        lines
+        pace.check().map(|()| lines)
     }
 
     pub(crate) fn has_times(&self) -> bool {

@@ -10,6 +10,7 @@ use crate::error::Error;
 use crate::input::copies;
 use crate::input::timestamps::SECOND;
 use crate::lines::observation::{Cluster, Glossary, Id, Kind, Observation};
+use crate::pace::Pace;
 
 type Lines = Vec<Observation>;
 
@@ -18,6 +19,7 @@ pub(super) fn separate(
     streams: Vec<Stream>,
     glossary: Glossary,
     files: &[String],
+    pace: &Pace<'_>,
 ) -> Result<Vec<Cluster>, Error> {
     let (glossary, mut groups) = (Arc::new(glossary), BTreeMap::<_, Vec<_>>::new());
     streams
@@ -25,17 +27,19 @@ pub(super) fn separate(
         .for_each(|Stream { group, lines }| groups.entry(group).or_default().push(lines));
     let mut clusters = Vec::new();
     for (group, streams) in groups {
-        for (folder, streams) in by_folder(streams, files) {
+        for (folder, streams) in by_folder(streams, files, pace) {
             let mut servers = BTreeMap::<_, Vec<_>>::new();
             streams
                 .into_iter()
                 .for_each(|lines| servers.entry(lines[0].author).or_default().push(lines));
-            let is_doubtful = has_rivals(&servers, files)?;
-            let mut logs: BTreeMap<_, _> = servers
-                .into_iter()
-                .map(|(server, streams)| (server, ordering::merge(streams)))
-                .collect();
-            logs.values_mut().for_each(dialect.complete);
+            let is_doubtful = has_rivals(&servers, files, pace)?;
+            let mut logs = BTreeMap::new();
+            for (server, streams) in servers {
+                let mut lines = ordering::merge(streams, pace)?;
+                (dialect.complete)(&mut lines, pace);
+                pace.check()?;
+                logs.insert(server, lines);
+            }
             logs.retain(|_, lines| !lines.is_empty());
             let label = group
                 .map(|group| glossary.name(group).to_owned())
@@ -43,8 +47,11 @@ pub(super) fn separate(
                 .chain(folder)
                 .collect();
             let whole = Cluster { label, logs, is_doubtful, glossary: Arc::clone(&glossary) };
-            let parts = if dialect.names_peers { by_acquaintance(whole) } else { vec![whole] };
-            clusters.extend(parts.into_iter().flat_map(eras::split));
+            let parts =
+                if dialect.names_peers { by_acquaintance(whole, pace) } else { vec![whole] };
+            for part in parts {
+                clusters.extend(eras::split(part, pace)?);
+            }
         }
     }
     let has_substance = |cluster: &Cluster| {
@@ -61,21 +68,23 @@ pub(super) fn separate(
 }
 
 /// If one server has different roles at the same time in two files, returns whether they agree in none of several.
-fn rivalry(one: &Lines, other: &Lines) -> Option<bool> {
+fn rivalry(one: &Lines, other: &Lines, pace: &Pace<'_>) -> Option<bool> {
     let precedes = |one: &Lines, other: &Lines| one[one.len() - 1].time < other[0].time;
     if one[0].author != other[0].author || precedes(one, other) || precedes(other, one) {
         return None;
     }
-    let [one, other] = [one, other].map(|lines| -> BTreeSet<_> {
-        lines
-            .iter()
-            .filter_map(|line| Some((line.time / SECOND, line.kind.role()?, line.term?)))
-            .collect()
+    let [one, other] = [one, other].map(|lines| {
+        let mut roles = BTreeSet::new();
+        roles.extend(
+            pace.over(lines)
+                .filter_map(|line| Some((line.time / SECOND, line.kind.role()?, line.term?))),
+        );
+        roles
     });
     let intrusions = [(&one, &other), (&other, &one)].map(|(own, theirs)| {
         let span = theirs.first().zip(theirs.last());
         span.map_or(0, |(first, last)| {
-            own.range(first..=last).filter(|role| !theirs.contains(role)).count()
+            pace.over(own.range(first..=last)).filter(|role| !theirs.contains(role)).count()
         })
     });
     (!intrusions.contains(&0))
@@ -83,19 +92,22 @@ fn rivalry(one: &Lines, other: &Lines) -> Option<bool> {
 }
 
 /// Returns whether files of one server differ about the same time. Fails if gaps in copies cannot be the reason.
-fn has_rivals(servers: &BTreeMap<Id, Vec<Lines>>, files: &[String]) -> Result<bool, Error> {
+fn has_rivals(
+    servers: &BTreeMap<Id, Vec<Lines>>,
+    files: &[String],
+    pace: &Pace<'_>,
+) -> Result<bool, Error> {
     let (mut has_rivals, mut strangers) = (false, Vec::new());
     for streams in servers.values() {
         let mut pairs = streams
             .iter()
             .enumerate()
             .flat_map(|(at, one)| streams[..at].iter().map(move |other| (other, one)));
-        strangers.extend(
-            pairs.find(|(one, other)| {
-                rivalry(one, other).inspect(|_| has_rivals = true) == Some(true)
-            }),
-        );
+        strangers.extend(pairs.find(|(one, other)| {
+            rivalry(one, other, pace).inspect(|_| has_rivals = true) == Some(true)
+        }));
     }
+    pace.check()?;
     match strangers[..] {
         [(one, other), _, ..] => Err(contradictions::mixture([&one[0], &other[0]], files)),
         _ => Ok(has_rivals),
@@ -103,10 +115,15 @@ fn has_rivals(servers: &BTreeMap<Id, Vec<Lines>>, files: &[String]) -> Result<bo
 }
 
 /// Separates directories in which servers of the same names do different things at the same time.
-fn by_folder(streams: Vec<Lines>, files: &[String]) -> BTreeMap<Option<String>, Vec<Lines>> {
+fn by_folder(
+    streams: Vec<Lines>,
+    files: &[String],
+    pace: &Pace<'_>,
+) -> BTreeMap<Option<String>, Vec<Lines>> {
     let paths: Vec<_> =
         streams.iter().map(|lines| Path::new(&files[lines[0].place.file as usize])).collect();
-    let are_rivals = |one: usize, other: usize| rivalry(&streams[one], &streams[other]).is_some();
+    let are_rivals =
+        |one: usize, other: usize| rivalry(&streams[one], &streams[other], pace).is_some();
     let mut folders = BTreeMap::<_, Vec<_>>::new();
     for (folder, lines) in copies::runs(&paths, &are_rivals).into_iter().zip(streams) {
         folders.entry(folder).or_default().push(lines);
@@ -115,15 +132,16 @@ fn by_folder(streams: Vec<Lines>, files: &[String]) -> BTreeMap<Option<String>, 
 }
 
 /// Separates servers that neither speak of each other, nor of a common peer.
-fn by_acquaintance(whole: Cluster) -> Vec<Cluster> {
+fn by_acquaintance(whole: Cluster, pace: &Pace<'_>) -> Vec<Cluster> {
     let Cluster { label, logs, glossary, is_doubtful } = whole;
     let is_doubtful = is_doubtful
         || logs.values().flatten().any(|line| line.is_guessed && line.voters().is_some());
     let mut circles: Vec<(BTreeSet<Id>, BTreeMap<Id, Lines>)> = Vec::new();
     for (server, lines) in logs {
         let mut known = BTreeSet::from([server]);
-        for line in
-            lines.iter().filter(|line| !(line.is_guessed && matches!(line.kind, Kind::Warns(_))))
+        for line in pace
+            .over(&lines)
+            .filter(|line| !(line.is_guessed && matches!(line.kind, Kind::Warns(_))))
         {
             known.extend(glossary.members(line.voters()).iter().chain(&line.peer));
         }

@@ -16,6 +16,7 @@ use crate::lines::evidence::{
     Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, Suspicion, TERM_NEVER_DECREASES,
 };
 use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation};
+use crate::pace::Pace;
 
 /// No cluster is set up anew, and reaches the same term again, within this time.
 const MOMENT: Time = 10 * SECOND;
@@ -26,6 +27,7 @@ const FIRST_TERMS: Term = 5;
 
 struct Inquiry<'a> {
     cluster: &'a Cluster,
+    pace: &'a Pace<'a>,
     falls: Vec<Fall>,
     /// The votes that have arrived, as voter, term and candidate.
     received: FxHashSet<(Id, Term, Id)>,
@@ -37,30 +39,35 @@ struct Inquiry<'a> {
 
 type Found = Option<(Time, Contradiction)>;
 
-/// Returns the earliest contradiction and suspicion. Fails if the lines are evidently of several clusters.
+/// Returns the earliest contradiction and suspicion. Fails if the lines are evidently of several clusters. After a
+/// stop, returns what it has found until then.
 pub(super) fn first(
     cluster: &Cluster,
     words: (&str, &'static str),
     files: &[String],
+    pace: &Pace<'_>,
 ) -> Result<(Option<Contradiction>, Option<Suspicion>), Error> {
     let mut reached = BTreeMap::<_, Time>::new();
-    for (term, time) in cluster.lines().filter_map(|line| Some((line.term?, line.time))) {
+    for (term, time) in pace.over(cluster.lines()).filter_map(|line| Some((line.term?, line.time)))
+    {
         reached.entry(term).and_modify(|first| *first = time.min(*first)).or_insert(time);
     }
     let inquiry = Inquiry {
         cluster,
+        pace,
         falls: cluster.logs.values().flat_map(|lines| eras::falls(lines)).collect(),
-        received: cluster.lines().filter_map(received_vote).collect(),
+        received: pace.over(cluster.lines()).filter_map(received_vote).collect(),
         reached,
-        resets: cluster.merged(|line| {
+        resets: cluster.merged(pace, |line| {
             line.kind == Kind::Forced || line.is_fresh() || line.is_start() && line.term.is_none()
-        }),
+        })?,
     };
     if let Some(lines) = inquiry.mixed() {
         return Err(mixture(lines, files));
     }
+    pace.check()?;
     let mut named = FxHashMap::default();
-    let mut claims = cluster.lines().filter_map(|line| line.term.zip(line.leader()));
+    let mut claims = pace.over(cluster.lines()).filter_map(|line| line.term.zip(line.leader()));
     let is_disputed = claims.any(|(term, leader)| *named.entry(term).or_insert(leader) != leader);
     let doubtful = is_disputed.then(|| inquiry.two_leaders(words, &|_, _| true)).flatten();
     let is_plain = |one: &Observation, later: &Observation| !one.is_guessed && !later.is_guessed;
@@ -70,9 +77,16 @@ pub(super) fn first(
         .and_then(|_| inquiry.two_leaders(words, &|one, later| inquiry.are_of_one_era(one, later)));
     let needs_gap = plain.is_some() && inquiry.falls.is_empty();
     let suspicion = plain.or(doubtful).map(|(_, found)| Suspicion { found, needs_gap });
-    let in_one_line =
-        cluster.logs.values().map(|lines| lines.iter().find_map(|line| inquiry.in_one_line(line)));
-    let lost = inquiry.falls.iter().take(1000).map(|fall| inquiry.lost_term(fall));
+    let in_one_line = cluster
+        .logs
+        .values()
+        .map(|lines| pace.over(lines).find_map(|line| inquiry.in_one_line(line)));
+    let lost = inquiry
+        .falls
+        .iter()
+        .take(1000)
+        .take_while(|_| pace.check().is_ok())
+        .map(|fall| inquiry.lost_term(fall));
     let all = [leaders, inquiry.two_votes()].into_iter().chain(in_one_line).chain(lost);
     Ok((all.flatten().min_by_key(|(time, _)| *time).map(|(_, found)| found), suspicion))
 }
@@ -185,13 +199,14 @@ impl Inquiry<'_> {
     fn mixed(&self) -> Option<[&Observation; 2]> {
         let torn = self.cluster.logs.values().filter_map(|lines| {
             let mut claims = FxHashMap::default();
-            lines.iter().filter(|line| line.leader().is_some() && !line.is_guessed).find_map(
-                |line| {
+            self.pace
+                .over(lines)
+                .filter(|line| line.leader().is_some() && !line.is_guessed)
+                .find_map(|line| {
                     let first: &Observation = claims.entry(line.term?).or_insert(line);
                     (first.leader() != line.leader() && self.are_of_one_era(first, line))
                         .then_some([first, line])
-                },
-            )
+                })
         });
         torn.into_iter().nth(usize::from(self.cluster.logs.len() > 1))
     }
@@ -203,7 +218,11 @@ impl Inquiry<'_> {
     ) -> Found {
         let (mut claims, mut known) =
             (FxHashMap::<_, Vec<&Observation>>::default(), BTreeSet::new());
-        for line in self.cluster.merged(|line| line.leader().is_some() && line.term.is_some()) {
+        let lines = self
+            .cluster
+            .merged(self.pace, |line| line.leader().is_some() && line.term.is_some())
+            .ok()?;
+        for line in self.pace.over(lines) {
             let (term, leader) = (line.term?, line.leader()?);
             let claims = claims.entry(term).or_default();
             // Two copies of a line that names no author may be ascribed to different servers.
@@ -241,7 +260,9 @@ impl Inquiry<'_> {
         };
         let vote = |line: &Observation| given(line).or_else(|| received_vote(line));
         let mut kept = FxHashMap::<_, (Id, &Observation)>::default();
-        for line in self.cluster.merged(|line| line.is_signed && vote(line).is_some()) {
+        let lines =
+            self.cluster.merged(self.pace, |line| line.is_signed && vote(line).is_some()).ok()?;
+        for line in self.pace.over(lines) {
             let (voter, term, candidate) = vote(line)?;
             let has_arrived = self.received.contains(&(voter, term, candidate));
             let Some(&(first, earlier)) = kept.get(&(voter, term)) else {

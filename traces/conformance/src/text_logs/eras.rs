@@ -4,8 +4,10 @@
 use std::collections::BTreeMap;
 
 use crate::cluster::log_tree::Term;
+use crate::error::Error;
 use crate::input::timestamps::{self, SECOND, Time};
 use crate::lines::observation::{Cluster, Id, Kind, Observation};
+use crate::pace::Pace;
 
 /// A line with a lower term than its server had before.
 #[derive(Clone, Copy)]
@@ -41,9 +43,9 @@ pub(super) fn is_alone(cluster: &Cluster, fall: &Fall, term: Term) -> bool {
     })
 }
 
-pub(super) fn split(mut rest: Cluster) -> Vec<Cluster> {
+pub(super) fn split(mut rest: Cluster, pace: &Pace<'_>) -> Result<Vec<Cluster>, Error> {
     let mut eras = Vec::new();
-    while let Some(fall) = first_restart(&rest) {
+    while let Some(fall) = first_restart(&rest, pace) {
         let next = falls(&rest.logs[&fall.line.author]).find(|next| next.index > fall.index);
         let until = next.map_or(Time::MAX, |next| next.since);
         let mut logs = BTreeMap::<Id, Vec<_>>::new();
@@ -56,7 +58,7 @@ pub(super) fn split(mut rest: Cluster) -> Vec<Cluster> {
                     && (line.is_start() || line.is_preamble())
             };
             let opening = lines[..cut].iter().rev().take(2).take_while(is_opening).count();
-            logs.insert(*server, lines.drain(..cut - opening).collect());
+            logs.insert(*server, pace.collect(lines.drain(..cut - opening))?);
         }
         logs.retain(|_, lines| !lines.is_empty());
         rest.logs.retain(|_, lines| !lines.is_empty());
@@ -67,6 +69,7 @@ pub(super) fn split(mut rest: Cluster) -> Vec<Cluster> {
             ..rest
         });
     }
+    pace.check()?;
     eras.push(rest);
     let are_several = eras.len() > 1;
     for era in eras.iter_mut().filter(|_| are_several) {
@@ -75,11 +78,11 @@ pub(super) fn split(mut rest: Cluster) -> Vec<Cluster> {
         let time = timestamps::text(era.lines().map(|line| line.time).min().unwrap_or(0));
         era.label.push(format!("{} {time}", if is_restored { "restored at" } else { "run from" }));
     }
-    eras
+    Ok(eras)
 }
 
 /// Returns the first fall after which the cluster uses its terms again.
-fn first_restart(cluster: &Cluster) -> Option<Fall> {
+fn first_restart(cluster: &Cluster, pace: &Pace<'_>) -> Option<Fall> {
     let is_restart = |fall: &Fall| {
         let later = |lines: &Vec<Observation>| {
             let is_news = |line: &&Observation| {
@@ -101,6 +104,7 @@ fn first_restart(cluster: &Cluster) -> Option<Fall> {
         falls(lines)
             .filter(|fall| fall.line.is_fresh() && fall.line.time != 0)
             .take(100)
+            .take_while(|_| pace.check().is_ok())
             .find(is_restart)
     };
     cluster.logs.values().map(Vec::as_slice).filter_map(first).min_by_key(|fall| fall.line.time)

@@ -25,6 +25,7 @@ use crate::input::files::File;
 use crate::lines::evidence::{Gaps, Suspicion};
 use crate::lines::observation::{Cluster, Glossary, Id, Observation};
 use crate::logs::Logs;
+use crate::pace::Pace;
 pub(crate) use scanning::Marks;
 pub(crate) use sentence::Sentence;
 
@@ -38,7 +39,7 @@ pub(crate) struct Dialect {
     /// Finds the author in the parts that the logger adds to every sentence.
     pub author: fn(&mut Sentence<'_>) -> Option<Id>,
     /// Fills in what the lines of a server show only together.
-    pub complete: fn(&mut Vec<Observation>),
+    pub complete: fn(&mut Vec<Observation>, &Pace<'_>),
     /// Whether servers name their peers so often that strangers belong to different clusters.
     pub names_peers: bool,
     /// The protocol's word for a term, and its name for the invariant that a term has one leader.
@@ -71,12 +72,13 @@ impl Dialect {
         translate: fn(&Cluster, &mut Logs<'_, L>) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let read = sources::read(self, files, logs.stop)?;
+        let pace = &Pace::new(logs.stop);
         let names: Vec<_> = files.iter().map(|file| file.name.clone()).collect();
         let (mut skipped, mut notes) = (read.lines, read.notes);
         let mut gaps = read.gaps;
         logs.is_complete &= !files.iter().any(|file| file.cut.is_found());
         logs.files.clone_from(&names);
-        for mut cluster in clusters::separate(self, read.streams, read.glossary, &names)? {
+        for mut cluster in clusters::separate(self, read.streams, read.glossary, &names, pace)? {
             logs.begin_cluster(cluster.label.join(", "));
             logs.files.clone_from(&names);
             gaps.drain(..).for_each(|gap| logs.note_missing(gap));
@@ -84,13 +86,15 @@ impl Dialect {
             logs.notes.extend(ordering::align_clocks(&mut cluster));
             logs.gaps = Gaps::Lines;
             if let Some(panic) =
-                cluster.lines().find(|line| contradictions::is_newcomer(&cluster, line))
+                pace.over(cluster.lines()).find(|line| contradictions::is_newcomer(&cluster, line))
             {
                 let (at, name) = (logs.location(panic.place), cluster.subject(panic.author));
                 logs.note(format!("{at}: the new member {name} panics, probably at a late message for the former member at its address"));
             }
             let suspicion;
-            (logs.contradiction, suspicion) = contradictions::first(&cluster, self.words, &names)?;
+            (logs.contradiction, suspicion) =
+                contradictions::first(&cluster, self.words, &names, pace)?;
+            pace.check()?;
             logs.is_compared =
                 cluster.logs.len() > 1 && cluster.lines().any(|line| line.leader().is_some());
             translate(&cluster, logs)?;
@@ -136,6 +140,7 @@ impl<L: Serialize + DeserializeOwned + Default> Logs<'_, L> {
         {
             lines.push(L::default());
         }
+        self.check_stop()?;
         self.places += u64::from(!lines.is_empty());
         for line in lines {
             let server = Numbers(&cluster.glossary, &mut self.names).of(seen.author)?;

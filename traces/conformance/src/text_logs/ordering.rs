@@ -4,20 +4,27 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use base::sort::SharedSort;
-use rustc_hash::FxHashMap;
 
+use crate::error::Error;
 use crate::input::timestamps::{SECOND, Time};
 use crate::lines::observation::{Answer, Cluster, Kind, Observation};
+use crate::pace::Pace;
 
 /// Merges the lines that one server has in several files.
-pub(super) fn merge(streams: Vec<Vec<Observation>>) -> Vec<Observation> {
-    let mut stretches: Vec<_> = streams.into_iter().flat_map(stretches).collect();
+pub(super) fn merge(
+    streams: Vec<Vec<Observation>>,
+    pace: &Pace<'_>,
+) -> Result<Vec<Observation>, Error> {
+    let split = streams.into_iter().map(|lines| stretches(lines, pace));
+    let mut stretches: Vec<_> =
+        split.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
     if stretches.len() == 1 {
-        return stretches.remove(0);
+        return Ok(stretches.remove(0));
     }
     // Of two copies, the longer one stays, which has more of its lines in their true order.
     stretches.sort_cold_by_key(|lines| Reverse(lines.len()));
-    remove_copies(&mut stretches);
+    remove_copies(&mut stretches, pace);
+    pace.check()?;
     let terms = |lines: &[Observation]| {
         (lines.iter().find_map(|line| line.term), lines.iter().rev().find_map(|line| line.term))
     };
@@ -36,24 +43,28 @@ pub(super) fn merge(streams: Vec<Vec<Observation>>) -> Vec<Observation> {
         let coarse = stretches[index].iter_mut().take_while(|line| line.time == end - end % SECOND);
         coarse.for_each(|line| line.time = end);
     }
-    let mut by_time = stretches.concat();
+    let mut by_time = pace.collect(stretches.iter().flatten())?;
     by_time.sort_by_key(|line| line.time);
+    pace.check()?;
     // If a clock was set back, the terms still show the order.
-    stretches.sort_cold_by_key(|lines| terms(lines));
+    let mut by_term = Vec::from_iter(&stretches);
+    by_term.sort_cold_by_key(|lines| terms(lines));
     let has_restart =
-        by_time.iter().skip_while(|line| line.term <= Some(1)).any(Observation::is_fresh);
+        by_time.iter().skip_while(|line| line.term <= Some(1)).any(|line| line.is_fresh());
     let is_rising = |lines: &mut dyn Iterator<Item = &Observation>| {
         lines.filter_map(|line| line.term).is_sorted()
     };
-    if !has_restart && !is_rising(&mut by_time.iter()) && is_rising(&mut stretches.iter().flatten())
+    if !has_restart
+        && !is_rising(&mut by_time.iter().copied())
+        && is_rising(&mut by_term.iter().copied().flatten())
     {
-        return stretches.concat();
+        by_time = pace.collect(by_term.into_iter().flatten())?;
     }
-    by_time
+    pace.collect(by_time.into_iter().copied())
 }
 
 /// Splits lines where their time goes back, or their term within one tick of the clock.
-fn stretches(mut lines: Vec<Observation>) -> Vec<Vec<Observation>> {
+fn stretches(mut lines: Vec<Observation>, pace: &Pace<'_>) -> Result<Vec<Vec<Observation>>, Error> {
     // Two appenders write each line twice. Only the voters are said twice by the server itself.
     lines.dedup_by_key(|line| {
         (
@@ -65,7 +76,7 @@ fn stretches(mut lines: Vec<Observation>) -> Vec<Vec<Observation>> {
         )
     });
     let (mut starts, mut time, mut termed) = (Vec::new(), 0, (None, 0));
-    for (index, line) in lines.iter_mut().enumerate() {
+    for (index, line) in pace.over(&mut lines).enumerate() {
         // Threads of one server take the time a moment before they write.
         if line.term.is_none() && (time - SECOND / 20..time).contains(&line.time) {
             line.time = time;
@@ -77,29 +88,31 @@ fn stretches(mut lines: Vec<Observation>) -> Vec<Vec<Observation>> {
         time = line.time;
         termed = if line.term.is_some() { (line.term, time) } else { termed };
     }
-    let mut stretches: Vec<_> =
-        starts.into_iter().rev().map(|start| lines.split_off(start)).collect();
+    pace.check()?;
+    let tails = starts.into_iter().rev().map(|start| pace.collect(lines.drain(start..)));
+    let mut stretches = tails.collect::<Result<Vec<_>, _>>()?;
     lines.shrink_to_fit();
     stretches.push(lines);
     stretches.reverse();
-    stretches
+    Ok(stretches)
 }
 
 /// Removes the lines that an earlier stretch has, too. Only where stretches overlap are lines remembered.
-fn remove_copies(stretches: &mut Vec<Vec<Observation>>) {
+fn remove_copies(stretches: &mut Vec<Vec<Observation>>, pace: &Pace<'_>) {
     let [starts, ends] = [<[Observation]>::first, <[Observation]>::last].map(|pick| {
         let mut seconds: Vec<_> =
             stretches.iter().filter_map(|lines| Some(pick(lines)?.time / SECOND)).collect();
         seconds.sort_unstable();
         seconds
     });
-    let mut owners = FxHashMap::default();
+    let mut owners = BTreeMap::new();
     for (number, lines) in stretches.iter_mut().enumerate() {
         lines.retain(|line| {
             let second = line.time / SECOND;
             let covering = starts.partition_point(|start| *start <= second)
                 - ends.partition_point(|end| *end < second);
-            covering == 1
+            !pace.goes_on()
+                || covering == 1
                 || *owners.entry((second, line.kind, line.term, line.peer)).or_insert(number)
                     == number
         });

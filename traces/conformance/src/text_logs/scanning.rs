@@ -7,7 +7,7 @@ use memchr::{memchr, memchr_iter, memrchr};
 
 use crate::error::Error;
 use crate::input::files::File;
-use crate::logs::Stop;
+use crate::pace::Stop;
 
 /// A search for several words at once.
 pub(crate) enum Marks {
@@ -42,7 +42,7 @@ impl Marks {
         stop: Stop<'_>,
         visit: &mut dyn FnMut(u32, &str) -> ControlFlow<()>,
     ) -> Result<u32, Error> {
-        let (mut text, mut total, mut blocks) = (file.text()?, 0, 0_u32);
+        let (mut text, mut total) = (file.text()?, 0);
         while let Some((numbers, block)) = text.next_lines()? {
             let (mut number, mut end) = (numbers.start, 0);
             while numbers.end > file.first_known
@@ -59,8 +59,8 @@ impl Marks {
                     return Ok(number);
                 }
             }
-            (total, blocks) = (numbers.end - 1, blocks + 1);
-            if blocks.is_multiple_of(8) && stop() {
+            total = numbers.end - 1;
+            if stop() {
                 return Err(Error::Stopped);
             }
         }

@@ -10,7 +10,7 @@ use crate::input::rotation;
 use crate::input::timestamps::{self, SECOND};
 use crate::lines::observation::{Glossary, Id, Kind, NOBODY, Observation};
 use crate::lines::spool::Place;
-use crate::logs::Stop;
+use crate::pace::{Pace, Stop};
 
 /// Of consecutive warnings, only this many are kept at each end, so that a flood needs no memory.
 const WARNINGS: usize = 64;
@@ -70,18 +70,21 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
         read.gaps
             .extend(gap.map(|line| format!("{}:{line}: journald has dropped lines", file.name)));
     }
+    let pace = &Pace::new(stop);
     let times = || sources.values().map(|source| source.lines[0].time);
     let dated = times().find(|time| timestamps::has_year(*time));
     // Rotated files of one log have one author, whom some of them may not name.
     let mut families = BTreeMap::<_, Vec<_>>::new();
     for ((file, prefix, group), mut source) in sources {
-        source.settle(dated, &read.glossary);
+        source.settle(dated, &read.glossary, pace);
+        pace.check()?;
         let family = rotation::family(&files[file as usize].name);
         families.entry((family, prefix, group)).or_default().push(source.lines);
     }
     for ((family, prefix, group), mut sources) in families {
         let name = prefix.unwrap_or_else(|| read.glossary.id(family));
         let author = usual_author(&sources, &read.glossary).unwrap_or(name);
+        pace.check()?;
         if sources.iter().any(|lines| {
             is_interleaved(&turns(lines))
                 && lines.iter().any(|line| !line.is_signed && line.kind.role().is_some())
@@ -95,8 +98,10 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
                 .flatten()
                 .for_each(|line| line.is_guessed |= line.leader().is_some());
         }
-        let streams = sources.into_iter().flat_map(|lines| by_author(lines, author));
-        read.streams.extend(streams.map(|lines| Stream { group, lines }));
+        for lines in sources {
+            let streams = by_author(lines, author, pace)?;
+            read.streams.extend(streams.into_iter().map(|lines| Stream { group, lines }));
+        }
     }
     Ok(read)
 }
@@ -151,9 +156,9 @@ impl Source {
     }
 
     /// Puts the oldest line first, and completes times and names. `dated` is a time with a year from any log.
-    fn settle(&mut self, dated: Option<i64>, glossary: &Glossary) {
+    fn settle(&mut self, dated: Option<i64>, glossary: &Glossary, pace: &Pace<'_>) {
         let trend = |key: fn(&Observation) -> Option<i64>| -> i64 {
-            let keys = || self.lines.iter().filter_map(key);
+            let keys = || pace.over(&self.lines).filter_map(key);
             keys().zip(keys().skip(1)).map(|(one, next)| (next - one).signum()).sum()
         };
         let trends = [
@@ -168,7 +173,7 @@ impl Source {
         let mut latest = timestamps::near(first, dated.unwrap_or(0));
         // The leader in a line that has lost its time could be of any run.
         self.lines.retain(|line| first == 0 || line.time != 0 || line.kind != Kind::Follows);
-        for line in &mut self.lines {
+        for line in pace.over(&mut self.lines) {
             // Some servers write whole seconds in some lines, and fractions in others.
             let time = timestamps::near(line.time, latest);
             if time != 0 && time != latest - latest % SECOND {
@@ -203,15 +208,21 @@ fn turns(lines: &[Observation]) -> Vec<Id> {
 }
 
 fn is_interleaved(turns: &[Id]) -> bool {
-    turns.len() > BTreeSet::from_iter(turns).len()
+    let mut known = BTreeSet::new();
+    turns.iter().any(|author| !known.insert(author))
 }
 
 /// Splits the lines of a source. A line without an author belongs to that of the lines around it, or to `usual`.
-fn by_author(mut lines: Vec<Observation>, usual: Id) -> Vec<Vec<Observation>> {
+fn by_author(
+    mut lines: Vec<Observation>,
+    usual: Id,
+    pace: &Pace<'_>,
+) -> Result<Vec<Vec<Observation>>, Error> {
+    pace.check()?;
     let turns = turns(&lines);
     if turns.len() <= 1 {
         lines.iter_mut().for_each(|line| line.author = *turns.first().unwrap_or(&usual));
-        return vec![lines];
+        return Ok(vec![lines]);
     }
     let is_interleaved = is_interleaved(&turns);
     let mut next = turns[turns.len() - 1];
@@ -219,9 +230,10 @@ fn by_author(mut lines: Vec<Observation>, usual: Id) -> Vec<Vec<Observation>> {
         next = if line.author == NOBODY { next } else { line.author };
         next
     });
-    let (following, mut streams) = (Vec::from_iter(following), BTreeMap::<_, Vec<_>>::new());
+    let following = pace.collect(following)?;
+    let mut counts = BTreeMap::new();
     let mut latest = (turns[0], 0);
-    for (mut line, next) in lines.into_iter().zip(following.into_iter().rev()) {
+    for (line, next) in pace.over(&mut lines).zip(following.into_iter().rev()) {
         if line.author == NOBODY {
             // These lines come just before the one in which their server takes its new role.
             let announces = matches!(
@@ -235,7 +247,31 @@ fn by_author(mut lines: Vec<Observation>, usual: Id) -> Vec<Vec<Observation>> {
             line.author = if is_next { next } else { latest.0 };
         }
         latest = (line.author, line.time);
-        streams.entry(line.author).or_default().push(line);
+        *counts.entry(line.author).or_default() += 1;
     }
-    streams.into_values().collect()
+    deal(lines, &counts, pace)
+}
+
+/// Moves each line to the list of its author. Begins at the end, so that the lines are never in memory twice.
+fn deal(
+    mut lines: Vec<Observation>,
+    counts: &BTreeMap<Id, usize>,
+    pace: &Pace<'_>,
+) -> Result<Vec<Vec<Observation>>, Error> {
+    // An allocator may copy a list to shrink it, so the number of pieces is fixed.
+    const PIECES: usize = 32;
+    let piece = lines.len().div_ceil(PIECES);
+    let mut streams = BTreeMap::new();
+    while !lines.is_empty() {
+        for line in pace.over(lines.drain(lines.len().saturating_sub(piece)..).rev()) {
+            streams
+                .entry(line.author)
+                .or_insert_with(|| Vec::with_capacity(counts[&line.author]))
+                .push(line);
+        }
+        pace.check()?;
+        lines.shrink_to_fit();
+    }
+    streams.values_mut().for_each(|lines| lines.reverse());
+    Ok(streams.into_values().collect())
 }

@@ -12,7 +12,8 @@ use crate::lines::evidence::{Contradiction, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observation::Cluster;
 use crate::lines::spool::Place;
-use crate::logs::{Format, LINES_BETWEEN_STOPS, Logs, Stop};
+use crate::logs::{Format, Logs};
+use crate::pace::{LINES_BETWEEN_STOPS, Pace, Stop};
 use crate::report::{Coverage, Exposed, Refusal, Report, ServerReport, Suspect, Verdict};
 use crate::validation::protocol::{Protocol, Run, Setup, Usage};
 use crate::validation::schedule::{Blocked, Observer, Order, Pass};
@@ -102,7 +103,33 @@ impl<'a, P: Protocol> Case<'a, P> {
 
     /// Returns the report, and the assumptions under which the model explains the logs without a seeded bug.
     pub(crate) fn judge(&self, format: &Format<P::Line>) -> Result<(Report, Setup), Error> {
-        let ended = self.furthest()?;
+        self.report(format, self.furthest()?)
+    }
+
+    /// Returns the report on logs whose reader had found a contradiction before it was stopped.
+    pub(crate) fn refused_before_stop(
+        logs: &'a Logs<'a, P::Line>,
+        format: &Format<P::Line>,
+    ) -> Option<Report> {
+        let case = Self {
+            logs,
+            stop: logs.stop,
+            survey: P::Survey::default(),
+            observed: Cluster::default(),
+            variants: 0,
+        };
+        case.contradiction()?;
+        let ended = Ended {
+            setup: Setup::default(),
+            explained: vec![0; logs.names.all().len()],
+            blocked: None,
+            usage: Usage::default(),
+            is_stopped: true,
+        };
+        case.report(format, ended).ok().map(|(report, _)| report)
+    }
+
+    fn report(&self, format: &Format<P::Line>, ended: Ended) -> Result<(Report, Setup), Error> {
         let unknown = self.why_unknown(&ended, format.unit);
         let refused = ended.blocked.as_ref().filter(|(blocked, _)| self.is_refused(blocked));
         let refusal = match refused {
@@ -128,7 +155,8 @@ impl<'a, P: Protocol> Case<'a, P> {
             skipped: self.logs.skipped,
             servers: self.servers(&ended.explained),
             refusal,
-            diagnosis_stopped: suspects.is_none(),
+            diagnosis_stopped: suspects.is_none()
+                || ended.is_stopped && verdict == Verdict::Refused,
             suspects: suspects.unwrap_or_default(),
             fields: self.logs.census.unchecked(),
             coverage: self.coverage(ended.usage),
@@ -308,7 +336,11 @@ impl<'a, P: Protocol> Case<'a, P> {
         explained: u64,
     ) -> Result<Option<Place>, Error> {
         let mut lines = self.logs.spool.cursor(blocked.server);
-        (0..explained).try_for_each(|_| lines.next().map(drop))?;
+        let pace = Pace::new(self.stop);
+        pace.over(0..explained).try_for_each(|_| lines.next().map(drop))?;
+        if pace.check().is_err() {
+            return Ok(None);
+        }
         let Some((_, refused)) = lines.next()? else { return Ok(None) };
         let (run, mut origin) = (self.begin(setup), None);
         let mut fields = blocked.mismatch.fields.iter().map(|one| &*one.field);

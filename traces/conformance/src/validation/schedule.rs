@@ -9,7 +9,8 @@ use serde::de::DeserializeOwned;
 
 use crate::cluster::servers::{Server, Servers};
 use crate::lines::spool::{Cursor, Place};
-use crate::logs::{LINES_BETWEEN_STOPS, Logs, Stop};
+use crate::logs::Logs;
+use crate::pace::{LINES_BETWEEN_STOPS, Stop};
 use crate::validation::protocol::{Mismatch, Run};
 
 /// Sees each line after it was explained.

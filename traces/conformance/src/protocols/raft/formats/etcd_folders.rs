@@ -8,6 +8,7 @@ use base::sort::SharedSort;
 use super::etcd_records::{Record, Records};
 use crate::error::Error;
 use crate::input::files::File;
+use crate::pace::Pace;
 
 /// The files of one member, in their order.
 pub(super) struct Member<'a> {
@@ -23,7 +24,7 @@ impl Member<'_> {
 }
 
 /// Returns the members. A member occurs several times if it has directories that are no copies of each other.
-pub(super) fn by_member<'a>(files: &[&'a File]) -> Result<Vec<Member<'a>>, Error> {
+pub(super) fn by_member<'a>(files: &[&'a File], pace: &Pace<'_>) -> Result<Vec<Member<'a>>, Error> {
     // etcd keeps a copy of a file that it has repaired, and prepares the next file under a temporary name.
     let is_used = |file: &&&File| {
         file.is_named || !(file.name.ends_with(".broken") || file.name.ends_with(".tmp"))
@@ -43,14 +44,14 @@ pub(super) fn by_member<'a>(files: &[&'a File]) -> Result<Vec<Member<'a>>, Error
             ));
         };
         let known = folders.entry((Path::new(&file.name).parent(), cluster, id)).or_default();
-        if !add_copies(known, &[file])? {
+        if !add_copies(known, &[file], pace)? {
             known.push(file);
         }
     }
     let mut members = Vec::<Member<'_>>::new();
     'folders: for ((_, cluster, id), files) in folders {
         for known in members.iter_mut().filter(|known| (known.cluster, known.id) == (cluster, id)) {
-            if add_copies(&mut known.files, &files)? {
+            if add_copies(&mut known.files, &files, pace)? {
                 continue 'folders;
             }
         }
@@ -63,11 +64,15 @@ pub(super) fn by_member<'a>(files: &[&'a File]) -> Result<Vec<Member<'a>>, Error
 }
 
 /// Adds files if one of them is a copy of a known one, of which the longer one stays. Returns whether that is so.
-fn add_copies<'a>(known: &mut Vec<&'a File>, files: &[&'a File]) -> Result<bool, Error> {
+fn add_copies<'a>(
+    known: &mut Vec<&'a File>,
+    files: &[&'a File],
+    pace: &Pace<'_>,
+) -> Result<bool, Error> {
     let mut new = Vec::new();
     'files: for file in files {
         for other in known.iter_mut() {
-            if let Some(longer) = longer_copy(other, file)? {
+            if let Some(longer) = longer_copy(other, file, pace)? {
                 *other = longer;
                 continue 'files;
             }
@@ -79,9 +84,13 @@ fn add_copies<'a>(known: &mut Vec<&'a File>, files: &[&'a File]) -> Result<bool,
     Ok(has_copy)
 }
 
-fn longer_copy<'a>(one: &'a File, other: &'a File) -> Result<Option<&'a File>, Error> {
+fn longer_copy<'a>(
+    one: &'a File,
+    other: &'a File,
+    pace: &Pace<'_>,
+) -> Result<Option<&'a File>, Error> {
     let (mut first, mut second) = (Records::of(one)?, Records::of(other)?);
-    loop {
+    while pace.goes_on() {
         match (first.next()?.is_some(), second.next()?.is_some()) {
             (_, false) => return Ok(Some(one)),
             (false, _) => return Ok(Some(other)),
@@ -89,4 +98,5 @@ fn longer_copy<'a>(one: &'a File, other: &'a File) -> Result<Option<&'a File>, E
             _ => {}
         }
     }
+    Err(Error::Stopped)
 }

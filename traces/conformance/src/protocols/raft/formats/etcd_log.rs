@@ -3,6 +3,7 @@
 
 use crate::input::timestamps::{SECOND, stamps};
 use crate::lines::observation::{Answer, End, Id, Kind, Observation, Warning};
+use crate::pace::Pace;
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {
@@ -234,7 +235,7 @@ fn remove_false_leaders(lines: &mut Vec<Observation>) {
     });
 }
 
-fn complete(lines: &mut Vec<Observation>) {
+fn complete(lines: &mut Vec<Observation>, _: &Pace<'_>) {
     remove_false_leaders(lines);
     // A member becomes a follower just before it says that it starts.
     lines.dedup_by(|next, line| {

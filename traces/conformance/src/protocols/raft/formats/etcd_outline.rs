@@ -11,7 +11,7 @@ use crate::cluster::servers::Names;
 use crate::error::Error;
 use crate::lines::evidence::Contradiction;
 use crate::lines::spool::Place;
-use crate::logs::{LINES_BETWEEN_STOPS, Stop};
+use crate::pace::{LINES_BETWEEN_STOPS, Stop};
 
 /// Consecutive entries of one term.
 #[derive(Clone, Copy)]

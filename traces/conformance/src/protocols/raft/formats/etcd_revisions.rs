@@ -8,12 +8,13 @@ use super::etcd_records::{Record, Records};
 use super::protobuf::Fields;
 use crate::error::Error;
 use crate::input::files::File;
+use crate::pace::Pace;
 
 /// Returns the index of the entry that made each revision, as far as some log shows all entries from the first one.
 /// An empty store has the revision 1, which no entry made.
 pub(super) fn indices(files: &[&File]) -> Result<Vec<u64>, Error> {
     let mut longest = Vec::new();
-    for member in by_member(files)? {
+    for member in by_member(files, &Pace::new(&|| false))? {
         let mut store = Store { indices: vec![0, 0], ..Store::default() };
         let (mut uncommitted, mut applied) = (VecDeque::<(u64, Vec<u8>)>::new(), 0);
         for file in member.files {

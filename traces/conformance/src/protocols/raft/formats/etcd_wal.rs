@@ -17,12 +17,13 @@ use crate::input::files::File;
 use crate::lines::evidence::Gaps;
 use crate::lines::spool::Place;
 use crate::logs::Logs;
+use crate::pace::Pace;
 
 type Changes = BTreeMap<(Term, Index), Change>;
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
     let mut clusters = BTreeMap::<_, Vec<_>>::new();
-    by_member(files)?
+    by_member(files, &Pace::new(logs.stop))?
         .into_iter()
         .for_each(|member| clusters.entry(member.cluster).or_default().push(member));
     let are_several = clusters.len() > 1;
@@ -35,8 +36,9 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
             } else {
                 run
             });
-            cluster(&members, logs)?;
+            let read = cluster(&members, logs);
             logs.gaps = if is_certain { logs.gaps } else { Gaps::Origin };
+            read?;
         }
     }
     Ok(())

@@ -3,6 +3,7 @@
 
 use crate::input::timestamps::SECOND;
 use crate::lines::observation::{Answer, Id, Kind, Observation, Warning};
+use crate::pace::Pace;
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {
@@ -136,12 +137,12 @@ fn refusal(s: &mut Sentence<'_>) -> Option<Observation> {
 }
 
 /// Gives leaders their terms, and adds what other sentences imply: the leader of a follower, and transfers.
-fn complete(lines: &mut Vec<Observation>) {
+fn complete(lines: &mut Vec<Observation>, pace: &Pace<'_>) {
     let mut role: Option<Observation> = None;
     let (mut has_timed_out, shows_timeouts) =
         (true, lines.iter().any(|line| line.kind == Kind::TimesOut));
     let shows_start = lines.iter().any(Observation::is_start);
-    for mut line in std::mem::take(lines) {
+    for mut line in pace.over(std::mem::take(lines)) {
         match (line.kind, role) {
             (Kind::Leader { .. }, Some(won)) if won.kind == line.kind && line.term.is_none() => {
                 continue;

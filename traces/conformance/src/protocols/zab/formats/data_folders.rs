@@ -8,6 +8,7 @@ use base::sort::SharedSort;
 
 use super::super::line::Zxid;
 use crate::input::files::{File, are_equal};
+use crate::pace::Pace;
 
 /// The files of one server.
 pub(super) struct Folder<'a> {
@@ -32,7 +33,7 @@ fn named(folder: &Path, kind: &str) -> Vec<Zxid> {
     entries(folder).filter_map(|path| zxid_in_name(&path, kind)).collect()
 }
 
-pub(super) fn find<'a>(files: &[&'a File]) -> Vec<Folder<'a>> {
+pub(super) fn find<'a>(files: &[&'a File], pace: &Pace<'_>) -> Vec<Folder<'a>> {
     let mut folders = BTreeMap::<_, Vec<&File>>::new();
     files
         .iter()
@@ -58,7 +59,7 @@ pub(super) fn find<'a>(files: &[&'a File]) -> Vec<Folder<'a>> {
     // Of a directory and its backup, the one with the later files stays.
     let mut at = 0;
     while at < folders.len() {
-        let Some(first) = folders[..at].iter().position(|known| is_copy(known, &folders[at]))
+        let Some(first) = folders[..at].iter().position(|known| is_copy(known, &folders[at], pace))
         else {
             at += 1;
             continue;
@@ -78,12 +79,12 @@ pub(super) fn find<'a>(files: &[&'a File]) -> Vec<Folder<'a>> {
 }
 
 /// Returns whether two directories of one ID have an equal file. The time in each transaction rules out chance.
-fn is_copy(one: &Folder<'_>, other: &Folder<'_>) -> bool {
+fn is_copy(one: &Folder<'_>, other: &Folder<'_>, pace: &Pace<'_>) -> bool {
     one.id == other.id
         && one.files.iter().any(|own| {
             other.files.iter().any(|theirs| {
                 own.path.file_name() == theirs.path.file_name()
-                    && are_equal(own, theirs) == Some(true)
+                    && are_equal(own, theirs, pace) == Some(true)
             })
         })
 }

@@ -17,6 +17,7 @@ use crate::input::files::File;
 use crate::lines::evidence::Gaps;
 use crate::lines::spool::Place;
 use crate::logs::Logs;
+use crate::pace::Pace;
 
 /// Length of the header of a file in bytes.
 const FILE_HEADER: usize = 16;
@@ -38,11 +39,13 @@ pub(super) fn recognises(bytes: &[u8], _: &str) -> bool {
 }
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    let pace = &Pace::new(logs.stop);
     let ensembles = copies::separate(
-        data_folders::find(files),
+        data_folders::find(files, pace),
         |folder| Path::new(&folder.files[0].name),
         |one, other| one.id == other.id,
     );
+    pace.check()?;
     for (label, is_certain, folders) in ensembles {
         logs.begin_cluster(label);
         logs.gaps = if is_certain { Gaps::Lines } else { Gaps::Origin };

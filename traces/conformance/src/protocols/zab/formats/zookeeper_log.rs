@@ -3,6 +3,7 @@
 
 use super::super::line::Zxid;
 use crate::lines::observation::{End, Id, Kind, Observation, Warning};
+use crate::pace::Pace;
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {
@@ -124,9 +125,9 @@ fn notification(s: &mut Sentence<'_>) -> Option<Observation> {
 }
 
 /// Adds whom a server follows, which is its last choice in the election.
-fn complete(lines: &mut Vec<Observation>) {
+fn complete(lines: &mut Vec<Observation>, pace: &Pace<'_>) {
     let (mut leader, mut role) = (None, None);
-    for line in std::mem::take(lines) {
+    for line in pace.over(std::mem::take(lines)) {
         match line.kind {
             Kind::Looking(_) => leader = None,
             Kind::Notified { choice, is_settled }
