@@ -7,6 +7,7 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 use testing::slow_test_sample::seeds;
 
+use crate::cut_files::{assert_no_cut_accuses, layouts};
 use crate::judging::{judge, kept, refused_line, try_judge};
 use crate::own_lines::{RUN, ZAB_RUN};
 use crate::tikv_cluster::Cluster;
@@ -194,4 +195,13 @@ fn a_diagnosis_that_is_stopped_says_so() {
         reports.map(|one| (one.diagnosis_stopped, one.suspects.is_empty())),
         [(true, true), (false, false)]
     );
+}
+
+#[test]
+fn no_cut_in_the_logs_of_a_good_run_accuses_a_server() {
+    seeds("cuts", 200, 6).into_par_iter().for_each(|seed| {
+        for (layout, files) in layouts(&run(seed, "").0).iter().enumerate() {
+            assert_no_cut_accuses(&format!("layout {layout}"), files, seed);
+        }
+    });
 }

@@ -7,7 +7,9 @@ use fastrand::Rng;
 use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
 
-use crate::judging::{data, judge, judge_named, judge_path, refused_line, texts, try_judge};
+use crate::judging::{
+    data, judge, judge_named, judge_path, protocol, refused_line, texts, try_judge,
+};
 use crate::own_lines::RUN;
 
 const HEALTHY: [&str; 10] = [
@@ -22,14 +24,6 @@ const HEALTHY: [&str; 10] = [
     "etcd-3.3",
     "vault",
 ];
-
-fn protocol(name: &str) -> &'static str {
-    if ["zookeeper", "multi", "datalogdir"].iter().any(|word| name.contains(word)) {
-        "zab"
-    } else {
-        "raft"
-    }
-}
 
 fn worst(reports: &[Report]) -> Option<Verdict> {
     reports.iter().map(|report| report.verdict).max()

@@ -26,6 +26,24 @@ pub fn texts(path: &Path) -> Vec<String> {
     files(path).map(|file| String::from_utf8(unpacked(&file)).expect("text")).collect()
 }
 
+/// Returns the protocol of a sample.
+pub fn protocol(name: &str) -> &'static str {
+    if ["zookeeper", "multi", "datalogdir"].iter().any(|word| name.contains(word)) {
+        "zab"
+    } else {
+        "raft"
+    }
+}
+
+/// Returns the files of a sample, decompressed, each with its name.
+pub fn sample(name: &str) -> Vec<(String, Vec<u8>)> {
+    let named = |path: PathBuf| {
+        let name = path.strip_prefix(data("")).expect("a sample").display().to_string();
+        (name.trim_end_matches(".gz").to_owned(), unpacked(&path))
+    };
+    files(&data(name)).map(named).collect()
+}
+
 pub fn judge_path(protocol: &str, path: &Path, is_complete: bool) -> Result<Vec<Report>, Error> {
     let protocol = PROTOCOLS.iter().find(|known| known.name() == protocol).expect("a protocol");
     let mut options = Options::default();
@@ -38,13 +56,24 @@ pub fn judge_named(
     protocol: &str,
     files: &[(impl AsRef<Path>, impl AsRef<[u8]>)],
 ) -> Result<Vec<Report>, Error> {
+    judge_with(protocol, files, &Options::default())
+}
+
+pub fn judge_with(
+    protocol: &str,
+    files: &[(impl AsRef<Path>, impl AsRef<[u8]>)],
+    options: &Options<'_>,
+) -> Result<Vec<Report>, Error> {
     let folder = tempfile::tempdir().expect("a folder");
     for (name, content) in files {
         let path = folder.path().join(name);
         std::fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
         std::fs::write(path, content).expect("a file");
     }
-    judge_path(protocol, folder.path(), false)
+    let protocol = PROTOCOLS.iter().find(|known| known.name() == protocol).expect("a protocol");
+    let mut found = protocol.find(&[folder.path().to_owned()])?;
+    found.strip_prefix(folder.path());
+    protocol.judge(&found, options)
 }
 
 /// Judges files with these contents.

@@ -2,10 +2,12 @@
 //! file.
 
 mod accounts;
+mod cut_files;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod dialects;
 mod incomplete_disks;
 mod incomplete_logs;
+mod json_keys;
 mod judging;
 mod model_runs;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
@@ -14,5 +16,6 @@ mod own_lines;
 mod real_logs;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod seeded_runs;
+mod stops;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod tikv_cluster;
