@@ -8,7 +8,7 @@ use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
 use crate::input::files::File;
 use crate::input::rotation;
-use crate::lines::evidence::{Contradiction, Gaps};
+use crate::lines::evidence::{Contradiction, Cuts, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observation::Cluster;
 use crate::lines::spool::{Place, Spool};
@@ -55,10 +55,7 @@ pub struct Logs<'a, L> {
     pub(crate) notes: Vec<String>,
     /// Evidence that the files lack.
     pub(crate) missing: Vec<String>,
-    /// Numbers of the files that are cut off.
-    cut_files: Vec<u32>,
-    /// Whether any file is cut off, even before it shows whose log it is.
-    pub(crate) is_cut: bool,
+    pub(crate) cuts: Cuts,
     pub(crate) census: Census,
     /// The reason why the lines get no verdict even if the model explains them all.
     pub(crate) doubt: Option<String>,
@@ -94,8 +91,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
             skipped: 0,
             notes: Vec::new(),
             missing: Vec::new(),
-            cut_files: Vec::new(),
-            is_cut: false,
+            cuts: Cuts::None,
             census: Census::default(),
             doubt: None,
             obstacle: None,
@@ -192,13 +188,9 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     /// Notes a file that is cut off. If it is of no cluster, it may be the log of any server.
     pub(crate) fn note_cut(&mut self, file: &File, unit: &str) {
         self.missing.push(file.cut.sentence(&file.name, unit));
-        self.is_cut = true;
+        let is_common = self.is_one_sequence() && self.files[0] == file.name;
+        self.cuts = self.cuts.max(if is_common { Cuts::CommonEnd } else { Cuts::AnyLines });
         self.is_complete = false;
-        match self.files.iter().position(|name| *name == file.name) {
-            Some(number) => self.cut_files.push(number as u32),
-            None if self.gaps == Gaps::None => self.gaps = Gaps::Quorums("a file is cut off"),
-            None => {}
-        }
     }
 
     /// Calls `read` for each line of a text file that is not blank. `read` returns whether the line was about the
@@ -243,15 +235,16 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         if stops { Err(Error::Stopped) } else { Ok(()) }
     }
 
-    /// Returns whether the names of each server's files show their order, and that nothing is missing between them.
+    /// Returns whether the names of each server's files show their order, and that none is missing between them.
     pub(crate) fn has_all_files(&self) -> bool {
         let name = |file: u32| &*self.files[file as usize];
         // Readers that separate clusters also check the order themselves.
         self.label.is_some()
-            || self.servers.iter().flat_map(|log| log.files.windows(2)).all(|pair| {
-                !self.cut_files.contains(&pair[0])
-                    && rotation::is_next(name(pair[0]), name(pair[1]))
-            })
+            || self
+                .servers
+                .iter()
+                .flat_map(|log| log.files.windows(2))
+                .all(|pair| rotation::is_next(name(pair[0]), name(pair[1])))
     }
 
     /// Returns the servers that have at least one line.

@@ -48,6 +48,8 @@ pub fn assert_no_cut_accuses(name: &str, files: &Files, seed: u64) -> Vec<&'stat
         files.iter_mut().filter(|(name, _)| !name.ends_with("myid") && !name.contains("snapshot"));
     let mut cut = Vec::new();
     for (name, bytes) in random.choose_multiple(logs, 1 + seed as usize % 2) {
+        // Readers stop at the zeros behind the last record, and a cut there loses nothing.
+        bytes.truncate(bytes.iter().rposition(|byte| *byte != 0).unwrap() + 1);
         *bytes = packed(bytes);
         let most = if random.u8(..4) == 0 { bytes.len().min(200) } else { bytes.len() };
         bytes.truncate(random.usize(..most));
@@ -93,7 +95,7 @@ fn a_cut_in_any_format_is_named_and_accuses_nobody() {
         cases.extend((0..).map(|layout| format!("{name} {layout}")).zip(layouts(&trace)));
     }
     let formats = cases.par_iter().flat_map_iter(|(name, files)| {
-        seeds(name, 200, 10).flat_map(|seed| assert_no_cut_accuses(name, files, seed))
+        seeds(name, 200, 20).flat_map(|seed| assert_no_cut_accuses(name, files, seed))
     });
     let all: BTreeSet<_> = PROTOCOLS.iter().flat_map(|protocol| protocol.formats()).collect();
     assert_eq!(formats.collect::<BTreeSet<_>>(), all);

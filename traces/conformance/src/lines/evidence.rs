@@ -36,3 +36,13 @@ pub(crate) enum Gaps {
     /// The files may be of different runs, so that not even a contradiction counts.
     Origin,
 }
+
+/// What the cuts in compressed files have taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Cuts {
+    None,
+    /// The end of the one file in which all servers take turns.
+    CommonEnd,
+    /// Lines that may have come before those that were read.
+    AnyLines,
+}

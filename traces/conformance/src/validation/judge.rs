@@ -8,7 +8,7 @@ use rayon::prelude::*;
 
 use crate::cluster::servers::Servers;
 use crate::error::Error;
-use crate::lines::evidence::{Contradiction, Gaps};
+use crate::lines::evidence::{Contradiction, Cuts, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observation::Cluster;
 use crate::lines::spool::Place;
@@ -202,7 +202,7 @@ impl<'a, P: Protocol> Case<'a, P> {
                     Gaps::Lines if unit == "line" => "lines may be missing",
                     _ => "files may be missing or out of order",
                 };
-                let excuse = match self.logs.is_cut {
+                let excuse = match self.logs.cuts != Cuts::None {
                     true => "a file is cut off".to_owned(),
                     false => format!("{missing} (if not, give --complete)"),
                 };
@@ -283,10 +283,9 @@ impl<'a, P: Protocol> Case<'a, P> {
     /// Returns whether nothing that the logs may lack could explain a line.
     fn is_refused(&self, blocked: &Blocked) -> bool {
         let is_certain = match self.logs.gaps {
+            _ if self.logs.cuts == Cuts::AnyLines => false,
             Gaps::None => self.logs.is_complete || self.logs.has_all_files(),
-            Gaps::Quorums(_) => {
-                self.logs.is_complete || blocked.invariant.is_some() && self.logs.has_all_files()
-            }
+            Gaps::Quorums(_) => self.logs.is_complete || blocked.invariant.is_some(),
             Gaps::Lines => self.logs.is_complete && self.logs.obstacle.is_none(),
             Gaps::Origin => false,
         };

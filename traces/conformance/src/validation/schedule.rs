@@ -8,6 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::cluster::servers::{Server, Servers};
+use crate::lines::evidence::Cuts;
 use crate::lines::spool::{Cursor, Place};
 use crate::logs::Logs;
 use crate::pace::{LINES_BETWEEN_STOPS, Stop};
@@ -73,7 +74,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
             cursors,
             logged,
             is_one_sequence,
-            end_together: is_one_sequence && !logs.is_cut,
+            end_together: is_one_sequence && logs.cuts == Cuts::None,
             order,
             attempts: 0,
             stop,
