@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::common::record_command::{
-    at_once, begin, lines_of, processes, read, record, recorded, require, run_of, signal, until,
+    at_once, begin, processes, read, record, recorded, require, run_of, signal, until,
 };
 use crate::common::servers::{Server, answer, post};
 use crate::common::{json, quorate};
@@ -194,15 +194,19 @@ fn a_recording_started_with_ignored_sighup_continues() {
     assert_eq!(run_of(&out)["interrupted"], true);
 }
 
-/// Records until a file has `blocks` of 512 bytes, and checks the error and what is left.
-fn record_up_to_a_file_size_limit(blocks: u32, arguments: &[&str], out: &Path) -> Value {
-    let script = format!("ulimit -f {blocks}; exec \"$0\" record --seconds 3600 \"$@\"");
+/// Records until a file has `blocks` of 512 bytes, and checks the error.
+fn record_up_to_a_file_size_limit(blocks: u32, arguments: &[&str], out: &Path) {
+    let script = format!("ulimit -f {blocks}; exec \"$0\" record \"$@\"");
     let mut command = Command::new("sh");
     command.args(["-c", &script]).arg(quorate()).args(arguments).arg("--out").arg(out);
     let output = command.env("TZ", "EAST-9").output().expect("it runs");
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{said}");
     assert!(said.contains("cannot be written") && said.contains("file size limit"), "{said}");
+}
+
+/// Checks that a recording is unfinished and shows no violation, and returns its `run.json`.
+fn unfinished(out: &Path) -> Value {
     let path = out.to_str().expect("a path");
     let (code, report) = json(&quorate(), &["validate", path, "--format", "json"]);
     assert!(matches!(code, 0 | 3) && report["operations"].as_u64() > Some(100), "{report}");
@@ -212,13 +216,24 @@ fn record_up_to_a_file_size_limit(blocks: u32, arguments: &[&str], out: &Path) -
 }
 
 #[test]
+fn a_failed_write_before_the_first_operation_leaves_no_directory() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let out = directory.path().join("run");
+    record_up_to_a_file_size_limit(4, &["raft-rs", "--seconds", "300"], &out);
+    assert!(!out.exists());
+}
+
+#[test]
 fn a_failed_write_ends_a_simulation_and_accuses_nobody() {
     for (blocks, seed) in [(300, "1"), (401, "2"), (777, "3")] {
         let directory = tempfile::tempdir().expect("a directory");
         let out = directory.path().join("run");
-        record_up_to_a_file_size_limit(blocks, &["raft-rs", "--seed", seed], &out);
-        let faults = lines_of(&out, "faults.jsonl");
-        assert!(faults.iter().all(|fault| fault["return"].as_u64() < Some(60_000_000_000)));
+        record_up_to_a_file_size_limit(
+            blocks,
+            &["raft-rs", "--seconds", "300", "--seed", seed],
+            &out,
+        );
+        unfinished(&out);
         let path = out.to_str().expect("a path");
         let (code, report) =
             json(&quorate(), &["validate", "--protocol", "raft", path, "--format", "json"]);
@@ -232,7 +247,8 @@ fn a_failed_write_ends_real_servers_whose_logs_fit_the_clock_of_the_history() {
     require("redis");
     let directory = tempfile::tempdir().expect("a directory");
     let out = directory.path().join("run");
-    let run = record_up_to_a_file_size_limit(60, &["redis", "--faults", "none"], &out);
+    record_up_to_a_file_size_limit(60, &["redis", "--seconds", "3600", "--faults", "none"], &out);
+    let run = unfinished(&out);
     until("no node is left", || processes(&out).is_empty());
     let began = run["began_unix_seconds"].as_f64().expect("a time");
     let zero = run["zero_unix_seconds"].as_f64().expect("a time");

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use nix::sys::signal::{SigSet, Signal};
 
-use crate::journal::{CALLS, HISTORY, Header, WATCHES};
+use crate::journal::{CALLS, FAULTS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
 use crate::slow_disk::SlowDisk;
 use crate::{
@@ -127,8 +127,6 @@ impl Prepared<'_> {
             description.of_transactions();
         }
         survive_file_size_limit();
-        description.write()?;
-        plan.schedule.write(&directory.join(SCHEDULE))?;
         let is_buffered = system.is_embedded();
         let object = if transactions.is_some() { TRANSACTIONS } else { plan.object.judged_as() };
         let header = Header {
@@ -137,10 +135,16 @@ impl Prepared<'_> {
             versions: system.versions(),
             until: plan.duration.as_nanos() as u64,
         };
-        let mut journal = Journal::open(&directory, header, is_buffered, watch)?;
-        if !watchers.is_empty() {
-            journal.open_watches(&directory)?;
-        }
+        let begin = || -> Result<Journal, Error> {
+            description.write()?;
+            plan.schedule.write(&directory.join(SCHEDULE))?;
+            let mut journal = Journal::open(&directory, header, is_buffered, watch)?;
+            if !watchers.is_empty() {
+                journal.open_watches(&directory)?;
+            }
+            Ok(journal)
+        };
+        let journal = begin().inspect_err(|_| remove_if_useless(&directory, 0))?;
         let output = Output {
             directory: directory.clone(),
             journal,
@@ -201,7 +205,7 @@ fn remove_if_useless(directory: &Path, operations: u64) {
     let has_logs = entries.any(|entry| entry.path().is_dir());
     if operations == 0 && !has_logs {
         // Keeps the files that the user's own commands have written there.
-        for name in [SCHEDULE, RUN, HISTORY, CALLS, WATCHES] {
+        for name in [SCHEDULE, RUN, HISTORY, CALLS, FAULTS, WATCHES] {
             drop(std::fs::remove_file(directory.join(name)));
         }
         drop(std::fs::remove_dir(directory));
