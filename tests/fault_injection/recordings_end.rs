@@ -225,7 +225,7 @@ fn a_failed_write_before_the_first_operation_leaves_no_directory() {
 
 #[test]
 fn a_failed_write_ends_a_simulation_and_accuses_nobody() {
-    for (blocks, seed) in [(300, "1"), (401, "2"), (777, "3")] {
+    for (blocks, seed) in [(200, "1"), (401, "2"), (777, "3")] {
         let directory = tempfile::tempdir().expect("a directory");
         let out = directory.path().join("run");
         record_up_to_a_file_size_limit(

@@ -89,8 +89,10 @@ fn the_order_of_keys_changes_no_report() {
     cases.par_iter().for_each(|(protocol, files)| {
         let expected = reports(protocol, files, str::to_owned);
         for seed in seeds("keys", 10, 3) {
-            let random = &mut Rng::with_seed(seed);
-            let found = reports(protocol, files, |line| shuffled(line, random));
+            // Equal lines stay equal, because a copy of a file is not even counted.
+            let random =
+                |line: &str| Rng::with_seed(seed + u64::from(crc32c::crc32c(line.as_bytes())));
+            let found = reports(protocol, files, |line| shuffled(line, &mut random(line)));
             assert!(found == expected, "{protocol} {} {seed}", files[0].0);
         }
     });

@@ -1,13 +1,13 @@
 //! Writes the files of a recording line by line: each operation when it returns, and each fault when it ends.
 //! Therefore the history can be checked for linearizability even if this program is killed. After a failed write,
-//! nothing more is written to any file, so that they are as a kill would have left them.
+//! nothing more is written to any of its files, so that they are as a kill would have left them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 
 use crate::fault_schedule::moment;
@@ -41,7 +41,14 @@ pub struct Journal {
     processes: AtomicU32,
     /// For each key, the number of calls that may have changed it.
     changed: Mutex<BTreeMap<u64, u64>>,
+    shared: Arc<Shared>,
+}
+
+/// What all files of a journal have in common.
+struct Shared {
     watch: Arc<Watch>,
+    /// Whether a write to one of them has failed.
+    is_broken: AtomicBool,
 }
 
 /// A file to which lines are added.
@@ -52,11 +59,11 @@ struct Lines {
     /// Maximum length of `waiting` in bytes. As soon as there are more, all of them are written to the file.
     most: usize,
     path: PathBuf,
-    watch: Arc<Watch>,
+    shared: Arc<Shared>,
 }
 
 impl Lines {
-    fn open(path: &Path, is_buffered: bool, watch: &Arc<Watch>) -> Result<Lines, Error> {
+    fn open(path: &Path, is_buffered: bool, shared: &Arc<Shared>) -> Result<Lines, Error> {
         let file = File::create(path)
             .map_err(|error| Error::file(path, format!("cannot be written: {error}")))?;
         let most = if is_buffered { BLOCK } else { 0 };
@@ -65,7 +72,7 @@ impl Lines {
             waiting: Vec::with_capacity(most + 256),
             most,
             path: path.to_owned(),
-            watch: Arc::clone(watch),
+            shared: Arc::clone(shared),
         })
     }
 
@@ -76,10 +83,11 @@ impl Lines {
     }
 
     fn write(&mut self) {
-        if self.watch.written().is_ok()
+        if !self.shared.is_broken.load(Ordering::SeqCst)
             && let Err(error) = self.file.write_all(&self.waiting)
         {
-            self.watch.fail(&self.path, &error);
+            self.shared.is_broken.store(true, Ordering::SeqCst);
+            self.shared.watch.fail(&self.path, &error);
         }
         self.waiting.clear();
     }
@@ -125,8 +133,9 @@ impl Journal {
         is_buffered: bool,
         watch: &Arc<Watch>,
     ) -> Result<Journal, Error> {
+        let shared = Arc::new(Shared { watch: Arc::clone(watch), is_broken: false.into() });
         let open = |name, is_buffered| {
-            Lines::open(&directory.join(name), is_buffered, watch).map(Mutex::new)
+            Lines::open(&directory.join(name), is_buffered, &shared).map(Mutex::new)
         };
         let journal = Journal {
             calls: open(CALLS, is_buffered)?,
@@ -136,7 +145,7 @@ impl Journal {
             watches: None,
             processes: AtomicU32::new(0),
             changed: Mutex::default(),
-            watch: Arc::clone(watch),
+            shared,
         };
         let versions = versions.map(|name| format!(",\"versions\":\"{name}\"")).unwrap_or_default();
         journal.add_operation(&format!(
@@ -148,7 +157,8 @@ impl Journal {
     }
 
     pub(crate) fn open_watches(&mut self, directory: &Path) -> Result<(), Error> {
-        self.watches = Some(Mutex::new(Lines::open(&directory.join(WATCHES), false, &self.watch)?));
+        self.watches =
+            Some(Mutex::new(Lines::open(&directory.join(WATCHES), false, &self.shared)?));
         Ok(())
     }
 
@@ -292,7 +302,7 @@ impl Journal {
                 lines.write();
             }
         }
-        self.watch.written()
+        self.shared.watch.written()
     }
 
     /// Writes all waiting lines, and deletes the file of calls, because every call now has a line with its
