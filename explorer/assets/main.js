@@ -5,61 +5,64 @@ import { get, getBytes, post } from './common/api.js';
 import { TopBar, placeOf } from './common/dialogs.js';
 import { GraphPage } from './graph/page.js';
 import { columnsIn } from './history/data.js';
-import { HistoryPage, historyLook } from './history/page.js';
 import { HomePage } from './home/page.js';
 import { icon } from './common/icons.js';
 import { decode, fitsLink, linkOf, readRoute } from './common/links.js';
-import { MeasurePage, MeasuredReport } from './measure-page.js';
+import { MeasurePage } from './measure-page.js';
+import { ResultPage } from './result-page.js';
 import { ScopesPage } from './scopes-page.js';
 import { label } from './common/text.js';
 import { Trace } from './trace/data.js';
-import { TracePage, placeIn } from './trace/page.js';
+import { placeIn } from './trace/page.js';
 import { Tabs, formQuery } from './trace/tabs.js';
+
+// The parts with which a result can begin. Each has a URL.
+const RESULT_KINDS = ['trace', 'history', 'measured', 'outcome'];
 
 // Content of the file that the visitor has opened. Its URL ends with /file, and is valid until the page is
 // reloaded.
 let opened = null;
 
-async function loadTrace(parts, form) {
+async function loadTrace(parts, form, original) {
   const query = formQuery(form);
   if (parts[0] === 'run') return get(`/runs/${encodeURIComponent(parts[1])}/traces/${encodeURIComponent(parts[2])}${query}`);
   if (parts[0] === 'path') return post(`/traces/follow${query}`, await decode(parts[1] ?? ''));
-  const original = await openedHere('trace', parts[1] === 'file');
   if (!query) return original;
   const whole = new Trace(original);
   return post(`/traces/follow${query}`, { ...whole.instance, path: whole.path() });
 }
 
-// Returns a trace or a history, depending on `kind`: the one from the file that the visitor has opened on the
-// page if `isOwn` is true, or else the one that the command line has opened.
-async function openedHere(kind, isOwn) {
-  const data = isOwn ? opened?.[kind] : (await get('/opened?brief=1'))[kind];
-  if (!data) throw new Error(`no ${kind} is open at this URL; after a reload, a file has to be opened again`);
-  return data;
+// Loads all parts of a result, and begins with the one that the URL names.
+async function loadResult(route, content) {
+  const [kind, source] = route.parts;
+  if (!content?.[kind]) throw new Error(`no ${kind} is open at this URL; after a reload, a file has to be opened again`);
+  const ofTrace = content.trace && await loadTabs(route, content.trace);
+  const columns = content.history && await columnsFor(content.history);
+  return { kind: 'result', content: { ...content, kind }, ...ofTrace, columns, isLasting: source !== 'file' };
 }
 
 // Loads the trace, and the branches of it that the URL names. If a branch can no longer be followed, shows
 // the trace without branches, and a notice.
-async function loadTabs({ parts, query }) {
-  const tabs = new Tabs((form) => loadTrace(parts, form));
+async function loadTabs({ parts, query }, original) {
+  const tabs = new Tabs((form) => loadTrace(parts, form, original));
   const wanted = placeIn(query);
   try {
     await tabs.add(query.getAll('b'));
     wanted.forms.forEach((one) => tabs.remember(one));
     await tabs.trace(wanted.here.id, wanted.here.form);
     if (wanted.other) await tabs.trace(wanted.other.id, wanted.other.form);
-    return { kind: 'trace', tabs, first: wanted };
+    return { tabs, first: wanted };
   } catch (error) {
     const here = { id: 0, form: 'found' };
     await tabs.trace(here.id, here.form);
     const notice = { kind: 'bad', text: `The branch or form that the URL names cannot be shown, so you see the original trace: ${error.message}`, hint: error.hint };
-    return { kind: 'trace', tabs, first: { ...wanted, here, other: null, row: null, notice } };
+    return { tabs, first: { ...wanted, here, other: null, row: null, notice } };
   }
 }
 
 // Creates the tabs of a trace that is already loaded.
-function tabsOf(data, load) {
-  const tabs = new Tabs(load);
+function tabsOf(data) {
+  const tabs = new Tabs(null);
   tabs.traces.set('0 found', new Trace(data));
   return tabs;
 }
@@ -72,31 +75,29 @@ async function columnsFor({ handle, omitted }) {
 
 async function loadPage(route) {
   const [page] = route.parts;
-  if (page === 'run' || page === 'path' || page === 'trace') return loadTabs(route);
-  if (page === 'history') {
-    const isOwn = route.parts[1] === 'file';
-    const data = await openedHere('history', isOwn);
-    return { kind: 'history', data, columns: await columnsFor(data), isLasting: !isOwn, look: historyLook(route.query) };
-  }
+  if (page === 'run' || page === 'path') return { kind: 'result', content: { kind: 'trace' }, ...await loadTabs(route) };
+  if (RESULT_KINDS.includes(page)) return loadResult(route, route.parts[1] === 'file' ? opened : await get('/opened?brief=1'));
   if (page === 'graph') return { kind: 'graph', data: await post('/graph', await decode(route.parts[1] ?? '')), start: placeIn(route.query).row };
   if (page === 'measure') return { kind: 'measure', models: await get('/models'), wanted: { protocol: route.parts[1], experiment: route.parts[2], query: route.query } };
   if (page === 'compare') return { kind: 'scopes', models: await get('/models'), wanted: { protocol: route.parts[1], scopes: route.parts.slice(2) } };
   if (page !== undefined && page !== 'home') throw new Error(`the explorer has no page ${page}`);
   const what = await get('/opened?brief=1');
-  if (page === undefined && what.kind === 'trace') return { kind: 'trace', tabs: tabsOf(what.trace, (form) => loadTrace(['trace'], form)), first: placeIn(route.query), address: '#/trace' };
-  if (page === undefined && what.kind === 'history') return { kind: 'history', data: what.history, columns: await columnsFor(what.history), isLasting: true, look: historyLook(route.query), address: '#/history' };
+  if (page === undefined && RESULT_KINDS.includes(what.kind)) {
+    const address = [`#/${what.kind}`, route.query.toString()].filter(Boolean).join('?');
+    return { ...await loadResult({ ...route, parts: [what.kind] }, what), address };
+  }
   return { kind: 'home', wanted: what.start ? { ...what.start, network: what.network } : null };
 }
 
 async function openTrace(trace) {
-  opened = { trace };
+  opened = { kind: 'trace', trace };
   const whole = new Trace(trace);
   location.hash = fitsLink(whole) && !whole.observed ? await linkOf(whole, whole.violation ?? 0) : '#/trace/file';
 }
 
-function openHistory(data) {
-  opened = { history: data };
-  location.hash = '#/history/file';
+function openResult(content) {
+  opened = content;
+  location.hash = `#/${content.kind}/file`;
 }
 
 // Returns the part of the URL that names the shown trace or history. A change of this part loads the page
@@ -133,22 +134,21 @@ function App() {
   }, []);
   const { page, error, key } = state;
   // The page of a trace sets the title itself, because it depends on the selected tab.
-  useEffect(() => { if (page?.kind !== 'trace') document.title = titleOf(page); }, [page]);
+  useEffect(() => { if (!page?.tabs || page.content.history) document.title = titleOf(page); }, [page]);
   if (error) return html`<${Problem} error=${error} />`;
   if (!page) return html`<p class="loading">Loading…</p>`;
-  if (page.kind === 'home') return html`<${HomePage} key=${key} wanted=${page.wanted} openTrace=${openTrace} openHistory=${openHistory} />`;
+  if (page.kind === 'home') return html`<${HomePage} key=${key} wanted=${page.wanted} openTrace=${openTrace} openResult=${openResult} />`;
   if (page.kind === 'measure') return html`<${MeasurePage} key=${key} models=${page.models} wanted=${page.wanted} />`;
   if (page.kind === 'scopes') return html`<${ScopesPage} key=${key} models=${page.models} wanted=${page.wanted} />`;
   if (page.kind === 'graph') return html`<${GraphPage} key=${key} data=${page.data} start=${page.start} place=${placeOf(page.data)} />`;
-  if (page.kind === 'history') return html`<${HistoryPage} key=${key} data=${page.data} columns=${page.columns} look=${page.look} isLasting=${page.isLasting} hasServer=${true} place="a recorded history" />`;
-  return html`<${TracePage} key=${key} tabs=${page.tabs} first=${page.first} hasServer=${true} />`;
+  return html`<${ResultPage} key=${key} ...${page} hasServer=${true} />`;
 }
 
 function titleOf(page) {
   if (page?.kind === 'graph') return `${page.data.protocol}: the state graph – Quorate`;
   if (page?.kind === 'measure') return 'Measure a protocol – Quorate';
   if (page?.kind === 'scopes') return 'Compare scopes – Quorate';
-  if (page?.kind === 'history') return `${page.data.file ?? 'A history'} – Quorate`;
+  if (page?.content?.history) return `${page.content.history.file ?? 'A history'} – Quorate`;
   return 'Quorate';
 }
 
@@ -163,9 +163,7 @@ function Problem({ error }) {
 /** The page of a report. All data is in the file, so it sends no requests. */
 function Report({ content }) {
   const { query } = readRoute(location.hash);
-  if (content.kind === 'history') return html`<${HistoryPage} data=${content.history} look=${historyLook(query)} isLasting=${true} hasServer=${false} place="a recorded history" />`;
-  if (content.kind === 'measured') return html`<${MeasuredReport} data=${content.measured} />`;
-  return html`<${TracePage} tabs=${tabsOf(content.trace, null)} first=${{ ...placeIn(query), here: { id: 0, form: 'found' } }} hasServer=${false} />`;
+  return html`<${ResultPage} content=${content} tabs=${content.trace && tabsOf(content.trace)} isLasting=${true} first=${{ ...placeIn(query), here: { id: 0, form: 'found' } }} hasServer=${false} />`;
 }
 
 function begin() {

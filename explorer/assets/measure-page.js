@@ -3,6 +3,7 @@
 import { html, classes, useEffect, useKeys, useState } from './common/preact-helpers.js';
 import { post } from './common/api.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from './common/dialogs.js';
+import { VerdictHead } from './common/outcome.js';
 import { icon } from './common/icons.js';
 import { setQuery } from './common/links.js';
 import { capital, count, label, plural, sentence } from './common/text.js';
@@ -62,11 +63,13 @@ export function MeasurePage({ models, wanted }) {
 }
 
 /** The page of a report on a measurement. */
-export function MeasuredReport({ data }) {
+export function MeasuredReport({ data, outcome }) {
   const [help, setHelp] = useState(false);
   useKeys(pageKeys(() => setHelp(true)));
+  const title = html`${capital(data.protocol)}: ${label(data.summary, 300)}`;
   return html`<${TopBar} place=${`${data.protocol}: ${data.experiment}`} hasServer=${false} help=${() => setHelp(true)} />
-    <main class="measured alone"><h1>${capital(data.protocol)}: ${label(data.summary, 300)}</h1><${Measured} data=${data} heading="h2" /></main>
+    <main class="measured alone">${outcome ? html`<${VerdictHead} outcome=${outcome} own=${{ reason: title }} />` : html`<h1>${title}</h1>`}
+      <${Measured} data=${data} heading="h2" /></main>
     ${help && html`<${HelpDialog} close=${() => setHelp(false)} />`}`;
 }
 

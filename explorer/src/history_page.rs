@@ -10,7 +10,7 @@ use histories::judge::{Answer, Decision, Judge, JudgeOptions, KeyStates, states_
 use serde::Serialize;
 use traces::{History, Key};
 
-use crate::history::{key_name, keys_in_order, view_around};
+use crate::history::{contradicting_operations, key_name, keys_in_order, view_around};
 use crate::survey::SurveyView;
 use crate::{HistoryView, Words};
 
@@ -59,20 +59,21 @@ impl HistoryPage {
     ) -> HistoryPage {
         let explanation = Explanation::of(history, decision, words);
         let rows = explanation.iter().flat_map(|explanation| &explanation.rows);
-        let named: Vec<u32> = rows.flat_map(|row| row.operations.iter().copied()).collect();
+        let survey = SurveyView::of(history, guarantees);
+        let explained = rows.flat_map(|row| row.operations.iter().copied());
+        let last_of_core = contradicting_operations(&decision.judgement.answer).last().copied();
+        let named: Vec<u32> = survey.operations().chain(last_of_core).chain(explained).collect();
         let mut view = view_around(history, object, &decision.judgement, words, &named);
         view.core = view.core.map(|core| core.with_reason(decision.reason.as_ref()));
-        HistoryPage::surveyed(history, view, explanation, guarantees)
+        HistoryPage::surveyed(view, explanation, survey)
     }
 
     /// Completes a page. A broken guarantee becomes its verdict, unless the level is broken, too.
     pub(crate) fn surveyed(
-        history: &History,
         mut view: HistoryView,
         explanation: Option<Explanation>,
-        guarantees: &guarantees::Report,
+        survey: SurveyView,
     ) -> HistoryPage {
-        let survey = SurveyView::of(history, guarantees);
         if let Some(guarantee) =
             survey.broken().filter(|_| !["broken", "not-linearizable"].contains(&view.verdict))
         {

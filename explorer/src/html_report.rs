@@ -77,7 +77,16 @@ pub const MOST_STEPS_WITH_EVENTS: usize = 256;
 #[derive(Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase", tag = "kind")]
 pub(crate) enum SentReport {
-    History { history: serde_json::Value },
+    History {
+        history: serde_json::Value,
+        #[serde(flatten)]
+        other_parts: serde_json::Map<String, serde_json::Value>,
+    },
+    Trace {
+        trace: serde_json::Value,
+        #[serde(flatten)]
+        other_parts: serde_json::Map<String, serde_json::Value>,
+    },
 }
 
 /// Builds a report from the data that a page has sent.

@@ -5,6 +5,7 @@ use histories::isolation::{Dependency, Finding, Level, OBJECT, Report};
 use traces::{History, Timeline};
 
 use crate::history::{Judged, LevelView, core_of, key_name, view_of};
+use crate::survey::SurveyView;
 use crate::{Arrow, Explanation, ExplanationRow, HistoryPage, Words};
 
 impl HistoryPage {
@@ -47,8 +48,10 @@ impl HistoryPage {
             orders: places_in_order(history, report, level),
         };
         let explanation = finding.map(|finding| explanation(history, finding, level));
-        let view = view_of(history, judged, words, &timeline, &[]);
-        HistoryPage::surveyed(history, view, explanation, guarantees)
+        let survey = SurveyView::of(history, guarantees);
+        let named: Vec<u32> = survey.operations().chain(core.last().copied()).collect();
+        let view = view_of(history, judged, words, &timeline, &named);
+        HistoryPage::surveyed(view, explanation, survey)
     }
 }
 

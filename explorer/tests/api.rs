@@ -19,6 +19,10 @@ impl TestServer {
     }
 
     fn opened(opened: Opened) -> TestServer {
+        TestServer::with(opened, |server| server)
+    }
+
+    pub(crate) fn with(opened: Opened, prepare: impl FnOnce(Server) -> Server) -> TestServer {
         let words = Words {
             operation: |history, operation| operation.function.name(&history.names).to_owned(),
             argument: |_, core| vec![format!("these are {}", core.operations.len())],
@@ -31,7 +35,7 @@ impl TestServer {
             opened,
             memory: None,
         };
-        let server = Server::new(listen(0).expect("a port"), config).expect("a server");
+        let server = prepare(Server::new(listen(0).expect("a port"), config).expect("a server"));
         let (client, stop) = (Client(server.address()), server.stop());
         let thread = Some(std::thread::spawn(move || server.serve()));
         TestServer { client, stop, thread }

@@ -11,5 +11,7 @@ mod graphs;
 mod history;
 mod minimised;
 #[cfg(feature = "server")]
+mod pages;
+#[cfg(feature = "server")]
 mod parts_of_recordings;
 mod state_pictures;

@@ -108,10 +108,10 @@ function Row({ trace, row, view, geometry, onSelect }) {
   const culprits = culpritsOf(trace, row);
   return html`<div class=${names} id=${`row-${row}`} role="option" style=${style} aria-selected=${row === view.at ? 'true' : 'false'}
       aria-posinset=${row + 1} aria-setsize=${trace.rows} onClick=${() => onSelect(row)}>
-    <span class="number">${isViolation && icon(trace.isExample ? 'target' : 'flag')}${row === view.pin && icon('pin')}${view.forks?.has(row) && icon('branch')}<span>${trace.number(row)}</span></span>
+    <span class="number">${isViolation && icon(trace.words.icon)}${row === view.pin && icon('pin')}${view.forks?.has(row) && icon('branch')}<span>${trace.number(row)}</span></span>
     <span></span>
     <span class="what"><span class="event-label">${label(trace.label(row), LABEL_MOST)}</span>
-      ${isViolation && html`<span class="sr">, ${trace.isExample ? 'shows' : 'breaks'} the property</span>`}
+      ${isViolation && html`<span class="sr">, ${trace.words.does} the property</span>`}
       ${repeats && html`<span class=${row === trace.loop.first + 1 ? 'loop-begins' : 'sr'}> ↻ ${row === trace.loop.first + 1 ? 'the loop begins here' : 'repeats'}</span>`}
       ${changes && html`<span class="changes">${label(changes, LABEL_MOST)}</span>`}
       ${culprits && html`<span class="culprit">${icon('target')}<span>${label(culprits, LABEL_MOST)}</span></span>`}</span>

@@ -5,7 +5,8 @@ import { html, classes, useEffect, useLayoutEffect, useRef, useSize, useState } 
 import { textWidth } from '../diagram/layout.js';
 import { cycleArrows, rowHeight } from './cycle.js';
 import { NO_KEY, OUTCOMES, endOf } from './data.js';
-import { FAULT_LANE, faultLanes, placedFaults } from './faults.js';
+import { FAULT_LANE, faultLanes, fitted, placedFaults } from './faults.js';
+import { extraLanes } from './lanes.js';
 import { label, moment, shorten } from '../common/text.js';
 
 const BAR = 20;
@@ -16,14 +17,15 @@ const MOST_MARKED_IN_A_ROW = 40;
 
 /** Returns the width of the column with the names of the processes. */
 function gutterOf(history, width) {
-  const longest = Math.max(40, ...history.data.processes.slice(0, 200).map(({ name }) => textWidth(shorten(name, 20), 12, 600)));
+  const named = [...history.data.processes.slice(0, 200), ...history.finding?.lanes ?? []];
+  const longest = Math.max(48, ...named.map(({ name }) => textWidth(shorten(name, 20), 12, 600)));
   return Math.min(width * 0.3, longest + 20);
 }
 
 /** Shows the chart for the time `view.window` and the processes `view.shown`. When the user zooms or drags,
  * `move` is called with the new window of time. When `view.sought` changes, the chart scrolls to the row of
- * the selected operation. */
-export function HistoryChart({ history, view, move, select }) {
+ * the selected operation. `above` gets the `plot` and the `gutter`, and returns what shares the time axis. */
+export function HistoryChart({ history, view, move, select, above }) {
   const scroller = useRef(null);
   const { width, height } = useSize(scroller);
   const [top, setTop] = useState(0);
@@ -37,12 +39,13 @@ export function HistoryChart({ history, view, move, select }) {
   useWheel(scroller, gutter, plot, move);
   const first = Math.max(0, Math.floor(top / row) - 1);
   const last = Math.min(view.shown.length - 1, Math.ceil((top + height) / row) + 1);
-  const head = AXIS + faultLanes(history.data.faults) * FAULT_LANE;
+  const extra = extraLanes(history, plot);
+  const head = AXIS + faultLanes(history.data.faults) * FAULT_LANE + extra.height;
   const onKeyDown = (event) => chartKey(event, history, view, select);
-  return html`<div class="history-chart" ref=${scroller} onScroll=${() => setTop(scroller.current.scrollTop)} onKeyDown=${onKeyDown} tabindex="0" role="listbox"
+  return html`${above({ plot, gutter })}<div class="history-chart" ref=${scroller} onScroll=${() => setTop(scroller.current.scrollTop)} onKeyDown=${onKeyDown} tabindex="0" role="listbox"
       aria-label="Operations per process, over time: left and right along a process, up and down to another" aria-activedescendant="operation-now">
     <${Current} history=${history} operation=${view.selected} />
-    ${width > 0 && html`<div class="history-head" style=${{ height: `${head}px` }}><${Head} history=${history} plot=${plot} gutter=${gutter} height=${head} /></div>
+    ${width > 0 && html`<div class="history-head" style=${{ height: `${head}px` }}><${Head} history=${history} plot=${plot} gutter=${gutter} height=${head} extra=${extra} move=${move} /></div>
     <div class="history-body" style=${{ height: `${view.shown.length * row}px` }}>
       <${Rows} history=${history} view=${view} plot=${plot} gutter=${gutter} first=${first} last=${last} select=${select} move=${move} />
     </div>`}
@@ -84,9 +87,9 @@ function showRow(element, place, { head, row }) {
   else if (end > element.scrollTop + element.clientHeight) element.scrollTop = Math.min(y, end - element.clientHeight);
 }
 
-// Handles the mouse wheel: with Ctrl or Cmd it zooms around the pointer, sideways it moves the time,
-// otherwise the rows scroll.
-function useWheel(ref, gutter, plot, move) {
+/** Handles the mouse wheel: with Ctrl or Cmd it zooms around the pointer, sideways it moves the time,
+ * otherwise the rows scroll. */
+export function useWheel(ref, gutter, plot, move) {
   const latest = useRef(null);
   latest.current = { gutter, plot, move };
   useEffect(() => {
@@ -119,11 +122,12 @@ export function scale({ width, window: [from, to] }, time) {
   return ((time - from) / (to - from)) * width;
 }
 
-function Head({ history, plot, gutter, height }) {
+function Head({ history, plot, gutter, height, extra, move }) {
   const { unit } = history.data.clock ?? {};
   const span = plot.window[1] - plot.window[0];
-  const ticks = ticksOf(plot.window, Math.max(2, Math.floor(plot.width / 120)), unit);
-  return html`<svg width=${gutter + plot.width} height=${height} aria-hidden="true" focusable="false" class="axis">
+  const ticks = axisTicks(plot, unit);
+  const drag = useDrag(plot, move);
+  return html`<svg width=${gutter + plot.width} height=${height} aria-hidden="true" focusable="false" class="axis" ...${drag}>
     ${ticks.map((time) => {
       const x = gutter + scale(plot, time);
       const text = moment(time, unit, span, Math.max(...plot.window));
@@ -131,7 +135,15 @@ function Head({ history, plot, gutter, height }) {
       return html`<g key=${time}><path class="grid" d=${`M${x} 14V${height}`} />${fits && html`<text x=${x + 4} y="16">${text}</text>`}</g>`;
     })}
     ${placedFaults(history.data.faults, plot).map((fault) => faultLabel(fault, gutter))}
+    ${extra.lanes.map((lane) => html`<g class=${`extra-lane ${lane.kind}`} transform=${`translate(${gutter} ${height - extra.height + lane.top})`}>
+      <text class="name" x=${16 - gutter} y=${lane.height - 8}>${fitted(lane.name, gutter - 20)}</text>
+      ${lane.shapes.map(([tag, attributes, text]) => html`<${tag} ...${attributes}>${text}<//>`)}</g>`)}
   </svg>`;
+}
+
+/** Returns the times at which the chart has lines. */
+export function axisTicks(plot, unit) {
+  return ticksOf(plot.window, Math.max(2, Math.floor(plot.width / 120)), unit);
 }
 
 function faultLabel({ index, lane, x0, x1, text }, gutter) {
@@ -194,7 +206,8 @@ export function barPath(left, right, y, isPending) {
   return isPending ? `M${right} ${y + 12}H${left}v${BAR}H${right}` : `M${left} ${y + 12}H${right}v${BAR}H${left}z`;
 }
 
-function useDrag(plot, move) {
+/** Returns the handlers with which dragging an element moves the time. */
+export function useDrag(plot, move) {
   const start = useRef(null);
   return {
     onPointerDown: (event) => { start.current = { x: event.clientX, window: plot.window }; },
@@ -212,9 +225,10 @@ function BarRow({ y, seen, history, view, plot, isDense, select }) {
   const isShown = (operation) => view.key === null || operation.key === view.key;
   const operations = isDense ? remarkable(history, seen, view) : Array.from(seen, (place) => history.at(place));
   // The marks of an order stand above the bars, where the descriptions would be.
-  const hasPoints = operations.some((operation) => operation.order !== null);
+  const hasEvidence = operations.some((operation) => history.evidence(operation));
+  const hasPoints = !hasEvidence && operations.some((operation) => operation.order !== null);
   const callouts = calloutsOf(history, operations, view.numbers, plot).map(({ operation, x, letter, text }) => html`<text key=${`callout-${operation.id}`} class="callout" x=${x} y=${y + 9} onClick=${() => select(operation)}><tspan class="badge-number">${letter}</tspan>${text && !hasPoints && ` ${text}`}</text>`);
-  const bars = operations.map((operation) => html`<${Bar} key=${operation.id} operation=${operation} y=${y} history=${history} view=${view} plot=${plot} isAside=${!isShown(operation)} select=${select} />`);
+  const bars = operations.map((operation) => html`<${Bar} key=${operation.id} operation=${operation} y=${y} history=${history} view=${view} plot=${plot} isAside=${!isShown(operation)} hasPoint=${hasPoints} select=${select} />`);
   if (!isDense) return html`<g>${bars}${callouts}</g>`;
   const paths = merged(history, seen, view.key, plot, y);
   return html`<g>
@@ -229,7 +243,7 @@ function remarkable(history, seen, { selected, key }) {
   if (!seen.length) return [];
   const [first, last] = [seen[0], seen[seen.length - 1]];
   const isSeen = (one) => one.process === history.process[first] && one.place >= first && one.place <= last;
-  const known = history.core.filter((one) => isSeen(one) && (key === null || one.key === key)).slice(-MOST_MARKED_IN_A_ROW);
+  const known = history.marked.filter((one) => isSeen(one) && (key === null || one.key === key)).slice(-MOST_MARKED_IN_A_ROW);
   if (selected && isSeen(selected) && !known.includes(selected)) known.push(selected);
   return known.sort((one, other) => one.place - other.place);
 }
@@ -237,6 +251,11 @@ function remarkable(history, seen, { selected, key }) {
 // Smallest width of a bar that has room for a letter, in pixels.
 const ROOM_FOR_LETTER = 18;
 const LETTER = 12;
+
+// Returns the width that a bar needs for its letter. The revision in a finding matters, so it needs its words, too.
+function roomNeeded(history, operation) {
+  return history.evidence(operation) ? textWidth(shorten(history.inBrief(operation), 80), 12) + ROOM_FOR_LETTER * 2 : ROOM_FOR_LETTER;
+}
 
 /** Returns the left and right end of the visible part of an operation. */
 function extentOf(operation, plot) {
@@ -250,7 +269,7 @@ function extentOf(operation, plot) {
  * of the operation where there is room. */
 export function calloutsOf(history, seen, numbers, plot) {
   const narrow = seen.filter((one) => numbers.has(one.id)).map((operation) => ({ operation, extent: extentOf(operation, plot) }))
-    .filter(({ extent: [left, right] }) => right >= left && right - left < ROOM_FOR_LETTER).slice(-Math.ceil(plot.width / LETTER / 2));
+    .filter(({ operation, extent: [left, right] }) => right >= left && right - left < roomNeeded(history, operation)).slice(-Math.ceil(plot.width / LETTER / 2));
   let free = 2;
   const places = narrow.map(({ extent: [left, right] }, index) => {
     const last = plot.width - (narrow.length - index) * LETTER;
@@ -304,7 +323,7 @@ export function fittingLabel(history, operation, room) {
   return textWidth(brief, 12) < room ? brief : null;
 }
 
-function Bar({ operation, y, history, view, plot, isAside, select }) {
+function Bar({ operation, y, history, view, plot, isAside, hasPoint, select }) {
   const isPending = endOf(operation) === Infinity;
   const x0 = scale(plot, operation.call);
   const x1 = isPending ? plot.width + 8 : Math.max(x0 + 2, scale(plot, operation.return));
@@ -314,12 +333,13 @@ function Bar({ operation, y, history, view, plot, isAside, select }) {
   // overlap, so each label ends where the next bar begins.
   const next = history.alongside(operation, 1);
   if (next !== operation) visible[1] = Math.max(visible[0], Math.min(visible[1], scale(plot, next.call)));
-  const number = visible[1] - visible[0] < ROOM_FOR_LETTER ? undefined : view.numbers.get(operation.id);
+  const [from, to] = history.finding ? extentOf(operation, plot) : visible;
+  const number = to - from < roomNeeded(history, operation) ? undefined : view.numbers.get(operation.id);
   const indent = number ? 6 + 8 * number.length : 0;
   const room = visible[1] - visible[0] - (number ? indent + 4 : 0);
   const text = fittingLabel(history, operation, room - 12);
-  const point = history.point(operation);
-  const kind = classes('bar', operation.outcome, operation.core && 'core', operation === history.unordered && !history.hasTransactions && 'unordered', operation === view.selected && 'now', isAside && 'aside', view.found.has(operation.place) && 'found');
+  const point = hasPoint ? history.point(operation) : undefined;
+  const kind = classes('bar', operation.outcome, view.numbers.has(operation.id) && 'core', operation === history.unordered && !history.finding && !history.hasTransactions && 'unordered', operation === view.selected && 'now', isAside && 'aside', view.found.has(operation.place) && 'found');
   const x = point === undefined ? 0 : scale(plot, point);
   return html`<g class=${kind} onClick=${() => select(operation)}>
     <path d=${barPath(left, right, y, isPending)} />

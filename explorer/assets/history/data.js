@@ -3,6 +3,8 @@
 // in this order. Objects are created only for operations that are displayed, and their descriptions may
 // be loaded later.
 
+import { placedFinding } from './findings.js';
+
 // Largest number of active processes that all have a row when the page opens. If there are more, only the
 // processes whose operations contradict each other have a row.
 const MOST_ROWS_AT_FIRST = 8;
@@ -39,14 +41,33 @@ export class HistoryData {
     this.unknown = new Set();
     this.pointsOfKey = new Map();
     this.learn(data.operations);
-    this.begin = this.call[0] ?? 0;
-    this.last = lastMoment(this);
+    this.findings = (data.findings ?? []).map((finding) => placedFinding(finding, this));
+    const found = this.findings.flatMap(({ times }) => times);
+    this.begin = Math.min(this.call[0] ?? 0, data.latency?.span[0] ?? Infinity, ...found);
+    this.last = Math.max(lastMoment(this), ...found);
     this.rows = rowsOf(this.process, order.length);
     this.lives = order.map((_, process) => this.lifeOf(process));
     this.cores = new Map();
     // For each key whose states are loaded, the states with their order.
     this.states = new Map();
     this.showCore(data.core, data.explanation);
+    // The broken guarantee that the chart marks in place of the core. Each has its own A and B.
+    this.finding = this.core.length > 0 && !this.breaksGuarantee ? null : this.findings[0] ?? null;
+  }
+
+  /** Whether the verdict is about a guarantee of the store, and not about a level. */
+  get breaksGuarantee() {
+    return this.findings.length > 0 && this.data.level === this.findings[0].guarantee;
+  }
+
+  /** The operations that have letters in the chart. */
+  get marked() {
+    return this.finding?.operations ?? this.core;
+  }
+
+  /** Returns the row of the marked finding that is about an operation, if there is one. */
+  evidence(operation) {
+    return this.finding?.rows.find((row) => row.operation === operation);
   }
 
   /** Returns the operation at a place, and creates its object when it is first needed. */
@@ -69,10 +90,10 @@ export class HistoryData {
   }
 
   /** Returns the description of an operation. If it is not known yet, returns an empty text and marks it
-   * to be loaded. */
+   * to be loaded. An operation of the marked finding has the words of its store, such as `delete`. */
   told(operation) {
     if (operation.label === null) this.unknown.add(operation.id);
-    return operation.label ?? '';
+    return (!this.hasTransactions && this.evidence(operation)?.text) || (operation.label ?? '');
   }
 
   /** Like `told`, but a long transaction of the example has only the steps that the argument uses. */
@@ -91,6 +112,7 @@ export class HistoryData {
   showCore(core, explanation) {
     for (const one of this.core ?? []) one.core = false;
     const known = (ids) => ids.map((id) => this.byId(id)).filter(Boolean);
+    this.finding = null;
     this.data.core = core ?? null;
     this.explanation = explanation ?? null;
     this.isFolded = Boolean(explanation?.is_folded);
@@ -159,16 +181,25 @@ export class HistoryData {
     return [this.begin - span * 0.01, this.last + span * 0.03];
   }
 
-  /** The time that the page shows first: the time of the core or, if there is no core, of the first 200
-   * operations. */
+  /** The calls and returns of the marked finding or of the core. */
+  get markedTimes() {
+    return this.finding?.times ?? this.central.flatMap((one) => [one.call, one.return ?? one.call]);
+  }
+
+  /** The time that the page shows first: that of the violation, or else all that the plot of latency has, or else that
+   * of the first 200 operations. */
   get opening() {
-    if (this.core.length) {
-      const from = Math.min(...this.central.map((one) => one.call));
-      const to = Math.max(...this.central.map((one) => one.return ?? one.call));
+    const times = this.markedTimes;
+    if (times.length) {
+      const from = Math.min(...times);
+      const to = Math.max(...times);
+      // A single response of a watch has no length, so it is shown among the operations around it.
+      const around = Math.max(1, ((this.last - this.begin) / Math.max(10, this.count)) * 10);
+      if (this.finding && from === to) return [from - around, to + around];
       const pad = Math.max(to - from, (this.last - this.begin) / 1e6, 1e-9) * 0.12;
       return [from - pad, to + pad];
     }
-    if (this.count <= 200) return this.whole;
+    if (this.count <= 200 || this.data.latency) return this.whole;
     const [first, last] = [this.call[0], this.call[199]];
     return [first - (last - first) * 0.02, last];
   }
@@ -212,7 +243,7 @@ export class HistoryData {
 
   /** Whether the page should open with the processes of the core only, because all of them would not fit. */
   get isCrowded() {
-    return this.core.length > 0 && this.about(this.opening).length > MOST_ROWS_AT_FIRST;
+    return this.core.length > 0 && !this.finding && this.about(this.opening).length > MOST_ROWS_AT_FIRST;
   }
 
   /** Returns the time to show when a key is selected: the time of the core, if the core uses this key, or
@@ -354,6 +385,8 @@ function lastMoment({ data, call, end }) {
   let last = -Infinity;
   for (let place = 0; place < call.length; place += 1) last = Math.max(last, end[place] === Infinity ? call[place] : end[place]);
   for (const { from, to } of data.faults ?? []) last = Math.max(last, from, to ?? from);
+  // The plot of latency also covers the operations that a report leaves out.
+  if (data.omitted > 0) last = Math.max(last, data.latency?.span[1] ?? last);
   return Number.isFinite(last) ? last : 0;
 }
 

@@ -1,7 +1,8 @@
 // Exports a history: as a recording, as a picture, as text, or only the operations that contradict each
 // other.
 
-import { post, postForText } from '../common/api.js';
+import { post } from '../common/api.js';
+import { outcomeLines } from '../common/outcome.js';
 import { NO_KEY, firstIn } from './data.js';
 import { drawHistory } from './svg-export.js';
 import { fileNames, plural } from '../common/text.js';
@@ -13,7 +14,7 @@ const MOST_WRITTEN = 50_000;
 /** Returns the formats in which the history can be exported. */
 export function historyFormats(history, view, hasServer) {
   // An export has no watches and revisions, so it would lose a verdict that rests on them.
-  const recorded = history.data.level !== history.data.findings?.[0]?.guarantee && history.data.recorded;
+  const recorded = !history.breaksGuarantee && history.data.recorded;
   const many = judgedAlone(history, view);
   const inCore = history.data.core?.operations.length ?? 0;
   return [
@@ -54,38 +55,38 @@ function writtenPlaces(history, { key, window: [from] }) {
 }
 
 /** Creates the file of a format and starts its download. */
-export async function exportHistory(history, view, format) {
+export async function exportHistory(history, view, format, { outcome, asReport }) {
   const stem = (history.data.file ?? 'history').split(/[/,]/).pop().replace(/\.(jsonl?|edn|log|gz)\b/g, '').replace(/[^A-Za-z0-9-]+/g, '-').slice(0, 60) || 'history';
-  if (format === 'html') save(`${stem}.html`, 'text/html', await reportOf(history, view));
-  else if (format === 'text') save(`${stem}.txt`, 'text/plain', reasonOf(history));
-  else if (format === 'svg') save(`${stem}.svg`, 'image/svg+xml', drawHistory(history, view, historyTitle(history)));
+  if (format === 'html') save(`${stem}.html`, 'text/html', await asReport(view));
+  else if (format === 'text') save(`${stem}.txt`, 'text/plain', reasonOf(history, outcome));
+  else if (format === 'svg') save(`${stem}.svg`, 'image/svg+xml', drawHistory(history, view, outcome?.headline ?? historyTitle(history)));
   else if (format === 'core') save(`${stem}-core.jsonl`, 'application/jsonl', await recordingOf(history, history.contradicting, []));
   else save(`${stem}.jsonl`, 'application/jsonl', await recordingOf(history, placesJudgedAlone(history, view).map((place) => history.at(place)), history.data.recorded.faults));
 }
 
-// Returns the page as a report. For a large recording, it contains only as many operations as a report
-// may have.
-async function reportOf(history, view) {
+/** Returns the history for a report. Of a large recording, it has only as many operations as a report may have. */
+export async function historyForReport(history, view) {
   let shown = { ...history.original, states: [...history.states.values()] };
   if (history.handle) {
-    const ids = [...new Set([...history.core.map((one) => one.id), ...writtenPlaces(history, view).map((place) => history.id[place])])];
+    const ids = [...new Set([...history.core.map((one) => one.id), ...history.findings.flatMap(({ letters }) => [...letters.keys()]), ...writtenPlaces(history, view).map((place) => history.id[place])])];
     const { operations } = await post(`/histories/${encodeURIComponent(history.handle)}/operations`, { ids: ids.slice(0, MOST_WRITTEN) });
     shown = { ...shown, operations, omitted: history.count - operations.length };
   }
-  return (await postForText('/report', { kind: 'history', history: { ...shown, handle: null } })).text;
+  return { ...shown, handle: null };
 }
 
-function reasonOf(history) {
+function reasonOf(history, outcome) {
   const { core } = history.data;
   const key = history.core[0]?.key ?? NO_KEY;
-  const lines = [`${historyTitle(history)}${key === NO_KEY ? '' : `, key ${key}`}`, ''];
+  const lines = outcome ? outcomeLines(outcome) : [historyTitle(history), ''];
+  if (key !== NO_KEY) lines.push(`On key ${key}:`);
   const line = (one) => `  ${history.letters.get(one.id)}  ${history.told(one)} (process ${history.data.processes[one.process].name}, line ${one.line})`;
   if (history.explanation) lines.push(history.explanation.sentence, '');
   if (history.isFolded) lines.push(...history.groups.map(({ letter, summary, operations }) => (summary ? `  ${letter}  ${summary}` : line(operations[0]))));
   else history.core.forEach((one) => lines.push(line(one)));
   if (core && !history.isFolded) lines.push('', ...[core.sentences].flat().map((sentence) => `  ${sentence}`));
-  for (const { guarantee, rows, sentence } of history.data.findings ?? []) {
-    lines.push('', `Breaks ${guarantee}:`, ...rows.map((row, index) => `  ${'ABC'[index]}  ${row.text} (${row.whereabouts})`), `  ${sentence}`);
+  for (const { guarantee, rows, sentence } of history.findings) {
+    lines.push('', `Breaks ${guarantee}:`, ...rows.map((row) => `  ${row.letter}  ${row.text} (${row.whereabouts})`), `  ${sentence}`);
   }
   return `${lines.join('\n')}\n`;
 }

@@ -41,8 +41,8 @@ export function placedFaults(faults = [], { width, window: [begin, end] }) {
   });
 }
 
-// Shortens a label to a width. Returns an empty text if too little of it would be left.
-function fitted(text, room) {
+/** Shortens a label to a width. Returns an empty text if too little of it would be left. */
+export function fitted(text, room) {
   let most = Math.min(text.length, 120, Math.floor(room / 3));
   while (most > 3 && textWidth(shorten(text, most), 11) > room) most -= 1;
   return most >= Math.min(text.length, 6) ? shorten(text, most) : '';

@@ -4,29 +4,33 @@ import { html, useEffect, useKeys, useMemo, useRef, useState } from '../common/p
 import { get, post } from '../common/api.js';
 import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, toggleTheme } from '../common/dialogs.js';
 import { HistoryChart, zoomed } from './chart.js';
-import { HistoryData, NO_KEY, endOf, firstIn } from './data.js';
+import { NO_KEY, endOf, firstIn } from './data.js';
 import { exportHistory, historyFormats, learnWords } from './export.js';
 import { FaultsPanel } from './faults.js';
 import { KeysPanel } from './key-list.js';
 import { LatencyPlot } from './latency.js';
+import { LeadersPanel, LogsPanel } from './leaders.js';
 import { CorePanel, GuaranteesPanel, LevelsPanel, OperationPanel } from './panels.js';
 import { placesOf, timeIn } from './search.js';
 import { States } from './states.js';
 import { HistoryVerdict } from './verdict.js';
 import { icon } from '../common/icons.js';
 import { setQuery } from '../common/links.js';
+import { isInOutcome } from '../common/outcome.js';
 import { count, label, moment, plural, shorten } from '../common/text.js';
 
-/** The page of a history. `data` is its view as JSON. `columns` contains all operations, if the view has only
- * some of them. `look` contains the display settings from the URL. `isLasting` says whether a reload of the
- * URL will open this recording again. */
-export function HistoryPage({ data, columns, look, hasServer, place, isLasting }) {
+// Number of operations on each side of one to which the chart zooms in.
+const NEIGHBOURS = 100;
+
+/** The page of a history. `result` has the outcome and the other parts of the recording. `look` contains the display
+ * settings from the URL. `isLasting` says whether a reload of the URL will open this recording again. */
+export function HistoryPage({ history, result, look, hasServer, isLasting }) {
+  const { data, finding } = history;
   const start = look.op;
-  const [history] = useState(() => new HistoryData(data, columns ?? null));
-  const [named] = useState(() => (start === null ? ofGuarantee(history) : history.byId(Number(start)) ?? null));
-  const [window, setWindow] = useState(() => (look.window ? within(look.window, history) : named && !named.core ? around(named, history.opening, history) : history.opening));
-  const [selected, setSelectedOnly] = useState(named ?? history.unordered);
-  const [key, setKey] = useState(() => (look.isEveryKey ? null : history.keys.includes(look.key) ? look.key : history.keyOf(named ?? history.core[0])));
+  const [named] = useState(() => (start === null ? null : history.byId(Number(start)) ?? null));
+  const [window, setWindow] = useState(() => (look.window ? within(look.window, history) : named && !history.marked.includes(named) ? around(named, history.opening, history) : history.opening));
+  const [selected, setSelectedOnly] = useState(named ?? (finding ? finding.operations.at(-1) : history.unordered));
+  const [key, setKey] = useState(() => (history.keys.includes(look.key) ? look.key : look.isEveryKey || finding ? null : history.keyOf(named ?? history.core[0])));
   const [isAll, setAll] = useState(look.isAll || !history.isCrowded);
   const [sought, setSought] = useState(0);
   const [query, setWanted] = useState(look.text);
@@ -44,8 +48,8 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
   const worded = useWords(history, query, refresh);
   const isSearching = worded === 'asked for';
   const found = useMemo(() => placesOf(history, query, isSearching ? [] : worded), [query, worded]);
-  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll, history.core]);
-  const view = { window, selected, key, numbers: history.letters, shown, sought, refresh, found: useMemo(() => new Set(found), [found]) };
+  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll, history.marked]);
+  const view = { window, selected, key, numbers: finding?.letters ?? history.letters, shown, sought, refresh, found: useMemo(() => new Set(found), [found]) };
   const move = (to) => setWindow(within(to, history));
   const select = (operation) => {
     if (!operation) return;
@@ -86,37 +90,45 @@ export function HistoryPage({ data, columns, look, hasServer, place, isLasting }
   const page = { history, window, move, selected, select, setSelected, setKey: chooseKey, isAll, showAll, search, found, isSearching, query, setDialog, hasServer, isLasting };
   const take = async (format) => {
     try {
-      await exportHistory(history, view, format);
+      await exportHistory(history, view, format, result);
     } catch (error) {
       setNotice({ kind: 'bad', text: `The export failed: ${error.message}` });
     }
   };
+  const selectInCore = (operation) => {
+    history.finding = null;
+    select(operation);
+  };
+  const warnings = (data.warnings ?? []).map(textOf).filter((text) => !isInOutcome(result.outcome, text));
   useKeys((pressed) => historyKey(pressed, page));
   return html`
-    <${TopBar} place=${place} hasServer=${hasServer} help=${() => setDialog('help')}>
+    <${TopBar} place="a recorded history" hasServer=${hasServer} help=${() => setDialog('help')}>
       <button type="button" class="text-button" title="A link to the operation (s)" onClick=${() => shareOperation(page)}>${icon('share')} <span class="wide-only">Share</span><span class="sr narrow-only">Share</span></button>
       <${ExportMenu} formats=${historyFormats(history, view, hasServer)} take=${take} />
     <//>
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
     <main class="history-page">
-      <${HistoryVerdict} history=${history} select=${select} />
-      ${(data.warnings ?? []).length > 0 && html`<${Notice} kind="warning" text=${data.warnings.map((one) => label(textOf(one), 600))} />`}
+      <${HistoryVerdict} history=${history} result=${result} select=${selectInCore} />
+      ${warnings.length > 0 && html`<${Notice} kind="warning" text=${warnings.map((text) => label(text, 600))} />`}
       <${Tools} page=${page} query=${query} setWanted=${setWanted} window=${window} />
       <div class="split history-split">
         <section class="diagram-side" aria-label="Operations">
-          ${data.latency && html`<${LatencyPlot} history=${history} window=${window} goTo=${(time) => goToTime(page, time)} />`}
           <${Overview} history=${history} window=${window} move=${move} />
+          ${history.leaders.apart && html`<p class="rows-bar apart">The leaders have their own time axis: ${history.leaders.apart}.</p>`}
           <${RowsBar} page=${page} view=${view} />
-          <${HistoryChart} history=${history} view=${view} move=${move} select=${select} />
+          <${HistoryChart} history=${history} view=${view} move=${move} select=${select}
+            above=${(axis) => data.latency && html`<${LatencyPlot} history=${history} ...${axis} move=${move} goTo=${(time) => goToTime(page, time)} />`} />
         </section>
         <div class="inspector" tabindex="0" role="region" aria-label="Details">
-          <${CorePanel} history=${history} view=${view} select=${select} toCore=${() => toCore(page)} />
-          <${GuaranteesPanel} history=${history} select=${(operation) => { setKey(null); select(operation); }} />
+          <${CorePanel} history=${history} view=${view} select=${selectInCore} toCore=${() => toCore(page)} />
+          <${LogsPanel} result=${result} />
+          <${GuaranteesPanel} history=${history} outcome=${result.outcome} show=${(one, operation) => toFinding(page, one, operation)} />
           ${history.hasTransactions && html`<${LevelsPanel} levels=${data.weaker} />`}
           <${OperationPanel} history=${history} operation=${selected}>
             ${selected && !history.hasTransactions && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
           <//>
           <${FaultsPanel} history=${history} window=${window} />
+          <${LeadersPanel} history=${history} window=${window} />
           <${KeysPanel} keys=${history.data.keys} value=${key} setKey=${chooseKey} judge=${hasServer && data.handle ? judge : null} />
         </div>
       </div>
@@ -191,12 +203,6 @@ function shareOperation({ history, selected, hasServer, isLasting, setDialog }) 
   setDialog({ share: { link, about } });
 }
 
-// Returns an operation that breaks a guarantee, if the page has no core to open on.
-function ofGuarantee(history) {
-  const rows = history.core.length ? [] : history.data.findings?.[0]?.rows ?? [];
-  return rows.map(({ id }) => history.byId(id)).findLast(Boolean) ?? null;
-}
-
 function textOf(item) {
   return typeof item === 'string' ? item : item.message ?? JSON.stringify(item);
 }
@@ -213,6 +219,11 @@ function within([from, to], history) {
 
 function around(operation, [from, to], history) {
   const end = Math.min(endOf(operation), history.last);
+  // In the whole of a long recording, one operation cannot be seen.
+  if (history.count > NEIGHBOURS * 2 && from <= history.begin && to >= history.last) {
+    const [first, last] = [Math.max(0, operation.place - NEIGHBOURS), Math.min(history.count - 1, operation.place + NEIGHBOURS)];
+    return within(zoomed([history.call[first], history.call[last]], 1.04), history);
+  }
   if (operation.call >= from && operation.call <= to && Math.min(end, operation.call + (to - from) / 2) <= to) return [from, to];
   const length = Math.max(to - from, (end - operation.call) * 1.2);
   const middle = (operation.call + end) / 2;
@@ -220,15 +231,29 @@ function around(operation, [from, to], history) {
 }
 
 // Shows all keys and processes around a time, because the selected ones may do nothing then.
-function goToTime({ history: { whole }, window: [from, to], move, setKey, showAll }, time) {
-  const half = Math.min(to - from, (whole[1] - whole[0]) / 10) / 2;
+function goToTime({ history: { whole, count: all }, window: [from, to], move, setKey, showAll }, time) {
+  const half = Math.min(to - from, (whole[1] - whole[0]) * Math.min(0.1, (NEIGHBOURS * 2) / all)) / 2;
   setKey(null);
   showAll(true);
   move([time - half, time + half]);
 }
 
+function toViolation(page) {
+  if (page.history.finding) toFinding(page, page.history.finding);
+  else toCore(page);
+}
+
+function toFinding({ history, move, setSelected, setKey, showAll }, finding, operation = finding.operations.at(-1)) {
+  setKey(null);
+  history.finding = finding;
+  showAll(true);
+  if (operation) setSelected(operation);
+  move(history.opening);
+}
+
 function toCore({ history, move, setSelected, setKey, isAll, showAll }) {
   if (!history.core.length) return;
+  history.finding = null;
   if (isAll && history.isCrowded) showAll(false);
   setKey(history.keyOf(history.core[0]));
   setSelected(history.unordered);
@@ -240,6 +265,8 @@ function toCore({ history, move, setSelected, setKey, isAll, showAll }) {
 // selected operation is always among them.
 function shownOf(history, { window, key, selected }, isAll) {
   const shown = isAll ? history.about(window, key) : [...history.ofCore];
+  // The processes of a finding come first, right below its watches.
+  if (history.finding) return [...new Set([...history.marked.map((one) => one.process), ...shown, ...selected ? [selected.process] : []])];
   if (!selected || shown.includes(selected.process)) return shown;
   return isAll ? [...shown, selected.process].sort((one, other) => one - other) : [...shown, selected.process];
 }
@@ -272,7 +299,7 @@ function historyKey(key, page) {
     ArrowRight: () => move([from + way, to + way]), ArrowLeft: () => move([from - way, to - way]),
     '+': () => move(zoomed([from, to], 0.6)), '=': () => move(zoomed([from, to], 0.6)), '-': () => move(zoomed([from, to], 1.6)),
     Home: () => move([history.whole[0], history.whole[0] + to - from]), End: () => move([history.whole[1] - (to - from), history.whole[1]]),
-    v: () => toCore(page), s: () => shareOperation(page), '/': () => page.search.current?.focus(), t: toggleTheme, '?': () => page.setDialog('help'),
+    v: () => toViolation(page), s: () => shareOperation(page), '/': () => page.search.current?.focus(), t: toggleTheme, '?': () => page.setDialog('help'),
   };
   if (!actions[key]) return false;
   actions[key]();
@@ -297,6 +324,7 @@ function Tools({ page, query, setWanted, window }) {
       ${button('plus', 'Zoom in (+)', zoomed(window, 0.6))}${button('minus', 'Zoom out (-)', zoomed(window, 1.6))}
       <button type="button" class="text-button" onClick=${() => move(history.whole)}>all</button>
       ${history.core.length > 0 && html`<button type="button" class="text-button to-violation" title="To the core: the operations that contradict each other (v)" onClick=${() => toCore(page)}>${icon('flag')} Core</button>`}
+      ${history.finding && html`<button type="button" class="text-button to-violation" title="To the answers that break the guarantee (v)" onClick=${() => toViolation(page)}>${icon('flag')} Violation</button>`}
     </div>
     <span class="quiet window">${moment(Math.max(from, history.begin), unit, to - from, to)} to ${moment(to, unit, to - from, to)}</span>
     <label class="search">${icon('search')}<span class="sr">Search over operations</span><input ref=${search} type="search" placeholder="Search operations" value=${query} onInput=${(event) => setWanted(event.target.value)} onKeyDown=${onKeyDown} /></label>
@@ -338,7 +366,7 @@ function Overview({ history, window, move }) {
     <svg viewBox="0 0 1000 30" preserveAspectRatio="none" aria-hidden="true" focusable="false">
       ${(history.data.faults ?? []).slice(0, 200).map((fault, index) => html`<rect key=${index} class="fault" x=${share(fault.from)} y="0" width=${Math.max(1, share(fault.to ?? fault.from) - share(fault.from))} height="30" />`)}
       <path class="density" d=${d} />
-      ${history.core.length > 0 && html`<path class="core-mark" d=${history.central.map((one) => `M${share(one.call)} 0v30`).join('')} />`}
+      ${history.markedTimes.length > 0 && html`<path class="core-mark" d=${history.markedTimes.map((time) => `M${share(time)} 0v30`).join('')} />`}
       <rect class="seen" x=${share(window[0])} y="0.5" width=${Math.max(2, share(window[1]) - share(window[0]))} height="29" />
     </svg>
     <input type="range" min="0" max="1000" step="1" value=${Math.round(share(middle))} aria-label="Time" aria-valuetext=${`${moment(window[0], history.data.clock?.unit, length)} to ${moment(window[1], history.data.clock?.unit, length)}`}

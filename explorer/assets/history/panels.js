@@ -4,6 +4,7 @@
 import { html, classes, useEffect, useState } from '../common/preact-helpers.js';
 import { endOf } from './data.js';
 import { icon } from '../common/icons.js';
+import { isInOutcome } from '../common/outcome.js';
 import { count, label, moment, plural } from '../common/text.js';
 
 // Number of operations that a list shows at first. These are the last ones, because a contradiction is at the end.
@@ -58,7 +59,7 @@ function OperationList({ history, operations, view, select }) {
 
 function OperationRow({ history, operation, view, select }) {
   return html`<li class=${classes(operation === view.selected && 'now', operation === history.unordered && !history.hasTransactions && 'unordered')}>
-    <button type="button" class="plain" onClick=${() => select(operation)}><b>${view.numbers.get(operation.id)}</b><span class="event">${label(history.inBrief(operation), history.hasTransactions ? 4000 : 200)}</span>
+    <button type="button" class="plain" onClick=${() => select(operation)}><b>${history.letters.get(operation.id)}</b><span class="event">${label(history.inBrief(operation), history.hasTransactions ? 4000 : 200)}</span>
     <span class="quiet">${label(history.data.processes[operation.process]?.name ?? '', 40)}${operation.line ? `, line ${count(operation.line)}` : ''}</span></button></li>`;
 }
 
@@ -68,7 +69,7 @@ export function OperationPanel({ history, operation, children }) {
   const { unit } = history.data.clock ?? {};
   const span = Math.max(1, Math.min(endOf(operation), history.last) - operation.call);
   const rows = [
-    ['process', history.data.processes[operation.process]?.name], ['key', operation.key], ['function', operation.function],
+    ['process', history.data.processes[operation.process]?.name], ['key', operation.key], ['function', history.evidence(operation) ? null : operation.function],
     ['called', moment(operation.call, unit, span)], ['returned', operation.return === null ? 'never' : moment(operation.return, unit, span)],
     ['outcome', operation.outcome], ['node', operation.node], ['line', operation.line ? count(operation.line) : null],
     ['place in order', operation.order === null || operation.order === undefined ? null : count(operation.order + 1)],
@@ -81,15 +82,17 @@ export function OperationPanel({ history, operation, children }) {
   </section>`;
 }
 
-/** Shows the answers that break each guarantee of the store, and what was not checked. */
-export function GuaranteesPanel({ history, select }) {
-  const { findings = [], not_checked: unchecked = [] } = history.data;
-  const row = ({ text, whereabouts, id }, index) => html`<li key=${index}><b>${'ABC'[index]}</b>
-    ${history.byId(id) ? html`<button type="button" class="link-button" onClick=${() => select(history.byId(id))}>${label(text)}</button>` : label(text)}
+/** Shows the answers that break each guarantee of the store, and what was not checked. `show` marks a finding in the
+ * chart, and perhaps selects one of its operations. */
+export function GuaranteesPanel({ history, outcome, show }) {
+  const unchecked = (history.data.not_checked ?? []).filter((text) => !isInOutcome(outcome, text));
+  const row = (finding, { letter, text, whereabouts, operation }) => html`<li key=${letter}><b>${letter}</b>
+    <button type="button" class="link-button" onClick=${() => show(finding, operation)}>${label(text)}</button>
     <div class="quiet">${label(whereabouts)}</div></li>`;
-  return html`${findings.map((finding) => html`<section class="panel violation guarantee" key=${finding.guarantee}>
-      <div class="panel-head"><h2>Breaks ${finding.guarantee}</h2></div>
-      <ul>${finding.rows.map(row)}</ul>
+  return html`${history.findings.map((finding) => html`<section class=${classes('panel violation guarantee', finding === history.finding && 'marked')} key=${finding.guarantee}>
+      <div class="panel-head"><h2>Breaks ${finding.guarantee}</h2>
+        <button type="button" class="link-button" onClick=${() => show(finding)}>${icon('flag')} show</button></div>
+      <ul>${finding.rows.map((one) => row(finding, one))}</ul>
       <p>${finding.sentence}</p>
     </section>`)}
     ${unchecked.length > 0 && html`<p class="panel quiet">Not checked: ${unchecked.join('; ')}.</p>`}`;

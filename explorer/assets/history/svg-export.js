@@ -7,6 +7,7 @@ import { barPath, calloutsOf, fittingLabel, isDenseIn, merged, scale, seenRows, 
 import { cycleArrows, rowHeight } from './cycle.js';
 import { OUTCOMES, endOf } from './data.js';
 import { FAULT_LANE, faultLanes, placedFaults } from './faults.js';
+import { extraLanes } from './lanes.js';
 import { moment, shorten } from '../common/text.js';
 
 const DRAWN_WIDTH = 1200;
@@ -18,6 +19,7 @@ text{font:12px Inter,Arial,sans-serif;fill:#1b2129}
 .bar{fill:#d9e7f3;stroke:#0a5a9c}.failed{fill:#e6e9ec;stroke:#8b96a1}
 .pending{fill:#fbebcf;stroke:#8b96a1;stroke-dasharray:4 3}
 .core{fill:#fbeae3;stroke:#a8330e;stroke-width:2;stroke-dasharray:none}.letter{font-weight:600;fill:#a8330e}
+.reign{fill:#c6ebdd}.leaderless{fill:#f7cdbf}.responses{fill:none;stroke:#8b96a1}.evidence{fill:#fbeae3;stroke:#a8330e}
 .point{fill:#1b2129;stroke:#1b2129}
 .arrow{fill:none;stroke:#a8330e;stroke-width:1.6}.head{fill:#a8330e}
 .kind{font-size:11px;font-weight:600;fill:#a8330e;text-anchor:middle;paint-order:stroke;stroke:#fff;stroke-width:4}`;
@@ -26,13 +28,20 @@ text{font:12px Inter,Arial,sans-serif;fill:#1b2129}
 export function drawHistory(history, view, title) {
   const rows = seenRows(history, view, view, view.shown).filter(([, seen]) => seen.length > 0);
   const shown = rows.slice(0, MOST_DRAWN_ROWS);
-  const gutter = 24 + Math.max(40, ...shown.map(([process]) => textWidth(processName(history, process), 12, 600)));
+  const names = [...shown.map(([process]) => processName(history, process)), ...(history.finding?.lanes ?? []).map(({ name }) => shorten(name, 20))];
+  const gutter = 24 + Math.max(40, ...names.map((name) => textWidth(name, 12, 600)));
   const plot = { width: DRAWN_WIDTH - gutter - 16, window: view.window };
-  const head = 66 + faultLanes(history.data.faults) * FAULT_LANE;
+  const extra = extraLanes(history, plot);
+  const head = 66 + faultLanes(history.data.faults) * FAULT_LANE + extra.height;
   const height = head + shown.length * rowHeight(history) + (rows.length > shown.length ? 32 : 16);
   const root = svgDocument(DRAWN_WIDTH, height, title, HISTORY_STYLE);
   append(root, 'text', { class: 'title', x: 16, y: 24 }, shorten(title, 120));
   drawTime(root, history, plot, gutter, head, shown.length);
+  for (const lane of extra.lanes) {
+    const group = append(root, 'g', { transform: `translate(${gutter} ${head - extra.height + lane.top})` });
+    append(group, 'text', { class: 'name', x: 16 - gutter, y: lane.height - 8 }, lane.name);
+    for (const shape of lane.shapes) append(group, ...shape);
+  }
   const isDense = isDenseIn(shown);
   shown.forEach(([process, seen], place) => {
     const y = head + place * rowHeight(history);
@@ -76,7 +85,7 @@ function drawTime(root, history, plot, gutter, head, many) {
 function drawRow(row, seen, history, view, plot, isDense) {
   const isShown = (one) => view.key === null || one.key === view.key;
   if (isDense) merged(history, seen, view.key, plot, 0).forEach((d, index) => append(row, 'path', { class: `bar ${OUTCOMES[index]}`, d }));
-  const operations = isDense ? history.core.filter((one) => seen.includes(one.place)) : Array.from(seen, (place) => history.at(place));
+  const operations = isDense ? history.marked.filter((one) => seen.includes(one.place)) : Array.from(seen, (place) => history.at(place));
   for (const operation of operations) if (isShown(operation)) drawBar(row, operation, history, view, plot);
   for (const { x, letter, text } of calloutsOf(history, operations, view.numbers, plot)) {
     append(row, 'text', { class: 'letter', x, y: 9 }, letter);
@@ -88,8 +97,8 @@ function drawBar(row, operation, history, view, plot) {
   const isPending = endOf(operation) === Infinity;
   const left = Math.max(-2, scale(plot, operation.call));
   const right = isPending ? plot.width : Math.min(plot.width + 2, Math.max(left + 2, scale(plot, operation.return)));
-  append(row, 'path', { class: `bar ${operation.outcome}${operation.core ? ' core' : ''}`, d: barPath(left, right, 0, isPending) });
-  const point = history.point(operation);
+  append(row, 'path', { class: `bar ${operation.outcome}${view.numbers.has(operation.id) ? ' core' : ''}`, d: barPath(left, right, 0, isPending) });
+  const point = history.finding ? undefined : history.point(operation);
   if (point !== undefined) append(row, 'path', { class: 'point', d: `M${scale(plot, point)} 9v6m0 14v7` });
   const from = Math.max(0, left);
   const isOver = calloutsOf(history, [operation], view.numbers, plot).length > 0;

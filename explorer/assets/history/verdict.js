@@ -1,21 +1,25 @@
 // The head of a history's page: the verdict with its reason, and facts about the recording.
 
-import { html, classes } from '../common/preact-helpers.js';
+import { html } from '../common/preact-helpers.js';
+import { VerdictHead } from '../common/outcome.js';
 import { count, fileNames, label, plural, shorten } from '../common/text.js';
 import { verdictIcon } from '../trace/slider.js';
 
+const HISTORY_OUTCOMES = { linearizable: 'holds', kept: 'holds', 'not linearizable': 'violated', broken: 'violated' };
+
 /** Shows the verdict. `select` is called with an operation when the visitor clicks its name in the reason. */
-export function HistoryVerdict({ history, select }) {
+export function HistoryVerdict({ history, result: { outcome, partsSwitch }, select }) {
   const { data, explanation } = history;
   const omitted = history.handle ? 0 : data.omitted;
-  const isBad = data.verdict === 'not linearizable' || data.verdict === 'broken';
-  const isGood = data.verdict === 'linearizable' || data.verdict === 'kept';
-  const isOfStore = history.hasTransactions || data.level === data.findings?.[0]?.guarantee;
-  return html`<section class=${classes('verdict', 'of-history', isBad && 'bad', isGood && 'good')}>
-    <h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, isOfStore)}${data.object && !isOfStore && html` as a ${label(data.object, 60)}`}${explanation && html`. <span class="reason">${reasonWithLinks(history, select)}</span>`}</h1>
+  const isOfStore = history.hasTransactions || history.breaksGuarantee;
+  const reason = explanation && html`<span class="reason">${reasonWithLinks(history, select)}</span>`;
+  const headline = html`<h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, isOfStore)}${data.object && !isOfStore && html` as a ${label(data.object, 60)}`}${reason && html`. ${reason}`}</h1>`;
+  const own = { verdict: HISTORY_OUTCOMES[data.verdict] ?? 'inconclusive', check: outcome?.checks.find((check) => check.class === data.level), headline, reason };
+  return html`<${VerdictHead} outcome=${outcome} own=${own} kind=${!partsSwitch && 'of-history'}>
     ${data.weaker?.length > 0 && !history.hasTransactions && html`<p class="statement">${weaker(data.weaker)}</p>`}
     <p class="statement">${plural(history.count, history.hasTransactions ? 'transaction' : 'operation')} of ${plural(data.processes.length, 'process', 'processes')}${data.keys?.length > 1 && `, ${plural(data.keys.length, 'key')}`}${data.engine && html`, judged by ${label(data.engine, 60)}`}${data.reason && html`. ${label(data.reason, 600)}`}${omitted > 0 && `. ${count(omitted)} more operations are missing, because this page contains only part of the recording`}</p>
-  </section>`;
+    ${partsSwitch && html`<div class="forms">${partsSwitch}</div>`}
+  <//>`;
 }
 
 // Returns the sentence of the reason. Each operation that it names becomes a link that selects the operation. Buttons

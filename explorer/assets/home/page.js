@@ -10,9 +10,9 @@ import { icon } from '../common/icons.js';
 import { scopeOptions } from '../common/scope-options.js';
 import { bytes, capital, fileNames, label, shorten } from '../common/text.js';
 
-/** The home page. `wanted` is the check that the command line asked for. `openTrace` and `openHistory` show
+/** The home page. `wanted` is the check that the command line asked for. `openTrace` and `openResult` show
  * the content of a file. */
-export function HomePage({ wanted, openTrace, openHistory }) {
+export function HomePage({ wanted, openTrace, openResult }) {
   const [, refresh] = useState(0);
   const [runs] = useState(() => new Runs(() => refresh((number) => number + 1)));
   const [models, setModels] = useState(null);
@@ -38,7 +38,7 @@ export function HomePage({ wanted, openTrace, openHistory }) {
   const stop = (id) => runs.stop(id).catch(say);
   const open = async (files) => {
     setNotice({ kind: 'busy', text: `Reading and judging ${shorten(files.map((file) => file.name).join(', '), 80)}…` });
-    await openFiles(files, openTrace, openHistory).catch(say);
+    await openFiles(files, openTrace, openResult).catch(say);
   };
   return html`
     <${TopBar} place="checks of protocols, and their results" hasServer=${true} help=${() => setDialog('help')} />
@@ -58,29 +58,27 @@ export function HomePage({ wanted, openTrace, openHistory }) {
     ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}`;
 }
 
-// Opens a single file as a counterexample or a history if it is one, and everything else as logs of servers.
-async function openFiles(files, openTrace, openHistory) {
-  let failure = new ApiError(0, { kind: 'malformed', message: 'none of these files is a log of a server', hint: 'Choose a history or a counterexample alone.' });
-  try {
-    if (files.length === 1) return await openFile(files[0], openTrace, openHistory);
-  } catch (error) {
-    if (error.status === 0) throw error;
-    failure = error;
+// Opens a single file as a counterexample if it is one, and everything else as a recording.
+async function openFiles(files, openTrace, openResult) {
+  const [file] = files;
+  if (files.length === 1 && /\.json$/.test(file.name) && !(await looksLikeLines(file))) {
+    try {
+      return await openTrace(await post('/traces', await pathOnly(file)));
+    } catch (error) {
+      // The header of a history has a schema, too.
+      if (error.kind !== 'malformed') throw error;
+      return openResult(await uploaded(files).catch(() => Promise.reject(error)));
+    }
   }
-  const trace = await post('/logs', new Blob([JSON.stringify(files.map(({ name, size }) => [name, size])), '\n', ...files]));
-  if (!trace) throw failure;
-  return openTrace(trace);
+  return openResult(await uploaded(files));
 }
 
-async function openFile(file, openTrace, openHistory) {
-  if (/\.json$/.test(file.name) && !(await looksLikeLines(file))) {
-    openTrace(await post('/traces', await pathOnly(file)));
-    return;
+async function uploaded(files) {
+  const large = files.find(({ size }) => size > MOST_SENT);
+  if (large) {
+    throw new ApiError(0, { kind: 'too-much', message: `${shorten(large.name, 80)} has ${bytes(large.size)}, but a page can send at most ${bytes(MOST_SENT)}`, hint: 'The command line opens files of any size: quorate explore FILE' });
   }
-  if (file.size > MOST_SENT) {
-    throw new ApiError(0, { kind: 'too-much', message: `${shorten(file.name, 80)} has ${bytes(file.size)}, but a page can send at most ${bytes(MOST_SENT)}`, hint: 'The command line opens files of any size: quorate explore FILE' });
-  }
-  openHistory(await post(`/histories?name=${encodeURIComponent(file.name)}`, file));
+  return post('/pages', new Blob([JSON.stringify(files.map(({ name, size }) => [name, size])), '\n', ...files]));
 }
 
 // The server executes a saved counterexample again and ignores its states, which are most of its size.
@@ -114,8 +112,8 @@ function OpenFile({ open, first }) {
   return html`<div class="way open-file" onDragOver=${(event) => event.preventDefault()} onDrop=${onDrop}>
     <input ref=${input} type="file" multiple class="sr" id="file" tabindex="-1" aria-label="A saved counterexample, a recorded history, or logs of servers" onChange=${(event) => event.target.files[0] && open([...event.target.files])} />
     <button type="button" class="text-button" onClick=${() => input.current.click()}>${icon('file')} Choose a file</button>
-    <span class="quiet">or drop it here: a counterexample, a recorded history, or logs of servers</span>
-    ${first && ['trace', 'history'].includes(first.kind) && html`<p class="opened"><a class="link-button" href=${`#/${first.kind}`}>${icon('file')} ${first.kind === 'trace' ? `A trace of ${first.name}` : label(fileNames(first.name), 80)}</a> <span class="quiet">which quorate explore was started with</span></p>`}
+    <span class="quiet">or drop it here: a counterexample, a history, logs of servers, or all files of a recording</span>
+    ${first && ['trace', 'history'].includes(first.kind) && html`<p class="opened"><a class="link-button" href=${`#/${first.kind}`}>${icon('file')} ${first.kind === 'trace' ? `A trace of ${first.name}` : label(fileNames(first.history.file), 80)}</a> <span class="quiet">which quorate explore was started with</span></p>`}
   </div>`;
 }
 

@@ -92,7 +92,29 @@ export class Trace {
 
   /** Describes in a sentence what the trace shows. */
   get sentence() {
-    return this.witness ? `${this.witness.sentence}.` : this.data.sentence ?? 'a trace';
+    return this.witness ? `${this.witness.sentence}.` : this.judgement;
+  }
+
+  /** Says in a sentence in which step the property is violated or reached. */
+  get judgement() {
+    const text = this.data.sentence ?? 'a trace';
+    return this.isSuspicion ? text.replace('` is broken', `\` ${this.words.is}`) : text;
+  }
+
+  /** Whether a property is the one of a suspected livelock, whose violation proves nothing. */
+  onlySuspects(name) {
+    return this.data.protocol === 'implementation' && name === 'prompt progress';
+  }
+
+  get isSuspicion() {
+    return this.violation !== null && this.onlySuspects(this.data.property);
+  }
+
+  /** The verdict, the words and the icon for the step that violates or reaches the property. */
+  get words() {
+    if (this.isExample) return { verdict: 'holds', name: 'Reached', is: 'is reached', does: 'shows', icon: 'target', place: 'the state that reaches the property' };
+    if (this.isSuspicion) return { verdict: 'inconclusive', name: 'Suspicion', is: 'is in doubt', does: 'casts doubt on', icon: 'question', place: 'the suspicious state' };
+    return { verdict: 'violated', name: 'Violation', is: 'is broken', does: 'breaks', icon: 'flag', place: 'the violation' };
   }
 
   /** For a run of real servers, the `details` of its verdict; null for a path of a model. Such a run cannot be
@@ -193,7 +215,7 @@ export class Trace {
       if (from > row) break;
       verdict = value;
     }
-    return verdict;
+    return verdict === 'violated' && this.onlySuspects(property.name) ? 'in doubt' : verdict;
   }
 
   /** Returns the events from the end of the script to a row, in the form that the server expects. */

@@ -2,6 +2,7 @@
 
 import { postForText } from '../common/api.js';
 import { MOST_DRAWN, drawSvg } from '../diagram/svg-export.js';
+import { outcomeLines } from '../common/outcome.js';
 import { count } from '../common/text.js';
 import { changesOf, culpritsOf } from './data.js';
 
@@ -20,7 +21,7 @@ const FORMATS = [
 const ENDINGS = { json: 'json', html: 'html', text: 'txt', svg: 'svg', mermaid: 'mmd', shiviz: 'log', rust: 'rs' };
 
 /** Returns the formats that are possible for a trace, with descriptions that fit it. */
-export function formatsOf(trace, hasServer) {
+export function formatsOf(trace, hasServer, { asReport }) {
   const ofExample = (format) => (format.id === 'json' && trace.isExample ? { ...format, what: 'the example, for quorate replay' } : format);
   const ofCode = (format) => (format.id === 'rust' && trace.data.protocol === 'implementation'
     ? { ...format, name: 'Python test', what: 'a regression test that runs the adapter' } : format);
@@ -29,20 +30,22 @@ export function formatsOf(trace, hasServer) {
   // Some formats are only possible for a trace that violates or reaches a property, because their file must
   // name the property.
   const isShown = trace.violation !== null && !trace.observed;
-  return FORMATS.filter((format) => (hasServer || !format.needsServer) && (isShown || !format.needsViolation) && !(trace.loop && format.id === 'rust')).map(told).map(ofExample).map(ofCode);
+  const canBeMade = (format) => hasServer || !format.needsServer || (format.id === 'html' && asReport);
+  return FORMATS.filter((format) => canBeMade(format) && (isShown || !format.needsViolation) && !(trace.loop && format.id === 'rust')).map(told).map(ofExample).map(ofCode);
 }
 
 /** Creates the file of a format and starts its download. */
-export async function exportTrace(trace, at, format, hasServer) {
-  const made = await makeFile(trace, at, format, hasServer);
+export async function exportTrace(trace, at, format, hasServer, result) {
+  const made = await makeFile(trace, at, format, hasServer, result);
   save(made.name ?? `${fileStem(trace)}.${ENDINGS[format]}`, made.type ?? 'text/plain', made.text);
 }
 
-async function makeFile(trace, at, format, hasServer) {
+async function makeFile(trace, at, format, hasServer, { outcome, asReport }) {
   if (format === 'svg') return { type: 'image/svg+xml', text: drawSvg(trace, at) };
-  if (format === 'text') return { text: traceText(trace) };
+  if (format === 'text') return { text: traceText(trace, outcome) };
+  if (format === 'html' && trace.observed) return { type: 'text/html', text: await asReport() };
   if (format === 'json' && !hasServer) return { type: 'application/json', text: savedForm(trace) };
-  return postForText(`/export/${format}`, { ...trace.instance, path: trace.path() });
+  return postForText(`/export/${format}`, { ...trace.instance, path: trace.path(), outcome });
 }
 
 function fileStem(trace) {
@@ -51,10 +54,10 @@ function fileStem(trace) {
 }
 
 // Returns the trace as the terminal prints it: the verdict, and the changes below each step.
-function traceText(trace) {
+function traceText(trace, outcome) {
   const { protocol, scope, bug, statement } = trace.data;
-  const lines = [`${protocol}, scope ${scope}${bug ? `, with the bug ${bug}` : ''}`, '', plainText(trace.sentence)];
-  if (trace.witness) lines.push(plainText(trace.data.sentence));
+  const lines = [...outcomeLines(trace.observed && outcome), `${protocol}, scope ${scope}${bug ? `, with the bug ${bug}` : ''}`, '', plainText(trace.sentence)];
+  if (trace.witness) lines.push(plainText(trace.judgement));
   if (statement) lines.push(`It says: ${statement}.`);
   if (trace.observed) lines.push(...trace.observed.details.map(plainText));
   if (trace.ending) lines.push(trace.ending);

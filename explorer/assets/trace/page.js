@@ -19,8 +19,8 @@ import { TraceSlider } from './slider.js';
 import { Verdict } from './verdict.js';
 
 /** The page of a trace. `first` says what to show at the beginning: the tab and its form, which `tabs` has
- * already loaded, the row, and perhaps a notice. */
-export function TracePage({ tabs, first, hasServer: isServed }) {
+ * already loaded, the row, and perhaps a notice. `result` has the outcome and the other parts of a recording. */
+export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
   const [here, setHere] = useState(first.here);
   const [look, setLookOnly] = useState(() => ({ ...first.look, opened: new Set() }));
   const trace = tabs.known(here.id, here.form);
@@ -30,7 +30,8 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
   const [dialog, setDialog] = useState(null);
   const [notice, setNotice] = useState(first.notice ?? null);
   const [other, setOther] = useState(first.other ?? null);
-  const [showsAccount, showAccount] = useState(trace.violation === null && trace.observed?.accounts?.length > 0);
+  // The outcome says nothing about a branch, or about the protocol without its bug.
+  const result = here.id === 0 && here.form !== 'right' ? whole : { ...whole, outcome: undefined };
   const search = useRef(null);
   const setLook = (to) => {
     setLookOnly(to);
@@ -46,7 +47,7 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
   const hidden = useMemo(() => hiddenIn(trace, look.hidden, at), [trace, look.hidden, hiddenIn(trace, look.hidden, null)?.has(at) ? at : null]);
   const view = { at, pin: look.pin, past, hidden, found: useMemo(() => new Set(look.query ? found : [trace.observed?.refusal?.row].filter(Boolean)), [found]), forks: tabs.forks(here) };
   const next = useNext(trace, at, hasServer);
-  const page = { tabs, here, hidden, setHere, trace, at, setAt, go, look, setLook, found, next, hasServer, setNotice, setDialog, search, playing, setPlaying, showsAccount, showAccount };
+  const page = { tabs, here, hidden, setHere, trace, at, setAt, go, look, setLook, found, next, hasServer, setNotice, setDialog, search, playing, setPlaying, result };
   page.show = (to, row = null) => show(page, to, row);
   page.close = (id) => close(page, id);
   page.other = other;
@@ -66,12 +67,12 @@ export function TracePage({ tabs, first, hasServer: isServed }) {
   return html`
     <${TopBar} place=${placeOf(trace.data)} hasServer=${isServed} help=${() => setDialog('help')}>
       ${hasServer && html`<button type="button" class="text-button" title=${fitsLink(trace) ? 'Share a link (s)' : 'Share (s): the path is too long for a link; its JSON can be sent'} onClick=${() => share(page)}>${icon('share')} <span class="wide-only">Share</span><span class="sr narrow-only">Share</span></button>`}
-      <${ExportMenu} formats=${formatsOf(trace, hasServer)} take=${(format) => exportOrSay(page, format)} />
+      <${ExportMenu} formats=${formatsOf(trace, hasServer, result)} take=${(format) => exportOrSay(page, format)} />
     <//>
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
-    <main class=${classes('trace-page', trace.isExample && 'example')}>
+    <main class=${classes('trace-page', trace.isExample && 'example', trace.isSuspicion && 'suspicion')}>
       <${Verdict} trace=${trace} page=${page} />
-      ${showsAccount ? html`<div class="accounts">${trace.observed.accounts.map((account) => html`<${LeadersAccount} account=${account} />`)}</div>` : html`
+      ${result.part === 'leaders' ? html`<div class="accounts">${trace.observed.accounts.map((account) => html`<${LeadersAccount} account=${account} />`)}</div>` : html`
       <${TraceSlider} trace=${trace} view=${view} playing=${playing} go=${go} play=${() => play(page)} />
       <div class="split">
         <section class="diagram-side" aria-label="Events">
@@ -263,9 +264,9 @@ async function share(page) {
   setDialog({ share: { link, about: html`The link <strong>opens on this machine only</strong>, while <code>quorate explore</code> runs on port ${location.port}. For somebody else, write the page as a file: <strong>Export, HTML</strong>, or <code>quorate replay FILE --report out.html</code>. The link contains the whole path, with a fingerprint of each state. If a step is no longer possible or leads to another state, the page names that step.` } });
 }
 
-async function exportOrSay({ trace, at, hasServer, setNotice }, format) {
+async function exportOrSay({ trace, at, hasServer, result, setNotice }, format) {
   try {
-    await exportTrace(trace, at, format, hasServer);
+    await exportTrace(trace, at, format, hasServer, result);
   } catch (error) {
     setNotice({ kind: 'bad', text: `The export failed: ${error.message}`, hint: error.hint });
   }

@@ -20,7 +20,7 @@ export function StepPanel({ trace, view, go, pin }) {
       <button type="button" class="link-button" aria-pressed=${String(isPinned)} title="Compare other steps with this one (p)" onClick=${pin}>${icon('pin')} ${isPinned ? 'pinned' : 'pin to compare'}</button>
     </div>
     <p class="step-label">${label(trace.label(view.at), 12000)}</p>
-    ${view.at === trace.violation && trace.data.property && html`<p class="breaks">${icon(trace.isExample ? 'target' : 'flag')} After this step <strong>${label(trace.data.property)}</strong> ${trace.isExample ? 'is reached' : trace.loop ? 'is missed again in each pass through the loop' : 'is broken'}.</p>`}
+    ${view.at === trace.violation && trace.data.property && html`<p class="breaks">${icon(trace.words.icon)} After this step <strong>${label(trace.data.property)}</strong> ${trace.loop && !trace.isExample ? 'is missed again in each pass through the loop' : trace.words.is}.</p>`}
     ${effect?.step === view.at && html`<p class="breaks">${icon('target')} ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
     ${causes.length > 0 && html`<p class="quiet">follows from ${causes.map((row, index) => html`${index > 0 ? ' and ' : ''}<button type="button" class="link-button" onClick=${() => go(row)}>step ${trace.number(row)}</button>`)}</p>`}
     ${step?.sends?.length > 0 && html`<p class="sends"><span class="quiet">sends</span> ${step.sends.slice(0, 8).map((id, index) => {
@@ -51,7 +51,7 @@ export function PropertiesPanel({ trace, view }) {
  * begins with an event. */
 export function NextPanel({ next, trace, go, taken, take, select }) {
   const events = next.events ?? [];
-  const bad = events.filter((event) => broken(event).length).length;
+  const bad = events.filter((event) => broken(event).some((name) => !trace.onlySuspects(name))).length;
   const shown = events.slice(0, MOST_LISTED);
   const prefix = trace.data.prefix_steps ?? 0;
   // With `downtime` 0, a crashed server must restart before anything else happens. The panel explains
@@ -68,7 +68,7 @@ export function NextPanel({ next, trace, go, taken, take, select }) {
       const isTaken = taken !== null && event.fingerprint === taken.fingerprint && event.label === taken.label;
       const inner = html`${icon(isTaken ? 'next' : 'branch')}<span class="event">${label(event.label, 400)}</span>
         ${isTaken && html`<span class="badge">taken</span>`}
-        ${broken(event).map((name) => html`<span class="badge bad" key=${name}>${icon('cross')} breaks ${label(name, 80)}</span>`)}
+        ${broken(event).map((name) => html`<span class="badge bad" key=${name}>${icon('cross')} ${trace.onlySuspects(name) ? 'casts doubt on' : 'breaks'} ${label(name, 80)}</span>`)}
         ${(event.reaches ?? []).map((name) => html`<span class="badge good" key=${name}>${icon('target')} reaches ${label(name, 80)}</span>`)}`;
       return html`<li key=${index}>${isTaken
         ? html`<button type="button" class="plain" onClick=${select}>${inner}</button>`

@@ -35,8 +35,8 @@ function StepButtons({ trace, at, playing, go, play }) {
     ${button(playing ? 'pause' : 'play', playing ? 'Pause' : 'Play', 'space', play, last === 0)}
     ${button('next', 'Next step', 'j', () => go(at + 1), at === last)}
     ${button('last', 'To the end', 'End', () => go(last), at === last)}
-    ${trace.violation !== null && html`<button type="button" class="text-button to-violation" title=${trace.isExample ? 'To the state that reaches the property (v)' : 'To the violation (v)'}
-      onClick=${() => go(trace.violation)}>${icon(trace.isExample ? 'target' : 'flag')} ${trace.isExample ? 'Reached' : 'Violation'}</button>`}
+    ${trace.violation !== null && html`<button type="button" class="text-button to-violation" title=${`To ${trace.words.place} (v)`}
+      onClick=${() => go(trace.violation)}>${icon(trace.words.icon)} ${trace.words.name}</button>`}
   </div>`;
 }
 
@@ -51,7 +51,7 @@ function Marks({ trace, view }) {
     ${ticks.map((row) => html`<span class="tick" key=${row} style=${{ left: place(row) }}></span>`)}
     ${[...trace.culprits.keys()].map((row) => html`<span class="mark culprit" key=${`culprit-${row}`} style=${{ left: place(row) }}></span>`)}
     ${view.pin !== null && html`<span class="mark pin" style=${{ left: place(view.pin) }}></span>`}
-    ${trace.violation !== null && html`<span class="mark violation" style=${{ left: place(trace.violation) }}>${icon(trace.isExample ? 'target' : 'flag')}</span>`}
+    ${trace.violation !== null && html`<span class="mark violation" style=${{ left: place(trace.violation) }}>${icon(trace.words.icon)}</span>`}
   </div>`;
 }
 

@@ -3,16 +3,18 @@
 
 import { html, classes } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
+import { VerdictHead } from '../common/outcome.js';
 import { label, sentence } from '../common/text.js';
 import { FORMS, formsOf } from './tabs.js';
 
 /** Shows the verdict. `page` contains the current position and functions that change it. */
 export function Verdict({ trace, page }) {
-  const { data, violation } = trace;
+  const { data } = trace;
   const effect = data.witness?.bug_effect;
-  const kind = violation === null ? '' : trace.isExample ? 'good' : 'bad';
-  return html`<section class=${classes('verdict', kind)}>
-    <h1>${trace.witness ? headline(trace, page.go) : sentence(trace.sentence)}</h1>
+  const { outcome } = page.result;
+  // The properties of the trace have their own strip and panel.
+  const isOther = (check) => !data.properties.some(({ name }) => name === check.name);
+  return html`<${VerdictHead} outcome=${outcome && { ...outcome, checks: outcome.checks.filter(isOther) }} own=${ownVerdict(trace, page)}>
     ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
     ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
     ${effect && html`<p class="statement bug-effect">The bug shows in <button type="button" class="place-button" onClick=${() => page.go(effect.step)}>step ${trace.number(effect.step)}</button>: ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
@@ -20,23 +22,27 @@ export function Verdict({ trace, page }) {
     ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
     ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
     ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
-    <div class="forms"><${AccountSwitch} page=${page} /><${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
-  </section>`;
+    <div class="forms">${page.result.partsSwitch}<${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
+  <//>`;
+}
+
+// Returns what the trace says by itself. The marked step of logs that conform explains a violation in the history.
+function ownVerdict(trace, { go, result: { outcome } }) {
+  const text = trace.witness ? headline(trace, go) : sentence(trace.sentence);
+  const own = { headline: html`<h1>${trace.isSuspicion && html`<strong>Inconclusive.</strong> `}${text}</h1>`, said: trace.observed?.details };
+  const isLogs = Boolean(trace.observed?.accounts);
+  if (isLogs && outcome && !trace.observed.refusal) return own;
+  const check = isLogs ? undefined : outcome?.checks.find(({ summary }) => summary === outcome.headline);
+  return { ...own, verdict: trace.violation === null ? undefined : trace.words.verdict, check, reason: text };
 }
 
 // Shows the values in which a refused line differs from the model, and the line that it contradicts.
 function RefusedValues({ refusal: { fields, earlier, row }, page }) {
-  const show = () => { page.showAccount(false); page.go(row); };
+  const show = () => { page.result.showPart('steps'); page.go(row); };
   const place = row === null ? label(earlier ?? '', 300) : html`<button type="button" class="place-button" onClick=${show}>${label(earlier, 300)}</button>`;
   return html`<p class="statement refused-values">
     ${fields.map(([field, seen, model]) => html`<code>${field}</code> is <mark>${seen === '-' ? 'empty' : label(seen, 80)}</mark> in the log, and <b>${label(model, 80)}</b> in the model. `)}
     ${earlier && html`Compare ${place}${row !== null && ', which is marked in the steps'}.`}</p>`;
-}
-
-function AccountSwitch({ page: { trace, showsAccount, showAccount } }) {
-  if (!trace.observed?.accounts?.length) return null;
-  return html`<div class="tabs" role="group" aria-label="View of the logs">${[['Leaders', true], ['Steps', false]].map(([name, value]) => html`<span class=${classes('tab', value === showsAccount && 'on')} key=${name}>
-    <button type="button" aria-pressed=${String(value === showsAccount)} onClick=${() => showAccount(value)}>${name}</button></span>`)}</div>`;
 }
 
 // Explains the seeded bug, and shows the lines of the algorithm that it changes.
@@ -51,7 +57,7 @@ function SeededBug({ name, flaw: { summary, seen_in: seenIn, excerpt } }) {
 function judged(trace) {
   const { property } = trace.data;
   const place = trace.violation === 0 ? 'at the beginning' : `after step ${trace.number(trace.violation)}`;
-  return html`<strong>${label(property, 200)}</strong> is ${trace.isExample ? 'reached' : 'broken'} ${place}.`;
+  return html`<strong>${label(property, 200)}</strong> ${trace.words.is} ${place}.`;
 }
 
 // Returns the sentence of the witness. Each actor in it becomes a button that selects the actor's step.

@@ -30,8 +30,8 @@ use crate::reached_state::why_path_ends;
 use crate::survey::SurveyView;
 use crate::trace::TraceRequest;
 use crate::{
-    Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, Problem,
-    SCHEMA, Subject, Trace, explore, export, minimised, report_on_trace, trace,
+    Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, Page, Problem,
+    SCHEMA, Subject, Trace, explore, export, minimised, report_on_page, trace,
 };
 
 /// Time limit for minimising a path, which removes the steps that its property does not need.
@@ -253,6 +253,9 @@ struct PathRequest {
     fingerprints: Vec<String>,
     #[serde(default)]
     property: Option<String>,
+    /// The outcome that a report of the path shows.
+    #[serde(default)]
+    outcome: serde_json::Value,
 }
 
 impl PathRequest {
@@ -346,7 +349,9 @@ async fn trace_report(all: Arc<Shared>, request: PathRequest) -> Answer {
         let with_next = request.path.len() <= MOST_STEPS_WITH_EVENTS;
         let trace = request
             .with(&all, &*instance, |wanted| trace(&TraceRequest { with_next, ..*wanted }))?;
-        as_page(&report_on_trace(&trace)?, &format!("{}.html", export_name(&trace)))
+        let name = format!("{}.html", export_name(&trace));
+        let page = Page { outcome: request.outcome, trace: Some(trace), ..Page::default() };
+        as_page(&report_on_page(&page)?, &name)
     })
     .await
 }

@@ -1,0 +1,58 @@
+// The outcome of a command at the head of a page: the worst verdict, the other checks, and what was not checked.
+
+import { html, classes } from './preact-helpers.js';
+import { Notice } from './dialogs.js';
+import { icon } from './icons.js';
+import { sentence, shorten } from './text.js';
+
+const OUTCOME_COLOURS = { holds: 'good', violated: 'bad', inconclusive: 'undecided', error: 'undecided' };
+const OUTCOME_ICONS = { holds: 'check', violated: 'cross', inconclusive: 'question', error: 'warning', skipped: 'ring' };
+
+/** The head of a page. `own` is what the evidence below it says:
+ * - `verdict`, as an outcome names it, and the `headline` for it. They stand first only if the outcome agrees.
+ * - `check`, the check of the outcome that this headline tells, and `said`, the texts that `children` contain.
+ * - `reason`, which is shown if another headline stands first. */
+export function VerdictHead({ outcome, own, kind, children }) {
+  const verdict = outcome?.verdict ?? own.verdict;
+  const isOwn = verdict === own.verdict;
+  const said = [...own.said ?? [], isOwn ? own.check?.summary ?? '' : outcome.headline];
+  return html`${outcome?.warnings.length > 0 && html`<${Notice} kind="warning" text=${outcome.warnings.map(outcomeText)} />`}
+    <section class=${classes('verdict', kind, OUTCOME_COLOURS[verdict])} data-verdict=${verdict}>
+      ${isOwn ? own.headline : html`<h1>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(outcome.headline)}</h1>`}
+      ${outcome && html`<${BesideVerdict} ...${untold(outcome, said)} />`}
+      ${!isOwn && own.reason && html`<p class="statement">${own.reason}</p>`}
+      ${children}
+    </section>`;
+}
+
+/** Returns an outcome as lines of plain text, with an empty one after them. */
+export function outcomeLines(outcome) {
+  if (!outcome) return [];
+  const { checks, gaps } = untold(outcome, [outcome.headline]);
+  const warnings = outcome.warnings.map((text) => `warning: ${text}`);
+  return [...warnings, outcome.headline, ...checks.map(({ summary }) => summary), ...gaps.map((text) => `not checked: ${text}`), ''];
+}
+
+/** Whether the head of the page already has this text as a warning, or as something that was not checked. */
+export function isInOutcome(outcome, text) {
+  return Boolean(outcome) && [...outcome.warnings, ...outcome.not_checked].some((one) => one.includes(text) || text.endsWith(one));
+}
+
+// Returns the checks, and the gaps in the evidence, that none of these texts tells.
+function untold(outcome, said) {
+  const tells = (text, summary) => text === summary || text.startsWith(`${summary}.`);
+  const checks = outcome.checks.filter(({ summary }) => !said.some((text) => tells(text, summary)));
+  return { checks, gaps: outcome.not_checked };
+}
+
+function BesideVerdict({ checks, gaps }) {
+  if (checks.length + gaps.length === 0) return null;
+  return html`<ul class="checks" tabindex="0" aria-label="What else was checked, and what was not">
+    ${gaps.map((text) => html`<li class="not-checked">${icon('warning')} <b>Not checked:</b> ${outcomeText(text)}</li>`)}
+    ${checks.map(({ verdict, summary }) => html`<li class=${`verdict-${verdict}`}>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(summary)}</li>`)}
+  </ul>`;
+}
+
+function outcomeText(text) {
+  return html`<bdi>${sentence(shorten(text, 2000))}</bdi>`;
+}
