@@ -32,7 +32,7 @@ fn an_outcome_alone_is_a_page_in_a_file_and_on_a_server() {
     let report = report_on_page(&page).expect("a report");
     assert!(report.contains(r#">{"kind":"outcome","outcome":{"verdict":"holds"}}</script>"#));
     let server = TestServer::with(Opened::Nothing, |server| server.showing(page, None));
-    let opened = server.client.get("/opened").json();
+    let opened = server.client.get("/api/v1/opened").json();
     assert_eq!(opened, json!({"schema": 1, "kind": "outcome", "outcome": {"verdict": "holds"}}));
 }
 

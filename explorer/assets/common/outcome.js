@@ -5,7 +5,8 @@ import { Notice } from './dialogs.js';
 import { icon } from './icons.js';
 import { sentence, shorten } from './text.js';
 
-const OUTCOME_COLOURS = { holds: 'good', violated: 'bad', inconclusive: 'undecided', error: 'undecided' };
+const MOST_SCOPES_NAMED = 3;
+const OUTCOME_COLOURS = { holds: 'good', violated: 'bad', inconclusive: 'undecided', error: 'bad' };
 const OUTCOME_ICONS = { holds: 'check', violated: 'cross', inconclusive: 'question', error: 'warning', skipped: 'ring' };
 
 /** The head of a page. `own` is what the evidence below it says:
@@ -15,11 +16,11 @@ const OUTCOME_ICONS = { holds: 'check', violated: 'cross', inconclusive: 'questi
 export function VerdictHead({ outcome, own, kind, children }) {
   const verdict = outcome?.verdict ?? own.verdict;
   const isOwn = verdict === own.verdict;
-  const said = [...own.said ?? [], isOwn ? own.check?.summary ?? '' : outcome.headline];
+  const said = [...own.said ?? [], isOwn ? own.check?.summary : outcome.headline].filter(Boolean);
   return html`${outcome?.warnings.length > 0 && html`<${Notice} kind="warning" text=${outcome.warnings.map(outcomeText)} />`}
     <section class=${classes('verdict', kind, OUTCOME_COLOURS[verdict])} data-verdict=${verdict}>
       ${isOwn ? own.headline : html`<h1>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(outcome.headline)}</h1>`}
-      ${outcome && html`<${BesideVerdict} ...${untold(outcome, said)} />`}
+      ${outcome && html`<${BesideVerdict} checks=${untoldChecks(outcome.checks, said)} gaps=${outcome.not_checked} />`}
       ${!isOwn && own.reason && html`<p class="statement">${own.reason}</p>`}
       ${children}
     </section>`;
@@ -28,9 +29,9 @@ export function VerdictHead({ outcome, own, kind, children }) {
 /** Returns an outcome as lines of plain text, with an empty one after them. */
 export function outcomeLines(outcome) {
   if (!outcome) return [];
-  const { checks, gaps } = untold(outcome, [outcome.headline]);
+  const checks = untoldChecks(outcome.checks, [outcome.headline]).map(({ text }) => text);
   const warnings = outcome.warnings.map((text) => `warning: ${text}`);
-  return [...warnings, outcome.headline, ...checks.map(({ summary }) => summary), ...gaps.map((text) => `not checked: ${text}`), ''];
+  return [...warnings, outcome.headline, ...checks, ...outcome.not_checked.map((text) => `not checked: ${text}`), ''];
 }
 
 /** Whether the head of the page already has this text as a warning, or as something that was not checked. */
@@ -38,18 +39,27 @@ export function isInOutcome(outcome, text) {
   return Boolean(outcome) && [...outcome.warnings, ...outcome.not_checked].some((one) => one.includes(text) || text.endsWith(one));
 }
 
-// Returns the checks, and the gaps in the evidence, that none of these texts tells.
-function untold(outcome, said) {
-  const tells = (text, summary) => text === summary || text.startsWith(`${summary}.`);
-  const checks = outcome.checks.filter(({ summary }) => !said.some((text) => tells(text, summary)));
-  return { checks, gaps: outcome.not_checked };
+// Returns a verdict and a text for each check that none of the texts in `said` tells. Equal results of several scopes
+// share a text.
+function untoldChecks(checks, said) {
+  const isTold = ({ summary }) => said.some((text) => text === summary || text.startsWith(`${summary}.`));
+  const namesSubject = ({ name, summary }) => summary.includes(name.split(/, | \(/)[0]);
+  const isOfScopes = new Set(checks.filter((check) => !namesSubject(check)).map((check) => check.class).filter(Boolean)).size > 1;
+  const groups = new Map();
+  for (const check of checks.filter((one) => !isTold(one))) {
+    const text = namesSubject(check) ? check.summary : `${check.name}: ${check.summary || check.verdict}`;
+    if (!groups.has(text)) groups.set(text, { verdict: check.verdict, scopes: new Set() });
+    if (isOfScopes && check.class) groups.get(text).scopes.add(check.class);
+  }
+  const place = (scopes) => (scopes.size > MOST_SCOPES_NAMED ? `${scopes.size} scopes` : [...scopes].join(', '));
+  return [...groups].map(([text, { verdict, scopes }]) => ({ verdict, text: scopes.size > 0 ? `${text} (${place(scopes)})` : text }));
 }
 
 function BesideVerdict({ checks, gaps }) {
   if (checks.length + gaps.length === 0) return null;
   return html`<ul class="checks" tabindex="0" aria-label="What else was checked, and what was not">
     ${gaps.map((text) => html`<li class="not-checked">${icon('warning')} <b>Not checked:</b> ${outcomeText(text)}</li>`)}
-    ${checks.map(({ verdict, summary }) => html`<li class=${`verdict-${verdict}`}>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(summary)}</li>`)}
+    ${checks.map(({ verdict, text }) => html`<li class=${`verdict-${verdict}`}>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(text)}</li>`)}
   </ul>`;
 }
 

@@ -12,8 +12,8 @@ export function Verdict({ trace, page }) {
   const { data } = trace;
   const effect = data.witness?.bug_effect;
   const { outcome } = page.result;
-  // The properties of the trace have their own strip and panel.
-  const isOther = (check) => !data.properties.some(({ name }) => name === check.name);
+  // The properties of the trace have their own strip and panel, which know nothing of violations on other paths.
+  const isOther = (check) => (check.verdict === 'violated' && check.name !== data.property) || !data.properties.some(({ name }) => name === check.name);
   return html`<${VerdictHead} outcome=${outcome && { ...outcome, checks: outcome.checks.filter(isOther) }} own=${ownVerdict(trace, page)}>
     ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
     ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
@@ -32,7 +32,8 @@ function ownVerdict(trace, { go, result: { outcome } }) {
   const own = { headline: html`<h1>${trace.isSuspicion && html`<strong>Inconclusive.</strong> `}${text}</h1>`, said: trace.observed?.details };
   const isLogs = Boolean(trace.observed?.accounts);
   if (isLogs && outcome && !trace.observed.refusal) return own;
-  const check = isLogs ? undefined : outcome?.checks.find(({ summary }) => summary === outcome.headline);
+  const isShown = ({ name, summary }) => summary === outcome.headline || name.startsWith(`${trace.data.property} in `);
+  const check = isLogs ? undefined : outcome?.checks.find(isShown);
   return { ...own, verdict: trace.violation === null ? undefined : trace.words.verdict, check, reason: text };
 }
 

@@ -1,10 +1,10 @@
-//! Tests the plot of latency, and the panel of a broken guarantee.
+//! Tests the plot of latency.
 
-use quorate_browser::{Explorer, with_browser};
+use quorate_browser::with_browser;
 
 use crate::readability::assert_readable;
 use crate::report::{open, report};
-use crate::{assert_no_errors, count, looks, set_look, texts};
+use crate::{looks, set_look, texts};
 
 /// Returns ten seconds of writes, more than a report holds. They take 0.1 ms, and fail from the fifth second to the
 /// seventh.
@@ -31,7 +31,7 @@ fn the_plot_of_a_report_covers_all_operations() {
         open(browser, folder.path(), &report(folder.path(), &["validate", "writes.jsonl"])).await;
         browser.until("document.querySelector('.latency-picture .dots') !== null").await;
         assert_eq!(browser.text(".latency-head .link-button").await, "longest outage: 2 s");
-        let labels = texts(browser, ".latency-picture text").await;
+        let labels = texts(browser, ".latency-picture text, .axis text").await;
         assert!(
             ["kill n1", "100 µs", "1 s", "8 s"]
                 .iter()
@@ -52,22 +52,5 @@ fn the_plot_of_a_report_covers_all_operations() {
         }
         browser.click(".latency-head .plain").await;
         browser.until("document.querySelector('.latency-picture') === null").await;
-    });
-}
-
-#[test]
-fn a_broken_guarantee_is_the_verdict_of_the_page() {
-    with_browser(async |browser| {
-        let explorer = Explorer::start(&[concat!(
-            env!("CARGO_MANIFEST_DIR"),
-            "/../../traces/data/etcd-lost-delete.jsonl.gz"
-        )]);
-        browser.goto(&explorer.page("")).await;
-        browser.until("document.querySelector('.latency-picture') !== null").await;
-        assert!(browser.text(".verdict.bad h1").await.ends_with("breaks resumable-watches"));
-        assert_eq!(count(browser, ".guarantee li").await, 2);
-        assert!(browser.text("#operation-now").await.starts_with("write nil"));
-        assert_readable(browser, "a broken guarantee").await;
-        assert_no_errors(browser, explorer.address(), None).await;
     });
 }

@@ -154,6 +154,7 @@ fn the_explorer_ties_a_stale_read_to_the_logs_of_servers() {
         let explorer =
             Explorer::start(&["--protocol", "raft", "traces/conformance/data/etcd-cut-off-member"]);
         browser.goto(explorer.address()).await;
+        browser.click("[data-part=steps]").await;
         browser
             .until(
                 "document.querySelector('.verdict')?.textContent.includes('was already committed')",
