@@ -6,6 +6,8 @@ import { icon } from './icons.js';
 import { sentence, shorten } from './text.js';
 
 const MOST_SCOPES_NAMED = 3;
+// The summary of a check of liveness begins with its goal, which the name of the check has, too.
+const GOAL = /^`[^`]*`: /;
 const OUTCOME_COLOURS = { holds: 'good', violated: 'bad', inconclusive: 'undecided', error: 'bad' };
 const OUTCOME_ICONS = { holds: 'check', violated: 'cross', inconclusive: 'question', error: 'warning', skipped: 'ring' };
 
@@ -42,12 +44,12 @@ export function isInOutcome(outcome, text) {
 // Returns a verdict and a text for each check that none of the texts in `said` tells. Equal results of several scopes
 // share a text.
 function untoldChecks(checks, said) {
-  const isTold = ({ summary }) => said.some((text) => text === summary || text.startsWith(`${summary}.`));
+  const isTold = ({ summary }) => said.some((text) => text === summary || text.startsWith(`${summary}.`) || (GOAL.test(summary) && text.endsWith(summary)));
   const namesSubject = ({ name, summary }) => summary.includes(name.split(/, | \(/)[0]);
   const isOfScopes = new Set(checks.filter((check) => !namesSubject(check)).map((check) => check.class).filter(Boolean)).size > 1;
   const groups = new Map();
   for (const check of checks.filter((one) => !isTold(one))) {
-    const text = namesSubject(check) ? check.summary : `${check.name}: ${check.summary || check.verdict}`;
+    const text = namesSubject(check) ? check.summary : `${check.name}: ${check.summary.replace(GOAL, '') || check.verdict}`;
     if (!groups.has(text)) groups.set(text, { verdict: check.verdict, scopes: new Set() });
     if (isOfScopes && check.class) groups.get(text).scopes.add(check.class);
   }
@@ -58,7 +60,7 @@ function untoldChecks(checks, said) {
 function BesideVerdict({ checks, gaps }) {
   if (checks.length + gaps.length === 0) return null;
   return html`<ul class="checks" tabindex="0" aria-label="What else was checked, and what was not">
-    ${gaps.map((text) => html`<li class="not-checked">${icon('warning')} <b>Not checked:</b> ${outcomeText(text)}</li>`)}
+    ${gaps.length > 0 && html`<li class="not-checked">${icon('warning')} <b>Not checked:</b> ${gaps.map((text, index) => [index > 0 && '; ', outcomeText(text)])}</li>`}
     ${checks.map(({ verdict, text }) => html`<li class=${`verdict-${verdict}`}>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(text)}</li>`)}
   </ul>`;
 }

@@ -31,7 +31,7 @@ function placedAccount(account, logsClock, history) {
   const isUtc = account.clock === 'utc';
   const baseSeconds = Number(base) / 1e9;
   const clock = logsClock ?? (isUtc && baseSeconds >= LEAST_UNIX_SECONDS ? 0 : null);
-  if (clock === null) return { apart: 'the logs and the history have different clocks' };
+  if (clock === null) return { apart: 'no common clock of the logs and the history is known' };
   const end = secondsAfter(account.end.time, clock + baseSeconds);
   const timeOf = ({ offset }) => (end + offset - account.end.offset) * 1e9;
   const overlaps = timeOf({ offset: 0 }) <= history.last && (isUtc || end > -LEAST_ZONE_SECONDS);

@@ -25,6 +25,8 @@ export class Trace {
     this.within = placeWithin(this.routes);
     this.index = routeIndex(this.routes, this.rows);
     this.lowered = null;
+    // Whether the trace ends in a loop that the outcome does not count as a violation, such as one that luck leaves.
+    this.isTolerated = false;
   }
 
   /** Returns the state of a row, which is computed from the nearest earlier known state and the patches after
@@ -113,6 +115,7 @@ export class Trace {
   /** The verdict, the words and the icon for the step that violates or reaches the property. */
   get words() {
     if (this.isExample) return { verdict: 'holds', name: 'Reached', is: 'is reached', does: 'shows', icon: 'target', place: 'the state that reaches the property' };
+    if (this.isTolerated) return { name: 'Loop', is: 'is missed', does: 'misses', icon: 'flag', place: 'the end of the loop' };
     if (this.isSuspicion) return { verdict: 'inconclusive', name: 'Suspicion', is: 'is in doubt', does: 'casts doubt on', icon: 'question', place: 'the suspicious state' };
     return { verdict: 'violated', name: 'Violation', is: 'is broken', does: 'breaks', icon: 'flag', place: 'the violation' };
   }
@@ -215,6 +218,7 @@ export class Trace {
       if (from > row) break;
       verdict = value;
     }
+    if (verdict === 'violated' && this.isTolerated) return 'missed';
     return verdict === 'violated' && this.onlySuspects(property.name) ? 'in doubt' : verdict;
   }
 

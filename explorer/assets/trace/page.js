@@ -32,6 +32,7 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
   const [other, setOther] = useState(first.other ?? null);
   // The outcome says nothing about a branch, or about the protocol without its bug.
   const result = here.id === 0 && here.form !== 'right' ? whole : { ...whole, outcome: undefined };
+  trace.isTolerated = Boolean(trace.loop) && ['holds', 'inconclusive'].includes(result.outcome?.verdict);
   const search = useRef(null);
   const setLook = (to) => {
     setLookOnly(to);
@@ -70,7 +71,7 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
       <${ExportMenu} formats=${formatsOf(trace, hasServer, result)} take=${(format) => exportOrSay(page, format)} />
     <//>
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
-    <main class=${classes('trace-page', trace.isExample && 'example', trace.isSuspicion && 'suspicion')}>
+    <main class=${classes('trace-page', trace.isExample && 'example', (trace.isSuspicion || trace.isTolerated) && 'no-violation')}>
       <${Verdict} trace=${trace} page=${page} />
       ${result.part === 'leaders' ? html`<div class="accounts">${trace.observed.accounts.map((account) => html`<${LeadersAccount} account=${account} />`)}</div>` : html`
       <${TraceSlider} trace=${trace} view=${view} playing=${playing} go=${go} play=${() => play(page)} />

@@ -108,7 +108,7 @@ fn faults_leaders_latency_and_operations_move_together_if_the_clocks_allow_it() 
         assert!(common_place(browser).await > before + 50.0);
         assert_readable(browser, "one time axis").await;
         let misfits = [
-            (Value::Null, "different clocks"),
+            (Value::Null, "no common clock"),
             (json!(MIDNIGHT + 3600), "another time"),
             (json!(MIDNIGHT - 3600), "another time"),
         ];
@@ -185,5 +185,17 @@ fn a_green_check_has_a_page_and_a_suspicion_is_no_violation() {
         assert!(!page.contains("broken") && !page.contains("violated"), "{page}");
         assert_readable(browser, "a suspicion").await;
         assert_no_errors(browser, "file:", None).await;
+    });
+}
+
+#[test]
+fn a_loop_that_luck_leaves_is_no_violation() {
+    with_browser(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let report = report(folder.path(), &["check", "raft", "--network", "chained"]);
+        open(browser, folder.path(), &report).await;
+        assert_eq!(browser.text(".good[data-verdict=holds]").await.matches("with luck").count(), 1);
+        assert_eq!(texts(browser, ".to-violation").await, ["Loop"]);
+        assert!(!browser.text("main").await.contains("violated"));
     });
 }
