@@ -19,10 +19,12 @@ export function VerdictHead({ outcome, own, kind, children }) {
   const verdict = outcome?.verdict ?? own.verdict;
   const isOwn = verdict === own.verdict;
   const said = [...own.said ?? [], isOwn ? own.check?.summary : outcome.headline].filter(Boolean);
+  const subject = isOwn && own.check ? `${own.check.name}: ` : '';
+  const withoutSubject = ({ text, ...check }) => ({ ...check, text: text.startsWith(subject) ? text.slice(subject.length) : text });
   return html`${outcome?.warnings.length > 0 && html`<${Notice} kind="warning" text=${outcome.warnings.map(outcomeText)} />`}
     <section class=${classes('verdict', kind, OUTCOME_COLOURS[verdict])} data-verdict=${verdict}>
       ${isOwn ? own.headline : html`<h1>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(outcome.headline)}</h1>`}
-      ${outcome && html`<${BesideVerdict} checks=${untoldChecks(outcome.checks, said)} gaps=${outcome.not_checked} />`}
+      ${outcome && html`<${BesideVerdict} checks=${untoldChecks(outcome.checks, said).map(withoutSubject)} gaps=${outcome.not_checked} />`}
       ${!isOwn && own.reason && html`<p class="statement">${own.reason}</p>`}
       ${children}
     </section>`;

@@ -107,6 +107,10 @@ fn faults_leaders_latency_and_operations_move_together_if_the_clocks_allow_it() 
         browser.key(fantoccini::key::Key::Left).await;
         assert!(common_place(browser).await > before + 50.0);
         assert_readable(browser, "one time axis").await;
+        // Logs without dates, as those with a virtual clock.
+        open(browser, folder.path(), &with_clock(json!(0)).replace("2026-03-01 ", "")).await;
+        browser.click(".latency-head .plain").await;
+        common_place(browser).await;
         let misfits = [
             (Value::Null, "no common clock"),
             (json!(MIDNIGHT + 3600), "another time"),
@@ -157,9 +161,9 @@ fn a_linearizable_history_does_not_hide_an_inconclusive_outcome() {
 fn a_green_check_has_a_page_and_a_suspicion_is_no_violation() {
     with_browser(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
-        let green = report(folder.path(), &["check", "basic-paxos", "--scope", "small"]);
+        let green = report(folder.path(), &["check", "raft", "--scope", "small"]);
         open(browser, folder.path(), &green).await;
-        assert!(browser.text(".good[data-verdict=holds] h1").await.contains("basic-paxos"));
+        assert!(browser.text(".good[data-verdict=holds] h1").await.contains("raft"));
         assert!(count(browser, ".checks .verdict-holds").await > 0);
         assert_readable(browser, "an outcome alone").await;
         // Without a part of the dump, the livelock of this adapter cannot be proven.
