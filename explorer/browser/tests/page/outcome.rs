@@ -165,7 +165,9 @@ fn a_green_check_has_a_page_and_a_suspicion_is_no_violation() {
         open(browser, folder.path(), &green).await;
         assert!(browser.text(".good[data-verdict=holds] h1").await.contains("raft"));
         assert!(count(browser, ".checks .verdict-holds").await > 0);
+        browser.size(390, 844).await;
         assert_readable(browser, "an outcome alone").await;
+        browser.size(1280, 800).await;
         // Without a part of the dump, the livelock of this adapter cannot be proven.
         let adapters =
             Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/implementations/adapters");
