@@ -195,6 +195,20 @@ fn an_interrupted_recording_without_a_violation_is_inconclusive() {
 }
 
 #[test]
+fn the_leaders_of_a_simulated_cluster_have_the_clock_of_its_history() {
+    let folder = tempfile::tempdir().unwrap();
+    let command = "record raft-rs --seconds 3 --out run --validate --protocol raft";
+    let json: Value =
+        serde_json::from_str(&run(command, "--format json", folder.path()).1).unwrap();
+    let from = &json["validation"]["logs"][0]["account"]["elections"][0]["from"];
+    let line =
+        shell(&format!("gzip -dc run/servers.jsonl.gz | sed -n {}p", from["line"]), folder.path());
+    let millis =
+        serde_json::from_str::<Value>(&line.stdout).unwrap()["at"].as_u64().unwrap() / 1_000_000;
+    assert_eq!(from["time"], format!("00:00:{:02}.{:03}", millis / 1000, millis % 1000));
+}
+
+#[test]
 fn a_full_disk_costs_no_verdict() {
     let folder = inputs();
     run("check raft --bug votes-twice", "--save path.json", folder.path());

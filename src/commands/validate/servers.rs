@@ -17,6 +17,7 @@ pub(super) fn check(plan: &Plan<'_>, (protocol, found): Logs, all: &mut Validati
     let mut options = conformance::Options::default();
     options.versions = joined.iter().flat_map(Joined::versions).collect();
     options.is_complete = plan.args.complete;
+    options.has_virtual_times = all.last.iter().any(|one| one.files.logs_clock() == Some(0.0));
     options.stop = &stop;
     options.wants_excerpt = plan.is_served || plan.args.reports.report.is_some();
     let judge = |found| progress::during("checking the logs", || protocol.judge(found, &options));

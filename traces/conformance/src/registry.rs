@@ -10,6 +10,7 @@ use serde::de::DeserializeOwned;
 
 use crate::account;
 use crate::error::Error;
+use crate::event_lines::{self, virtual_times};
 use crate::input::files::{self, File};
 use crate::lines::location::Location;
 use crate::lines::spool::Place;
@@ -117,11 +118,19 @@ pub struct Options<'a> {
     pub wants_excerpt: bool,
     /// Whether the logs are known to lack nothing, so that a missing line counts as a step that did not happen.
     pub is_complete: bool,
+    /// Whether the field `at` of event lines has the nanoseconds of a simulated cluster's clock.
+    pub has_virtual_times: bool,
 }
 
 impl Default for Options<'_> {
     fn default() -> Self {
-        Options { stop: &|| false, versions: Vec::new(), wants_excerpt: false, is_complete: false }
+        Options {
+            stop: &|| false,
+            versions: Vec::new(),
+            wants_excerpt: false,
+            is_complete: false,
+            has_virtual_times: false,
+        }
     }
 }
 
@@ -263,11 +272,16 @@ fn report<P: Protocol>(
 ) -> Result<Report, Error> {
     let observed = logs.observed.take();
     let mut case = Case::<P>::new(logs, format.name, options.stop)?;
-    let observed = observed.unwrap_or_else(|| std::mem::take(&mut case.observed));
-    let (judged, account) = rayon::join(
-        || case.judge(format),
-        || account::tell(observed, &logs.files, P::TERM, P::remedy, &Pace::new(options.stop)),
-    );
+    let mut observed = observed.unwrap_or_else(|| std::mem::take(&mut case.observed));
+    let tell = || {
+        let pace = Pace::new(options.stop);
+        if let ([file], event_lines::FORMAT, true) = (files, format.name, options.has_virtual_times)
+        {
+            virtual_times::add(&mut observed, file, &pace);
+        }
+        account::tell(observed, &logs.files, P::TERM, P::remedy, &pace)
+    };
+    let (judged, account) = rayon::join(|| case.judge(format), tell);
     let (mut report, setup) = judged?;
     report.account = account;
     let place = |at: &Location| {

@@ -2,6 +2,7 @@
 
 mod syntax;
 mod torn_lines;
+pub(crate) mod virtual_times;
 
 pub(crate) use syntax::{
     EventLine, Name, Number, Whole, even_null, mentions, number, recognises, required, servers,
