@@ -127,6 +127,9 @@ pub(crate) fn replace_file(
         let written = Stream::create(path).and_then(|mut file| write(&mut file));
         return written.map_err(|error| unwritable(path, error));
     }
+    // At the limit of `ulimit -f`, a write then fails, and does not kill the process before its verdict.
+    #[cfg(unix)]
+    let _ = nix::sys::signal::SigSet::from(nix::sys::signal::SIGXFSZ).thread_block();
     // A file may have appeared during the search.
     check_replaceable(path, kind)?;
     let path = &if path.is_symlink() { target(path) } else { path.to_owned() };

@@ -76,8 +76,11 @@ fn recordings_get_the_same_verdict_as_in_released_versions() {
             for field in ["verdict", "operations", "pending", "keys", "faults", "weaker"] {
                 assert_eq!(now[field], then[field], "{version}: {command}: {field}");
             }
-            if let Some(guarantees) = then.get("guarantees") {
-                assert_eq!(&now["guarantees"], guarantees, "{version}: {command}");
+            if let Some(mut guarantees) = then["guarantees"].as_object().cloned() {
+                // 1ad2dccc called a guarantee kept even if nothing had tested it.
+                let missing = now["missing"].to_string();
+                guarantees.retain(|name, verdict| verdict != "kept" || !missing.contains(name));
+                assert_eq!(now["guarantees"], Value::from(guarantees), "{version}: {command}");
             }
             let (mut levels, added) =
                 (now["levels"].clone(), ["monotonic-atomic-view", "read-atomic", "causal"]);

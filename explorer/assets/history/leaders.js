@@ -37,9 +37,11 @@ function placedAccount(account, logsClock, history) {
   const overlaps = timeOf({ offset: 0 }) <= history.last && (isUtc || end > -LEAST_ZONE_SECONDS);
   if (!overlaps) return { apart: 'the logs are from another time than the history' };
   const nameOf = (server) => account.lanes.find((lane) => lane.server === server)?.label ?? server;
+  // A quiet log means that nothing has changed, unless lines are missing.
+  const last = account.has_gaps ? timeOf(account.end) : history.last;
   const periods = account.leaders.map((period) => ({
     name: nameOf(period.server), sentence: period.sentence,
-    from: timeOf(period.from), to: period.until ? timeOf(period.until) : history.last,
+    from: timeOf(period.from), to: period.until ? timeOf(period.until) : last,
   }));
   return { periods };
 }

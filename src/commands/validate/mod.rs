@@ -50,7 +50,7 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
     let (outcome, json) = validation.report();
     let exit = teller.tell(outcome, &json, || Ok(page(&plan, &validation, true)));
     let has_unread_logs = plan.protocol.is_none() && plan.paths.iter().all(|path| path.is_dir());
-    if exit == Exit::Violated && has_unread_logs && !interrupt::is_requested() {
+    if exit == Exit::Violated && has_unread_logs {
         finding::advice(&plan.paths).inspect(|advice| output::note(advice));
     }
     Ok(exit)

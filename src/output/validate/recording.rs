@@ -62,7 +62,7 @@ impl Recording {
         let refusals = Warning::of_refusals(history);
         outcome.warnings.extend(refusals.iter().map(|warning| warning.message.clone()));
         let warnings = Vec::from_iter(refusals.into_iter().chain(Warning::of_reader(history)));
-        let json = has_json.then(|| self.json(worst, &warnings, &outcome)).unwrap_or_default();
+        let json = if has_json { self.json(worst, &warnings, &outcome) } else { Value::Null };
         let mut remarks = self.judged.remarks();
         remarks.extend(warnings.into_iter().map(|one| one.message).chain(self.judged.undone()));
         let because =

@@ -16,10 +16,7 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
     let report = logs.reports.iter().max_by_key(merit)?;
     let excerpt = report.excerpt.as_ref()?;
     let (mut details, explanations) = (verdict(logs, report), logs.explanations());
-    if !explanations.is_empty() {
-        details.push("The history of the clients is not linearizable.".to_owned());
-        details.extend(explanations.iter().map(|sentence| format!("{sentence}.")));
-    }
+    details.extend(explanations.iter().map(|sentence| format!("{sentence}.")));
     details.push(format!(
         "The steps show {} of {}, with the states of the model{}.",
         thousands(excerpt.lines.len() as u64),
@@ -102,6 +99,7 @@ fn account(logs: &ServerLogs, report: &Report) -> Option<Value> {
     let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
     let mut shown = json!(account);
     shown["title"] = format!("Who led when{}", cluster.unwrap_or_default()).into();
+    shown["has_gaps"] = (!report.missing.is_empty()).into();
     shown["advice"] = json!(advice);
     Some(shown)
 }
