@@ -7,6 +7,7 @@ pub mod limits;
 pub mod line_process;
 pub mod nearest_name;
 pub mod networks;
+pub mod pace;
 pub mod shrink;
 pub mod sort;
 pub mod spelling;

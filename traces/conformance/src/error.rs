@@ -42,3 +42,9 @@ impl From<traces::Error> for Error {
         Error::at(&error.file, error.line, error.problem.to_string())
     }
 }
+
+impl From<base::pace::Stopped> for Error {
+    fn from(_: base::pace::Stopped) -> Error {
+        Error::Stopped
+    }
+}

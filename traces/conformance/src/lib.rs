@@ -60,7 +60,6 @@ pub mod fields;
 mod input;
 mod lines;
 mod logs;
-mod pace;
 mod protocols;
 mod registry;
 mod report;
@@ -75,8 +74,8 @@ pub use error::Error;
 pub use input::files::File;
 pub use lines::location::Location;
 pub use lines::spool::Place;
+pub use logs::Stop;
 pub use logs::{Format, Logs, Mistake, Versions};
-pub use pace::Stop;
 pub use protocols::PROTOCOLS;
 pub use registry::{Found, Listed, Options};
 pub use report::{

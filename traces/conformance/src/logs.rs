@@ -1,5 +1,6 @@
 //! The logs of one cluster in one format: how a format is declared, and where its reader puts the lines.
 
+use base::pace::STEPS_BETWEEN_STOPS;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -12,7 +13,9 @@ use crate::lines::evidence::{Contradiction, Cuts, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observation::Cluster;
 use crate::lines::spool::{Place, Spool};
-use crate::pace::{LINES_BETWEEN_STOPS, Stop};
+
+/// Tells long work whether to stop.
+pub type Stop<'a> = &'a (dyn Fn() -> bool + Sync);
 
 /// Greatest term or index that a log may contain, so that sums of them cannot overflow.
 pub(crate) const GREATEST_NUMBER: u64 = 1 << 56;
@@ -231,7 +234,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
 
     pub(crate) fn check_stop(&mut self) -> Result<(), Error> {
         self.calls += 1;
-        let stops = self.calls.is_multiple_of(LINES_BETWEEN_STOPS) && (self.stop)();
+        let stops = self.calls.is_multiple_of(STEPS_BETWEEN_STOPS) && (self.stop)();
         if stops { Err(Error::Stopped) } else { Ok(()) }
     }
 

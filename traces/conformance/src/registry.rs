@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use base::pace::Pace;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -14,8 +15,7 @@ use crate::event_lines::{self, virtual_times};
 use crate::input::files::{self, File};
 use crate::lines::location::Location;
 use crate::lines::spool::Place;
-use crate::logs::{Format, Logs};
-use crate::pace::{Pace, Stop};
+use crate::logs::{Format, Logs, Stop};
 use crate::report::Report;
 use crate::text_logs::Marks;
 use crate::validation::judge::Case;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
@@ -10,7 +11,6 @@ use super::Outcome;
 use crate::cluster::log_tree::Term;
 use crate::input::timestamps::{SECOND, latest};
 use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation};
-use crate::pace::Pace;
 
 /// A few servers, each once.
 #[derive(Clone, Default, PartialEq)]

@@ -1,11 +1,12 @@
 //! Recognises the partial networks of `check --network`. In each of them, servers reach only one hub.
 
+use base::pace::Pace;
+
 use super::Outcome;
 use super::campaigns::{Campaign, Peers};
 use super::reigns::Course;
 use crate::input::timestamps::SECOND;
 use crate::lines::observation::{Id, Kind, Observation};
-use crate::pace::Pace;
 
 /// Number of elections that make a pattern.
 const REPEATS: usize = 3;

@@ -1,5 +1,6 @@
 //! Finds the time during which each leader was in office, and how it ended.
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 use rustc_hash::FxHashSet;
 
@@ -7,7 +8,6 @@ use super::Cause;
 use crate::cluster::log_tree::Term;
 use crate::input::timestamps::{SECOND, Time, latest};
 use crate::lines::observation::{Cluster, Id, Kind, Observation, Warning};
-use crate::pace::Pace;
 
 pub(super) struct Reign<'a> {
     pub leader: Id,

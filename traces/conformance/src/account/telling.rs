@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 
 use super::campaigns::{self, Campaign};
@@ -11,7 +12,6 @@ use super::{
     Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange, networks,
 };
 use crate::lines::observation::{Cluster, Id, Kind, Observation, Warning};
-use crate::pace::Pace;
 
 use crate::input::timestamps::{self, SECOND, Time, latest};
 use crate::lines::location::Location;

@@ -4,6 +4,7 @@ use std::io::{BufRead, BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use base::pace::Pace;
 use flate2::read::MultiGzDecoder;
 use tempfile::{NamedTempFile, TempPath};
 use traces::directory::Unpacked;
@@ -12,7 +13,6 @@ use traces::{Source, TextLines};
 use crate::error::Error;
 use crate::input::cuts::{Cut, UpToCut};
 use crate::input::rotation;
-use crate::pace::Pace;
 
 /// Greatest number of bytes that are unpacked from archives, because a small archive can fill a disk.
 const MOST_UNPACKED: u64 = 8 << 30;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use base::pace::Pace;
 use rustc_hash::FxHashMap;
 
 use crate::cluster::log_tree::{Index, Term};
@@ -10,7 +11,6 @@ use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::input::timestamps::Time;
 use crate::lines::spool::Place;
-use crate::pace::Pace;
 
 /// A name, or a set of names, by its number in the [`Glossary`].
 pub(crate) type Id = u32;
@@ -307,7 +307,8 @@ impl Cluster {
     ) -> Result<Vec<&Observation>, Error> {
         let mut lines = pace.collect(pace.over(self.lines()).filter(|line| is_wanted(line)))?;
         lines.sort_by_key(|line| line.time);
-        pace.check().map(|()| lines)
+        pace.check()?;
+        Ok(lines)
     }
 
     pub(crate) fn has_times(&self) -> bool {

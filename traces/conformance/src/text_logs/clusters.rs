@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
+use base::pace::Pace;
+
 use super::sources::Stream;
 use super::{Dialect, contradictions, eras, ordering};
 use crate::error::Error;
 use crate::input::copies;
 use crate::input::timestamps::SECOND;
 use crate::lines::observation::{Cluster, Glossary, Id, Kind, Observation};
-use crate::pace::Pace;
 
 type Lines = Vec<Observation>;
 

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -16,7 +17,6 @@ use crate::lines::evidence::{
     Contradiction, ENTRIES_ARE_KEPT, ONE_VOTE, Suspicion, TERM_NEVER_DECREASES,
 };
 use crate::lines::observation::{Answer, Cluster, Id, Kind, Observation};
-use crate::pace::Pace;
 
 /// No cluster is set up anew, and reaches the same term again, within this time.
 const MOMENT: Time = 10 * SECOND;

@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use base::pace::Pace;
+
 use crate::cluster::log_tree::Term;
 use crate::error::Error;
 use crate::input::timestamps::{self, SECOND, Time};
 use crate::lines::observation::{Cluster, Id, Kind, Observation};
-use crate::pace::Pace;
 
 /// A line with a lower term than its server had before.
 #[derive(Clone, Copy)]

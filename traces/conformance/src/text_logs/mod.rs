@@ -16,6 +16,7 @@ mod wrappers;
 
 use std::sync::OnceLock;
 
+use base::pace::Pace;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -25,7 +26,6 @@ use crate::input::files::File;
 use crate::lines::evidence::{Gaps, Suspicion};
 use crate::lines::observation::{Cluster, Glossary, Id, Observation};
 use crate::logs::Logs;
-use crate::pace::Pace;
 pub(crate) use scanning::Marks;
 pub(crate) use sentence::Sentence;
 

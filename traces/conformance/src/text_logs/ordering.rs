@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 
 use crate::error::Error;
 use crate::input::timestamps::{SECOND, Time};
 use crate::lines::observation::{Answer, Cluster, Kind, Observation};
-use crate::pace::Pace;
 
 /// Merges the lines that one server has in several files.
 pub(super) fn merge(
@@ -60,7 +60,7 @@ pub(super) fn merge(
     {
         by_time = pace.collect(by_term.into_iter().flatten())?;
     }
-    pace.collect(by_time.into_iter().copied())
+    Ok(pace.collect(by_time.into_iter().copied())?)
 }
 
 /// Splits lines where their time goes back, or their term within one tick of the clock.

@@ -7,7 +7,7 @@ use memchr::{memchr, memchr_iter, memrchr};
 
 use crate::error::Error;
 use crate::input::files::File;
-use crate::pace::Stop;
+use crate::logs::Stop;
 
 /// A search for several words at once.
 pub(crate) enum Marks {

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use base::pace::Pace;
+
 use super::{Dialect, Marks, Sentence, key_order, wrappers};
 use crate::error::Error;
 use crate::input::files::File;
@@ -10,7 +12,7 @@ use crate::input::rotation;
 use crate::input::timestamps::{self, SECOND};
 use crate::lines::observation::{Glossary, Id, Kind, NOBODY, Observation};
 use crate::lines::spool::Place;
-use crate::pace::{Pace, Stop};
+use crate::logs::Stop;
 
 /// Of consecutive warnings, only this many are kept at each end, so that a flood needs no memory.
 const WARNINGS: usize = 64;

@@ -3,6 +3,7 @@
 
 use std::cmp::Reverse;
 
+use base::pace::{Pace, STEPS_BETWEEN_STOPS};
 use base::sort::SharedSort;
 use rayon::prelude::*;
 
@@ -12,8 +13,7 @@ use crate::lines::evidence::{Contradiction, Cuts, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observation::Cluster;
 use crate::lines::spool::Place;
-use crate::logs::{Format, Logs};
-use crate::pace::{LINES_BETWEEN_STOPS, Pace, Stop};
+use crate::logs::{Format, Logs, Stop};
 use crate::report::{Coverage, Exposed, Refusal, Report, ServerReport, Suspect, Verdict};
 use crate::validation::protocol::{Protocol, Run, Setup, Usage};
 use crate::validation::schedule::{Blocked, Observer, Order, Pass};
@@ -49,7 +49,7 @@ impl<'a, P: Protocol> Case<'a, P> {
             let (mut count, mut role) = (0_u64, None);
             while let Some((place, line)) = lines.next()? {
                 count += 1;
-                if count.is_multiple_of(LINES_BETWEEN_STOPS) && stop() {
+                if count.is_multiple_of(STEPS_BETWEEN_STOPS) && stop() {
                     return Err(Error::Stopped);
                 }
                 P::survey(&mut survey, server, place, &line);

@@ -4,14 +4,14 @@
 
 use std::io;
 
+use base::pace::STEPS_BETWEEN_STOPS;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::cluster::servers::{Server, Servers};
 use crate::lines::evidence::Cuts;
 use crate::lines::spool::{Cursor, Place};
-use crate::logs::Logs;
-use crate::pace::{LINES_BETWEEN_STOPS, Stop};
+use crate::logs::{Logs, Stop};
 use crate::validation::protocol::{Mismatch, Run};
 
 /// Sees each line after it was explained.
@@ -152,7 +152,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
         observer: Observer<'_, R, L>,
     ) -> io::Result<bool> {
         self.attempts += 1;
-        self.is_stopped |= self.attempts.is_multiple_of(LINES_BETWEEN_STOPS) && (self.stop)();
+        self.is_stopped |= self.attempts.is_multiple_of(STEPS_BETWEEN_STOPS) && (self.stop)();
         let index = usize::from(server);
         let Some((place, line)) = self.next[index].as_ref().filter(|_| !self.is_stopped) else {
             return Ok(false);

@@ -9,13 +9,12 @@
 //! limit of time or memory.
 
 mod findings;
-mod pace;
 mod revisions;
 mod watches;
 
+use base::pace::Pace;
 use findings::Findings;
 pub use findings::{Finding, Guarantee, Row};
-use pace::Pace;
 use revisions::Changes;
 use traces::History;
 use traces::revisions::Counter;

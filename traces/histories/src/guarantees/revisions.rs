@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
 
+use base::pace::Pace;
 use traces::revisions::{Answer, Change, Response, Revisions, Watch};
 use traces::{Function, History, Key, Operation, Outcome, Value};
 
 use super::findings::{Evidence, Findings, Guarantee};
-use super::pace::Pace;
 
 /// A change that some client knows of.
 #[derive(Clone, Copy)]

@@ -4,12 +4,12 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use base::pace::Pace;
 use rustc_hash::FxHashMap;
 use traces::revisions::{Change, Watch};
 use traces::{History, Key};
 
 use super::findings::{Evidence, Findings, Guarantee};
-use super::pace::Pace;
 use super::revisions::Changes;
 
 /// An event, with the index of its response.

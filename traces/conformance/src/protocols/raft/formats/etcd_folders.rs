@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 
 use super::etcd_records::{Record, Records};
 use crate::error::Error;
 use crate::input::files::File;
-use crate::pace::Pace;
 
 /// The files of one member, in their order.
 pub(super) struct Member<'a> {

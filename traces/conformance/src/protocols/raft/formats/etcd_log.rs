@@ -1,9 +1,10 @@
 //! The sentences about elections in the log of a stock etcd, or of another program on etcd-io/raft, as text or JSON.
 //! They show terms, votes and the ends of logs, but no entries.
 
+use base::pace::Pace;
+
 use crate::input::timestamps::{SECOND, stamps};
 use crate::lines::observation::{Answer, End, Id, Kind, Observation, Warning};
-use crate::pace::Pace;
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {

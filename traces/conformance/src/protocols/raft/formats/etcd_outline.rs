@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use base::pace::STEPS_BETWEEN_STOPS;
+
 use super::super::line::Change;
 use super::etcd_folders::Member;
 use super::etcd_members::{self as members, CONF_CHANGE, CONF_CHANGE_V2, Membership, NO_CHANGE};
@@ -11,7 +13,7 @@ use crate::cluster::servers::Names;
 use crate::error::Error;
 use crate::lines::evidence::Contradiction;
 use crate::lines::spool::Place;
-use crate::pace::{LINES_BETWEEN_STOPS, Stop};
+use crate::logs::Stop;
 
 /// Consecutive entries of one term.
 #[derive(Clone, Copy)]
@@ -58,7 +60,7 @@ impl Outline {
             while let Some(record) = records.next()? {
                 line += 1;
                 outline.add(&record, Place { file, line });
-                if u64::from(line).is_multiple_of(LINES_BETWEEN_STOPS) && stop() {
+                if u64::from(line).is_multiple_of(STEPS_BETWEEN_STOPS) && stop() {
                     return Err(Error::Stopped);
                 }
             }

@@ -3,12 +3,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use base::pace::Pace;
+
 use super::etcd_folders::by_member;
 use super::etcd_records::{Record, Records};
 use super::protobuf::Fields;
 use crate::error::Error;
 use crate::input::files::File;
-use crate::pace::Pace;
 
 /// Returns the index of the entry that made each revision, as far as some log shows all entries from the first one.
 /// An empty store has the revision 1, which no entry made.

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use base::pace::Pace;
+
 use super::super::line::{Change, Entry, Event, Line, Seen};
 use super::super::observations::forced;
 use super::etcd_folders::{Member, by_member};
@@ -17,7 +19,6 @@ use crate::input::files::File;
 use crate::lines::evidence::Gaps;
 use crate::lines::spool::Place;
 use crate::logs::Logs;
-use crate::pace::Pace;
 
 type Changes = BTreeMap<(Term, Index), Change>;
 

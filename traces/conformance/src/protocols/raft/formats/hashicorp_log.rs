@@ -1,9 +1,10 @@
 //! The sentences about elections of hashicorp/raft, on which Consul, Vault and Nomad run. Version 1.1.2 and later
 //! write fields, as text or JSON; older ones write prose. The name of a server is its address.
 
+use base::pace::Pace;
+
 use crate::input::timestamps::SECOND;
 use crate::lines::observation::{Answer, Id, Kind, Observation, Warning};
-use crate::pace::Pace;
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {

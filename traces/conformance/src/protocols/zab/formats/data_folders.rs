@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use base::pace::Pace;
 use base::sort::SharedSort;
 
 use super::super::line::Zxid;
 use crate::input::files::{File, are_equal};
-use crate::pace::Pace;
 
 /// The files of one server.
 pub(super) struct Folder<'a> {

@@ -5,6 +5,8 @@
 use std::io::Read;
 use std::path::Path;
 
+use base::pace::Pace;
+
 use super::super::line::{Event, Line, Seen, Zxid};
 use super::super::observations::STANDALONE;
 use super::data_folders::{self, Folder};
@@ -17,7 +19,6 @@ use crate::input::files::File;
 use crate::lines::evidence::Gaps;
 use crate::lines::spool::Place;
 use crate::logs::Logs;
-use crate::pace::Pace;
 
 /// Length of the header of a file in bytes.
 const FILE_HEADER: usize = 16;

@@ -1,9 +1,10 @@
 //! The sentences in the log of a ZooKeeper server. At the level INFO, they show the history at each election, and the
 //! epochs that the server has led. At the level DEBUG, they also show the currentEpoch, and each proposal and commit.
 
+use base::pace::Pace;
+
 use super::super::line::Zxid;
 use crate::lines::observation::{End, Id, Kind, Observation, Warning};
-use crate::pace::Pace;
 use crate::text_logs::{Dialect, Rule, Sentence};
 
 pub(super) static DIALECT: Dialect = Dialect {
