@@ -1,6 +1,7 @@
 //! The last step of every command that checks something: tells its outcome in all outputs that the user asked for.
 
 use std::path::PathBuf;
+use std::time::Instant;
 
 use explorer::Page;
 use serde::Serialize;
@@ -12,6 +13,7 @@ use crate::output::formatting::shell_word;
 use crate::output::outcome::{Check, Outcome};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
+use crate::runtime::waiting;
 
 pub(crate) struct Teller<'a> {
     format: Format,
@@ -67,10 +69,8 @@ impl<'a> Teller<'a> {
         page: impl FnOnce() -> Result<Page, Failure>,
     ) -> Exit {
         if let Some(path) = &self.files.report {
-            let written = page().and_then(|mut page| {
-                page.outcome = outcome.json();
-                files::write_text(path, ResultFile::Page, &explorer::report_on_page(&page)?)
-            });
+            let written = html(page, &outcome)
+                .and_then(|text| files::write_text(path, ResultFile::Page, &text));
             if !self.wrote(Some(written)) {
                 files::note_old(path, ResultFile::Page);
             }
@@ -105,6 +105,23 @@ pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
         files::note_old(&path, ResultFile::Page);
     }
     outcome.exit()
+}
+
+fn html(
+    page: impl FnOnce() -> Result<Page, Failure>,
+    outcome: &Outcome,
+) -> Result<String, Failure> {
+    let (began, mut page, mut bare) = (Instant::now(), page()?, Page::default());
+    (page.outcome, bare.outcome) = (outcome.json(), outcome.json());
+    // Only a history can be so large that it takes seconds.
+    let text = match page.history {
+        Some(_) => waiting::unless_interrupted(began, move || explorer::report_on_page(&page)),
+        None => Some(explorer::report_on_page(&page)),
+    };
+    Ok(text.unwrap_or_else(|| {
+        output::note("interrupted, so the page has only the verdict");
+        explorer::report_on_page(&bare)
+    })?)
 }
 
 fn print_json(report: &impl Serialize, outcome: &Outcome) -> Result<(), Failure> {

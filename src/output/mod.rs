@@ -26,19 +26,20 @@ use std::time::Instant;
 
 use crate::args::Format;
 use crate::runtime::error::{Failure, Kind};
-use crate::runtime::{interrupt, waiting};
+use crate::runtime::waiting;
 use formatting::{ERROR, HINT, OPEN};
 
 /// Prints a result on stdout. If a reader such as `head` closes the pipe early, that is no failure.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
     let (text, began) = (style::for_terminal(text), Instant::now());
     // The time limit does not apply, because the reader may be a person with a pager.
-    let stop = || (interrupt::is_requested() && began.elapsed() > waiting::GRACE).then_some(());
-    let written = waiting::until(stop, move || {
-        let mut stdout = anstream::stdout().lock();
+    let written = waiting::unless_interrupted(began, move || {
+        // Looking for colours to remove takes seconds in a large report in JSON.
+        let stdout: &mut dyn Write =
+            if text.contains('\x1b') { &mut anstream::stdout() } else { &mut io::stdout() };
         stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush())
     });
-    match written.unwrap_or_else(|()| {
+    match written.unwrap_or_else(|| {
         note("interrupted while nobody read the output, which is incomplete");
         Ok(())
     }) {

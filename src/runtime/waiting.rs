@@ -74,3 +74,11 @@ pub(crate) fn until<T: Send + 'static, R>(
         }
     }
 }
+
+/// Runs work that knows nothing of Ctrl-C. Returns `None` after a Ctrl-C, but not within the [`GRACE`] since `began`.
+pub(crate) fn unless_interrupted<T: Send + 'static>(
+    began: Instant,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Option<T> {
+    until(|| (interrupt::is_requested() && began.elapsed() > GRACE).then_some(()), work).ok()
+}

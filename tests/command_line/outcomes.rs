@@ -48,6 +48,7 @@ const RECORDINGS: &[Row] = &[
     ("validate nil-read.edn", 0, ": linearizable", ""),
     ("validate nil-read.edn --nil-read value", 1, "not linearizable", ""),
     ("validate nil-read.edn --nil-read value --level sequential", 0, "keeps sequential", ""),
+    ("validate watch-one-key.jsonl --memory-limit 1", 3, "memory limit", "the guarantees"),
     ("validate lost-elements.jsonl", 1, "not linearizable", ""),
     ("validate short-read.edn", 0, "keeps strict-serializable", ""),
     ("validate watch-gap.jsonl", 1, "breaks reliable-watches", ""),

@@ -11,7 +11,7 @@ use traces::directory::{Found, RecordingFiles};
 use super::plan::Plan;
 use crate::files::file_kinds;
 use crate::runtime::error::{Failure, Kind};
-use crate::runtime::{interrupt, waiting};
+use crate::runtime::waiting;
 
 /// A protocol with its logs, or with the reason why the search for them has stopped.
 pub(super) type Logs = (&'static dyn Listed, Result<conformance::Found, Reason>);
@@ -132,9 +132,9 @@ pub(super) fn protocols_with_logs(paths: &[PathBuf]) -> Vec<&'static str> {
 
 /// Returns the advice to use `--protocol`, if there are logs of servers at some paths.
 pub(super) fn advice(paths: &[PathBuf]) -> Option<String> {
-    let (paths, stop) = (paths.to_vec(), || interrupt::is_requested().then_some(()));
-    let names =
-        waiting::until(stop, move || protocols_with_logs(&paths)).ok()?.join(" or --protocol ");
+    let paths = paths.to_vec();
+    let names = waiting::unless_interrupted(Instant::now(), move || protocols_with_logs(&paths))?;
+    let names = names.join(" or --protocol ");
     (!names.is_empty()).then(|| {
         format!("there are logs of servers, which --protocol {names} checks against the model")
     })

@@ -26,10 +26,10 @@ use traces::directory::RecordingFiles;
 use super::telling::Teller;
 use crate::args::{Format, ValidateArgs};
 use crate::files::ResultFile;
-use crate::output::validate::{LeftOut, MOST_IN_FULL, Section, Validation};
+use crate::output::validate::{LeftOut, MOST_IN_FULL, Recording, Section, Validation};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
-use crate::runtime::interrupt;
+use crate::runtime::{interrupt, waiting};
 use crate::{files, output};
 pub(crate) use plan::Plan;
 use reading::Read;
@@ -130,23 +130,32 @@ fn add_history(
 }
 
 pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &mut Teller<'_>) {
-    let judged =
-        validation.last.as_ref().filter(|_| plan.args.witness.is_some()).map(|one| &one.judged);
-    let witness = judged
-        .ok_or("no history was checked")
-        .and_then(|judged| Ok(output::validate::witness(judged.history(), &judged.witness()?)));
-    let (kind, why) = (ResultFile::Witness, witness.as_ref().err().copied().unwrap_or_default());
-    let file = files::with_content((&plan.args.witness, kind), witness.ok(), why);
-    teller.wrote(file.map(|(path, witness)| files::write_json(path, kind, &witness)));
+    let recording = validation.last.as_ref().filter(|_| plan.args.witness.is_some());
+    let text =
+        recording.ok_or("no history was checked").and_then(|Recording { judged, .. }| {
+            let (began, orders) = (Instant::now(), judged.witness()?);
+            let witness = output::validate::witness(judged.history(), &orders);
+            waiting::unless_interrupted(began, move || output::json::text(&witness))
+                .ok_or("interrupted")
+        });
+    let (kind, why) = (ResultFile::Witness, text.as_ref().err().copied().unwrap_or_default());
+    let file = files::with_content((&plan.args.witness, kind), text.ok(), why);
+    teller.wrote(file.map(|(path, text)| files::write_text(path, kind, &text?)));
 }
 
 /// Returns the page with the history and the logs, for a file or for a server.
 pub(crate) fn page(plan: &Plan<'_>, validation: &Validation, is_file: bool) -> Page {
     let mut page = Page::default();
     if let Some(recording) = validation.last.as_ref().filter(|_| validation.histories.len() == 1) {
-        let limits = plan.limits(recording.judged.history().operations.len(), None);
-        let options = plan.options(&limits, Duration::ZERO);
-        page.history.insert(recording.page(is_file.then_some(&options))).view.file = plan.title();
+        let operations = recording.judged.history().operations.len();
+        if let Some(why) = plan.why_not_drawn(operations) {
+            output::note(&format!("{why}, so the page does not show the history"));
+        } else {
+            let limits = plan.limits(operations, None);
+            let options = plan.options(&limits, Duration::ZERO);
+            page.history.insert(recording.page(is_file.then_some(&options))).view.file =
+                plan.title();
+        }
         page.logs_clock = recording.files.logs_clock();
     }
     page.trace = validation.logs.as_ref().and_then(output::validate::page);

@@ -199,6 +199,20 @@ impl<'a> Plan<'a> {
         Plan { time_limit, ..self.clone() }
     }
 
+    /// Says why a history with this many operations must not be drawn, which cannot be stopped once it has begun.
+    pub(super) fn why_not_drawn(&self, operations: usize) -> Option<&'static str> {
+        const QUICKLY_DRAWN: usize = 5_000;
+        const MOST_DRAWN: usize = 50_000;
+        const BYTES_PER_DRAWN: usize = 1_500;
+        const BYTES_PER_OTHER: usize = 32;
+        let needed = operations.min(MOST_DRAWN) * BYTES_PER_DRAWN + operations * BYTES_PER_OTHER;
+        if self.memory_limit.is_some_and(|most| memory::resident() + needed as u64 > most) {
+            return Some("the memory limit is near");
+        }
+        let is_interrupted = self.attention.interrupt.load(Ordering::Relaxed);
+        (is_interrupted && operations > QUICKLY_DRAWN).then_some("interrupted")
+    }
+
     /// Explains why a recording was not read to its end.
     pub(super) fn why_stopped(&self, reason: Reason) -> &'static str {
         match (reason, self.args.memory.limit.is_some()) {
