@@ -256,7 +256,7 @@ def networks(runner: Runner) -> str:
     load = "--seconds 30 --rate 100 --clients 10 --timeout 300ms --validate --out $(mktemp -d -p target)"
     rows: dict[str, list[str]] = {}
     for system, model in systems:
-        lines = runner.text(f"quorate check {model} --network all").splitlines()
+        lines = runner.text(f"quorate check {model} --network all").splitlines()[2:]
         for network, verdict in zip(lines[0].split(), re.split(" {2,}", lines[1].strip())[1:], strict=True):
             reports = [runner.report(f"record {system} --network {network} --seed {run} {load}") for run in range(RUNS)]
             outages = sorted(report["validation"]["outage"]["seconds"] for report in reports)

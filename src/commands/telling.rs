@@ -9,7 +9,6 @@ use serde::Serialize;
 use crate::args::{self, Format, ReportArgs};
 use crate::files::{self, ResultFile};
 use crate::output;
-use crate::output::formatting::shell_word;
 use crate::output::outcome::{Check, Outcome};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
@@ -85,9 +84,10 @@ impl<'a> Teller<'a> {
 
 /// Tells that a command has ended without a verdict. The options come from the raw arguments, which may be the cause.
 pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
-    let words = context.command.iter().skip(1).map(|word| shell_word(&word.to_string_lossy()));
-    let command = Vec::from_iter([context.program()].into_iter().chain(words)).join(" ");
-    let command = Failure::new(failure.kind, command).masked(&context.command).message;
+    // The other arguments may have a password behind a misspelt option.
+    let verb =
+        context.command.get(1).and_then(|word| word.to_str()).filter(|word| !word.starts_with('-'));
+    let command = format!("{} {}", context.program(), verb.unwrap_or_default());
     let failure = failure.masked(&context.command);
     let mut outcome = Outcome::new(failure.message.clone(), String::new());
     outcome.checks.push(Check::failed(&command, &command, &failure));

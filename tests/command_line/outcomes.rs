@@ -26,10 +26,8 @@ const MODELS: &[Row] = &[
         "",
     ),
     ("check two-phase-commit --scope all --max-depth 2", 3, "inconclusive", ""),
-    // Some of these scopes are violated on purpose.
-    ("check byzantine-generals --scope all --max-depth 1000", 0, "holds in all", "no scope has"),
-    ("check raft --network chained", 1, "never", ""),
-    ("check raft --network all --max-depth 1", 3, "inconclusive", ""),
+    ("check raft --network chained --surely", 1, "with luck", ""),
+    ("check raft --network all --max-states 10", 3, "inconclusive", ""),
     ("check --threads 1 --save code.json FAULTY", 1, "is violated", "election safety"),
     ("simulate basic-paxos --runs 100", 0, "no violation", "no proof"),
     ("simulate --threads 1 FAULTY", 1, "is violated", ""),
@@ -207,6 +205,30 @@ fn the_leaders_of_a_simulated_cluster_have_the_clock_of_its_history() {
     let millis =
         serde_json::from_str::<Value>(&line.stdout).unwrap()["at"].as_u64().unwrap() / 1_000_000;
     assert_eq!(from["time"], format!("00:00:{:02}.{:03}", millis / 1000, millis % 1000));
+}
+
+#[test]
+fn a_violation_that_all_scopes_expect_is_no_failure_in_junit() {
+    let folder = tempfile::tempdir().unwrap();
+    let command = "token_ring check token-ring --scope all --set hundreds=1 --engine quorate-dfs --max-depth 1000 --junit out.xml";
+    let text = shell(&format!("{command} && cat out.xml"), folder.path()).stdout;
+    assert!(text.contains("violated, as expected") && text.contains("<testcase"), "{text}");
+    assert!(!text.contains("<failure") && !text.contains("<error"), "{text}");
+}
+
+#[test]
+fn calls_without_their_lines_are_no_outage() {
+    let folder = inputs();
+    let outage = || {
+        let json = run("validate unfinished", "--format json", folder.path()).1;
+        serde_json::from_str::<Value>(&json).unwrap()["outage"]["seconds"].as_f64().unwrap()
+    };
+    let (before, call) = (
+        outage(),
+        r#"{"process":9,"key":0,"f":"add","value":99,"type":"info","invoke":900000000000}"#,
+    );
+    shell(&format!("echo '{call}' >> unfinished/history.jsonl"), folder.path());
+    assert_eq!(outage(), before);
 }
 
 #[test]

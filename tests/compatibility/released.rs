@@ -76,11 +76,10 @@ fn recordings_get_the_same_verdict_as_in_released_versions() {
             for field in ["verdict", "operations", "pending", "keys", "faults", "weaker"] {
                 assert_eq!(now[field], then[field], "{version}: {command}: {field}");
             }
-            if let Some(mut guarantees) = then["guarantees"].as_object().cloned() {
-                // 1ad2dccc called a guarantee kept even if nothing had tested it.
-                let missing = now["missing"].to_string();
-                guarantees.retain(|name, verdict| verdict != "kept" || !missing.contains(name));
-                assert_eq!(now["guarantees"], Value::from(guarantees), "{version}: {command}");
+            for (name, verdict) in then["guarantees"].as_object().into_iter().flatten() {
+                // 1ad2dccc called it kept, although no revision of its recording has two events.
+                let verdict = if name == "atomic-watches" { &"untested".into() } else { verdict };
+                assert_eq!(&now["guarantees"][name], verdict, "{version}: {command}");
             }
             let (mut levels, added) =
                 (now["levels"].clone(), ["monotonic-atomic-view", "read-atomic", "causal"]);

@@ -60,7 +60,7 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
     let correct = format!("'{}' '{STORE}'", python());
     let mistaken = format!("{correct} --cache");
     let cases = [
-        (quorate(), vec!["command", "--node-command", &correct, "--", python(), CLIENT], 0),
+        (quorate(), vec!["command", "--node-command", &correct, "--", python(), CLIENT], 3),
         (quorate(), vec!["command", "--node-command", &mistaken, "--", python(), CLIENT], 1),
         (example("own_system"), vec!["small-store"], 1),
     ];
@@ -80,10 +80,11 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
             .expect("it runs");
         let verdict = || common::run(&quorate(), &["validate", "history.jsonl"], &out).status;
         until("each kind of fault is over", || lines_of(&out, "faults.jsonl").len() >= 3);
-        until("a read is stale", || *expected == 0 || verdict().code() == Some(1));
+        until("a read is stale", || *expected != 1 || verdict().code() == Some(1));
         signal("INT", recorder.id());
         let output = recorder.wait_with_output().expect("it ends");
         assert_eq!(output.status.code(), Some(*expected), "{system:?}: {output:?}");
+        assert_eq!(verdict().success(), *expected != 1, "only the interrupt is inconclusive");
         assert_eq!(lines_of(&out, "faults.jsonl")[0]["value"], "n1", "the client names the leader");
     });
 }

@@ -6,8 +6,8 @@ use std::time::Instant;
 use checker::linearize::Level;
 use models::isolation::{OBJECT, Undecided, Verdict};
 use models::judge::Answer;
-use traces::History;
 use traces::directory::RecordingFiles;
+use traces::{History, Outcome};
 
 use super::plan::Plan;
 use super::{judging, reasoning, transactions};
@@ -17,12 +17,18 @@ use crate::runtime::error::{Failure, Kind};
 /// `is_in_full` says that the report will have more than one line.
 pub(super) fn check(
     plan: &Plan<'_>,
-    (files, history): (&RecordingFiles, History),
+    (files, mut history): (&RecordingFiles, History),
     is_in_full: bool,
 ) -> Result<Recording, Failure> {
     let (began, missing) = (Instant::now(), files.missing());
+    if missing.lacks_lines {
+        // The calls behind the last recorded return would look like an outage.
+        let returned = history.operations.iter().filter(|one| one.outcome != Outcome::Pending);
+        let last = returned.map(traces::Operation::end).max();
+        history.annotations.until = last.into_iter().chain(history.annotations.until).min();
+    }
     let survey = |history: &History, object: &str| {
-        Survey::of(history, object, &missing, &plan.since(began).with_grace().stop())
+        Survey::of(history, object, &plan.since(began).with_grace().stop())
     };
     let recording = |survey, judged: Box<dyn Judged>| Recording {
         files: files.clone(),

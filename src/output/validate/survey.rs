@@ -8,7 +8,6 @@ use checker::linearize::Reason;
 use models::guarantees::{self, Finding};
 use models::survey::{self, Writes};
 use serde_json::{Value, json};
-use traces::directory::Missing;
 use traces::{Format, History, Timeline};
 
 use super::contradiction_explanation::label;
@@ -30,20 +29,13 @@ pub(crate) struct Survey {
 }
 
 impl Survey {
-    pub(crate) fn of(
-        history: &History,
-        object: &str,
-        missing: &Missing,
-        stop: &dyn Fn() -> Option<Reason>,
-    ) -> Survey {
+    pub(crate) fn of(history: &History, object: &str, stop: &dyn Fn() -> Option<Reason>) -> Survey {
         let stopped = OnceCell::new();
         let is_stopped = || stop().inspect(|reason| _ = stopped.set(*reason)).is_some();
         let guarantees = guarantees::check_until(history, &is_stopped);
         let stopped = stopped.into_inner().filter(|_| guarantees.is_none());
         let timeline = Timeline::of(history);
-        // Missing lines would look like an outage.
-        let has_outage = !missing.lacks_lines && stop().is_none();
-        let outage = has_outage.then(|| survey::longest_outage(history, &timeline)).flatten();
+        let outage = stop().is_none().then(|| survey::longest_outage(history, &timeline)).flatten();
         // Only faults lose writes. A counter has `add`, but its reads show sums.
         let has_faults = !history.faults.is_empty()
             || history.files.iter().any(|file| file.name.ends_with("faults.jsonl"));
@@ -160,6 +152,7 @@ impl Survey {
         };
         let kept = self.guarantees.kept.iter().map(|one| (*one, "kept"));
         let all = kept.chain(self.guarantees.findings.iter().map(|one| (one.guarantee, "broken")));
+        let all = all.chain(self.guarantees.untested.iter().map(|(one, _)| (*one, "untested")));
         json!({
             "guarantees": Value::from_iter(all.map(|(one, verdict)| (one.name(), verdict))),
             "findings": Value::from_iter(self.guarantees.findings.iter().map(finding)),
