@@ -17,6 +17,7 @@ mod transactions;
 #[cfg(feature = "explore")]
 pub(crate) mod uploads;
 
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use checker::linearize::Reason;
@@ -133,10 +134,9 @@ pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &m
     let recording = validation.last.as_ref().filter(|_| plan.args.witness.is_some());
     let text =
         recording.ok_or("no history was checked").and_then(|Recording { judged, .. }| {
-            let (began, orders) = (Instant::now(), judged.witness()?);
-            let witness = output::validate::witness(judged.history(), &orders);
-            waiting::unless_interrupted(began, move || output::json::text(&witness))
-                .ok_or("interrupted")
+            let witness = output::validate::witness(judged.history(), &judged.witness()?);
+            let stop = || plan.attention.interrupt.load(Ordering::Relaxed).then_some("interrupted");
+            waiting::until(stop, move || output::json::text(&witness))
         });
     let (kind, why) = (ResultFile::Witness, text.as_ref().err().copied().unwrap_or_default());
     let file = files::with_content((&plan.args.witness, kind), text.ok(), why);
