@@ -21,6 +21,8 @@ mod raft_and_zab_elections;
 mod random_bounds;
 mod random_choices_in_saved_counterexamples;
 mod reductions;
+mod refinement;
 mod specifications;
+mod tla_mirrors;
 mod unbounded_faults;
 mod violation_explanations;

@@ -1,0 +1,1 @@
+//! The refinement test of this protocol.

@@ -1,0 +1,1 @@
+//! Pins the counts of the mirrors in TLA+.
