@@ -73,9 +73,16 @@ async function columnsFor({ handle, omitted }) {
   return handle && omitted > 0 ? columnsIn(await getBytes(`/histories/${encodeURIComponent(handle)}/columns`)) : null;
 }
 
+async function loadScenario(route) {
+  const [, protocol, name] = route.parts.map(encodeURIComponent);
+  const trace = await get(`/scenarios/${protocol}/${name}`);
+  return { kind: 'result', content: { kind: 'trace', trace }, ...await loadTabs(route, trace) };
+}
+
 async function loadPage(route) {
   const [page] = route.parts;
   if (page === 'run' || page === 'path') return { kind: 'result', content: { kind: 'trace' }, ...await loadTabs(route) };
+  if (page === 'scenario') return loadScenario(route);
   if (RESULT_KINDS.includes(page)) return loadResult(route, route.parts[1] === 'file' ? opened : await get('/opened?brief=1'));
   if (page === 'graph') return { kind: 'graph', data: await post('/graph', await decode(route.parts[1] ?? '')), start: placeIn(route.query).row };
   if (page === 'measure') return { kind: 'measure', models: await get('/models'), wanted: { protocol: route.parts[1], experiment: route.parts[2], query: route.query } };

@@ -24,6 +24,7 @@ mod reached_state;
 #[cfg(feature = "server")]
 mod recording_in_parts;
 mod saved_counterexample;
+mod scenario;
 #[cfg(feature = "server")]
 mod server;
 mod survey;
@@ -52,6 +53,8 @@ pub use reached_state::{ImpossibleStep, Possibilities, ReachedState, Verdict, ex
 #[cfg(feature = "server")]
 pub use recording_in_parts::Recording;
 pub use saved_counterexample::saved_trace;
+#[doc(hidden)]
+pub use scenario::scenario_trace;
 #[cfg(feature = "server")]
 pub use server::{Config, Opened, Server, Stop, Upload, listen};
 pub use trace::{Trace, TraceRequest, minimised, trace};

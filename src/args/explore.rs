@@ -25,6 +25,14 @@ pub(crate) struct ExploreArgs {
     /// Also check liveness in this network, as `check` does; the page offers the others [default: that of the bug]
     #[arg(long, value_name = "NETWORK", conflicts_with = "command")]
     pub(crate) network: Option<String>,
+    /// Open this scenario of the protocol, from `list PROTOCOL --scenarios`. With --report, only write its page
+    #[arg(long, value_name = "NAME", requires = "what", conflicts_with_all = [
+        "scope", "set", "bug", "network", "example", "command", "protocol", "junit", "witness"
+    ])]
+    pub(crate) scenario: Option<String>,
+    /// Open a shortest path that reaches this `sometimes` property, or violates this invariant
+    #[arg(long, value_name = "PROPERTY", requires = "what", conflicts_with_all = ["network", "command", "protocol"])]
+    pub(crate) example: Option<String>,
     /// The object that the clients of a recording used [default: the object that the recording names, or else
     /// the first one in `list` that has all functions that the clients called]
     #[arg(long, value_name = "OBJECT")]

@@ -10,7 +10,7 @@ use super::shared::OutputArg;
 pub(crate) struct ListArgs {
     /// Show the main scopes, bounds, invariants and seeded bugs of this protocol
     pub(crate) protocol: Option<String>,
-    /// Explain only the scope, bound, property, bug or experiment of this name
+    /// Explain only the scope, bound, property, bug, experiment or scenario of this name
     pub(crate) name: Option<String>,
     /// Show all scopes, also those that mutation testing needs to catch a single mutant
     #[arg(long, alias = "scope", group = "sections")]
@@ -24,6 +24,9 @@ pub(crate) struct ListArgs {
     /// Show the seeded bugs, a line for each
     #[arg(long, alias = "bug", group = "sections")]
     pub(crate) bugs: bool,
+    /// Show the scenarios, which teach the protocol in the explorer
+    #[arg(long, alias = "scenario", group = "sections")]
+    pub(crate) scenarios: bool,
     /// Explain everything about the protocol
     #[arg(long, group = "sections")]
     pub(crate) all: bool,

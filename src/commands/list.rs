@@ -50,6 +50,7 @@ fn sections(args: &ListArgs) -> Vec<Section> {
         (Section::Properties, args.properties),
         (Section::Bugs, args.bugs),
         (Section::Experiments, false),
+        (Section::Scenarios, args.scenarios),
     ];
     asked.into_iter().filter_map(|(one, is_asked)| (is_asked || args.all).then_some(one)).collect()
 }

@@ -245,6 +245,7 @@ struct Protocol<'a> {
     goals: Vec<ListedProperty<'a>>,
     liveness_bugs: Vec<LivenessBug<'a>>,
     experiments: Vec<explorer::ExperimentView>,
+    scenarios: Vec<models::registry::Scenario>,
 }
 
 #[derive(Serialize)]
@@ -338,6 +339,7 @@ impl Protocol<'_> {
         self.bugs.retain(|one| has(Section::Bugs, one.name));
         self.liveness_bugs.retain(|one| has(Section::Bugs, one.bug.name));
         self.experiments.retain(|one| has(Section::Experiments, one.name));
+        self.scenarios.retain(|one| has(Section::Scenarios, one.name));
     }
 }
 
@@ -390,6 +392,7 @@ fn protocol(listed: &'static dyn Listed) -> Protocol<'static> {
             .map(|found| LivenessBug { bug: bug(&found.bug), network: found.network })
             .collect(),
         experiments: explorer::experiments(listed),
+        scenarios: listed.teaching_scenarios(),
     }
 }
 

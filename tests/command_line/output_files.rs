@@ -46,7 +46,7 @@ fn output_to_a_named_pipe_does_not_replace_the_pipe() {
 }
 
 /// Commands with all their options that write a file, and the end of each command.
-const WRITERS: [(&str, &str, &str); 13] = [
+const WRITERS: [(&str, &str, &str); 14] = [
     ("check raft --bug votes-twice", "--save --report --junit", ""),
     ("check --threads 1", "--export --transcript", FAULTY),
     ("simulate --threads 1", "--save --report --junit --export --transcript", FAULTY),
@@ -61,6 +61,7 @@ const WRITERS: [(&str, &str, &str); 13] = [
     ("measure gossip --runs 1", "--report --junit", ""),
     ("compare raft lone-server", "--report --junit", ""),
     ("record raft-rs --seconds 2 --out run-$$ --validate", "--witness --report --junit", ""),
+    ("explore raft --scenario election", "--report", ""),
     ("generate", "--save", ""),
     ("generate --format jepsen-edn", "--save", ""),
     ("manual .", "", ""),

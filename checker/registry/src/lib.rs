@@ -18,6 +18,7 @@ mod paths;
 mod protocol_description;
 pub mod register_histories;
 mod request;
+mod scenario_paths;
 mod shrunk;
 mod systems;
 mod view;
@@ -44,6 +45,8 @@ pub use paths::saved_counterexample::{
 pub use paths::walk::{Hindrance, Mark, Minimised, Possible, Walk, WalkError};
 #[doc(hidden)]
 pub use protocol_description::naming::{Naming, SHORT_LIST};
+#[doc(hidden)]
+pub use protocol_description::scenarios::{Scenario, ScenarioStep};
 pub use protocol_description::simulation_hints::SimulationHints;
 pub use protocol_description::{
     Bug, Describe, Excerpt, LivenessBug, PropertyInfo, Scope, ScopeInfo, SystemStateOf, Variant,

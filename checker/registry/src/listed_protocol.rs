@@ -12,6 +12,7 @@ use super::bounds::added_bounds::AllBounds;
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
 use super::protocol_description::naming::Naming;
+use super::protocol_description::scenarios::{self, Scenario};
 use super::protocol_description::simulation_hints::SimulationHints;
 use super::protocol_description::{Bug, Describe, LivenessBug, PropertyInfo, ScopeInfo, Variant};
 use super::request::{FullScope, Request, RequestError, protocol, resolve, scopes, unknown};
@@ -68,6 +69,11 @@ pub trait Listed: Send + Sync {
     #[doc(hidden)]
     fn naming(&self) -> Naming {
         Naming::default()
+    }
+    /// Returns the paths that teach the protocol.
+    #[doc(hidden)]
+    fn teaching_scenarios(&self) -> Vec<Scenario> {
+        Vec::new()
     }
     /// Returns the scopes, beginning with those that users want first.
     #[doc(hidden)]
@@ -202,6 +208,10 @@ impl<D: Describe> Listed for D {
 
     fn adds_unbounded_faults(&self) -> bool {
         self.wants_unbounded_faults()
+    }
+
+    fn teaching_scenarios(&self) -> Vec<Scenario> {
+        scenarios::parse(self.scenario_text())
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {

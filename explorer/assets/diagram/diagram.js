@@ -2,7 +2,7 @@
 // Only visible rows are drawn, so a long trace takes no more time than a short one.
 
 import { html, classes, useEffect, useLayoutEffect, useMemo, useRef, useSize, useState } from '../common/preact-helpers.js';
-import { LABEL_MOST, eventY, laneLayout, laneX, rowAt, rowOffsets } from './layout.js';
+import { LABEL_MOST, LOOP_BEGINS, eventY, laneLayout, laneX, rowAt, rowOffsets } from './layout.js';
 import { eventShapes, laneShapes, messageShapes } from './shapes.js';
 import { icon } from '../common/icons.js';
 import { label, shorten } from '../common/text.js';
@@ -112,8 +112,9 @@ function Row({ trace, row, view, geometry, onSelect }) {
     <span></span>
     <span class="what"><span class="event-label">${label(trace.label(row), LABEL_MOST)}</span>
       ${isViolation && html`<span class="sr">, ${trace.words.does} the property</span>`}
-      ${repeats && html`<span class=${row === trace.loop.first + 1 ? 'loop-begins' : 'sr'}> ↻ ${row === trace.loop.first + 1 ? 'the loop begins here' : 'repeats'}</span>`}
+      ${repeats && html`<span class=${row === trace.loop.first + 1 ? 'loop-begins' : 'sr'}> ${row === trace.loop.first + 1 ? LOOP_BEGINS : '↻ repeats'}</span>`}
       ${changes && html`<span class="changes">${label(changes, LABEL_MOST)}</span>`}
+      ${trace.note(row) && html`<span class="step-note">${trace.note(row)}</span>`}
       ${culprits && html`<span class="culprit">${icon('target')}<span>${label(culprits, LABEL_MOST)}</span></span>`}</span>
   </div>`;
 }

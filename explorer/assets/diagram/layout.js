@@ -17,6 +17,9 @@ export const WITHIN = 7;
 export const MOST_WITHIN = 12;
 const MOST_CHANGES_LINES = 8;
 const CULPRIT_ICON = 18;
+// Width of the bar before a note, with its gap.
+const NOTE_INDENT = 10;
+export const LOOP_BEGINS = '↻ the loop begins here';
 
 let context = null;
 const advances = new Map();
@@ -53,8 +56,8 @@ function family() {
 
 /** Returns the largest number of lines that a text can take. Browsers may break lines at more places than
  * this function does, so they never need more lines. */
-export function linesOf(text, width, size) {
-  const font = `400 ${size}px ${family()}`;
+export function linesOf(text, width, size, weight = 400) {
+  const font = `${weight} ${size}px ${family()}`;
   if (widthOf(text, font) <= width) return 1;
   const space = widthOf(' ', font);
   let lines = 1;
@@ -87,7 +90,9 @@ export function rowOffsets(trace, width, hidden = null) {
     const more = changes ? Math.min(MOST_CHANGES_LINES, linesOf(changes, room, 12)) : 0;
     const culprits = shorten(culpritsOf(trace, row), LABEL_MOST);
     const named = culprits ? linesOf(culprits, room - CULPRIT_ICON, 12) : 0;
-    const text = lines * LABEL_LINE + (more + named) * CHANGES_LINE;
+    const loop = trace.loop?.first === row - 1 ? linesOf(LOOP_BEGINS, room, 13, 600) : 0;
+    const note = trace.note(row) ? linesOf(trace.note(row), room - NOTE_INDENT, 13) : 0;
+    const text = (lines + loop + note) * LABEL_LINE + (more + named) * CHANGES_LINE;
     offsets[row + 1] = offsets[row] + PADDING + Math.max(text, roomWithin(trace, row));
   }
   return offsets;

@@ -10,7 +10,7 @@ const LABEL_WIDTH = 520;
 const LINE = 18;
 const STYLE = `
 text{font:13px Inter,Arial,sans-serif;fill:#1b2129}
-.name{font-weight:600}.number{fill:#56606b;text-anchor:end}.title{font-size:15px;font-weight:600}
+.note{fill:#0b5394;font-style:italic}.name{font-weight:600}.number{fill:#56606b;text-anchor:end}.title{font-size:15px;font-weight:600}
 path{fill:none;stroke:#3d4854;stroke-width:1.3}
 .life{stroke:#b9c1ca}.down{fill:#d5dae0;stroke:none}
 .culprit{stroke:#a8330e;stroke-width:2}.event{fill:#fff}.deliver,.duplicate{fill:#3d4854}.crash{fill:#f6ddd4;stroke:#a8330e}.reach{stroke-dasharray:2 2}
@@ -32,7 +32,7 @@ export function drawnRows(trace, at) {
 export function drawSvg(trace, at) {
   const [first, last] = drawnRows(trace, at);
   const lanes = laneLayout(trace.names.map((name) => shorten(name, 24)), false);
-  const wrapped = Array.from({ length: last - first + 1 }, (_, index) => wrap(shorten(trace.label(first + index), 300)));
+  const wrapped = Array.from({ length: last - first + 1 }, (_, index) => linesOfRow(trace, first + index));
   const geometry = { lanes, offsets: offsetsOf(trace, wrapped, first, last) };
   const { offsets } = geometry;
   const gutter = 48;
@@ -92,8 +92,14 @@ function drawRows(body, trace, { lanes, offsets }, wrapped, first, gutter, width
     const row = first + place;
     if (row === trace.violation) append(body, 'rect', { class: trace.isExample ? 'reached' : 'violation', x: 0, y: offsets[row], width, height: offsets[row + 1] - offsets[row] });
     append(body, 'text', { class: 'number', x: gutter - 8, y: offsets[row] + 18 }, trace.number(row));
-    lines.forEach((line, index) => append(body, 'text', { x: gutter + lanes.width + 8, y: offsets[row] + 18 + index * LINE }, line));
+    lines.forEach(({ line, kind }, index) => append(body, 'text', { class: kind, x: gutter + lanes.width + 8, y: offsets[row] + 18 + index * LINE }, line));
   });
+}
+
+function linesOfRow(trace, row) {
+  const lines = (text, kind) => wrap(text).map((line) => ({ line, kind }));
+  const note = trace.note(row) ? lines(trace.note(row), 'note') : [];
+  return [...lines(shorten(trace.label(row), 300), 'label'), ...note];
 }
 
 // Splits a label into lines, because SVG does not break lines by itself.

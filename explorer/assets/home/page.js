@@ -1,9 +1,11 @@
-// The home page: three ways in, which are to start a check, to open a file and to measure, and the checks below them.
+// The home page: three ways in, which are to start a check, to open a file and to measure, and below them the checks
+// and the scenarios.
 
 import { html, useEffect, useKeys, useRef, useState } from '../common/preact-helpers.js';
 import { ApiError, MOST_SENT, get, post } from '../common/api.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from '../common/dialogs.js';
 import { Runs } from './checks-data.js';
+import { Learn } from './learn.js';
 import { Run } from './runs.js';
 import { Simulation, useSimulation } from './simulation.js';
 import { icon } from '../common/icons.js';
@@ -54,6 +56,7 @@ export function HomePage({ wanted, openTrace, openResult }) {
         ${runs.list.length === 0 && !simulation && html`<p class="empty quiet">No check was started yet. Choose a protocol. To see a counterexample, also choose one of its seeded bugs.</p>`}
         ${runs.list.slice(0, 12).map((run) => html`<${Run} key=${run.id} run=${run} samples=${runs.samples.get(run.id) ?? []} stop=${stop} isNew=${run.id === newest} />`)}
       </section>
+      ${models && html`<${Learn} protocols=${models.protocols} />`}
     </main>
     ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}`;
 }

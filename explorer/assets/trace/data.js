@@ -131,6 +131,16 @@ export class Trace {
     return this.data.initial.loop ?? null;
   }
 
+  /** The scenario that the trace shows, with its `title`, `summary` and `notes`; null for other traces. */
+  get scenario() {
+    return this.data.initial.scenario ?? null;
+  }
+
+  /** Returns the scenario's note on a row; empty if there is none. */
+  note(row) {
+    return this.scenario?.notes[row - 1 - this.data.prefix_steps] ?? '';
+  }
+
   /** Whether the trace shows something desired (a `sometimes` property), and not a violation. */
   get isExample() {
     return this.data.kind === 'sometimes';

@@ -43,14 +43,14 @@ export async function exportTrace(trace, at, format, hasServer, result) {
 async function makeFile(trace, at, format, hasServer, { outcome, asReport }) {
   if (format === 'svg') return { type: 'image/svg+xml', text: drawSvg(trace, at) };
   if (format === 'text') return { text: traceText(trace, outcome) };
-  if (format === 'html' && trace.observed) return { type: 'text/html', text: await asReport() };
+  if (format === 'html' && (trace.observed || trace.scenario)) return { type: 'text/html', text: await asReport() };
   if (format === 'json' && !hasServer) return { type: 'application/json', text: savedForm(trace) };
   return postForText(`/export/${format}`, { ...trace.instance, path: trace.path(), outcome });
 }
 
 function fileStem(trace) {
   const { protocol, bug, property } = trace.data;
-  return [protocol, bug ?? property ?? 'trace'].join('-').replace(/[^A-Za-z0-9-]+/g, '-').slice(0, 80);
+  return [protocol, bug ?? property ?? trace.scenario?.name ?? 'trace'].join('-').replace(/[^A-Za-z0-9-]+/g, '-').slice(0, 80);
 }
 
 // Returns the trace as the terminal prints it: the verdict, and the changes below each step.
@@ -64,7 +64,7 @@ function traceText(trace, outcome) {
   lines.push('');
   const width = Math.max(4, trace.lastNumber.length + 2);
   for (let row = 0; row < trace.rows; row += 1) {
-    const changes = [trace.hasChanges && changesOf(trace, row), culpritsOf(trace, row) && `* ${culpritsOf(trace, row)}`].filter(Boolean);
+    const changes = [trace.hasChanges && changesOf(trace, row), trace.note(row), culpritsOf(trace, row) && `* ${culpritsOf(trace, row)}`].filter(Boolean);
     lines.push(`${trace.number(row).padStart(width)}  ${trace.label(row)}`, ...changes.map((text) => `${' '.repeat(width + 4)}${text}`));
   }
   return `${lines.join('\n')}\n`;

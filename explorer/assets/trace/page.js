@@ -9,6 +9,7 @@ import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, placeOf, toggleThe
 import { icon } from '../common/icons.js';
 import { LeadersAccount } from './leaders-timeline.js';
 import { MOST_STEPS, fitsLink, linkOf, readRoute, setQuery } from '../common/links.js';
+import { lostEntries } from './lost-entries.js';
 import { ProtocolTable } from './protocol-table.js';
 import { ProtocolView } from './protocol-views.js';
 import { ServerCards } from './server-cards.js';
@@ -58,7 +59,7 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
   const rival = other && (other.id !== here.id || other.form !== here.form) ? tabs.known(other.id, other.form) : null;
   useAddress(page);
   useEffect(() => {
-    if (isServed) document.title = `${trace.data.protocol}: ${trace.data.property ?? 'a trace'} – Quorate`;
+    if (isServed) document.title = `${trace.data.protocol}: ${trace.data.property ?? trace.scenario?.title ?? 'a trace'} – Quorate`;
   }, [trace]);
   usePlaying(playing, () => at < trace.rows - 1 && (go(at + 1), true), () => setPlaying(false));
   useKeys((key) => traceKey(key, page));
@@ -82,7 +83,7 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
         </section>
         <div class="inspector" tabindex="0" role="region" aria-label="The state after the step">
           <${StepPanel} trace=${trace} view=${view} go=${go} pin=${pin} />
-          ${table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} />`}
+          ${table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} lost=${lostEntries(trace, at)} />`}
           <${ServerCards} trace=${trace} view=${view} opened=${look.opened} setOpened=${(opened) => setLook({ ...look, opened })} unpin=${() => setLook({ ...look, pin: null })} />
           ${!trace.observed && html`<${NextPanel} next=${next} trace=${trace} go=${go} taken=${at < trace.rows - 1 ? trace.steps[at] : null} select=${() => go(at + 1)} take=${hasServer ? (event) => takeBranch(page, event) : null} />`}
           <${FlightPanel} trace=${trace} view=${view} />

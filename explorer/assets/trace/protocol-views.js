@@ -3,15 +3,17 @@
 
 import { html, classes } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
+import { placedEntries } from './lost-entries.js';
 import { label, plural } from '../common/text.js';
 
 const MOST_ENTRIES = 60;
 const MOST_ROWS = 24;
 
-/** Shows the table for the state `view`, and marks the differences from the state `before`. */
-export function ProtocolView({ view, before }) {
+/** Shows the table for the state `view`, and marks the differences from the state `before`. `lost` has the
+ * committed entries that no log has any more. */
+export function ProtocolView({ view, before, lost = [] }) {
   const show = { logs: LogsView, ballots: BallotsView, epochs: EpochsView }[view?.kind];
-  return show ? html`<${show} view=${view} before=${before?.kind === view.kind ? before : null} />` : null;
+  return show ? html`<${show} view=${view} lost=${lost} before=${before?.kind === view.kind ? before : null} />` : null;
 }
 
 /** Returns the colour for a term. There are eight colours, which repeat for higher terms, so the number of the
@@ -20,33 +22,25 @@ export function tint(number) {
   return `tint-${((Number(number) % 8) + 8) % 8}`;
 }
 
-// Returns the index of an entry in the log. If the entry does not contain its index, the log has no gaps, and
-// the index follows from the position.
-function placeOfEntry(entry, position) {
-  return entry.index ?? position + 1;
-}
-
-function isCommitted(entry, place, commit) {
-  return entry.committed ?? place <= (commit ?? 0);
-}
-
 /** Shows the entries of a log as boxes, and marks those that differ from `old`. With `isPlain`, their tooltips do not
  * speak of terms and commits. */
 export function Entries({ entries, old, describe, commit, isPlain }) {
   const first = Math.max(0, entries.length - MOST_ENTRIES);
   if (entries.length === 0 && !old?.length) return html`<span class="quiet">empty</span>`;
-  const before = new Map((old ?? []).map((entry, position) => [placeOfEntry(entry, position), describe(entry)]));
-  const now = new Set(entries.map(placeOfEntry));
-  const gone = (old ?? []).filter((entry, position) => !now.has(placeOfEntry(entry, position)));
-  const hasGaps = entries.some((entry, position) => placeOfEntry(entry, position) !== position + 1);
+  const [now, earlier] = [placedEntries({ entries, commit }), placedEntries({ entries: old ?? [] })];
+  const before = new Map(earlier.map((entry) => [entry.place, describe(entry)]));
+  // In a log, an entry is also gone if one of another term has replaced it.
+  const identity = (entry) => (isPlain ? entry.place : entry.key);
+  const kept = new Set(now.map(identity));
+  const gone = earlier.filter((entry) => !kept.has(identity(entry)));
+  const hasGaps = now.some(({ place }, position) => place !== position + 1);
   return html`<ol class="entries" start=${first + 1}>
     ${first > 0 && html`<li class="quiet">${plural(first, 'earlier entry', 'earlier entries')}</li>`}
-    ${entries.slice(first).map((entry, index) => {
-      const place = placeOfEntry(entry, first + index);
+    ${now.slice(first).map((entry) => {
+      const { place, committed } = entry;
       const { number, text } = describe(entry);
       const was = before.get(place);
       const isNew = Boolean(old) && (was?.text !== text || was?.number !== number);
-      const committed = isCommitted(entry, place, commit);
       return html`<li key=${place} class=${classes('entry', tint(entry.term ?? entry.epoch ?? 0), committed && 'committed', isNew && 'new')}
           title=${isPlain ? text : `entry ${place}: ${text}${number === '' ? '' : ` of ${number}`}${committed ? ', committed' : ''}`}>
         <b>${hasGaps && !(isPlain && number === place) && `${place}:`}${label(text, 24)}</b><i>${number}</i></li>`;
@@ -67,7 +61,11 @@ function mark(value, old) {
   return html`<span class=${classes('mono', old !== undefined && old !== value && 'new')}>${value === null || value === undefined ? '–' : label(value, 24)}</span>`;
 }
 
-function LogsView({ view, before }) {
+function lostLines(lost, verb) {
+  return lost.map((entry) => html`<p class="lost-entry" key=${entry.key}>${icon('cross')} No log has entry ${entry.place}, ${label(entry.label, 60)}, which ${label(entry.server, 24)} had ${verb} in step ${entry.step}.</p>`);
+}
+
+function LogsView({ view, before, lost }) {
   // Whether at least one server has this field. Columns without any values are left out: for example, servers
   // have no commit index if each entry is committed on its own.
   const has = (name) => view.servers.some((server) => server[name] !== null && server[name] !== undefined);
@@ -78,7 +76,7 @@ function LogsView({ view, before }) {
   const cell = (name, server, old) => html`<td key=${name}>${name === 'term'
     ? html`<span class=${classes('chip', tint(server.term))}>${mark(server.term, old?.term)}</span>` : mark(server[name], old?.[name])}</td>`;
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
-    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">${hasTerms && 'the small number of an entry is its term; '}a solid border means committed</span></div>
+    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">${hasTerms && 'the small number of an entry is its term; '}a solid border means committed, a dot changed</span></div>
     <div class="scroll-x" tabindex="0" role="group" aria-label="Logs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((name) => html`<th scope="col" key=${name}>${name}</th>`)}<th scope="col" class="wide">log</th></tr></thead>
     <tbody>${view.servers.map((server, index) => {
       const old = before?.servers[index];
@@ -86,13 +84,14 @@ function LogsView({ view, before }) {
         ${columns.map((name) => cell(name, server, old))}
         <td><${Entries} entries=${server.entries} old=${old?.entries} commit=${server.commit} describe=${describe} /></td></tr>`;
     })}</tbody></table></div>
+    ${lostLines(lost, 'committed')}
   </section>`;
 }
 
-function EpochsView({ view, before }) {
+function EpochsView({ view, before, lost }) {
   const describe = (entry) => ({ number: `${entry.epoch}.${entry.counter}`, text: entry.label });
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
-    <div class="panel-head"><h2 id="view-title">Epochs and histories</h2><span class="quiet">the small numbers of an entry are its epoch and counter; a solid border means delivered</span></div>
+    <div class="panel-head"><h2 id="view-title">Epochs and histories</h2><span class="quiet">the small numbers of an entry are its epoch and counter; a solid border means delivered, a dot changed</span></div>
     <div class="scroll-x" tabindex="0" role="group" aria-label="Epochs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th><th scope="col">accepted</th><th scope="col">current</th><th scope="col">delivered</th><th scope="col" class="wide">history</th></tr></thead>
     <tbody>${view.servers.map((server, index) => {
       const old = before?.servers[index];
@@ -102,6 +101,7 @@ function EpochsView({ view, before }) {
         <td>${mark(server.commit, old?.commit)}</td>
         <td><${Entries} entries=${server.entries} old=${old?.entries} commit=${server.commit} describe=${describe} /></td></tr>`;
     })}</tbody></table></div>
+    ${lostLines(lost, 'delivered')}
   </section>`;
 }
 

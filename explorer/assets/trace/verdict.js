@@ -15,6 +15,7 @@ export function Verdict({ trace, page }) {
   // The properties of the trace have their own strip and panel, which know nothing of violations on other paths.
   const isOther = (check) => (check.verdict === 'violated' && check.name !== data.property) || !data.properties.some(({ name }) => name === check.name);
   return html`<${VerdictHead} outcome=${outcome && { ...outcome, checks: outcome.checks.filter(isOther) }} own=${ownVerdict(trace, page)}>
+    ${trace.scenario && html`<p class="statement">${sentence(trace.scenario.summary)}</p>`}
     ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
     ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
     ${effect && html`<p class="statement bug-effect">The bug shows in <button type="button" class="place-button" onClick=${() => page.go(effect.step)}>step ${trace.number(effect.step)}</button>: ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
@@ -22,7 +23,7 @@ export function Verdict({ trace, page }) {
     ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
     ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
     ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
-    <div class="forms">${page.result.partsSwitch}<${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
+    <div class="forms">${page.result.partsSwitch}${trace.scenario && html`<${NextNote} page=${page} />`}<${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
   <//>`;
 }
 
@@ -73,6 +74,13 @@ function headline(trace, go) {
     rest = rest.slice(at + name.length);
   }
   return [...parts, sentence(rest), '.'];
+}
+
+// Leads through the decisive steps of a scenario, and after the last one back to the beginning.
+function NextNote({ page: { trace, at, go } }) {
+  const next = 1 + trace.steps.findIndex((_, index) => index >= at && trace.note(index + 1));
+  return html`<button type="button" class="text-button next-note" onClick=${() => go(next)}>
+    ${icon('next')} ${next > 0 ? 'Next explained step' : 'Begin again'}</button>`;
 }
 
 function Branches({ page: { tabs, here, show, close } }) {

@@ -55,6 +55,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/runs/{id}/stop", post(stop))
         .route("/runs/{id}/events", get(events))
         .route("/runs/{id}/traces/{property}", get(run_trace))
+        .route("/scenarios/{protocol}/{name}", get(scenario))
         .route("/traces", post(saved_trace))
         .route("/traces/follow", post(follow))
         .route("/traces/{handle}/next/{state}", get(next))
@@ -232,6 +233,18 @@ async fn saved_trace(
             trace = minimised(&wanted, MINIMISING_TIME_LIMIT)?;
         }
         all.traces.store(Arc::from(instance), &mut trace);
+        json(&trace)
+    })
+    .await
+}
+
+async fn scenario(
+    State(all): SharedState,
+    Path((protocol, name)): Path<(String, String)>,
+) -> Answer {
+    on_own_thread(move || {
+        let mut trace = crate::scenario_trace(all.config.registry, &protocol, &name, false)?;
+        all.traces.store(Arc::from(trace.subject.instance(all.config.registry)?), &mut trace);
         json(&trace)
     })
     .await

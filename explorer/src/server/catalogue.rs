@@ -1,7 +1,9 @@
 //! The catalogue: all protocols with their scopes, bounds, properties, bugs and experiments, as JSON.
 
 use checker::Engine;
-use registry::{Bug, Listed, NETWORKS, Request, SHORT_LIST, group_by_scope, instance_in_network};
+use registry::{
+    Bug, Listed, NETWORKS, Request, SHORT_LIST, Scenario, group_by_scope, instance_in_network,
+};
 use serde::Serialize;
 
 use crate::view_helpers::Bounds;
@@ -27,6 +29,7 @@ struct ProtocolView {
     liveness_bugs: Vec<BugView>,
     networks: Vec<NetworkView>,
     experiments: Vec<ExperimentView>,
+    scenarios: Vec<Scenario>,
 }
 
 #[derive(Serialize)]
@@ -155,5 +158,6 @@ fn protocol(listed: &'static dyn Listed) -> ProtocolView {
             .collect(),
         networks: networks(listed),
         experiments: experiments(listed),
+        scenarios: listed.teaching_scenarios(),
     }
 }

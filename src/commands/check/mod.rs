@@ -1,5 +1,6 @@
 //! `check`: explores a protocol within one scope, or within all of its scopes.
 
+pub(crate) mod example;
 mod forecast;
 mod liveness;
 mod network_table;
@@ -21,14 +22,14 @@ use std::ffi::OsString;
 use std::sync::Arc;
 use std::time::Instant;
 
-use checker::search::{Cut, Path};
+use checker::search::Cut;
 use checker::system::Kind as PropertyKind;
 use checker::{Limits, Options, Verdict, Watch};
 use models::registry::{
-    CheckReport, EventView, Instance, Listed, Network, PropertyInfo, Request, RequestError,
-    StateView, instance_with_property, nearest, shrink_paths, within_bounds,
+    CheckReport, Instance, Listed, Network, instance_with_property, shrink_paths, within_bounds,
 };
 
+use self::example::{find_example, path_to_example};
 use self::plan::{Plan, Task};
 use super::kit;
 use super::real_code::RealCode;
@@ -99,8 +100,11 @@ fn check_one(
     protocol: &'static dyn Listed,
     (instance, network): (&dyn Instance, Option<Network>),
 ) -> Result<Exit, Failure> {
-    let example =
-        plan.asked.example.as_deref().map(|name| find_example(protocol, (instance, plan), name));
+    let example = plan
+        .asked
+        .example
+        .as_deref()
+        .map(|name| find_example(protocol, (instance, &plan.asked.request), name));
     let example = example.transpose()?;
     let mut options = plan.options.clone();
     // Goes on after a violation that is expected, or that is not the one which the user wants to see.
@@ -243,52 +247,6 @@ fn note_endless_walks(plan: &Plan<'_>, options: &Options) {
             "random walks end only at a violation or a limit, and no limit is set: Ctrl-C stops them",
         );
     }
-}
-
-/// Finds the property or question for `--example`.
-fn find_example(
-    protocol: &'static dyn Listed,
-    (instance, plan): (&dyn Instance, &Plan<'_>),
-    name: &str,
-) -> Result<PropertyInfo, Failure> {
-    if let Some(found) = instance.properties().into_iter().find(|property| property.name == name) {
-        return Ok(found);
-    }
-    let properties =
-        |request| protocol.questioned(&request).map_or(Vec::new(), |one| one.properties());
-    let mut sometimes = properties(plan.asked.request.clone());
-    sometimes.retain(|property| property.kind == PropertyKind::Sometimes);
-    let quoted: Vec<_> = sometimes.iter().map(|property| format!("`{}`", property.name)).collect();
-    let failure = Failure::from(RequestError::Unknown {
-        what: "`sometimes` property",
-        name: name.to_owned(),
-        known: format!("{} in this scope", quoted.join(", ")),
-        nearest: nearest(name, sometimes.iter().map(|property| property.name)).map(str::to_owned),
-    });
-    let has_it = |scope: &&str| {
-        let request = Request { scope: Some((*scope).to_owned()), ..Request::default() };
-        properties(request).iter().any(|property| property.name == name)
-    };
-    Err(match protocol.scopes().iter().map(|scope| scope.name).find(has_it) {
-        Some(scope) => failure.hint(format!("the scope `{scope}` has this property")),
-        None => failure,
-    })
-}
-
-/// Returns the path that reaches a `sometimes` property, or violates an `always` property. Prints a note if the search
-/// has found none.
-fn path_to_example(
-    checked: &CheckReport,
-    PropertyInfo { name, kind, .. }: PropertyInfo,
-) -> Option<(&'static str, &Path<StateView, EventView>)> {
-    let path = checked.report.property(name)?.path.as_ref();
-    if path.is_none() {
-        let wanted = kind == PropertyKind::Sometimes;
-        output::note(&format!(
-            "the search reached no state in which `{name}` is {wanted}, so there is no example of it"
-        ));
-    }
-    Some((name, path?))
 }
 
 /// Says where the path of this check is saved. `stored` says whether the file of `--save` could be written.

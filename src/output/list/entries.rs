@@ -1,7 +1,7 @@
 //! The things that `list` can explain about a protocol, each with its full text.
 
 use checker::system::Kind;
-use models::registry::{BoundSpec, Bug, Listed, Naming, ScopeInfo};
+use models::registry::{BoundSpec, Bug, Listed, Naming, Scenario, ScopeInfo};
 
 use crate::output::check;
 use crate::output::formatting::{BOLD, DIM, and, counted, fitted_table, paragraph, width};
@@ -13,6 +13,7 @@ pub(crate) enum Section {
     Properties,
     Bugs,
     Experiments,
+    Scenarios,
 }
 
 impl Section {
@@ -23,6 +24,7 @@ impl Section {
             Section::Properties => ("Properties", ""),
             Section::Bugs => ("Seeded bugs", " (--bug)"),
             Section::Experiments => ("Experiments", " (measure)"),
+            Section::Scenarios => ("Scenarios", " (explore --scenario)"),
         };
         format!("\n{BOLD}{title}{BOLD:#}{DIM}{option}{DIM:#}\n")
     }
@@ -49,6 +51,7 @@ pub(crate) fn of(protocol: &'static dyn Listed) -> Vec<Entry> {
     entries.extend(protocol.bugs().iter().map(|one| bug(one, None)));
     entries.extend(protocol.liveness_bugs().iter().map(|one| bug(&one.bug, Some(one.network))));
     entries.extend(explorer::experiments(protocol).into_iter().map(experiment));
+    entries.extend(protocol.teaching_scenarios().iter().map(scenario));
     entries
 }
 
@@ -107,6 +110,11 @@ fn bug(bug: &Bug, network: Option<&str>) -> Entry {
         + &paragraph("    breaks: ", &breaks, width())
         + &paragraph("    in practice: ", bug.seen_in, width());
     Entry { section: Section::Bugs, name: bug.name, remark: String::new(), lines }
+}
+
+fn scenario(scenario: &Scenario) -> Entry {
+    let (remark, lines) = (scenario.title.to_owned(), indented(&scenario.summary));
+    Entry { section: Section::Scenarios, name: scenario.name, remark, lines }
 }
 
 fn experiment(experiment: explorer::ExperimentView) -> Entry {

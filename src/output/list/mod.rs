@@ -56,7 +56,13 @@ pub(crate) fn summary(context: &Context, protocol: &'static dyn Listed) -> Strin
     let of_liveness = protocol.liveness_bugs().iter().map(|found| &found.bug);
     let bugs: Vec<_> = protocol.bugs().iter().chain(of_liveness).map(|bug| bug.name).collect();
     let experiments = protocol.experiments().iter().map(|one| one.name()).collect();
-    for (section, names) in [(Section::Bugs, bugs), (Section::Experiments, experiments)] {
+    let scenarios = protocol.teaching_scenarios().iter().map(|one| one.name).collect();
+    let sections = [
+        (Section::Bugs, bugs),
+        (Section::Experiments, experiments),
+        (Section::Scenarios, scenarios),
+    ];
+    for (section, names) in sections {
         if !names.is_empty() {
             text += &(section.heading() + &paragraph("  ", &names.join(", "), width()));
         }

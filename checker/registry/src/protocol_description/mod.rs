@@ -1,6 +1,7 @@
 //! Interface by which a protocol describes itself: scopes, seeded bugs, names and labels.
 
 pub(crate) mod naming;
+pub(crate) mod scenarios;
 pub(crate) mod seeded_bugs_macro;
 pub(crate) mod simulation_hints;
 
@@ -176,6 +177,12 @@ pub trait Describe: Send + Sync + 'static {
     #[doc(hidden)]
     fn naming_for_users(&self) -> Naming {
         Naming::default()
+    }
+
+    /// Returns the scenarios that teach the protocol, in the format that `scenarios.rs` describes.
+    #[doc(hidden)]
+    fn scenario_text(&self) -> &'static str {
+        ""
     }
 
     /// Returns the source files of the algorithm as pairs of name and text. Reports use them to show the line

@@ -18,6 +18,7 @@ fn a_loop_is_marked_and_another_timeout_can_be_chosen() {
         assert_eq!(texts(browser, ".strip .name").await, ["one leader lasts: violated"]);
         assert!(browser.text(".statement.network").await.contains("quorum-loss"));
         assert_readable(browser, "a loop").await;
+        crate::pictures::assert_rows_are_whole(browser).await;
 
         browser.click("#row-9").await;
         browser.until("document.querySelectorAll('.next li').length > 2").await;

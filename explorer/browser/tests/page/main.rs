@@ -22,6 +22,7 @@ mod readability;
 mod real_code;
 mod reasons;
 mod report;
+mod scenarios;
 mod screenshots;
 mod trace_page;
 mod transactions;

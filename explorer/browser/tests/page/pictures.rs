@@ -1,6 +1,6 @@
-//! Tests that each protocol is drawn in its own words.
+//! Tests that each protocol is drawn in its own words, and that the pictures are true.
 
-use quorate_browser::{Explorer, with_browser};
+use quorate_browser::{Browser, Explorer, with_browser};
 
 use crate::readability::{assert_legible, assert_readable};
 use crate::{SCREENS, assert_no_errors, count, open_trace, save_counterexample, set_look, texts};
@@ -71,4 +71,32 @@ fn a_ring_shows_each_of_its_tokens() {
     crate::on_trace(&["check", "totem", "--bug", "two-tokens"], async |browser, _| {
         assert_eq!(count(browser, ".ring circle.token").await, 2);
     });
+}
+
+#[test]
+fn a_chosen_value_is_marked_although_no_server_knows_it() {
+    crate::on_trace(&["check", "multi-paxos", "--bug", "lowest-adopted"], async |browser, _| {
+        let chosen = texts(browser, ".entry.committed b").await;
+        assert!(!chosen.is_empty() && chosen.iter().all(|value| value == "a"), "{chosen:?}");
+        assert!(browser.text(".protocol-view .panel-head").await.ends_with("chosen so far: 1:a"));
+        let ring = "getComputedStyle(document.querySelector('.entry.new')).boxShadow";
+        assert_eq!(browser.js(ring).await, "none");
+    });
+}
+
+#[test]
+fn equal_logs_show_the_committed_entry_that_they_have_lost() {
+    let check = ["check", "raft", "--bug", "commits-earlier-term"];
+    crate::on_trace(&check, async |browser, _| {
+        let lost = texts(browser, ".lost-entry").await;
+        assert_eq!(lost, ["No log has entry 1, a, which S1 had committed in step 4."]);
+        assert_eq!(texts(browser, ".entry.gone b").await, ["a", "a"]);
+    });
+}
+
+/// Asserts that no row of the diagram cuts off its text.
+pub async fn assert_rows_are_whole(browser: &Browser) {
+    let cut = "[...document.querySelectorAll('.row')].filter((row) => row.scrollHeight > row.clientHeight + 1)";
+    let cut = browser.js(&format!("{cut}.map((row) => row.textContent)")).await;
+    assert_eq!(cut, serde_json::json!([]));
 }

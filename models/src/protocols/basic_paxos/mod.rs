@@ -221,6 +221,10 @@ impl Describe for BasicPaxos {
         bugs::BUGS
     }
 
+    fn scenario_text(&self) -> &'static str {
+        include_str!("scenarios.txt")
+    }
+
     fn sources(&self) -> &'static [(&'static str, &'static str)] {
         &[("basic_paxos/algorithm.rs", include_str!("algorithm.rs"))]
     }

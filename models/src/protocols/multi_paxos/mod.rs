@@ -229,6 +229,10 @@ impl Describe for MultiPaxos {
         scopes::VARIANTS
     }
 
+    fn scenario_text(&self) -> &'static str {
+        include_str!("scenarios.txt")
+    }
+
     fn sources(&self) -> &'static [(&'static str, &'static str)] {
         &[
             ("multi_paxos/algorithm.rs", include_str!("algorithm.rs")),

@@ -29,15 +29,30 @@ pub(super) fn picture(state: &SystemStateOf<super::MultiPaxos>) -> Picture {
 }
 
 pub(super) fn table(state: &SystemStateOf<super::MultiPaxos>) -> Table {
-    let legend = "the small number of a value is the ballot in which it was accepted; a solid border means chosen";
-    let mut table = Table::new("Instances and their values", "server", legend);
-    for LogOf { name, role, term, entries, votes, .. } in rows(state) {
+    // A value is chosen once a majority has accepted it, even if no server knows that or stores it any more.
+    let chosen: BTreeSet<_> =
+        state.aux.chosen().map(|one| (u64::from(one.instance), value(one.value))).collect();
+    let mut table = Table::new("Instances and their values", "server", &legend(&chosen));
+    for LogOf { name, role, term, mut entries, votes, .. } in rows(state) {
+        for entry in &mut entries {
+            entry.committed = chosen.contains(&(entry.index, entry.label.clone()));
+        }
         let promises = (!votes.is_empty()).then(|| format!("promises of {}", votes.join(" ")));
         let role = Cell::text(role).with_remark(promises.unwrap_or_default());
         let cells = [role, Cell::number(term), Cell::entries(entries)];
         table.push(name, ["role", "promised", "instances"].into_iter().zip(cells));
     }
     table
+}
+
+fn legend(chosen: &BTreeSet<(u64, String)>) -> String {
+    let listed: Vec<_> =
+        chosen.iter().map(|(instance, value)| format!("{instance}:{value}")).collect();
+    format!(
+        "the small number is the ballot in which a value was accepted, until the server learns it; a solid border \
+         means chosen, a dot changed; chosen so far: {}",
+        if listed.is_empty() { "nothing".to_owned() } else { listed.join(" ") }
+    )
 }
 
 fn rows(state: &SystemStateOf<super::MultiPaxos>) -> Vec<LogOf> {

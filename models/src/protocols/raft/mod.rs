@@ -81,6 +81,7 @@ mod labels;
 mod liveness;
 mod obsolete_messages;
 mod properties;
+mod questions;
 mod scopes;
 #[doc(hidden)]
 pub mod single_step;
@@ -174,6 +175,10 @@ impl Protocol for Cluster {
 
     fn properties(&self) -> Vec<Property<Cluster>> {
         properties::properties(&self.bounds)
+    }
+
+    fn questions(&self) -> Vec<Property<Cluster>> {
+        questions::questions()
     }
 
     fn reads_network(&self, property: &str) -> Option<bool> {
@@ -426,6 +431,10 @@ impl Describe for Raft {
 
     fn experiments(&self) -> &'static [&'static dyn Experiment] {
         &[&election_experiment::Elections, &network_experiment::PartialNetworks]
+    }
+
+    fn scenario_text(&self) -> &'static str {
+        include_str!("scenarios.txt")
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {

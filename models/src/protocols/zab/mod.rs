@@ -270,6 +270,10 @@ impl Describe for Zab {
         &[Variant { title: "ZAB", scope: None, set: &[] }]
     }
 
+    fn scenario_text(&self) -> &'static str {
+        include_str!("scenarios.txt")
+    }
+
     fn sources(&self) -> &'static [(&'static str, &'static str)] {
         &[
             ("zab/server.rs", include_str!("server.rs")),

@@ -1,6 +1,8 @@
 //! `explore`: serves the explorer, a web page that shows checks, counterexamples and recordings, to browsers on
 //! this machine until Ctrl-C.
 
+mod named_paths;
+
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -25,6 +27,13 @@ const PORT: u16 = 4747;
 const EXPLAIN_TIME: Duration = Duration::from_secs(5);
 
 pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure> {
+    if let (Some(name), Some(file), [_]) =
+        (&args.scenario, &args.judging.reports.report, &args.what[..])
+    {
+        files::check_writable(file, ResultFile::Page)?;
+        let page = explorer::report_on_trace(&named_paths::scenario(context, args, name)?)?;
+        return files::write_text(file, ResultFile::Page, &page).map(|()| Exit::Holds);
+    }
     // The port is opened first: if it is in use, the user should not have to wait for the verdict on a file.
     let listener = listener(args.port)?;
     if args.adapter.export.is_some() {
@@ -52,10 +61,22 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
                 (Opened::Nothing, Some(recording(context, args)?)),
             );
         }
+        if let Some(name) = &args.example {
+            let trace = named_paths::example(context, args, name, &interrupt::Watches::new()?)?;
+            return serve(context, args, listener, (Opened::Trace(Box::new(trace)), None));
+        }
         let opened = opened(context, args)?;
         interrupt::on_first_ctrl_c(|| {})?;
         return serve(context, args, listener, (opened, None));
     }
+    serve_real_code(context, args, listener)
+}
+
+fn serve_real_code(
+    context: &Context,
+    args: &ExploreArgs,
+    listener: TcpListener,
+) -> Result<Exit, Failure> {
     let file = args.what.first().filter(|what| !real_code::is_named(context, what)).map(Path::new);
     let request = match file.map(files::read_counterexample).transpose()? {
         None => args.instance.request(),
@@ -160,6 +181,9 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<Opened, Failure> {
         no_protocol(args, "the command names no protocol")?;
         return Ok(Opened::Nothing);
     };
+    if let Some(name) = &args.scenario {
+        return Ok(Opened::Trace(Box::new(named_paths::scenario(context, args, name)?)));
+    }
     if context.registry.iter().any(|protocol| protocol.name() == what) {
         return protocol(context, args, what);
     }
@@ -181,8 +205,13 @@ fn opened(context: &Context, args: &ExploreArgs) -> Result<Opened, Failure> {
 /// Fails if the user gave options that are only possible with a protocol. `why` completes the error with the
 /// reason why there is no protocol.
 fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
-    if args.network.is_some() {
-        return Err(Failure::new(Kind::Usage, format!("--network needs a protocol, but {why}")));
+    let options = [
+        ("--network", &args.network),
+        ("--scenario", &args.scenario),
+        ("--example", &args.example),
+    ];
+    if let Some((option, _)) = options.iter().find(|(_, value)| value.is_some()) {
+        return Err(Failure::new(Kind::Usage, format!("{option} needs a protocol, but {why}")));
     }
     if args.instance.scope.is_some() || args.instance.bug.is_some() || !args.instance.set.is_empty()
     {
