@@ -76,7 +76,7 @@ function LogsView({ view, before, lost }) {
   const cell = (name, server, old) => html`<td key=${name}>${name === 'term'
     ? html`<span class=${classes('chip', tint(server.term))}>${mark(server.term, old?.term)}</span>` : mark(server[name], old?.[name])}</td>`;
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
-    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">${hasTerms && 'the small number of an entry is its term; '}a solid border means committed, a dot changed</span></div>
+    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">${hasTerms && 'the small number of an entry is its term; '}a solid border means committed; a dot marks a change</span></div>
     <div class="scroll-x" tabindex="0" role="group" aria-label="Logs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((name) => html`<th scope="col" key=${name}>${name}</th>`)}<th scope="col" class="wide">log</th></tr></thead>
     <tbody>${view.servers.map((server, index) => {
       const old = before?.servers[index];
@@ -91,7 +91,7 @@ function LogsView({ view, before, lost }) {
 function EpochsView({ view, before, lost }) {
   const describe = (entry) => ({ number: `${entry.epoch}.${entry.counter}`, text: entry.label });
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
-    <div class="panel-head"><h2 id="view-title">Epochs and histories</h2><span class="quiet">the small numbers of an entry are its epoch and counter; a solid border means delivered, a dot changed</span></div>
+    <div class="panel-head"><h2 id="view-title">Epochs and histories</h2><span class="quiet">the small numbers of an entry are its epoch and counter; a solid border means delivered; a dot marks a change</span></div>
     <div class="scroll-x" tabindex="0" role="group" aria-label="Epochs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th><th scope="col">accepted</th><th scope="col">current</th><th scope="col">delivered</th><th scope="col" class="wide">history</th></tr></thead>
     <tbody>${view.servers.map((server, index) => {
       const old = before?.servers[index];

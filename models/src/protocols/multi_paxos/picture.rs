@@ -50,7 +50,7 @@ fn legend(chosen: &BTreeSet<(u64, String)>) -> String {
         chosen.iter().map(|(instance, value)| format!("{instance}:{value}")).collect();
     format!(
         "the small number is the ballot in which a value was accepted, until the server learns it; a solid border \
-         means chosen, a dot changed; chosen so far: {}",
+         means chosen; a dot marks a change; chosen so far: {}",
         if listed.is_empty() { "nothing".to_owned() } else { listed.join(" ") }
     )
 }
