@@ -3,3 +3,4 @@
 mod documents;
 mod examples;
 pub mod first_protocol_page;
+mod reference_lists;
