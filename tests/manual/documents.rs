@@ -85,6 +85,7 @@ printed! {
     multi_paxos_prints_what_it_shows: "docs/protocols/multi-paxos.md",
     fast_paxos_prints_what_it_shows: "docs/protocols/fast-paxos.md",
     zab_prints_what_it_shows: "docs/protocols/zab.md",
+    omni_paxos_prints_what_it_shows: "docs/protocols/omni-paxos.md",
     #[ignore = "slow"]
     two_phase_commit_prints_what_it_shows: "docs/protocols/two-phase-commit.md",
     #[ignore = "slow"]

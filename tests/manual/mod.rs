@@ -3,4 +3,5 @@
 mod documents;
 mod examples;
 pub mod first_protocol_page;
+mod reference_lists;
 mod scenarios;
