@@ -44,7 +44,7 @@
 //!
 //! Two choices keep the number of states small:
 //!
-//! - An acceptor that knows the outcome of an instance keeps no vote for it, and reports the
+//! - An acceptor that learns the outcome of an instance discards its vote, and reports the
 //!   outcome instead of the vote. The Part-Time Parliament has the same rule for legislators that
 //!   have written a decree in their ledgers. The ballots that led to an outcome do not matter any
 //!   more, so states that differ only in these ballots become equal.
@@ -76,7 +76,7 @@
 //! The following points leave out behaviour, so the search does not cover it:
 //!
 //! - Clients send commands again only after every command was sent once, and in the same order.
-//! - A server that misses an outcome learns it later only by becoming leader.
+//! - A server that misses an outcome learns it only in a later ballot.
 //! - Leases, snapshots, membership changes, and a limit on the number of open instances are not
 //!   modelled.
 //!
