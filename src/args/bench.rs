@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use checker::Engine;
 use clap::Args;
+use clap::builder::ArgPredicate;
 
 use super::shared::{MemoryArg, OutputArg, ThreadsArg, TimeArg};
 use super::{engine_help, parse_bound, parse_positive};
@@ -12,6 +13,7 @@ use super::{engine_help, parse_bound, parse_positive};
 #[command(mut_arg("time_limit", |arg| arg.default_value("20s").help(
     "Stop a checker of histories that needs more time than this for a comparison"
 )))]
+#[command(mut_arg("time_limit", |arg| arg.default_value_if("tlc", ArgPredicate::IsPresent, "10min")))]
 #[command(mut_arg("memory_limit", |arg| arg.help(
     "Stop a checker of histories that uses more memory than this [default: 4GiB, or three quarters of the available memory if \
      that is less]"
@@ -51,6 +53,11 @@ pub(crate) struct BenchArgs {
     #[arg(long, conflicts_with_all = ["only", "histories", "protocol", "scope", "threads", "simulation"])]
     #[arg(conflicts_with_all = ["time_limit", "memory_limit"])]
     pub(crate) isolation: bool,
+    /// Compare with the TLC in this tla2tools.jar, on mirrors of the models in TLA+; needs `java`. Here, --only names
+    /// a mirror, and --time-limit ends each run, by default after 10min
+    #[arg(long, value_name = "JAR", conflicts_with_all = ["peer", "single", "histories", "isolation", "scope"])]
+    #[arg(conflicts_with_all = ["threads", "memory_limit", "set", "alone", "no_symmetry", "max_states"])]
+    pub(crate) tlc: Option<PathBuf>,
     /// Measure `check --unbounded-faults` with these arguments, which spaces separate, beside the bounded search of
     /// --protocol; can be repeated
     #[arg(
@@ -74,7 +81,7 @@ pub(crate) struct BenchArgs {
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,
     /// Number of runs of each engine or checker; the results are the medians of these runs [default: 5, or 3 with
-    /// --scale or a command]
+    /// --scale, --tlc or a command]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) runs: Option<u32>,
     #[command(flatten)]

@@ -71,11 +71,11 @@ pub const FAULTY: &str = r#"-- sed -u -e 's/.*"timeout".*/{"error":"no"}/;t' -e 
 
 /// Options that only read, and those that `directories_and_transcripts_of_others_are_left_alone` tests.
 const OTHERS: &str = "--allow --hosts --secret-file --schedule --password-file --cacert --cert --key --histories \
-                      --checkpoint --disk --out --kit";
+                      --checkpoint --disk --out --kit --tlc";
 
 #[test]
 fn each_option_with_a_file_is_in_a_table() {
-    for (verb, option) in in_help(r"(--[a-z-]+) <(?:FILE|DIR|PATH)") {
+    for (verb, option) in in_help(r"(--[a-z-]+) <(?:FILE|DIR|PATH|JAR)") {
         let rows =
             WRITERS.iter().chain(&[("explore", "--transcript --witness --report --junit", "")]);
         let lists = rows.filter(|row| row.0.starts_with(&verb)).map(|row| row.1).chain([OTHERS]);

@@ -1,6 +1,9 @@
 //! Tests the comparisons of `quorate bench`: every comparison runs, its engines count the same states, and
 //! its judges reach the same verdict. No test depends on how long they take.
 
+#[cfg(unix)]
+mod tlc;
+
 use std::path::Path;
 
 use crate::common;

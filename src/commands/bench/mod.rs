@@ -7,6 +7,7 @@
 //! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one
 //! check, `real_code.rs` the check of real code with that of a model, and `simulation.rs` the kinds of random runs.
 //! `isolation.rs` measures the judge of transactions, and `unbounded_faults.rs` the decoupled search.
+//! `tlc/` compares searches with those of TLC.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `support/bench/comparisons/`, which does not
@@ -22,6 +23,7 @@ mod scale;
 mod simulation;
 mod statistics;
 mod tasks;
+mod tlc;
 mod unbounded_faults;
 pub(crate) mod workload_process;
 
@@ -51,6 +53,9 @@ struct Measured {
 const DEFAULT_RUNS: u32 = 5;
 
 pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> {
+    if let Some(jar) = &args.tlc {
+        return tlc::run(args, jar);
+    }
     if args.isolation {
         return isolation::run(args);
     }

@@ -1,10 +1,10 @@
 //! Runs an engine or a judge in a separate process, so that its peak memory can be measured.
 
 use std::io::Read;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
@@ -64,6 +64,26 @@ pub(super) enum NoMeasurement {
         /// Time in seconds until the judge was stopped.
         seconds: f64,
     },
+}
+
+/// What ends a process early.
+pub(super) struct Patience<'a> {
+    pub(super) interrupted: &'a AtomicBool,
+    /// Limit on the time of each process.
+    pub(super) time: Option<Duration>,
+}
+
+impl Patience<'_> {
+    fn lasts_for(&self, elapsed: Duration) -> Result<(), NoMeasurement> {
+        if self.interrupted.load(Ordering::Relaxed) {
+            return Err(NoMeasurement::Interrupted);
+        }
+        if self.time.is_some_and(|limit| elapsed > limit) {
+            let seconds = elapsed.as_secs_f64();
+            return Err(NoMeasurement::Unfinished { limit: "time".to_owned(), seconds });
+        }
+        Ok(())
+    }
 }
 
 /// Time between two checks for Ctrl-C.
@@ -151,6 +171,15 @@ pub(super) fn run_for_report(
     more: &[&str],
     interrupted: &AtomicBool,
 ) -> Result<Value, NoMeasurement> {
+    run_for_report_within(subject, more, &Patience { interrupted, time: None })
+}
+
+/// Like [`run_for_report`], with a time limit.
+pub(super) fn run_for_report_within(
+    subject: &[String],
+    more: &[&str],
+    patience: &Patience,
+) -> Result<Value, NoMeasurement> {
     let failed = |error: std::io::Error| NoMeasurement::Failed(error.to_string());
     let program = std::env::current_exe().map_err(failed)?;
     let mut command = Command::new(program);
@@ -158,13 +187,7 @@ pub(super) fn run_for_report(
         subject.split_at(subject.iter().position(|word| word == "--").unwrap_or(subject.len()));
     command.args(own).args(more).args(["--format", "json"]).args(adapter);
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut child = command.spawn().map_err(failed)?;
-
-    let text = output_of(&mut child, interrupted);
-    let status = child.wait().map_err(failed)?;
-    if interrupted.load(Ordering::Relaxed) {
-        return Err(NoMeasurement::Interrupted);
-    }
+    let (text, status) = output_of(command.spawn().map_err(failed)?, patience)?;
     let report: Value = serde_json::from_slice(&text).map_err(|_| {
         NoMeasurement::Failed(format!("the process ended with {status} and without a report"))
     })?;
@@ -174,9 +197,27 @@ pub(super) fn run_for_report(
     }
 }
 
-/// Returns the whole output of a process. Kills the process on Ctrl-C.
-fn output_of(child: &mut Child, interrupted: &AtomicBool) -> Vec<u8> {
-    let Some(mut stdout) = child.stdout.take() else { return Vec::new() };
+/// Returns the whole output of a process, and how it has ended. Kills it on Ctrl-C and at the time limit.
+pub(super) fn output_of(
+    mut child: Child,
+    patience: &Patience,
+) -> Result<(Vec<u8>, ExitStatus), NoMeasurement> {
+    let text = read_output(&mut child, patience);
+    if text.is_err() {
+        // The child may have ended already, because a terminal sends Ctrl-C to it as well. An error
+        // is therefore ignored.
+        let _ = child.kill();
+    }
+    let status = child.wait().map_err(|error| NoMeasurement::Failed(error.to_string()))?;
+    if patience.interrupted.load(Ordering::Relaxed) {
+        return Err(NoMeasurement::Interrupted);
+    }
+    Ok((text?, status))
+}
+
+fn read_output(child: &mut Child, patience: &Patience) -> Result<Vec<u8>, NoMeasurement> {
+    let began = Instant::now();
+    let Some(mut stdout) = child.stdout.take() else { return Ok(Vec::new()) };
     let (sender, receiver) = channel();
     let reader = move || {
         let mut text = Vec::new();
@@ -188,15 +229,9 @@ fn output_of(child: &mut Child, interrupted: &AtomicBool) -> Vec<u8> {
     std::thread::spawn(reader);
     loop {
         match receiver.recv_timeout(LOOK_EVERY) {
-            Ok(text) => return text,
-            Err(RecvTimeoutError::Disconnected) => return Vec::new(),
-            Err(RecvTimeoutError::Timeout) if interrupted.load(Ordering::Relaxed) => {
-                // The child may have ended already, because a terminal sends Ctrl-C to it as well. An error
-                // is therefore ignored.
-                let _ = child.kill();
-                return Vec::new();
-            }
-            Err(RecvTimeoutError::Timeout) => {}
+            Ok(text) => return Ok(text),
+            Err(RecvTimeoutError::Disconnected) => return Ok(Vec::new()),
+            Err(RecvTimeoutError::Timeout) => patience.lasts_for(began.elapsed())?,
         }
     }
 }
