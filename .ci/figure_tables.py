@@ -1,6 +1,7 @@
 """The commands that `.ci/figures` measures, and the Markdown that it makes of their reports."""
 
 import re
+import shlex
 import statistics
 from collections.abc import Iterable
 from typing import Any, Protocol
@@ -28,6 +29,7 @@ UNBOUNDED = {
         f"--set commands=2 {ADAPTER}",
     ],
 }
+MIRRORS = {"raft-small": "Raft", "paxos-three-numbers": "Basic Paxos", "commit-7": "two-phase commit"}
 HISTORIES = [
     *["kv", "kv-appends", "register", "register-small", "cas-violated", "cas-20", "cas-long", "cas-pending"],
     *["set-growing", "queue", "stack"],
@@ -36,6 +38,7 @@ HISTORIES = [
 
 class Runner(Protocol):
     commit: str
+    tlc_jar: str | None
 
     def text(self, command: str, run: int = 0) -> str: ...
 
@@ -132,6 +135,31 @@ def models(runner: Runner) -> str:
     return table("comparison | states | Quorate | `spawn_bfs`: time, memory | `spawn_dfs`: time, memory", rows)
 
 
+def tlc_report(runner: Runner) -> Any:
+    assert runner.tlc_jar
+    report = runner.report(f"bench --tlc {shlex.quote(runner.tlc_jar)} --runs {RUNS}")
+    if report["interrupted"] or any(mirror["error"] for mirror in report["mirrors"]):
+        raise SystemExit(f"the comparison with TLC is incomplete: {report}")
+    return report
+
+
+def tlc(runner: Runner) -> str:
+    report, rows = tlc_report(runner), []
+    for mirror in report["mirrors"]:
+        times = [duration(median(mirror["runs"], field)) for field in ["seconds", "tlc_seconds"]]
+        factor = rounded(mirror["time_ratio"]["median"]) + "×"
+        rows.append([f"`{mirror['name']}`", mirror["runs"][0]["distinct_states"], *times, factor])
+    java = runner.text("java --version").splitlines()[0]
+    start = f"TLC {report['tlc_version']} on {java} takes {duration(report['tlc_start_seconds'])} for a single state."
+    return table("mirror | states | Quorate | TLC | TLC: time", rows) + "\n\n" + start
+
+
+def tlc_headline(runner: Runner) -> str:
+    mirrors = tlc_report(runner)["mirrors"]
+    ratios = ", ".join(f"{MIRRORS[one['name']]} {rounded(one['time_ratio']['median'])}×" for one in mirrors)
+    return f"TLC's time on [TLA+ mirrors with the same states](docs/benchmarks.md#tlc): {ratios}."
+
+
 def five_servers(runner: Runner) -> str:
     rows = []
     for protocol in ["raft", "zab", "multi-paxos"]:
@@ -153,7 +181,7 @@ def unbounded_faults(runner: Runner) -> str:
             result = [f"`{check['check']}`", first["verdict"], first["set_states"]]
             rows.append([*result, time, peak, ratio, rounded(threads)])
     head = "`check --unbounded-faults` | verdict | set-states | time | memory | beside a bounded search | two threads"
-    return f"{machine(runner)}\n\n{table(head, rows)}"
+    return table(head, rows)
 
 
 def scale(runner: Runner) -> str:
@@ -285,6 +313,7 @@ SECTIONS = [
     headline,
     raft,
     models,
+    tlc,
     simulation,
     recording,
     networks,
