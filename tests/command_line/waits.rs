@@ -60,7 +60,8 @@ fn write_hosts(path: &Path, ports: &[u16]) {
 #[test]
 fn the_time_limit_and_ctrl_c_end_every_stall() {
     for (verb, _) in in_help("(?m)^ +(--time-limit) <") {
-        // The first two talk to no program of the user, and the limit of `record` is only for its check.
+        // `compare` talks to no program of the user, `bench` has its own tests, and the limit of `record` is only for
+        // its check.
         let has_row = STALLS.iter().any(|(command, ..)| command.starts_with(&verb));
         assert!(
             has_row || ["compare", "bench", "record"].contains(&&*verb),
