@@ -317,6 +317,24 @@ impl Walk for AnyWalk<'_> {
     }
 }
 
+/// Executes events after the scope's script. Returns the state before each of them, and the last state.
+pub(crate) fn states_along(
+    system: &dyn UntypedSystem,
+    actions: &[EventView],
+) -> Result<(Vec<AnyState>, AnyState), WalkError> {
+    let mut walk = AnyWalk::new(system);
+    walk.end_script();
+    let mut earlier = Vec::with_capacity(actions.len());
+    for action in actions {
+        let event = system.find(&walk.state, action);
+        let next = event.and_then(|event| system.next(&walk.state, &event));
+        let next = next.ok_or_else(|| walk.impossible(action))?;
+        earlier.push(std::mem::replace(&mut walk.state, next));
+        walk.steps += 1;
+    }
+    Ok((earlier, walk.state))
+}
+
 /// A path, and the property that it must still violate or reach after unnecessary steps were removed.
 struct PathMinimiser<'a> {
     system: &'a dyn UntypedSystem,

@@ -7,6 +7,7 @@ use checker::system::{CONTRADICTS_ITSELF, NeedsBounds};
 
 use super::bounds::added_bounds::{AllBounds, PURGE, UNBOUNDED_FAULTS};
 use super::bounds::{BoundSet, BoundSpec};
+use super::protocol_description::free_play::{PLAY_SCOPE, PlayMenu};
 use super::protocol_description::naming::{Naming, SHORT_LIST};
 use super::protocol_description::{Bug, Describe, Scope};
 
@@ -166,6 +167,35 @@ pub(super) fn scopes<D: Describe>(protocol: &D) -> Vec<FullScope<D>> {
     protocol.scopes().into_iter().map(full).collect()
 }
 
+/// Finds a listed scope, or that of free play.
+pub(super) fn scope_named<D: Describe>(protocol: &D, name: &str) -> Option<FullScope<D>> {
+    let Some(play) = protocol.free_play().filter(|_| name == PLAY_SCOPE) else {
+        return scopes(protocol).into_iter().find(|scope| scope.name == name);
+    };
+    Some(Scope {
+        name: PLAY_SCOPE,
+        summary: "free play in the explorer",
+        bounds: AllBounds::new(play.bounds(), protocol.added_bounds(PLAY_SCOPE)),
+        script: Vec::new(),
+    })
+}
+
+/// Returns what a player can request; `None` if the protocol has no free play.
+pub(super) fn play_menu<D: Describe>(protocol: &D) -> Option<PlayMenu> {
+    let play = protocol.free_play()?;
+    let scopes = protocol.scopes();
+    let bugs = protocol.bugs().iter().filter_map(|bug| {
+        let found_in = scopes.iter().find(|scope| scope.name == bug.scope)?;
+        Some((bug.name, play.settings_for(bug.name, &found_in.bounds)?))
+    });
+    Some(PlayMenu {
+        protocol: D::NAME,
+        advice: play.advice(),
+        choices: play.choices(),
+        bugs: bugs.collect(),
+    })
+}
+
 /// Creates the algorithm with these bounds, or says why they are impossible together.
 pub(super) fn protocol<D: Describe>(
     description: &D,
@@ -192,9 +222,9 @@ pub(super) fn resolve<D: Describe>(
         }
     };
     let name = request.scope.as_deref().or(bug.map(|bug| bug.scope)).unwrap_or("default");
-    let (scopes, naming) = (scopes(protocol), protocol.naming_for_users());
-    let mut scope = scopes.iter().find(|scope| scope.name == name).cloned().ok_or_else(|| {
-        unknown_scope(name, scopes.iter().map(|scope| scope.name).collect(), naming)
+    let naming = protocol.naming_for_users();
+    let mut scope = scope_named(protocol, name).ok_or_else(|| {
+        unknown_scope(name, protocol.scopes().iter().map(|scope| scope.name).collect(), naming)
     })?;
     let mut set = Vec::new();
     for (name, value) in &request.set {
@@ -228,7 +258,10 @@ fn set_bound<B: BoundSet>(
     let specs = bounds.specs();
     let index = naming.bound(specs, name).ok_or_else(|| unknown_bound(name, specs, naming))?;
     let spec = &specs[index];
-    let number = spec.value_of(value).ok_or_else(|| no_such_value(spec, value.to_owned()))?;
+    // Accepts the scope's own value, which saved paths repeat. In free play, it can be beyond the range.
+    let is_own = |number: &u8| *number == bounds.named_settings()[index].1.number;
+    let number = spec.value_of(value).or_else(|| value.parse().ok().filter(is_own));
+    let number = number.ok_or_else(|| no_such_value(spec, value.to_owned()))?;
     bounds.set(index, number);
     Ok(index)
 }

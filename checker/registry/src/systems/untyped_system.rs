@@ -7,14 +7,15 @@ use std::sync::Arc;
 use checker::fingerprint::Fingerprint;
 use checker::search::liveness::{AtRest, FinalNetwork, Lasting, LivenessQuestion, Order, Verdicts};
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
-use checker::search::stepping::Steppable;
+use checker::search::stepping::{Act, Steppable};
 use checker::search::{Path, Report};
-use checker::system::{Environment, Ignored, UnboundedFaults};
+use checker::system::{Environment, Ignored, Links, Pace, UnboundedFaults};
 use checker::{Options, SearchError, Watch};
 
 use super::coverage::{Covered, Declared};
 use super::stepper::Stepper;
 use crate::protocol_description::PropertyInfo;
+use crate::protocol_description::free_play::Badge;
 use crate::view::table::Table;
 use crate::view::{EventView, MessageView, SentView, StateView, Vanished, WitnessView};
 
@@ -117,6 +118,8 @@ pub(crate) trait UntypedSystem: Send + Sync {
     ) -> Result<(Searched, ScaleReport), ScaleError>;
     /// Returns the interface that executes the system one handler at a time.
     fn stepper(&self) -> &dyn Stepper;
+    /// Returns the interface for free play; `None` if the protocol has none.
+    fn playable(&self) -> Option<&dyn Playable>;
     /// Counts the distinct states by plain exploration; see [`Instance::oracle`](crate::Instance::oracle).
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration>;
 
@@ -146,6 +149,36 @@ pub(crate) trait UntypedSystem: Send + Sync {
     /// Finds the event that a view describes among the events that may happen in a state.
     fn find(&self, state: &AnyState, wanted: &EventView) -> Option<AnyEvent> {
         self.events(state).into_iter().find(|event| self.is_shown_by(event, wanted))
+    }
+}
+
+/// The rules of [`FreePlay`](crate::protocol_description::free_play::FreePlay) for a system, with its types hidden.
+pub(crate) trait Playable {
+    /// Returns those of [`UntypedSystem::events`] that free play has.
+    fn moves(&self, state: &AnyState) -> Vec<Move>;
+    /// Says how soon a timeout happens; [`Pace::Never`] for any other event.
+    fn urgency(&self, state: &AnyState, links: Links, event: &AnyEvent) -> Pace;
+    /// Summarises the state of an actor; `None` if it is down.
+    fn badge(&self, state: &AnyState, actor: usize) -> Option<Badge>;
+    fn are_linked(&self, one: usize, other: usize) -> bool;
+    fn tolerates_loss(&self) -> bool;
+}
+
+/// An event, with what a scheduler needs to know of it.
+#[derive(Clone)]
+pub(crate) struct Move {
+    pub(crate) event: AnyEvent,
+    pub(crate) act: Act,
+    pub(crate) actor: usize,
+    /// Sender of a message; for other events, the actor.
+    pub(crate) from: usize,
+    /// Identifies the move among those of a state, and stays the same in later states.
+    pub(crate) key: Fingerprint,
+}
+
+impl PartialEq for Move {
+    fn eq(&self, other: &Move) -> bool {
+        self.key == other.key
     }
 }
 

@@ -1,6 +1,7 @@
 //! Implements [`UntypedSystem`] for the systems of every protocol. The code in this file is compiled again for
 //! each protocol, and the code that uses the trait only once.
 
+mod playable;
 mod single_steps;
 
 use std::any::Any;
@@ -24,7 +25,9 @@ use stateright::actor::{Actor, Id};
 use super::coverage::{Covered, Declared, DeclaredTimer, kinds_of_commands, variant};
 use super::history_explanation;
 use super::stepper::Stepper;
-use super::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, Searched, UntypedSystem};
+use super::untyped_system::{
+    AnyEvent, AnyPath, AnyState, ExecutedEvent, Playable, Searched, UntypedSystem,
+};
 use crate::protocol_description::{Describe, PropertyInfo};
 use crate::register_histories::refused_by;
 use crate::view::default_texts::{tree, with_names};
@@ -459,6 +462,10 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
 
     fn stepper(&self) -> &dyn Stepper {
         self
+    }
+
+    fn playable(&self) -> Option<&dyn Playable> {
+        self.description.free_play().map(|_| self as &dyn Playable)
     }
 
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {

@@ -1,0 +1,80 @@
+//! Free play: a cluster that runs by itself between the moves of a player.
+//!
+//! A game is an ordinary path in the scope [`PLAY_SCOPE`]. A cut link is no part of a state: it only decides which of
+//! the model's steps `schedule.rs` takes.
+
+mod raised_bounds;
+mod schedule;
+mod search;
+
+use checker::system::MOST_LINKED;
+
+pub use self::raised_bounds::raised_bounds;
+pub use self::schedule::{Continuation, Ending, Position, run_on};
+pub use self::search::{Effort, Findings, search_from};
+use crate::instance::Instance;
+use crate::paths::walk::WalkError;
+pub use crate::protocol_description::free_play::{
+    Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, PLAY_SCOPE, PlayMenu, Settings,
+};
+use crate::systems::untyped_system::{AnyState, Playable, UntypedSystem};
+
+/// Reason why a game cannot go on.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum PlayError {
+    /// The instance is not one for free play.
+    #[error(
+        "free play needs the scope `{PLAY_SCOPE}`, with at most {MOST_LINKED} actors and without rounds or duplicates"
+    )]
+    NotPlayable,
+    /// A link that is to be cut does not exist.
+    #[error("there is no link between the actors {0} and {1}")]
+    NoSuchLink(usize, usize),
+    /// A step of the path is impossible.
+    #[error(transparent)]
+    Path(#[from] WalkError),
+    /// The search has failed.
+    #[error(transparent)]
+    Search(#[from] checker::SearchError),
+}
+
+/// The system of an instance for free play.
+#[derive(Clone, Copy)]
+struct Game<'a> {
+    system: &'a dyn UntypedSystem,
+    rules: &'a dyn Playable,
+}
+
+impl<'a> Game<'a> {
+    fn of(instance: &'a dyn Instance) -> Result<Game<'a>, PlayError> {
+        let system = instance.simulated().ok_or(PlayError::NotPlayable)?.0;
+        let environment = system.environment();
+        let fits = instance.scope() == PLAY_SCOPE
+            && system.steppable().actors() <= MOST_LINKED
+            && system.unbounded_faults().is_none()
+            && !environment.rounds
+            && environment.duplicates == 0;
+        let rules = system.playable().filter(|_| fits).ok_or(PlayError::NotPlayable)?;
+        Ok(Game { system, rules })
+    }
+
+    fn actors(self) -> usize {
+        self.system.steppable().actors()
+    }
+
+    fn invariants(self) -> Invariants {
+        let all = self.system.properties().into_iter().enumerate();
+        let invariants = all.filter(|(_, one)| one.kind == checker::system::Kind::Always);
+        invariants.map(|(index, one)| (index, one.name)).collect()
+    }
+
+    /// Returns the first of these invariants that a state violates.
+    fn violated(self, invariants: &Invariants, state: &AnyState) -> Option<&'static str> {
+        let found = invariants.iter().find(|(index, _)| !self.system.satisfies(state, *index));
+        found.map(|(_, name)| *name)
+    }
+}
+
+/// Indices and names of invariants.
+type Invariants = Vec<(usize, &'static str)>;
