@@ -15,6 +15,8 @@ mod liveness;
 pub mod measure;
 mod networks;
 mod paths;
+#[doc(hidden)]
+pub mod play;
 mod protocol_description;
 pub mod register_histories;
 mod request;

@@ -11,10 +11,13 @@ use super::bounds::BoundSpec;
 use super::bounds::added_bounds::AllBounds;
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
+use super::protocol_description::free_play::PlayMenu;
 use super::protocol_description::naming::Naming;
 use super::protocol_description::simulation_hints::SimulationHints;
 use super::protocol_description::{Bug, Describe, LivenessBug, PropertyInfo, ScopeInfo, Variant};
-use super::request::{FullScope, Request, RequestError, protocol, resolve, scopes, unknown};
+use super::request::{
+    FullScope, Request, RequestError, play_menu, protocol, resolve, scope_named, scopes, unknown,
+};
 use crate::bounds::bounds_behind_limits::{BoundsBehindLimits, limits};
 use crate::paths::saved_counterexample::SavedCounterexample;
 use crate::request::system_from_request::build;
@@ -75,6 +78,11 @@ pub trait Listed: Send + Sync {
         let mut scopes = self.scopes();
         scopes.sort_by_key(by_rank(self.naming()));
         scopes
+    }
+    /// Returns what a player can choose in the explorer's free play; `None` if the protocol has none.
+    #[doc(hidden)]
+    fn play_menu(&self) -> Option<PlayMenu> {
+        None
     }
     /// Returns a counterexample of an earlier version with the bounds that it needs today; `None` if it has them.
     #[doc(hidden)]
@@ -204,6 +212,10 @@ impl<D: Describe> Listed for D {
         self.wants_unbounded_faults()
     }
 
+    fn play_menu(&self) -> Option<PlayMenu> {
+        play_menu(self)
+    }
+
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
         let (scope, bug) = resolve(self, request)?;
         let system = build(self, &scope, bug)?;
@@ -227,8 +239,7 @@ fn any_instance<D: Describe>(
     system: System<D::Protocol>,
 ) -> AnyInstance {
     let bounds = scope.bounds.named_settings();
-    let scopes = scopes(description);
-    let defined = scopes.iter().find(|defined| defined.name == scope.name);
+    let defined = scope_named(description, scope.name);
     let defined = defined.map_or_else(Vec::new, |defined| defined.bounds.named_settings());
     let same = scope.clone();
     let without_bug = move || {

@@ -1,5 +1,6 @@
 //! Interface by which a protocol describes itself: scopes, seeded bugs, names and labels.
 
+pub(crate) mod free_play;
 pub(crate) mod naming;
 pub(crate) mod seeded_bugs_macro;
 pub(crate) mod simulation_hints;
@@ -9,6 +10,7 @@ use checker::system::{self, Cue, Kind};
 use serde::Serialize;
 use stateright::actor::Actor;
 
+use self::free_play::FreePlay;
 use self::naming::Naming;
 use self::simulation_hints::SimulationHints;
 use super::bounds::added_bounds::AddedBounds;
@@ -176,6 +178,12 @@ pub trait Describe: Send + Sync + 'static {
     #[doc(hidden)]
     fn naming_for_users(&self) -> Naming {
         Naming::default()
+    }
+
+    /// Returns how the protocol runs in the explorer's free play; `None` if it has none.
+    #[doc(hidden)]
+    fn free_play(&self) -> Option<&dyn FreePlay<Self::Protocol, Self::Bounds>> {
+        None
     }
 
     /// Returns the source files of the algorithm as pairs of name and text. Reports use them to show the line

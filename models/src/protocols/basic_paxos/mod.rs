@@ -83,6 +83,7 @@ mod ghost_history;
 mod labels;
 mod obsolete_messages;
 mod picture;
+mod play;
 mod properties;
 mod scopes;
 mod state;
@@ -96,6 +97,7 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
+use crate::registry::play::FreePlay;
 use crate::registry::{Bug, Describe, Naming, Picture, Scope, SimulationHints, SystemStateOf};
 use algorithm::{Agent, Role, Rules};
 use bugs::SeededBug;
@@ -219,6 +221,10 @@ impl Describe for BasicPaxos {
 
     fn bugs(&self) -> &'static [Bug] {
         bugs::BUGS
+    }
+
+    fn free_play(&self) -> Option<&dyn FreePlay<Parliament, Bounds>> {
+        Some(&play::Play)
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {

@@ -91,6 +91,7 @@ mod labels;
 mod liveness;
 mod obsolete_messages;
 mod picture;
+mod play;
 mod properties;
 mod scopes;
 mod state;
@@ -103,6 +104,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
+use crate::registry::play::FreePlay;
 use crate::registry::{
     Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Table, Variant,
 };
@@ -227,6 +229,10 @@ impl Describe for MultiPaxos {
 
     fn variants(&self) -> &'static [Variant] {
         scopes::VARIANTS
+    }
+
+    fn free_play(&self) -> Option<&dyn FreePlay<Cluster, Bounds>> {
+        Some(&play::Play)
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {

@@ -80,6 +80,7 @@ mod ghost_history;
 mod labels;
 mod liveness;
 mod obsolete_messages;
+mod play;
 mod properties;
 mod scopes;
 #[doc(hidden)]
@@ -112,6 +113,7 @@ use self::scopes::leader_scopes;
 use self::scopes::network_scopes;
 use crate::protocols::shared::{Optional, check_restarts};
 use crate::registry::measure::Experiment;
+use crate::registry::play::FreePlay;
 use crate::registry::{
     Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
 };
@@ -426,6 +428,10 @@ impl Describe for Raft {
 
     fn experiments(&self) -> &'static [&'static dyn Experiment] {
         &[&election_experiment::Elections, &network_experiment::PartialNetworks]
+    }
+
+    fn free_play(&self) -> Option<&dyn FreePlay<Cluster, Bounds>> {
+        Some(&play::Play)
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {

@@ -91,6 +91,7 @@ mod labels;
 mod liveness;
 mod phases;
 mod picture;
+mod play;
 mod properties;
 mod reachability;
 mod scopes;
@@ -109,6 +110,7 @@ use checker::system::{
 };
 
 use crate::protocols::shared::check_restarts;
+use crate::registry::play::FreePlay;
 use crate::registry::{
     AddedBounds, Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints,
     SystemStateOf, Variant,
@@ -268,6 +270,10 @@ impl Describe for Zab {
 
     fn variants(&self) -> &'static [Variant] {
         &[Variant { title: "ZAB", scope: None, set: &[] }]
+    }
+
+    fn free_play(&self) -> Option<&dyn FreePlay<Ensemble, Bounds>> {
+        Some(&play::Play)
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {
