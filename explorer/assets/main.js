@@ -9,6 +9,8 @@ import { HomePage } from './home/page.js';
 import { icon } from './common/icons.js';
 import { decode, fitsLink, linkOf, readRoute } from './common/links.js';
 import { MeasurePage } from './measure-page.js';
+import { loadPlay } from './play/game.js';
+import { PlayPage } from './play/page.js';
 import { ResultPage } from './result-page.js';
 import { ScopesPage } from './scopes-page.js';
 import { label } from './common/text.js';
@@ -77,6 +79,7 @@ async function loadPage(route) {
   const [page] = route.parts;
   if (page === 'run' || page === 'path') return { kind: 'result', content: { kind: 'trace' }, ...await loadTabs(route) };
   if (RESULT_KINDS.includes(page)) return loadResult(route, route.parts[1] === 'file' ? opened : await get('/opened?brief=1'));
+  if (page === 'play') return { kind: 'play', setup: await loadPlay(route) };
   if (page === 'graph') return { kind: 'graph', data: await post('/graph', await decode(route.parts[1] ?? '')), start: placeIn(route.query).row };
   if (page === 'measure') return { kind: 'measure', models: await get('/models'), wanted: { protocol: route.parts[1], experiment: route.parts[2], query: route.query } };
   if (page === 'compare') return { kind: 'scopes', models: await get('/models'), wanted: { protocol: route.parts[1], scopes: route.parts.slice(2) } };
@@ -104,6 +107,7 @@ function openResult(content) {
 // again; a change of the position within a trace does not.
 function address() {
   const { parts, query } = readRoute(location.hash);
+  if (parts[0] === 'play') return location.hash;
   return `${parts.join('/')}?${parts[0] === 'history' ? query.get('op') ?? '' : ''}`;
 }
 
@@ -138,6 +142,7 @@ function App() {
   if (error) return html`<${Problem} error=${error} />`;
   if (!page) return html`<p class="loading">Loading…</p>`;
   if (page.kind === 'home') return html`<${HomePage} key=${key} wanted=${page.wanted} openTrace=${openTrace} openResult=${openResult} />`;
+  if (page.kind === 'play') return html`<${PlayPage} key=${key} setup=${page.setup} openTrace=${openTrace} />`;
   if (page.kind === 'measure') return html`<${MeasurePage} key=${key} models=${page.models} wanted=${page.wanted} />`;
   if (page.kind === 'scopes') return html`<${ScopesPage} key=${key} models=${page.models} wanted=${page.wanted} />`;
   if (page.kind === 'graph') return html`<${GraphPage} key=${key} data=${page.data} start=${page.start} place=${placeOf(page.data)} />`;
@@ -146,6 +151,7 @@ function App() {
 
 function titleOf(page) {
   if (page?.kind === 'graph') return `${page.data.protocol}: the state graph – Quorate`;
+  if (page?.kind === 'play') return `${page.setup.menu.protocol}: free play – Quorate`;
   if (page?.kind === 'measure') return 'Measure a protocol – Quorate';
   if (page?.kind === 'scopes') return 'Compare scopes – Quorate';
   if (page?.content?.history) return `${page.content.history.file ?? 'A history'} – Quorate`;

@@ -14,4 +14,6 @@ mod minimised;
 mod pages;
 #[cfg(feature = "server")]
 mod parts_of_recordings;
+#[cfg(feature = "server")]
+mod play;
 mod state_pictures;

@@ -30,6 +30,7 @@ const KEYS = [
   ['Home  End', 'to the beginning, to the end'],
   ['v', 'to the violation; in a history: to the operations that contradict each other'],
   ['space', 'play, pause'],
+  ['u', 'free play: undo'],
   ['p', 'pin the step, to compare other steps with it'],
   ['c', 'fade or show the steps outside of the causal past'],
   ['m', 'show the trace minimised, or as found'],

@@ -9,10 +9,8 @@ import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, placeOf, toggleThe
 import { icon } from '../common/icons.js';
 import { LeadersAccount } from './leaders-timeline.js';
 import { MOST_STEPS, fitsLink, linkOf, readRoute, setQuery } from '../common/links.js';
-import { ProtocolTable } from './protocol-table.js';
-import { ProtocolView } from './protocol-views.js';
 import { ServerCards } from './server-cards.js';
-import { FlightPanel, NextPanel, PropertiesPanel, StepPanel } from './panels.js';
+import { FlightPanel, NextPanel, PropertiesPanel, StatePicture, StepPanel } from './panels.js';
 import { count, plural } from '../common/text.js';
 import { exportTrace, formatsOf } from './export.js';
 import { TraceSlider } from './slider.js';
@@ -62,8 +60,8 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
   }, [trace]);
   usePlaying(playing, () => at < trace.rows - 1 && (go(at + 1), true), () => setPlaying(false));
   useKeys((key) => traceKey(key, page));
-  const { table, view: picture } = trace.state(at);
-  const before = at > 0 || look.pin !== null ? trace.before(at, look.pin ?? at - 1) : null;
+  // No bound applies after the faults have ended.
+  const isAfterFaults = trace.steps[at - 1]?.action.kind.startsWith('lasting-');
   const pin = () => setLook({ ...look, pin: look.pin === at ? null : at });
   return html`
     <${TopBar} place=${placeOf(trace.data)} hasServer=${isServed} help=${() => setDialog('help')}>
@@ -82,9 +80,10 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
         </section>
         <div class="inspector" tabindex="0" role="region" aria-label="The state after the step">
           <${StepPanel} trace=${trace} view=${view} go=${go} pin=${pin} />
-          ${table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} />`}
+          <${StatePicture} trace=${trace} view=${view} />
           <${ServerCards} trace=${trace} view=${view} opened=${look.opened} setOpened=${(opened) => setLook({ ...look, opened })} unpin=${() => setLook({ ...look, pin: null })} />
-          ${!trace.observed && html`<${NextPanel} next=${next} trace=${trace} go=${go} taken=${at < trace.rows - 1 ? trace.steps[at] : null} select=${() => go(at + 1)} take=${hasServer ? (event) => takeBranch(page, event) : null} />`}
+          ${!trace.observed && html`<${NextPanel} next=${next} trace=${trace} go=${go} taken=${at < trace.rows - 1 ? trace.steps[at] : null} select=${() => go(at + 1)} take=${hasServer ? (event) => takeBranch(page, event) : null}
+            raise=${hasServer && !isAfterFaults ? () => raiseBounds(page) : null} />`}
           <${FlightPanel} trace=${trace} view=${view} />
           ${!trace.observed && html`<${PropertiesPanel} trace=${trace} view=${view} />`}
         </div>
@@ -207,7 +206,9 @@ function useNext(trace, row, hasServer) {
   const [, refresh] = useState(0);
   const prefix = trace.data.prefix_steps ?? 0;
   const brought = trace.data.next?.[row];
-  const key = row === 0 ? trace.data.fingerprint : trace.steps[row - 1].fingerprint;
+  const fingerprint = row === 0 ? trace.data.fingerprint : trace.steps[row - 1].fingerprint;
+  // The same state has other events with other bounds, or without the bug.
+  const key = JSON.stringify([fingerprint, trace.data.set, trace.data.bug]);
   const asks = hasServer && !brought && row >= prefix;
   useEffect(() => {
     if (!asks || answers.has(key)) return undefined;
@@ -215,7 +216,7 @@ function useNext(trace, row, hasServer) {
     // step.
     const timer = setTimeout(async () => {
       try {
-        answers.set(key, { status: 'known', events: await possibleNext(trace, row, key) });
+        answers.set(key, { status: 'known', events: await possibleNext(trace, row, fingerprint) });
       } catch (error) {
         answers.set(key, { status: 'failed', message: error.message });
       }
@@ -250,6 +251,17 @@ async function takeBranch(page, event) {
     await show(page, { id, form: 'found' }, Infinity);
   } catch (error) {
     page.setNotice({ kind: 'bad', text: `The branch could not be opened: ${error.message}`, hint: error.hint });
+  }
+}
+
+async function raiseBounds(page) {
+  const { tabs, here, trace, at, setNotice } = page;
+  try {
+    const { set } = await post('/raise', { ...trace.instance, path: trace.path(at) });
+    if (Object.keys(set).length === 0) setNotice({ kind: 'info', text: 'No bound that can be raised prevents an event here.' });
+    else await show(page, { id: await tabs.raise(here, at, set), form: 'found' }, Infinity);
+  } catch (error) {
+    setNotice({ kind: 'bad', text: `The bounds could not be raised: ${error.message}`, hint: error.hint });
   }
 }
 

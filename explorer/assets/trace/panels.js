@@ -4,6 +4,8 @@
 import { html, classes, useState } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
 import { count, label, plural } from '../common/text.js';
+import { ProtocolTable } from './protocol-table.js';
+import { ProtocolView } from './protocol-views.js';
 import { verdictClass, verdictIcon } from './slider.js';
 
 const MOST_LISTED = 40;
@@ -30,6 +32,13 @@ export function StepPanel({ trace, view, go, pin }) {
   </section>`;
 }
 
+/** Shows the protocol's own picture of the selected state, compared with the pinned or the previous one. */
+export function StatePicture({ trace, view: { at, pin } }) {
+  const { table, view: picture } = trace.state(at);
+  const before = at > 0 || pin !== null ? trace.before(at, pin ?? at - 1) : null;
+  return table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} />`;
+}
+
 /** Lists the properties with their verdicts in the selected state. */
 export function PropertiesPanel({ trace, view }) {
   const [open, setOpen] = useState(null);
@@ -48,8 +57,8 @@ export function PropertiesPanel({ trace, view }) {
 }
 
 /** Lists the possible next events, with the properties that each would violate. `take` opens a branch that
- * begins with an event. */
-export function NextPanel({ next, trace, go, taken, take, select }) {
+ * begins with an event, and `raise` one with higher bounds. */
+export function NextPanel({ next, trace, go, taken, take, raise, select }) {
   const events = next.events ?? [];
   const bad = events.filter((event) => broken(event).some((name) => !trace.onlySuspects(name))).length;
   const shown = events.slice(0, MOST_LISTED);
@@ -77,6 +86,8 @@ export function NextPanel({ next, trace, go, taken, take, select }) {
           : html`<span class="plain">${inner}</span>`}</li>`;
     })}</ul>
     ${events.length > MOST_LISTED && html`<p class="quiet">and ${count(events.length - MOST_LISTED)} more</p>`}
+    ${raise && next.status === 'known' && html`<p><button type="button" name="raise" class=${isWaiting || events.length === 0 ? 'text-button primary' : 'link-button'}
+      title="Opens a branch with higher bounds" onClick=${raise}>${isWaiting ? 'Let the others go on' : 'Raise the bounds that are in the way'}</button></p>`}
   </section>`;
 }
 
@@ -85,8 +96,8 @@ function broken(event) {
   return event.breaks ?? event.violates ?? [];
 }
 
-/** Lists the messages in flight in the selected state. */
-export function FlightPanel({ trace, view }) {
+/** Lists the messages in flight in the selected state, each with its `buttons` or else the step that sent it. */
+export function FlightPanel({ trace, view, buttons }) {
   const { network } = trace.state(view.at);
   const shown = network.slice(0, MOST_LISTED);
   return html`<section class="panel" aria-labelledby="flight-title">
@@ -98,7 +109,7 @@ export function FlightPanel({ trace, view }) {
       return html`<li key=${index} class=${isNew ? 'new' : ''}>
         <span class="ends">${label(message.from, 30)} ${icon('next')}<span class="sr">to</span> ${label(message.to, 30)}</span>
         <span class="event">${label(message.label, 300)}</span>
-        ${known && html`<span class="quiet">sent ${known.sent < 0 ? 'at the beginning' : `in ${trace.number(known.sent + 1)}`}</span>`}
+        ${buttons ? buttons(message) : known && html`<span class="quiet">sent ${known.sent < 0 ? 'at the beginning' : `in ${trace.number(known.sent + 1)}`}</span>`}
       </li>`;
     })}</ul>
     ${network.length > MOST_LISTED && html`<p class="quiet">and ${count(network.length - MOST_LISTED)} more</p>`}

@@ -80,7 +80,7 @@ export class Tabs {
       return followed(found, found.path(), form);
     }
     const parent = await this.trace(from.tab, from.form);
-    return branched(parent, [...parent.path(from.row), ...path]);
+    return branched(parent, [...parent.path(from.row), ...path], from.set);
   }
 
   /** Opens a branch in which `action` happens after `row`, instead of the trace's next event. At the end of a
@@ -91,17 +91,34 @@ export class Tabs {
     const goesOn = id > 0 && form === 'found' && row === parent.rows - 1;
     const path = goesOn ? [...tab.path, action] : [action];
     const from = goesOn ? tab.from : { tab: id, form, row };
-    const number = goesOn ? id : Math.max(...this.list.map((one) => one.id)) + 1;
+    const number = goesOn ? id : this.unusedId;
     const data = await branched(parent, [...parent.path(row), action]);
     await this.put(number, from, path);
-    for (const key of [...this.traces.keys()]) if (key.startsWith(`${number} `)) this.traces.delete(key);
+    this.forget(number);
     this.traces.set(`${number} found`, new Trace(data));
     return number;
   }
 
+  /** Opens a branch that ends in `row`, and has the bounds in `set`. */
+  async raise({ id, form }, row, set) {
+    const number = this.unusedId;
+    await this.put(number, { tab: id, form, row, set }, []);
+    this.forget(number);
+    return number;
+  }
+
+  get unusedId() {
+    return Math.max(...this.list.map((one) => one.id)) + 1;
+  }
+
+  forget(id) {
+    for (const key of [...this.traces.keys()]) if (key.startsWith(`${id} `)) this.traces.delete(key);
+  }
+
   async put(id, from, path) {
-    const tab = { id, name: `Branch ${id}`, form: 'found', from, path, isClosed: false };
-    const code = await encode({ id, from: [from.tab, from.form, from.row], path });
+    const raised = Object.entries(from.set ?? {}).map((bound) => bound.join(' '));
+    const tab = { id, name: [`Branch ${id}`, ...raised].join(', '), form: 'found', from, path, isClosed: false };
+    const code = await encode({ id, from: [from.tab, from.form, from.row], path, set: from.set });
     const others = this.list.filter((one) => one.id !== id);
     this.list = [...others, { ...tab, code }].sort((one, other) => one.id - other.id);
   }
@@ -130,11 +147,11 @@ export class Tabs {
       const isClosed = text.startsWith('-');
       const code = isClosed ? text.slice(1) : text;
       if (this.list.some((tab) => tab.code === code)) continue;
-      const { id, from: [tab, form, row], path } = await decode(code);
+      const { id, from: [tab, form, row], path, set } = await decode(code);
       // Skips a branch whose number is already in use. The page has a newer version of this branch,
       // which was extended by an event that the visitor chose at its end.
       if (this.tab(id) || !this.tab(tab)) continue;
-      await this.put(id, { tab, form, row }, path);
+      await this.put(id, { tab, form, row, set }, path);
       if (isClosed) this.list = this.list.map((one) => (one.id === id ? { ...one, isClosed } : one));
     }
   }
@@ -147,8 +164,8 @@ function followed(trace, path, form) {
 
 // Sends no property, so that the server chooses the one that the branch violates. This can be another
 // property than that of the trace from which the branch leaves.
-function branched(trace, path) {
-  return post('/traces/follow', { ...trace.instance, property: null, path });
+function branched(trace, path, raised = {}) {
+  return post('/traces/follow', { ...trace.instance, set: { ...trace.instance.set, ...raised }, property: null, path });
 }
 
 // Executes the steps of the trace in the model without the seeded bug, up to the first step that is

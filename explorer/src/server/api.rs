@@ -65,6 +65,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/logs", post(pages_api::upload_logs))
         .route("/pages", post(pages_api::upload))
         .merge(super::measuring_api::router())
+        .merge(super::play_api::router())
         .merge(super::simulation_api::router())
         .merge(super::recording_api::router());
     Router::new()

@@ -11,6 +11,7 @@ mod guard;
 mod liveness;
 mod measuring_api;
 mod pages_api;
+mod play_api;
 mod recording_api;
 mod runs;
 mod simulation_api;
@@ -19,7 +20,7 @@ mod stored_traces;
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use histories::judge::Judge;
 use tokio::sync::Notify;
@@ -68,6 +69,8 @@ struct Shared {
     /// Shown in place of [`Config::opened`].
     page: Option<Page>,
     simulation: simulation_api::Latest,
+    /// Held during a search of free play, which uses all cores.
+    play_search: Mutex<()>,
     traces: StoredTraces,
     recordings: StoredRecordings,
     /// The values of the header `Host` that the server accepts.
@@ -230,6 +233,7 @@ impl Server {
             uploads,
             page,
             simulation: Default::default(),
+            play_search: Mutex::default(),
             traces,
             recordings,
             hosts: hosts.to_vec(),

@@ -18,6 +18,7 @@ mod loops;
 mod measure;
 mod outcome;
 mod pictures;
+mod play;
 mod readability;
 mod real_code;
 mod reasons;

@@ -1,0 +1,145 @@
+// A game of free play. The server answers each move with the steps that the cluster then takes by itself, and the page
+// reveals them one by one. A further move discards those that are not revealed yet.
+
+import { useEffect, useRef, useState } from '../common/preact-helpers.js';
+import { get, post } from '../common/api.js';
+import { decode, encode, setQuery } from '../common/links.js';
+import { Trace } from '../trace/data.js';
+
+const MOST_UNDONE = 50;
+
+/** One moment of a game. Methods that change something return a new game. */
+class Game {
+  /** `answer` continues the path of `request`. Its first `at` steps have happened. */
+  constructor(request, answer, at) {
+    this.request = request;
+    this.answer = answer;
+    this.at = at;
+    this.trace = new Trace(revealed(answer.trace, at));
+    this.state = this.trace.state(at);
+    this.position = answer.positions[at - request.path.length];
+  }
+
+  static async load(request) {
+    return new Game(request, await post('/play', request), request.path.length);
+  }
+
+  /** The request that leads to this moment. */
+  get moment() {
+    return { ...this.request, path: this.trace.path() };
+  }
+
+  /** The step that happens next if the player does nothing. */
+  get upcoming() {
+    return this.answer.trace.steps[this.at];
+  }
+
+  /** Whether the cluster waits for the player. An answer without further steps is at the limit on steps. */
+  get rests() {
+    return !this.upcoming && (this.answer.ending !== 'unfinished' || this.answer.positions.length === 1);
+  }
+
+  get invariants() {
+    return this.trace.data.properties.filter(({ kind }) => kind === 'always');
+  }
+
+  /** Whether the last step is the first that violates an invariant. */
+  get hasJustViolated() {
+    return this.trace.violation === this.at;
+  }
+
+  /** Returns the possible events of a kind at an actor. */
+  moves(kind, actor) {
+    return this.position.moves.filter((move) => move.kind === kind && move.actor === actor);
+  }
+
+  /** Returns the event that delivers or drops a message in flight, if it is possible. */
+  moveOf(kind, { from, to, message }) {
+    return this.moves(kind, to).find((move) => move.from === from && JSON.stringify(move.message) === JSON.stringify(message));
+  }
+
+  isCut([one, other]) {
+    return this.request.cut.some((link) => link.includes(one) && link.includes(other));
+  }
+
+  async stepped() {
+    if (this.rests) return this;
+    if (this.upcoming) return new Game(this.request, this.answer, this.at + 1);
+    return (await Game.load(this.moment)).stepped();
+  }
+
+  after(steps) {
+    return Game.load({ ...this.request, path: [...this.trace.path(), ...steps] });
+  }
+
+  rewound(row = this.at) {
+    if (row >= this.request.path.length) return new Game(this.request, this.answer, row);
+    return Game.load({ ...this.request, path: this.trace.path(row) });
+  }
+
+  withLinks(links, areCut) {
+    const others = this.request.cut.filter((link) => !links.some((one) => String(one) === String(link)));
+    return Game.load({ ...this.moment, cut: areCut ? [...others, ...links] : others });
+  }
+}
+
+// Returns the JSON of a trace as it was after `at` steps.
+function revealed(data, at) {
+  const messages = data.messages.filter(({ sent }) => sent < at).map((message) => {
+    const ends = message.ends.filter(({ step }) => step < at);
+    return { ...message, ends, in_flight: ends.length === 0 };
+  });
+  const verdict = data.violation !== null && data.violation < at ? {} : { violation: null, witness: null, property: null };
+  return { ...data, ...verdict, steps: data.steps.slice(0, at), messages };
+}
+
+/** Loads the game that a URL names, with the menus of all protocols. */
+export async function loadPlay({ parts: [, protocol], query }) {
+  const { protocols: menus, most_steps: mostSteps } = await get('/play');
+  const menu = menus.find((one) => protocol === undefined || one.protocol === protocol);
+  if (!menu) throw new Error(`${protocol ?? 'this program'} has no free play`);
+  const bug = query.get('bug') || null;
+  const needed = bug ? new Map(menu.bugs).get(bug) : [];
+  if (!needed) throw new Error(`free play of ${menu.protocol} has no seeded bug ${bug}`);
+  const chosen = menu.choices.filter(([bound]) => query.has(bound)).map(([bound]) => [bound, query.get(bound)]);
+  const { path = [], cut = [] } = query.has('game') ? await decode(query.get('game')) : {};
+  const first = await Game.load({ protocol: menu.protocol, bug, set: Object.fromEntries([...chosen, ...needed]), path, cut });
+  return { menus, menu, mostSteps, chosen, needed, first, isPaused: query.has('game') || query.has('paused') };
+}
+
+/** Holds the current game, and keeps it in the URL. Changes wait for each other, so that no click is lost. */
+export function useGame(first, onError) {
+  const [game, setGame] = useState(first);
+  const [waiting, setWaiting] = useState(0);
+  const { current: own } = useRef({ game: first, earlier: [], queue: Promise.resolve() });
+  const enqueue = (change) => {
+    setWaiting((number) => number + 1);
+    own.queue = own.queue.then(async () => {
+      own.game = await change(own.game);
+      setGame(own.game);
+    }).catch(onError).finally(() => setWaiting((number) => number - 1));
+  };
+  const act = (change) => enqueue(async (now) => {
+    const next = await change(now);
+    if (next !== now) own.earlier = [...own.earlier, now].slice(-MOST_UNDONE);
+    return next;
+  });
+  useEffect(() => {
+    let isCurrent = game !== first;
+    const { path, cut } = game.moment;
+    const [page] = location.hash.split('?');
+    encode({ path, cut }).then((code) => isCurrent && location.hash.startsWith(page) && setQuery({ game: code }));
+    return () => { isCurrent = false; };
+  }, [game]);
+  return {
+    game,
+    isBusy: waiting > 0,
+    canUndo: own.earlier.length > 0,
+    act,
+    // `find` looks the event up when its turn comes, because an earlier click may have changed or removed it.
+    take: (find) => act((now) => (find(now) ? now.after([find(now)]) : now)),
+    tick: () => enqueue((now) => now.stepped()),
+    undo: () => enqueue((now) => (own.earlier.length > 0 ? own.earlier.pop().rewound() : now)),
+    reset: () => act((now) => Game.load({ ...now.request, path: [], cut: [] })),
+  };
+}
