@@ -91,6 +91,7 @@ mod labels;
 mod liveness;
 mod obsolete_messages;
 mod picture;
+mod play;
 mod properties;
 mod scopes;
 mod state;
@@ -103,6 +104,7 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
+use crate::registry::play::FreePlay;
 use crate::registry::{
     Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Table, Variant,
 };
@@ -231,6 +233,10 @@ impl Describe for MultiPaxos {
 
     fn scenario_text(&self) -> &'static str {
         include_str!("scenarios.txt")
+    }
+
+    fn free_play(&self) -> Option<&dyn FreePlay<Cluster, Bounds>> {
+        Some(&play::Play)
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {

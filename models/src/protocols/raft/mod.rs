@@ -80,6 +80,7 @@ mod ghost_history;
 mod labels;
 mod liveness;
 mod obsolete_messages;
+mod play;
 mod properties;
 mod questions;
 mod scopes;
@@ -113,6 +114,7 @@ use self::scopes::leader_scopes;
 use self::scopes::network_scopes;
 use crate::protocols::shared::{Optional, check_restarts};
 use crate::registry::measure::Experiment;
+use crate::registry::play::FreePlay;
 use crate::registry::{
     Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
 };
@@ -435,6 +437,10 @@ impl Describe for Raft {
 
     fn scenario_text(&self) -> &'static str {
         include_str!("scenarios.txt")
+    }
+
+    fn free_play(&self) -> Option<&dyn FreePlay<Cluster, Bounds>> {
+        Some(&play::Play)
     }
 
     fn sources(&self) -> &'static [(&'static str, &'static str)] {
