@@ -94,7 +94,7 @@ pub(crate) enum Verb {
     Drive(DriveArgs),
     /// Look at checks, counterexamples and recordings in the browser
     #[cfg(feature = "explore")]
-    Explore(ExploreArgs),
+    Explore(Box<ExploreArgs>),
     /// Record the history of a real cluster under fault injection
     #[cfg(feature = "record")]
     Record(Box<RecordArgs>),

@@ -2,9 +2,9 @@
 
 import { html } from '../common/preact-helpers.js';
 
-/** Shows a link to each scenario, by protocol. */
+/** Shows links to the free play and the scenarios of each protocol. */
 export function Learn({ protocols }) {
-  const taught = protocols.filter(({ scenarios }) => scenarios.length > 0);
+  const taught = protocols.filter((one) => one.free_play || one.scenarios.length > 0);
   if (taught.length === 0) return null;
   return html`<section class="learn" aria-labelledby="learn-title"><h2 id="learn-title">Learn a protocol</h2>
     <div class="way">${taught.map((protocol) => html`<${Lessons} key=${protocol.name} protocol=${protocol} />`)}</div>
@@ -14,6 +14,7 @@ export function Learn({ protocols }) {
 function Lessons({ protocol }) {
   const link = ({ name, title, summary }) => html`<li key=${name}>
     <a href=${`#/scenario/${encodeURIComponent(protocol.name)}/${encodeURIComponent(name)}`} title=${summary}>${title}</a></li>`;
+  const play = html`<li class="to-play"><a href=${`#/play/${encodeURIComponent(protocol.name)}`} title="A running cluster that you disturb">Free play</a></li>`;
   return html`<div class="lessons"><h3>${protocol.name}</h3>
-    <ul aria-label=${`Scenarios of ${protocol.name}`}>${protocol.scenarios.map(link)}</ul></div>`;
+    <ul aria-label=${`Learn ${protocol.name}`}>${protocol.free_play && play}${protocol.scenarios.map(link)}</ul></div>`;
 }

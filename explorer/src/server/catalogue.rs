@@ -30,6 +30,7 @@ struct ProtocolView {
     networks: Vec<NetworkView>,
     experiments: Vec<ExperimentView>,
     scenarios: Vec<Scenario>,
+    free_play: bool,
 }
 
 #[derive(Serialize)]
@@ -159,5 +160,6 @@ fn protocol(listed: &'static dyn Listed) -> ProtocolView {
         networks: networks(listed),
         experiments: experiments(listed),
         scenarios: listed.teaching_scenarios(),
+        free_play: listed.play_menu().is_some(),
     }
 }

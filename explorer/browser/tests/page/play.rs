@@ -44,7 +44,8 @@ fn button(server: &str, kind: &str) -> String {
 #[test]
 fn a_running_cluster_replaces_its_crashed_leader_and_undo_brings_it_back() {
     with_explorer(async |browser, explorer| {
-        browser.goto(&explorer.page("#/play/raft")).await;
+        browser.goto(&explorer.page("")).await;
+        browser.click(".to-play a[href$=raft]").await;
         choose(browser, "speed", "fast").await;
         wait_for(browser, ".server.leads").await;
         let first = leaders(browser).await;
@@ -57,6 +58,10 @@ fn a_running_cluster_replaces_its_crashed_leader_and_undo_brings_it_back() {
         play(browser, &button(&first[0], "isolate")).await;
         settle(browser).await;
         assert_eq!(leaders(browser).await.len(), 2, "the isolated leader still leads");
+        for leader in leaders(browser).await {
+            play(browser, &button(&leader, "client")).await;
+        }
+        crate::screenshots::keep(browser, "play").await;
         play(browser, ".link-switch.cut").await;
         play(browser, ".link-switch.cut").await;
         settle(browser).await;

@@ -47,7 +47,7 @@ async fn trace(browser: &Browser, arguments: &[&str], name: &str) {
     keep(browser, name).await;
 }
 
-async fn keep(browser: &Browser, name: &str) {
+pub async fn keep(browser: &Browser, name: &str) {
     let picture = browser.picture().await;
     assert!(picture.starts_with(b"\x89PNG"), "a picture");
     assert!(picture.len() < MOST_BYTES, "{name} has {} bytes", picture.len());
