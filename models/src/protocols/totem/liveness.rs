@@ -49,14 +49,6 @@ impl Liveness<Group> for Group {
         gathers == (*timer == Timer::Consensus)
     }
 
-    /// Unlike in the paper, a processor forgets its exclusions when it sends the commit token on, and ignores an outsider
-    /// that excludes it.
-    fn known_limit(&self, _: &Linked<'_, Group>) -> Option<&'static str> {
-        (self.actor.bounds.processors > 3).then_some(
-            "the simplified membership protocol of this model can form new rings for ever",
-        )
-    }
-
     fn renumber(&self, states: &mut [State], renumbering: &mut Renumbering) {
         let mut numbers = Vec::new();
         for State { highest_ring, phase, ring, old, delivered, .. } in states {

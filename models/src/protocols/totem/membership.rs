@@ -81,10 +81,7 @@ impl Handler<'_> {
         (known, failed): (Processors, Processors),
         highest_ring: u8,
     ) {
-        // Ignores a proposal that excludes this processor, unless its sender is on the same ring. The sender
-        // is forming a ring to which this processor will not belong. If both are on the same ring, this ring
-        // is about to end, so this processor must react.
-        let is_unwanted = failed.contains(self.me) && !self.state.ring.members.contains(from);
+        let is_unwanted = failed.contains(self.me) && !self.counts_on(from);
         if is_join_outdated(&self.state.ring, from, highest_ring) || is_unwanted {
             return;
         }
@@ -133,6 +130,15 @@ impl Handler<'_> {
         }
     }
 
+    /// Returns whether this processor has to react if `other` excludes it. A member of its ring thereby ends the ring.
+    /// One that has agreed to its proposal takes that back: otherwise it would not count as silent, and this processor
+    /// could wait for its commit token for ever. Anybody else only forms a ring to which this one will not belong.
+    fn counts_on(&self, other: Processor) -> bool {
+        let has_agreed =
+            matches!(self.state.phase, Phase::Gather(mine) if mine.agreed.contains(other));
+        has_agreed || self.state.ring.members.contains(other)
+    }
+
     /// Excludes all processors that have not agreed in time, and announces a proposal without them.
     pub(super) fn exclude_silent(&mut self) {
         let Phase::Gather(Gathering { known, failed, agreed }) = self.state.phase else { return };
@@ -149,7 +155,7 @@ impl Handler<'_> {
         if !all_agree || members.iter().next() != Some(self.me) {
             return;
         }
-        // Saturates, because the livelock of this model can use up all numbers.
+        // Saturates, because the livelock of a mutant can use up all numbers.
         let number = self.state.highest_ring.saturating_add(1);
         let ring = Ring { number, representative: self.me };
         let mut commit = Commit { ring, members, known: BTreeMap::new() };
