@@ -1,13 +1,17 @@
 //! Properties of Totem. `sometimes` properties make sure that the model reaches the interesting situations,
 //! because a model that does nothing would violate no other property.
 
-use std::collections::BTreeSet;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use checker::system::{Condition, Network, Property, Returning, SystemState, View};
+use checker::system::{
+    Cause, Condition, Event, Network, Property, Returning, Step, System, SystemState, View,
+};
 use stateright::actor::Id;
 
 use super::config::ProcessorActor;
-use super::ghost_history::{Accepted, History};
+use super::ghost_history::{Accepted, History, record};
 use super::labels::letter;
 use super::scopes::Service;
 use super::state::{
@@ -326,12 +330,11 @@ pub(super) fn missing_cause(state: &State, history: &History) -> Option<[u8; 2]>
 
 // The end of a run -------------------------------------------------------------------------------
 
-/// Highest number of runs without faults that follow each other in [`bad_end`]. Each of them ends early if a late
-/// message has the same effect as the fault that it follows.
-const MOST_CALMS: usize = 16;
+/// Highest number of times that each processor stops waiting for the others in [`bad_end`].
+const MOST_ROUNDS: usize = 16;
 
 /// Number of new rings after which a run without faults counts as a livelock.
-const MOST_RINGS: u8 = 12;
+const MOST_RINGS: u8 = 48;
 
 /// Continues a run without further faults, and finds a processor that is in trouble at its end. Returns this
 /// processor with a description of the trouble. States in which messages are in flight are left out, because the
@@ -347,27 +350,65 @@ pub(super) fn bad_end(view: &View<'_, Group>) -> Option<(Id, String)> {
     let later = stopped_after(group, passes + 7 * processors);
     let has_to_unite = has_to_unite(state);
     let may_exclude = !has_to_unite || state.running().count() < state.locals.len();
-    // The known limit of this model: more than three processors can exclude each other for ever.
     let is_livelock = |end: &SystemState<Group>| {
-        may_exclude
-            && processors > 3
-            && highest_ring(end).saturating_sub(highest_ring(state)) >= MOST_RINGS
-    };
-    let calm = |state: &SystemState<Group>, fires: fn(&Timer) -> bool| {
-        let view = View { protocol: &later, state };
-        let end = view.after_calm_until(Returning::Nobody, fires, &is_livelock);
-        (!is_livelock(&end)).then_some(end)
+        highest_ring(end).saturating_sub(highest_ring(state)) >= MOST_RINGS
     };
     // Processors exclude others only after they have repeated the messages that were lost.
-    let mut end = calm(state, |timer| *timer != Timer::Consensus)?;
-    for _ in 0..MOST_CALMS {
-        let trouble = trouble_at_end(group, &end, has_to_unite);
+    let calm = |state: &SystemState<Group>| {
+        let view = View { protocol: &later, state };
+        view.after_calm_until(Returning::Nobody, |timer| *timer != Timer::Consensus, &is_livelock)
+    };
+    let trouble = |end: &SystemState<Group>| {
+        if is_livelock(end) || !(View { protocol: &later, state: end }).is_settled() {
+            let (id, _) = end.running().max_by_key(|(_, local)| local.highest_ring)?;
+            return Some((id, "never stays on a ring".to_owned()));
+        }
+        trouble_at_end(group, end, has_to_unite)
+    };
+    let mut end = calm(&with_ordered_links(state));
+    for id in (0..MOST_ROUNDS).flat_map(|_| 0..state.locals.len()).map(Id::from) {
+        let trouble = trouble(&end);
         if trouble.is_none() || !may_exclude {
             return trouble;
         }
-        end = calm(&end, |_| true)?;
+        if let Some(next) = after_consensus_timeout(&later, &end, id) {
+            end = calm(&next);
+        }
     }
-    trouble_at_end(group, &end, has_to_unite)
+    trouble(&end)
+}
+
+/// Lets a processor stop waiting for the others; `None` if it does not wait.
+fn after_consensus_timeout(
+    group: &Group,
+    state: &SystemState<Group>,
+    actor: Id,
+) -> Option<SystemState<Group>> {
+    let before = state.state_of(actor).filter(|local| matches!(local.phase, Phase::Gather(_)))?;
+    let system = System::new(group.clone()).expect("the search has the same bounds");
+    let next = system.single_step(state, &Event::Timeout { actor, timer: Timer::Consensus })?;
+    // A single step records nothing, but a processor that is left alone delivers messages in it.
+    let step = Step {
+        actor,
+        cause: Cause::Timeout(&Timer::Consensus),
+        before: Some(before),
+        after: next.state.state_of(actor),
+        sent: &next.sent,
+    };
+    let mut history = Cow::Borrowed(&*state.aux);
+    record(group, &mut history, &step);
+    Some(SystemState { aux: Arc::new(history.into_owned()), ..next.state })
+}
+
+/// Returns the same state with ordered links, on which a message is used up even if its receiver ignores it. An
+/// unordered network keeps such a message until it has an effect. That is a further fault, and one without end: each
+/// change of the ring leaves ignored proposals behind, which then break a later ring.
+fn with_ordered_links(state: &SystemState<Group>) -> SystemState<Group> {
+    let mut links: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for sent in state.network.in_flight() {
+        links.entry((sent.from, sent.to)).or_default().push(sent.message);
+    }
+    SystemState { network: Network::Ordered(links.into_iter().collect()), ..state.clone() }
 }
 
 fn highest_ring(state: &SystemState<Group>) -> u8 {
@@ -403,8 +444,10 @@ fn next_token(state: &SystemState<Group>, ring: Ring) -> Option<&Token> {
     })
 }
 
-fn is_asked_in_vain(state: &SystemState<Group>, ring: &RingState) -> bool {
-    next_token(state, ring.id).is_some_and(|token| !token.requests.is_empty())
+/// Returns whether the last token that a processor has passed on still asks for packets.
+fn is_asked_in_vain(ring: &RingState) -> bool {
+    let last = ring.last.get().and_then(Option::as_ref);
+    last.is_some_and(|token| !token.requests.is_empty())
 }
 
 /// Returns whether all running processors have to belong to one ring at the end of the run. This is so if one of them
@@ -440,7 +483,7 @@ fn trouble_at_end(
         broken.map(|property| (id, format!("takes part in a violation of `{}`", property.name)))
     };
     let asks = || {
-        let (id, _) = end.running().find(|(_, local)| is_asked_in_vain(end, &local.ring))?;
+        let (id, _) = end.running().find(|(_, local)| is_asked_in_vain(&local.ring))?;
         Some((id, "goes on asking for packets that all members have".to_owned()))
     };
     found.or_else(apart).or_else(violated).or_else(asks)
