@@ -1,13 +1,15 @@
 //! Properties of gossip. `sometimes` properties make sure that the model reaches the interesting situations,
 //! because a model that does nothing would violate no other property.
 
-use checker::system::{Condition, Property, Returning, SystemState, View};
+use std::sync::Arc;
+
+use checker::system::{Condition, Network, Property, Returning, SystemState, View};
 use stateright::actor::Id;
 
 use super::algorithm::versions;
 use super::ghost_history::History;
-use super::scopes::{Answer, Direction, Partners, Spreading};
-use super::state::{Entries, Entry, Key, Rumours, State, Timer, Version, Versions};
+use super::scopes::{Answer, Direction, Partners};
+use super::state::{Entries, Entry, Key, Message, Rumours, State, Timer, Version, Versions};
 use super::{Bounds, Cluster};
 use crate::protocols::shared::Name;
 
@@ -113,8 +115,8 @@ fn audited_rumours(bounds: &Bounds) -> Vec<Property<Cluster>> {
     if bounds.answer == Answer::Feedback && bounds.sites <= 3 {
         properties.push(Property::always(
             "a new rumour is heard",
-            "if a site tells an update that only this site and its source know, and no further fault happens, all of \
-             at most three sites hear the update",
+            "if a site tells an update that only this site and its source know, and no further fault happens, rumours \
+             without anti-entropy bring it to all of at most three sites",
             Condition::System(|view| deaf_at_end(view).is_none()),
         ));
     }
@@ -264,17 +266,28 @@ fn outdated(state: &SystemState<Cluster>) -> Option<Id> {
     state.running().find(|(_, site)| versions(&site.entries) != newest).map(|(id, _)| id)
 }
 
-/// Finds a site that lacks the newest version of a key even if all sites compare their databases again and again. In a
-/// ring, the sites do so only if one of them has its turn: after a lost push, no site does.
+/// Finds a site that lacks the newest version of a key even if all sites compare their databases again and again.
 pub(super) fn outdated_at_end(view: &View<'_, Cluster>) -> Option<Id> {
     let is_down = view.state.running().count() < view.state.locals.len();
-    let is_ring = view.protocol.site.bounds.partners == Partners::Ring;
-    let mut running = view.state.locals.iter().filter_map(|local| local.running.as_ref());
-    let has_ended = is_ring && running.all(|site| site.timers.is_empty());
-    if has_ended || (!is_down && outdated(view.state).is_none()) || !view.is_quiet() {
+    if (!is_down && outdated(view.state).is_none()) || !view.is_quiet() {
         return None;
     }
+    let mut state = view.state.clone();
+    if view.protocol.site.bounds.partners == Partners::Ring {
+        replace_lost_turn(&mut state);
+    }
+    let view = View { protocol: view.protocol, state: &state };
     outdated(&view.after_calm(Returning::Everybody, |timer| matches!(timer, Timer::Compare(_))))
+}
+
+/// Lets the first site of a ring begin again if no site has its turn, because a push was lost.
+fn replace_lost_turn(state: &mut SystemState<Cluster>) {
+    let mut running = state.locals.iter().filter_map(|local| local.running.as_ref());
+    if running.all(|site| site.timers.is_empty())
+        && let Some(first) = &mut Arc::make_mut(&mut state.locals[0]).running
+    {
+        first.timers.push(Timer::Compare(Name(1)));
+    }
 }
 
 /// Finds a rumour that a site tells although it should not, or does not tell although it should. Returns its key, and
@@ -307,17 +320,24 @@ pub(super) fn deaf_at_end(view: &View<'_, Cluster>) -> Option<Id> {
     if new.is_empty() || !view.is_quiet() {
         return None;
     }
-    // A crashed site may yet learn the update by anti-entropy, from a message that waits for its restart.
-    if view.protocol.site.bounds.spreading == Spreading::Both
-        && view.state.network.in_flight().iter().any(|sent| view.state.state_of(sent.to).is_none())
-    {
-        return None;
-    }
+    let view = View { protocol: view.protocol, state: &without_anti_entropy(view.state) };
     let after = view.after_calm(Returning::Everybody, |timer| matches!(timer, Timer::Tell(_)));
     let misses = |entries: &Entries| {
         new.iter().any(|(key, version)| entries.get(key).is_none_or(|has| has.version != *version))
     };
     after.running().find(|(_, site)| misses(&site.entries)).map(|(id, _)| id)
+}
+
+/// Returns the same state without the comparisons that are under way. A site that learns an update from one does not
+/// tell it, and answers that the rumour is no news, so the rumour may rightly end before the third site has heard it.
+fn without_anti_entropy(state: &SystemState<Cluster>) -> SystemState<Cluster> {
+    let mut state = state.clone();
+    if let Network::Unordered(in_flight) = &mut state.network {
+        in_flight.retain(|(sent, _)| {
+            matches!(sent.message, Message::Rumour { .. } | Message::Heard { .. })
+        });
+    }
+    state
 }
 
 fn is_new_rumour(state: &SystemState<Cluster>, key: Key, version: Version) -> bool {
