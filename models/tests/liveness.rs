@@ -158,6 +158,16 @@ fn a_removed_server_of_raft_disrupts_the_cluster_unless_voters_are_loyal() {
     }
 }
 
+/// A leader sends the configuration that ends a joint consensus only to the new members, so an old one stands for ever.
+#[test]
+fn a_joint_consensus_needs_leader_stickiness_for_a_stable_leader() {
+    let [plain, sticky] = [0, 1].map(|loyalty| {
+        with_all_links(&*instance(raft(), "late-joint-change", None, &[("loyalty", loyalty)]))
+    });
+    assert_eq!(plain[0].outlook, Outlook::Never);
+    assert!(matches!(sticky[0].outlook, Outlook::Always { .. }), "{:?}", sticky[0].outlook);
+}
+
 /// Compares the verdicts with a simulation in time, which has neither rounds nor renumbering.
 #[test]
 #[ignore = "slow"]

@@ -7,7 +7,8 @@ use super::Cluster;
 use super::algorithm::Server;
 use super::extensions::lease::ELECTION_TIMEOUT;
 use super::extensions::members::newest;
-use super::state::{Entry, Index, Message, Name, Persistent, Role, Servers, State, Timer};
+use super::properties::recovery::works_undisturbed;
+use super::state::{Entry, Index, Message, Name, Persistent, Role, Servers, State, Term, Timer};
 use crate::protocols::shared::{leader_goals, leadership};
 
 /// Number of the command that a lasting leader takes, which no client of a scope sends.
@@ -70,22 +71,28 @@ impl Liveness<Cluster> for Cluster {
             || cluster.state_of(server).is_some_and(super::extensions::lease::is_bound)
     }
 
+    /// Names a weakness only if it explains the lack of progress, so that it hides no other failure.
     fn known_limit(&self, cluster: &Linked<'_, Cluster>) -> Option<&'static str> {
         let (server, bounds) = (self.server(), &self.bounds);
-        let (_, best) = cluster
-            .running()
-            .max_by_key(|(_, state)| (state.term_at(state.last_index()), state.last_index()))?;
+        if cluster.running().count() < bounds.servers.into() {
+            return None;
+        }
+        let (_, best) = cluster.running().max_by_key(|(_, state)| freshness(state))?;
         let members = newest(&best.persistent.log)
             .map_or_else(|| server.configuration(best), |(_, members)| members);
         let is_removed = |(id, state): (Id, &State)| {
             !members.electors().contains(Name::of(id)) && server.may_lead(Name::of(id), state)
         };
+        let disks = || cluster.running().map(|(_, state)| state.persistent.clone()).collect();
         // Pre-vote alone does not stop a removed server whose log is up to date.
-        if bounds.loyalty == 0 && cluster.running().any(is_removed) {
+        if bounds.loyalty == 0
+            && cluster.running().any(is_removed)
+            && works_undisturbed(self, disks())
+        {
             return Some("without leader stickiness, a removed server deposes every leader");
         }
         let lags = cluster.running().any(|(_, state)| server.configuration(state) != members);
-        (server.ext_configures_when_applied() && lags)
+        (server.ext_configures_when_applied() && lags && !can_anybody_win(cluster))
             .then_some("if a change counts only when it is applied, servers that have not applied it can block all elections")
     }
 
@@ -126,6 +133,21 @@ pub(super) fn leader<'a>(cluster: &Linked<'a, Cluster>) -> Option<(Id, &'a State
         }
     });
     leaders.max_by_key(|(_, state)| state.persistent.current_term)
+}
+
+/// Returns the value by which voters compare logs.
+fn freshness(state: &State) -> (Option<Term>, Index) {
+    (state.term_at(state.last_index()), state.last_index())
+}
+
+/// Whether some server votes in the configuration by which it acts, and has a log that a majority of it would accept.
+fn can_anybody_win(cluster: &Linked<'_, Cluster>) -> bool {
+    cluster.running().any(|(id, state)| {
+        let members = cluster.protocol.server().configuration(state);
+        let voters = cluster.running().filter(|(_, other)| freshness(other) <= freshness(state));
+        let voters = voters.map(|(id, _)| Name::of(id)).fold(Servers::default(), Servers::with);
+        members.electors().contains(Name::of(id)) && members.is_majority(voters, false)
+    })
 }
 
 /// Forgets the commands of all entries, and merges neighbouring entries that the same servers have in common, unless an

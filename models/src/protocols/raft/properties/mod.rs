@@ -10,7 +10,7 @@ pub(super) mod membership;
 mod progress;
 mod promises;
 mod reads;
-mod recovery;
+pub(super) mod recovery;
 
 use checker::system::{Condition, Course, Property, Witness};
 use stateright::actor::Id;

@@ -7,8 +7,12 @@
 
 use std::borrow::Cow;
 use std::collections::VecDeque;
+use std::sync::Arc;
 
-use checker::system::{Condition, Course, Property, Quiesce, Restless, SystemState, View, Witness};
+use checker::system::{
+    Condition, Course, Local, Network, Property, Protocol, Quiesce, Restless, Spent, SystemState,
+    View, Witness,
+};
 use stateright::actor::{Actor, Command, Id, Out};
 
 use crate::protocols::raft::Cluster;
@@ -16,7 +20,7 @@ use crate::protocols::raft::algorithm::Server;
 use crate::protocols::raft::extensions::members::newest;
 use crate::protocols::raft::scopes::{Bounds, Effect};
 use crate::protocols::raft::state::{
-    Configuration, Index, Message, Name, Role, Servers, State, Term, Timer,
+    Configuration, Index, Message, Name, Persistent, Role, Servers, State, Term, Timer,
 };
 
 /// A fault after which the cluster has to work again. In each case, all messages in flight are lost.
@@ -279,6 +283,14 @@ impl Calm<'_> {
         })
     }
 
+    /// Returns whether an idle leader sends heartbeats to all other voters, which would otherwise depose it.
+    fn is_heard_by_voters(&mut self, leader: Name) -> bool {
+        self.fire(leader, Timer::Heartbeat);
+        let hears = |voter| self.travelling.iter().any(|(_, to, _)| *to == voter);
+        self.state(leader)
+            .is_some_and(|state| self.members(state).voters.without(leader).iter().all(hears))
+    }
+
     /// Continues the run until a leader works. Returns the reason if that does not happen.
     fn recover(&mut self) -> Result<(), Stuck> {
         // Gives each server two attempts in a row, because a candidate may first have to learn of a later term, or
@@ -316,15 +328,35 @@ impl Calm<'_> {
     }
 }
 
+/// Returns whether a cluster has to survive the loss of a server.
+///
+/// If changes count when they are applied, such a loss can leave the others without a leader (etcd-io/etcd, issue
+/// 12359). In addition, an old leader ignores the candidates among the servers that it is removing, and sends them
+/// nothing, so that it never learns of a later term, unless it checks for a majority.
+fn survives_loss(bounds: &Bounds) -> bool {
+    let is_stubborn = bounds.changes > 0 && bounds.loyalty == 1 && bounds.checks == 0;
+    bounds.effect == Effect::Log && !is_stubborn
+}
+
+/// Returns whether servers that start with these disks get a leader that works, if nobody stands against it.
+pub(crate) fn works_undisturbed(protocol: &Cluster, disks: Vec<Persistent>) -> bool {
+    let down = |disk| Arc::new(Local { running: None, storage: Some(disk) });
+    let state = SystemState {
+        locals: disks.into_iter().map(down).collect(),
+        network: Network::Unordered(Vec::new()),
+        aux: Arc::new(protocol.initial_aux()),
+        spent: Spent::default(),
+    };
+    let mut calm = Calm::after(&View { protocol, state: &state }, Fault::PowerFailure);
+    calm.settle();
+    calm.recover().is_ok() && calm.leader().is_none_or(|leader| calm.is_heard_by_voters(leader))
+}
+
 /// Finds a fault after which the cluster would not work again.
 fn stuck(view: &View<'_, Cluster>) -> Option<(Fault, Stuck)> {
-    let Bounds { servers, changes, effect, loyalty, checks, .. } = view.protocol.bounds;
-    // If changes count when they are applied, the loss of a server can leave the others without a leader (etcd-io/etcd,
-    // issue 12359). In addition, an old leader ignores the candidates among the servers that it is removing, and sends
-    // them nothing, so that it never learns of a later term, unless it checks for a majority.
-    let is_stubborn = changes > 0 && loyalty == 1 && checks == 0;
-    let has_losses = effect == Effect::Log && !is_stubborn;
-    let losses = (0..servers).filter(|_| has_losses).map(|name| Fault::Loss(Name(name)));
+    let bounds = &view.protocol.bounds;
+    let losses =
+        (0..bounds.servers).filter(|_| survives_loss(bounds)).map(|name| Fault::Loss(Name(name)));
     [Fault::Losses, Fault::PowerFailure].into_iter().chain(losses).find_map(|fault| {
         let mut calm = Calm::after(view, fault);
         calm.settle();
@@ -359,6 +391,13 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
     // With atomic rounds, the removal of a leader is committed together with all entries after it.
     let are_kept = bounds.rounds == 1 && bounds.applying == 0;
     let has_more = bounds.commands + bounds.reads > 0 && !are_kept;
+    let statement = if survives_loss(bounds) {
+        "after lost messages, a power failure or the loss of one server, the others elect a leader that \
+         commits a new entry, brings all members up to date and lets them answer reads, if a majority runs"
+    } else {
+        "after lost messages or a power failure, the servers elect a leader that commits a new entry, brings all \
+         members up to date and lets them answer reads; within these bounds, the loss of a server is not checked"
+    };
     let asked = [
         (
             // A slow disk can lose entries that a learner has stored. If changes count when they are applied, the
@@ -368,8 +407,7 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
             !(is_applied && (disk == 1 || has_more)),
             Property::always(
                 "the cluster works after faults",
-                "after lost messages, a power failure or the loss of one server, the others elect a leader that \
-                 commits a new entry, brings all members up to date and lets them answer reads, if a majority runs",
+                statement,
                 Condition::System(|view: &View<'_, Cluster>| {
                     // With slow disks, most states are only a step on the way to the next quiet state.
                     let is_skipped = view.protocol.bounds.disk == 1 && !view.is_quiet();
