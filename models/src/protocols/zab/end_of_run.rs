@@ -11,6 +11,7 @@ use stateright::actor::{Actor, Id, Out};
 use super::Ensemble;
 use super::scopes::{Bounds, Elections, Logs};
 use super::state::{Learner, Message, Name, Phase, Role, Standing, State, Timer, Vote};
+use crate::protocols::shared::majority;
 
 const EVERYBODY_GOES_ON: &str = "everybody goes on without further faults";
 const NOBODY_WAITS: &str = "every server can give up a silent one";
@@ -48,7 +49,7 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Ensemble>> {
         properties.push(Property::always(
             EVERYBODY_GOES_ON,
             "if no further fault happens, all servers follow one leader, and deliver every transaction in its history, \
-             except servers that have promised a later epoch",
+             except servers that have promised a later epoch, or wait for a leader that lacks the promises of a quorum",
             Condition::System(|view| left_behind(view).is_none()),
         ));
     }
@@ -101,10 +102,7 @@ fn left_behind(view: &View<'_, Ensemble>) -> Option<Id> {
     // Without further faults, no server is silent for too long.
     let end = view.after_calm(Returning::Everybody, |timer| !matches!(timer, Timer::Silence(_)));
     let leader = end.running().find(|(_, state)| state.is_established());
-    // A prospective leader can wait for a quorum, which follows somebody else, or for a promise of a follower that has
-    // promised the same epoch before. Such a leader gives up after a timeout, which counts as a fault here.
-    let waits =
-        |state: &State| matches!(state.role, Role::Leading { .. }) && !state.is_established();
+    let waits = |state: &State| lacks_promises(state, view.protocol.bounds.servers);
     let is_waiting = |(_, state): &(Id, &State)| match state.role {
         Role::Following { leader, .. } => end.state_of(leader.id()).is_some_and(waits),
         _ => waits(state),
@@ -130,6 +128,16 @@ fn left_behind(view: &View<'_, Ensemble>) -> Option<Id> {
     let mut servers =
         end.running().filter(|server| !has_promised_more(server) && !is_waiting(server));
     servers.find(|server| !has_everything(server)).map(|(id, _)| id)
+}
+
+/// Returns whether a prospective leader cannot get the promises of a quorum: the others follow somebody else, or have
+/// promised the same epoch before. Such a leader gives up after a timeout, which counts as a fault here.
+fn lacks_promises(state: &State, servers: u8) -> bool {
+    let Role::Leading { phase: Phase::Discovery, learners, .. } = &state.role else { return false };
+    let can_promise = |learner: &&Learner| {
+        !matches!(learner, Learner::Absent | Learner::Acknowledged { promises: false, .. })
+    };
+    learners.iter().filter(can_promise).count() + 1 < majority(servers, false)
 }
 
 /// Explains a violation of one of these properties: names the server, and the step since which it waits or is left

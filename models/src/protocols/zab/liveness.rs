@@ -78,8 +78,9 @@ impl Liveness<Ensemble> for Ensemble {
         !is_served(cluster, server, peer.id()) && !is_served(cluster, peer.id(), server)
     }
 
-    fn known_limit(&self, _: &Linked<'_, Ensemble>) -> Option<&'static str> {
-        (self.bounds.election == Elections::VotesByServer && self.bounds.ahead == WhenBehind::GivesUp)
+    fn known_limit(&self, cluster: &Linked<'_, Ensemble>) -> Option<&'static str> {
+        let is_by_name = self.bounds.election == Elections::VotesByServer;
+        (is_by_name && self.bounds.ahead == WhenBehind::GivesUp && may_winner_lag(cluster))
             .then_some("with `votes-by-server`, a server that lags behind wins every election, and gives up")
     }
 
@@ -118,6 +119,19 @@ impl Liveness<Ensemble> for Ensemble {
         renumbering.apply("epoch", epochs);
         renumbering.apply("election round", rounds);
     }
+}
+
+/// Whether the server with the greatest name may lag behind another one, once that has written what its leader has sent.
+/// The history of a server that is down is unknown here.
+fn may_winner_lag(cluster: &Linked<'_, Ensemble>) -> bool {
+    let last = cluster.protocol.bounds.servers - 1;
+    let winner = cluster.state_of(Name(last).id());
+    (0..last).any(|other| {
+        winner.zip(cluster.state_of(Name(other).id())).is_none_or(|(winner, other)| {
+            let is_writing = matches!(other.role, Role::Following { unwritten: Some(_), .. });
+            is_writing || other.freshness() > winner.freshness()
+        })
+    })
 }
 
 fn epochs_in(history: &mut [Transaction]) -> impl Iterator<Item = &mut u8> {

@@ -1,6 +1,8 @@
 //! Properties about how a run ends if no further fault happens: all messages arrive, nodes exchange heartbeats, and
 //! replicas stand for election, until nothing changes any more.
 
+use std::sync::Arc;
+
 use checker::system::{Condition, Property, Returning, SystemState, View};
 use stateright::actor::Id;
 
@@ -25,7 +27,8 @@ pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
         properties.push(Property::always(
             "the cluster recovers from a crash",
             "if one node stays down, the others end with the same owners of all slots, a replica replaces the node, \
-             and its old failure reports do not count any more",
+             and its old failure reports do not count any more; slots that a takeover has given to two nodes in one \
+             epoch may stay contested",
             Condition::System(|view| lasting_damage(view).is_none()),
         ));
     }
@@ -55,18 +58,29 @@ pub(in super::super) fn lasting_damage(view: &View<'_, Cluster>) -> Option<Flaw>
         return None;
     }
     let fires = FIRES_WITHOUT[usize::from(node.number())];
-    let end = view.after_calm(Returning::Nobody, fires);
-    let is_excused = view.protocol.bounds().takeovers > 0 && has_rival(node, &end);
-    flaw(view.protocol, &end).filter(|_| !is_excused)
+    let mut end = view.after_calm(Returning::Nobody, fires);
+    if view.protocol.bounds().takeovers > 0 {
+        leave_out_contested_slots(node, &mut end);
+    }
+    flaw(view.protocol, &end)
 }
 
-/// Whether another node has got the slots of `down` in the same epoch, as a takeover allows. Only the two could settle
-/// that, so nodes that have accepted `down` never accept the other one.
-fn has_rival(down: Node, end: &SystemState<Cluster>) -> bool {
+/// Removes the slots of `down` that another node has got in the same epoch, as a takeover allows. Only the two could
+/// settle that, so nodes that have accepted `down` as owner or master never accept the other one.
+fn leave_out_contested_slots(down: Node, end: &mut SystemState<Cluster>) {
     let owners = || end.running().flat_map(|(_, state)| &state.config.slots);
-    owners().filter(|(_, owner)| owner.node == down).any(|(slots, owner)| {
+    let has_rival = |&(slots, owner): &(&Slots, &Owner)| {
         owners().any(|(its, rival)| (its, rival.epoch) == (slots, owner.epoch) && rival != owner)
-    })
+    };
+    let contested = owners().filter(|(_, owner)| owner.node == down).filter(has_rival);
+    let contested: Vec<Slots> = contested.map(|(slots, _)| *slots).collect();
+    if contested.is_empty() {
+        return;
+    }
+    for node in end.locals.iter_mut().filter_map(|local| Arc::make_mut(local).running.as_mut()) {
+        node.state.config.slots.retain(|slots, _| !contested.contains(slots));
+        node.state.config.follows.take_if(|master| *master == down);
+    }
 }
 
 /// For each node, a function that tells which timers fire at the end of a run in which this node is down.
