@@ -8,6 +8,7 @@ mod changed_bounds;
 mod common;
 mod contract;
 mod damaged_counterexamples;
+mod ends_of_runs;
 mod experiments;
 mod first_levels;
 mod liveness;
