@@ -121,7 +121,7 @@ impl Liveness<Ensemble> for Ensemble {
     }
 }
 
-/// Whether the server with the greatest name may lag behind another one, once that has written what its leader has sent.
+/// Whether the server with the greatest name may lag behind another one, once that has written what it has received.
 /// The history of a server that is down is unknown here.
 fn may_winner_lag(cluster: &Linked<'_, Ensemble>) -> bool {
     let last = cluster.protocol.bounds.servers - 1;
