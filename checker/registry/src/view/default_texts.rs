@@ -297,7 +297,7 @@ mod tests {
     }
 
     #[derive(Serialize)]
-    enum Timer {
+    enum Alarm {
         Timeout,
         ViewChange,
         ElectionTimeout,
@@ -351,13 +351,13 @@ mod tests {
         for (timer, expected) in [
             (tree(&()), "a"),
             (tree(&None::<u8>), "a"),
-            (tree(&Timer::Timeout), "a"),
+            (tree(&Alarm::Timeout), "a"),
             (tree(&Tick), "tick"),
-            (tree(&Timer::ViewChange), "view change"),
-            (tree(&Timer::ElectionTimeout), "election"),
-            (tree(&Timer::RetryTimer(2)), "retry 2"),
+            (tree(&Alarm::ViewChange), "view change"),
+            (tree(&Alarm::ElectionTimeout), "election"),
+            (tree(&Alarm::RetryTimer(2)), "retry 2"),
             (tree(&"LEASE_TIMEOUT"), "lease"),
-            (tree(&Holder::Reply(Timer::ViewChange)), "reply view change"),
+            (tree(&Holder::Reply(Alarm::ViewChange)), "reply view change"),
         ] {
             assert_eq!(lower_case_text(&timer), expected);
         }
