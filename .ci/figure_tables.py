@@ -101,10 +101,9 @@ def machine(runner: Runner) -> str:
 
 
 def headline(runner: Runner) -> str:
-    symmetric, plain, peer = engines(runner, "raft")
+    _, plain, peer = engines(runner, "raft")
     rows: list[Any] = [
         (f"Raft, {plain['distinct_states']:,} states, one thread", "stateright", plain, peer),
-        ("the same with symmetry reduction, in Quorate only", "stateright", symmetric, peer),
         ("stateright's Paxos example, breadth-first", "stateright", *engines(runner, "stateright-paxos")[:2]),
         ("linearizability of a million operations on 1,000 keys", "porcupine-rs", *history(runner, "kv")["judges"][:2]),
     ]
