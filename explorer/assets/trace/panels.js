@@ -37,7 +37,7 @@ export function StepPanel({ trace, view, go, pin }) {
 export function StatePicture({ trace, view: { at, pin } }) {
   const { table, view: picture } = trace.state(at);
   const before = at > 0 || pin !== null ? trace.before(at, pin ?? at - 1) : null;
-  return table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} lost=${lostEntries(trace, view.at)} />`;
+  return table ? html`<${ProtocolTable} table=${table} before=${before?.table} />` : html`<${ProtocolView} view=${picture} before=${before?.view} lost=${lostEntries(trace, at)} />`;
 }
 
 /** Lists the properties with their verdicts in the selected state. */
