@@ -103,11 +103,12 @@ fn is_reached(goal: &GoalView) -> bool {
     matches!(goal.outlook, Outlook::Always { .. } | Outlook::WithLuck { .. })
 }
 
-/// Whether Raft can remove servers, which then depose each leader because voters are not loyal.
-fn has_disruptive_servers(instance: &dyn Instance) -> bool {
+/// Whether removed servers are all that keeps Raft from its goals: with leader stickiness, it reaches them.
+fn has_disruptive_servers(plain: &dyn Instance) -> bool {
     let is_on =
-        |bound| instance.bounds().iter().any(|(name, value)| *name == bound && value.number > 0);
-    is_on("changes") && !is_on("loyalty")
+        |bound| plain.bounds().iter().any(|(name, value)| *name == bound && value.number > 0);
+    let sticky = || instance(raft(), plain.scope(), None, &[("loyalty", 1)]);
+    is_on("changes") && !is_on("loyalty") && with_all_links(&*sticky()).iter().all(is_reached)
 }
 
 /// Judges every small scope, because the optional parts of a protocol are on in different scopes. With all links and

@@ -74,8 +74,9 @@ fn the_page_of_a_protocol_lists_its_scenarios() {
         let page = read(&file);
         let (before, rest) = page.split_once(BEGIN).expect("the beginning of the table");
         let after = &rest[rest.find("<!-- end -->").expect("the end of the table")..];
-        let mut table =
-            format!("`quorate explore {name} --scenario NAME` explains each step by step.\n\n");
+        let mut table = format!(
+            "`quorate explore {name} --scenario NAME` leads through one of these runs.\n\n"
+        );
         table += "| name | what happens |\n|---|---|\n";
         for Scenario { name, title, summary, .. } in protocol.teaching_scenarios() {
             table += &format!("| `{name}` | **{title}.** {summary} |\n");
