@@ -121,16 +121,22 @@ impl Liveness<Ensemble> for Ensemble {
     }
 }
 
-/// Whether the server with the greatest name may lag behind another one, once that has written what it has received.
-/// The history of a server that is down is unknown here.
+/// Whether a server that wins by its name may lag behind one of its voters.
 fn may_winner_lag(cluster: &Linked<'_, Ensemble>) -> bool {
-    let last = cluster.protocol.bounds.servers - 1;
-    let winner = cluster.state_of(Name(last).id());
-    (0..last).any(|other| {
-        winner.zip(cluster.state_of(Name(other).id())).is_none_or(|(winner, other)| {
-            let is_writing = matches!(other.role, Role::Following { unwritten: Some(_), .. });
-            is_writing || other.freshness() > winner.freshness()
-        })
+    let servers = cluster.protocol.bounds.servers;
+    let state = |name| cluster.state_of(Name(name).id());
+    // A server that already leads or follows takes no part in an election, so a smaller name can win.
+    let competes = |name| state(name).is_none_or(|state| state.role == Role::Looking);
+    let mut winners = (servers / 2..servers).filter(|winner| !(winner + 1..servers).any(competes));
+    winners.any(|winner| (0..winner).any(|voter| may_be_ahead(state(voter), state(winner))))
+}
+
+/// Whether a server may be ahead of another one, once it has written what it has received. The history of a server that
+/// is down is unknown here.
+fn may_be_ahead(one: Option<&State>, other: Option<&State>) -> bool {
+    one.zip(other).is_none_or(|(one, other)| {
+        let is_writing = matches!(one.role, Role::Following { unwritten: Some(_), .. });
+        is_writing || one.freshness() > other.freshness()
     })
 }
 
