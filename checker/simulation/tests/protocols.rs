@@ -217,9 +217,15 @@ fn a_documented_weakness_is_counted_and_is_no_violation() {
 
 #[test]
 fn a_lagging_winner_is_a_known_limit_even_without_the_greatest_name() {
-    // S3 waits alone as a prospective leader. The others elect S2 again and again, although S1 is ahead of it.
-    let outcome =
-        simulate("zab election=votes-by-server", 1, |settings| settings.run = Some(10_112));
-    assert_eq!(outcome.verdict, Verdict::Holds, "{outcome}");
-    assert_eq!(outcome.summary.recoveries.known_limits.len(), 1, "{outcome}");
+    // S3 waits alone as a prospective leader. The others elect S2 again and again, although S1 is ahead of it. In the
+    // second run, S3 begins to wait only after the faults have ended.
+    for (words, seed, run) in [
+        ("zab election=votes-by-server", 0, 10_112),
+        ("zab election=votes-by-server ahead=gives-up", 1, 10_656),
+    ] {
+        let outcome =
+            simulate(words, 1, |settings| (settings.seed, settings.run) = (seed, Some(run)));
+        assert_eq!(outcome.verdict, Verdict::Holds, "{outcome}");
+        assert_eq!(outcome.summary.recoveries.known_limits.len(), 1, "{outcome}");
+    }
 }

@@ -6,7 +6,7 @@ use super::handlers::Undecided;
 use super::judge::Judge;
 use super::lasting_run::{Lasting, MAX_DISTANCE, parts_of};
 use super::question::{GoalReport, Lasso, LivenessQuestion, Starts};
-use super::rest::Cluster;
+use super::rest::{Cluster, Order};
 use crate::search::common::untyped_values::Part;
 use crate::search::common::watch::Watch;
 use crate::search::spaces::interned::LocalStates;
@@ -45,12 +45,13 @@ fn judge_parts(lasting: &Lasting<'_>, (locals, busy): (Vec<Part>, Links)) -> Rec
     let settings = Settings { max_distance: MAX_DISTANCE, most_nodes: Some(MOST_NODES), watch };
     let reports = Judge { lasting, states, question, settings }.judge();
     for (goal, report) in reports.into_iter().enumerate() {
-        let known_limit = |locals| lasting.0.known_limit(locals).map(Recovery::KnownLimit);
+        let known_limit = |locals: &[Part]| lasting.0.known_limit(locals).map(Recovery::KnownLimit);
         let end = match (&report.outlook, &report.lasso) {
             (Outlook::Always { .. } | Outlook::WithLuck { .. }, _) => continue,
             (Outlook::Never, Some(lasso)) => end_of(lasting, &states[0], lasso),
             (Outlook::Undecided(reason @ Undecided::Restless), _) => {
-                return known_limit(&states[0].locals)
+                let restless = restless_state(lasting, &states[0], settings);
+                return known_limit(restless.as_ref().unwrap_or(&states[0].locals))
                     .unwrap_or_else(|| Recovery::Suspect(reason.to_string()));
             }
             _ => None,
@@ -64,6 +65,24 @@ fn judge_parts(lasting: &Lasting<'_>, (locals, busy): (Vec<Part>, Links)) -> Rec
         });
     }
     Recovery::Recovers
+}
+
+/// Returns the local states of actors that do not come to rest. The weakness that explains this may arise only after
+/// the faults have ended, so `start` does not show it. `None` if they become restless only after a command.
+fn restless_state(
+    lasting: &Lasting<'_>,
+    start: &LocalStates,
+    settings: Settings<'_>,
+) -> Option<Vec<Part>> {
+    let mut cluster = Cluster::new(&*lasting.0, Links::full(start.locals.len()));
+    let (row, mut graph) = (cluster.handlers.row(&start.locals), Graph::new(0, settings));
+    let started = Order::BOTH.into_iter().try_for_each(|order| {
+        cluster.end_faults(&row, start.busy, 0, order)?;
+        let after = cluster.rest()?;
+        graph.start(&mut cluster, (&after, None), 0, 0)
+    });
+    let explored = started.and_then(|()| graph.explore(&mut cluster));
+    matches!(explored, Err(Undecided::Restless)).then(|| cluster.locals())
 }
 
 /// Whether a goal stays out of reach even if one actor times out several times in a row, as it can with random

@@ -199,6 +199,11 @@ impl<'a> Cluster<'a> {
         Ok(std::array::from_fn(|slot| if acts[slot] { waiting[slot] } else { 0 }))
     }
 
+    /// Returns the local states as the last step has left them, even if it has failed.
+    pub(super) fn locals(&self) -> Vec<Part> {
+        self.handlers.parts(&self.row)
+    }
+
     fn begin(&mut self, row: &Row, order: Order) {
         (self.row, self.order, self.deliveries, self.ended) = (*row, order, 0, 0);
         self.in_flight.clear();
