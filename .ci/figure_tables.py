@@ -155,8 +155,8 @@ def tlc(runner: Runner) -> str:
 
 def tlc_headline(runner: Runner) -> str:
     mirrors = tlc_report(runner)["mirrors"]
-    ratios = ", ".join(f"{MIRRORS[one['name']]} {rounded(one['time_ratio']['median'])}×" for one in mirrors)
-    return f"TLC's time on [TLA+ mirrors with the same states](docs/benchmarks.md#tlc): {ratios}."
+    *others, last = (f"{rounded(one['time_ratio']['median'])}× for {MIRRORS[one['name']]}" for one in mirrors)
+    return f"{', '.join(others)} and {last}"
 
 
 def five_servers(runner: Runner) -> str:
