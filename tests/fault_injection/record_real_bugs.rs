@@ -101,6 +101,8 @@ fn impossible_faults_and_load_are_refused() {
     for (arguments, what) in [
         ("raft-rs --faults slow-disk", "does not support the fault `slow-disk`"),
         ("zookeeper --faults compact", "does not support the fault `compact`"),
+        ("raft-rs --faults compact --seconds 1", "does not support the fault `compact`"),
+        ("etcd --faults command --seconds 1", "needs a --fault-command"),
         ("etcd --endpoints 127.0.0.1:1 --faults compact", "can only have the faults of"),
         ("raft-rs --network chained --nodes 5", "needs 3 nodes, but there are 5"),
         ("raft-rs --network S1-S4 --nodes 3", "needs 4 nodes, but there are 3"),

@@ -139,6 +139,10 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         keep_data: args.keep_data,
     };
     check_supported(system, &plan)?;
+    if !args.faults.is_empty() {
+        // An impossible fault must not be reported as one that needs a longer recording.
+        left_out.iter().try_for_each(|fault| check_fault(system, &plan, *fault))?;
+    }
     // Checks the addresses now, so that nobody types a password in vain.
     system.check(&plan)?;
     Ok((plan, left_out))
@@ -265,34 +269,33 @@ fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Fai
 /// Fails if the plan has a fault or a target that the system does not support.
 fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
     for step in plan.schedule.faults() {
-        if step.fault == Kind::Command && plan.commands[0].is_none() {
-            return Err(usage("a fault of the kind `command` needs a --fault-command"));
-        }
-        if (!plan.endpoints.is_empty() || system.faults().is_empty()) && step.fault != Kind::Command
-        {
-            let what = "a cluster that already runs can only have the faults of the kind `command`, \
-                        which --fault-command causes";
-            let own = "for a system of your own, --node-command lets the recorder start the nodes";
-            return Err(if plan.endpoints.is_empty() {
-                usage(what).hint(own)
-            } else {
-                usage(what)
-            });
-        }
-        let is_offered =
-            step.fault == Kind::Command && !system.is_embedded() || system.supports(step.fault);
-        if !is_offered {
-            let known = fault_names(system);
-            return Err(usage(format!(
-                "{} does not support the fault `{}`, but only {}",
-                system.name(),
-                step.fault.name(),
-                known.join(", ")
-            )));
-        }
+        check_fault(system, plan, step.fault)?;
         if step.target == Target::Voter && !system.is_embedded() {
             return Err(usage("the target `voter` is only for clusters that run in this process"));
         }
+    }
+    Ok(())
+}
+
+fn check_fault(system: &dyn System, plan: &Plan, fault: Fault) -> Result<(), Failure> {
+    if fault == Kind::Command && plan.commands[0].is_none() {
+        return Err(usage("a fault of the kind `command` needs a --fault-command"));
+    }
+    if (!plan.endpoints.is_empty() || system.faults().is_empty()) && fault != Kind::Command {
+        let what = "a cluster that already runs can only have the faults of the kind `command`, \
+                    which --fault-command causes";
+        let own = "for a system of your own, --node-command lets the recorder start the nodes";
+        return Err(if plan.endpoints.is_empty() { usage(what).hint(own) } else { usage(what) });
+    }
+    let is_offered = fault == Kind::Command && !system.is_embedded() || system.supports(fault);
+    if !is_offered {
+        let known = fault_names(system);
+        return Err(usage(format!(
+            "{} does not support the fault `{}`, but only {}",
+            system.name(),
+            fault.name(),
+            known.join(", ")
+        )));
     }
     Ok(())
 }
