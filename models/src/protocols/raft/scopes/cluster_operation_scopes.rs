@@ -177,6 +177,22 @@ fn contacts(base: Bounds) -> Vec<Scope<Bounds>> {
             script: vec![elected.clone()],
         },
         Scope {
+            name: "joint-check-quorum",
+            summary: "begins when S1 leads two servers, which S3 can replace: during the joint consensus, S1 steps \
+                      down unless majorities of the old and the new voters answer it",
+            bounds: Bounds {
+                members: 2,
+                goal: 1,
+                changes: 1,
+                terms: 1,
+                blank: 1,
+                checks: 1,
+                progress: 1,
+                ..calm
+            },
+            script: vec![election(S1, &[S2])],
+        },
+        Scope {
             name: "transfer",
             summary: "begins when S1 leads: an operator asks it to hand over its leadership to another server",
             bounds: Bounds { commands: 1, transfers: 1, prevote: 1, loyalty: 1, ..rounds },
