@@ -11,7 +11,7 @@ use testing::slow_test_sample;
 
 use crate::common::shell::{Printed, shell};
 
-const LAST_RELEASE: &str = "1ad2dccc";
+const LAST_RELEASE: &str = "80eaaa1e";
 
 /// Copies the files of each version to a temporary directory, where commands can write. Returns the
 /// directories with the names of the versions.
@@ -179,12 +179,13 @@ fn a_checkpoint_continues_although_its_protocol_has_gained_a_bound_and_a_propert
 
 #[test]
 fn the_released_adapter_confirms_its_counterexample() {
-    let directory = files_of("1ad2dccc");
-    for (bug, expected) in [("votes-twice", 1), ("", 0)] {
-        let adapter = format!("python3 small_raft_adapter.py {bug}");
-        let command = format!("quorate replay real-code.json --format json -- {adapter}");
-        let (code, now) = report(&command, directory.path());
-        assert_eq!(code, Some(expected), "{now}");
+    for directory in ["1ad2dccc", LAST_RELEASE].map(files_of) {
+        for (bug, expected) in [("votes-twice", 1), ("", 0)] {
+            let adapter = format!("python3 small_raft_adapter.py {bug}");
+            let command = format!("quorate replay real-code.json --format json -- {adapter}");
+            let (code, now) = report(&command, directory.path());
+            assert_eq!(code, Some(expected), "{now}");
+        }
     }
 }
 

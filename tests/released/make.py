@@ -53,6 +53,7 @@ REPORTS = {
     "check-real-code": "check -- python3 -B small_raft_adapter.py votes-twice",
     "simulate": "simulate raft --bug votes-twice",
     "validate-watches": "validate watched",
+    "check-unbounded-faults": "check raft --bug votes-twice --unbounded-faults",
     "error": "check rafd",
 }
 
@@ -63,7 +64,7 @@ def quorate(arguments):
 
 
 def wait_for(path):
-    while not (path.exists() and path.stat().st_size > 0):
+    while not (path.exists() and b'"ok"' in path.read_bytes()):
         time.sleep(0.002)
 
 
