@@ -1,0 +1,5 @@
+module list
+
+go 1.25
+
+require quorate v0.0.0
