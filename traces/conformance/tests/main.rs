@@ -9,6 +9,7 @@ mod incomplete_disks;
 mod incomplete_logs;
 mod json_keys;
 mod judging;
+mod late_lines;
 mod model_runs;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod mutated_logs;

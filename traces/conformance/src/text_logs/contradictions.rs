@@ -172,12 +172,14 @@ impl Inquiry<'_> {
             self.falls.iter().any(|fall| fall.since <= later.time && fall.line.time >= one.time);
         if one.is_guessed
             || later.is_guessed
-            || has_fall
             || has_reset
             || is_unordered
             || self.cluster.is_doubtful
         {
             return false;
+        }
+        if has_fall {
+            return self.is_relapse(one, later);
         }
         let term = one.term.unwrap_or(0);
         let is_over =
@@ -195,6 +197,21 @@ impl Inquiry<'_> {
                 } else {
                     spans == [true; 2] && is_linked()
                 }
+    }
+
+    /// Returns whether a running server has gone back to the term of `one`, too soon for a new run to have got there
+    /// without a trace in any log.
+    fn is_relapse(&self, one: &Observation, later: &Observation) -> bool {
+        let [fall] = &self.falls[..] else { return false };
+        let lines = &self.cluster.logs[&fall.line.author];
+        let restarts =
+            |line: &Observation| line.is_start() && (fall.since..=later.time).contains(&line.time);
+        fall.line.author == later.author
+            && fall.line.term > Some(FIRST_TERMS)
+            && lines[fall.index - 1].place.file == later.place.file
+            && (lines[0].time..fall.since).contains(&one.time)
+            && later.time - fall.since <= MINUTE
+            && !lines.iter().any(restarts)
     }
 
     /// Returns two lines in which a server names different leaders of a term, if its peers do so, too.

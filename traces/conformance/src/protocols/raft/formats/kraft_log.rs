@@ -2,6 +2,7 @@
 //! each change of its state, and `QuorumController` each new leader, often into another file.
 
 use base::pace::Pace;
+use rustc_hash::FxHashSet;
 
 use crate::input::timestamps::{SECOND, Time};
 use crate::lines::glossary::Id;
@@ -206,11 +207,12 @@ fn answer(s: &mut Sentence<'_>) -> Option<Observation> {
     Some(signed(s, kind)?.about(candidate).in_term(Sentence::number(result, "")?))
 }
 
-/// Removes what the controller only repeats, which it may do several epochs late.
+/// Removes what the controller only repeats, which it may do several epochs late. A vote, or a leader that the node
+/// has not named before, stays however old its epoch is, because it may contradict another line.
 fn complete(lines: &mut Vec<Observation>, _: &Pace<'_>) {
     let mut latest = None;
     let mut since = 0;
-    let mut with_leader = None;
+    let mut leaders = FxHashSet::default();
     lines.retain(|line| {
         if line.is_start()
             || line.kind == Kind::Follower
@@ -218,15 +220,14 @@ fn complete(lines: &mut Vec<Observation>, _: &Pace<'_>) {
                 && line.term.is_some()
                 && line.time - since > LONGEST_LAG
         {
-            (latest, with_leader) = (line.term, None);
+            latest = line.term;
+            leaders.clear();
         }
         let is_repeat = match line.kind {
             _ if line.term.is_none() => return true,
             Kind::LosesLeader => line.term <= latest,
-            Kind::Leader { .. } | Kind::Follows => {
-                let news = Some((line.term, line.leader()));
-                line.term < latest || std::mem::replace(&mut with_leader, news) == news
-            }
+            Kind::Leader { .. } | Kind::Follows => !leaders.insert((line.term, line.leader())),
+            Kind::Answers { is_pre: false, answer: Answer::Granted, .. } => false,
             _ => line.term < latest,
         };
         if line.term > latest {
