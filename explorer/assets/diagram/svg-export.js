@@ -76,7 +76,9 @@ export function svgDocument(width, height, title, style) {
 
 /** Returns the text of an SVG document, with an XML declaration. */
 export function svgText(root) {
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${new XMLSerializer().serializeToString(root)}\n`;
+  // The serializer keeps characters that XML forbids.
+  const text = new XMLSerializer().serializeToString(root).replace(/[^\t\n\r -\ufffd]/g, '\ufffd');
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${text}\n`;
 }
 
 function drawNames(root, trace, lanes, gutter, head) {

@@ -1,12 +1,16 @@
 //! Makes text from files and adapters harmless for a terminal.
 
 /// Replaces control characters by their escapes in JSON, so that a report in JSON keeps its meaning. Line breaks and
-/// tabs stay.
+/// tabs stay. The result has only characters that XML allows.
 pub fn escaped(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
     for character in text.replace("\r\n", "\n").chars() {
         let reorders_text = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if reorders_text || character.is_control() && !matches!(character, '\n' | '\t') {
+        let breaks_xml = matches!(character, '\u{fffe}' | '\u{ffff}');
+        if reorders_text
+            || breaks_xml
+            || character.is_control() && !matches!(character, '\n' | '\t')
+        {
             safe += &format!("\\u{:04x}", u32::from(character));
         } else {
             safe.push(character);

@@ -42,6 +42,7 @@ fn markup_in_the_labels_of_a_trace_is_shown_as_plain_text() {
             });
             trace["property"] = json!(MARKUP);
             trace["protocol"] = json!(MARKUP);
+            trace["steps"][0]["label"] = json!("\u{1}\u{ffff}");
         });
         for (width, height) in [(1440, 900), (390, 844)] {
             browser.size(width, height).await;
@@ -53,6 +54,7 @@ fn markup_in_the_labels_of_a_trace_is_shown_as_plain_text() {
         browser.click("[data-format=svg]").await;
         let svg = std::fs::read_to_string(browser.downloaded("svg").await).expect("a text");
         assert!(svg.contains("&lt;img") && !svg.contains("<img") && !svg.contains("<script"));
+        assert!(svg.contains("\u{fffd}\u{fffd}") && !svg.contains(['\u{1}', '\u{ffff}']));
         assert_no_errors(browser, "file:", None).await;
     });
 }
