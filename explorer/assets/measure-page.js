@@ -68,7 +68,7 @@ export function MeasuredReport({ data, outcome }) {
   useKeys(pageKeys(() => setHelp(true)));
   const title = html`${capital(data.protocol)}: ${label(data.summary, 300)}`;
   return html`<${TopBar} place=${`${data.protocol}: ${data.experiment}`} hasServer=${false} help=${() => setHelp(true)} />
-    <main class="measured alone">${outcome ? html`<${VerdictHead} outcome=${outcome} own=${{ reason: !outcome.headline.includes(data.summary) && title }} />` : html`<h1>${title}</h1>`}
+    <main class="measured alone">${outcome ? html`<${VerdictHead} outcome=${outcome} own=${{ reason: outcome.verdict !== 'holds' && title }} />` : html`<h1>${title}</h1>`}
       <${Measured} data=${data} heading="h2" /></main>
     ${help && html`<${HelpDialog} close=${() => setHelp(false)} />`}`;
 }

@@ -16,6 +16,8 @@ pub(crate) struct Outcome {
     pub(crate) warnings: Vec<String>,
     /// The subject and its worst verdict, in one line.
     pub(crate) headline: String,
+    /// The class and the name of the check whose result the headline tells, so that a page does not repeat it.
+    pub(crate) headline_check: Option<[String; 2]>,
     /// The report for people, below the headline.
     pub(crate) details: String,
     pub(crate) checks: Vec<Check>,
@@ -33,6 +35,8 @@ pub(crate) struct Check {
     /// The type of the problem in JUnit, if that is not the name of the verdict.
     pub(crate) kind: Option<&'static str>,
     pub(crate) summary: String,
+    /// Whether the summary says what was checked, and so needs no name before it.
+    pub(crate) names_subject: bool,
     pub(crate) evidence: String,
     /// If one search has decided several checks, the first has its time.
     pub(crate) took: Duration,
@@ -50,6 +54,7 @@ impl Check {
         Check {
             kind: Some(failure.kind.name()),
             summary: failure.message.clone(),
+            names_subject: true,
             evidence: failure.hint.clone().unwrap_or_default(),
             ..Check::new(suite, "", name, Some(verdict))
         }
@@ -64,8 +69,20 @@ impl Outcome {
     /// Adds a check whose evidence is the whole report.
     pub(crate) fn with(mut self, check: Check) -> Outcome {
         let evidence = format!("{}\n{}", self.headline, self.details);
-        self.checks.push(Check { summary: self.headline.clone(), evidence, ..check });
+        self.lead_with(Check {
+            summary: self.headline.clone(),
+            names_subject: true,
+            evidence,
+            ..check
+        });
         self
+    }
+
+    /// Adds a check whose summary becomes the headline.
+    pub(crate) fn lead_with(&mut self, check: Check) {
+        self.headline.clone_from(&check.summary);
+        self.headline_check = Some([check.class.clone(), check.name.clone()]);
+        self.checks.push(check);
     }
 
     /// Returns the worst verdict.
@@ -92,9 +109,16 @@ impl Outcome {
         let mut checks = Vec::from_iter(&self.checks);
         checks.sort_by_key(|check| Reverse(check.verdict));
         let checks = checks.into_iter().map(|check| {
-            let verdict = check.verdict.map_or("skipped", Exit::name);
-            let summary = plain(&check.summary);
-            json!({ "name": check.name, "class": check.class, "verdict": verdict, "summary": summary })
+            let is_this =
+                |[class, name]: &[String; 2]| *class == check.class && *name == check.name;
+            json!({
+                "name": check.name,
+                "class": check.class,
+                "verdict": check.verdict.map_or("skipped", Exit::name),
+                "summary": plain(&check.summary),
+                "names_subject": check.names_subject,
+                "in_headline": self.headline_check.as_ref().is_some_and(is_this),
+            })
         });
         json!({
             "verdict": self.exit().name(),

@@ -6,25 +6,21 @@ import { icon } from './icons.js';
 import { sentence, shorten } from './text.js';
 
 const MOST_SCOPES_NAMED = 3;
-// The summary of a check of liveness begins with its goal, which the name of the check has, too.
-const GOAL = /^`[^`]*`: /;
 const OUTCOME_COLOURS = { holds: 'good', violated: 'bad', inconclusive: 'undecided', error: 'bad' };
 const OUTCOME_ICONS = { holds: 'check', violated: 'cross', inconclusive: 'question', error: 'warning', skipped: 'ring' };
 
 /** The head of a page. `own` is what the evidence below it says:
  * - `verdict`, as an outcome names it, and the `headline` for it. They stand first only if the outcome agrees.
- * - `check`, the check of the outcome that this headline tells, and `said`, the texts that `children` contain.
+ * - `check`, the check of the outcome that this headline tells.
  * - `reason`, which is shown if another headline stands first. */
 export function VerdictHead({ outcome, own, kind, children }) {
   const verdict = outcome?.verdict ?? own.verdict;
   const isOwn = verdict === own.verdict;
-  const said = [...own.said ?? [], isOwn ? own.check?.summary : outcome.headline].filter(Boolean);
-  const subject = isOwn && own.check ? `${own.check.name}: ` : '';
-  const withoutSubject = ({ text, ...check }) => ({ ...check, text: text.startsWith(subject) ? text.slice(subject.length) : text });
+  const isUntold = (check) => (isOwn ? check !== own.check : !check.in_headline);
   return html`${outcome?.warnings.length > 0 && html`<${Notice} kind="warning" text=${outcome.warnings.map(outcomeText)} />`}
     <section class=${classes('verdict', kind, OUTCOME_COLOURS[verdict])} data-verdict=${verdict}>
       ${isOwn ? own.headline : html`<h1>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(outcome.headline)}</h1>`}
-      ${outcome && html`<${BesideVerdict} checks=${untoldChecks(outcome.checks, said).map(withoutSubject)} gaps=${outcome.not_checked} />`}
+      ${outcome && html`<${BesideVerdict} checks=${checkLines(outcome.checks.filter(isUntold))} gaps=${outcome.not_checked} />`}
       ${!isOwn && own.reason && html`<p class="statement">${own.reason}</p>`}
       ${children}
     </section>`;
@@ -33,25 +29,17 @@ export function VerdictHead({ outcome, own, kind, children }) {
 /** Returns an outcome as lines of plain text, with an empty one after them. */
 export function outcomeLines(outcome) {
   if (!outcome) return [];
-  const checks = untoldChecks(outcome.checks, [outcome.headline]).map(({ text }) => text);
+  const checks = checkLines(outcome.checks.filter((check) => !check.in_headline)).map(({ text }) => text);
   const warnings = outcome.warnings.map((text) => `warning: ${text}`);
   return [...warnings, outcome.headline, ...checks, ...outcome.not_checked.map((text) => `not checked: ${text}`), ''];
 }
 
-/** Whether the head of the page already has this text as a warning, or as something that was not checked. */
-export function isInOutcome(outcome, text) {
-  return Boolean(outcome) && [...outcome.warnings, ...outcome.not_checked].some((one) => one.includes(text) || text.endsWith(one));
-}
-
-// Returns a verdict and a text for each check that none of the texts in `said` tells. Equal results of several scopes
-// share a text.
-function untoldChecks(checks, said) {
-  const isTold = ({ summary }) => said.some((text) => text === summary || text.startsWith(`${summary}.`) || (GOAL.test(summary) && text.endsWith(summary)));
-  const namesSubject = ({ name, summary }) => summary.includes(name.split(/, | \(/)[0]);
-  const isOfScopes = new Set(checks.filter((check) => !namesSubject(check)).map((check) => check.class).filter(Boolean)).size > 1;
+// Returns a verdict and a text for each check. Equal results of several scopes share a text.
+function checkLines(checks) {
+  const isOfScopes = new Set(checks.filter((check) => !check.names_subject).map((check) => check.class).filter(Boolean)).size > 1;
   const groups = new Map();
-  for (const check of checks.filter((one) => !isTold(one))) {
-    const text = namesSubject(check) ? check.summary : `${check.name}: ${check.summary.replace(GOAL, '') || check.verdict}`;
+  for (const check of checks) {
+    const text = check.names_subject ? check.summary : `${check.name}: ${check.summary || check.verdict}`;
     if (!groups.has(text)) groups.set(text, { verdict: check.verdict, scopes: new Set() });
     if (isOfScopes && check.class) groups.get(text).scopes.add(check.class);
   }

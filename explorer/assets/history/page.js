@@ -16,7 +16,6 @@ import { States } from './states.js';
 import { HistoryVerdict } from './verdict.js';
 import { icon } from '../common/icons.js';
 import { setQuery } from '../common/links.js';
-import { isInOutcome } from '../common/outcome.js';
 import { count, label, moment, plural, shorten } from '../common/text.js';
 
 // Number of operations on each side of one to which the chart zooms in.
@@ -99,7 +98,7 @@ export function HistoryPage({ history, result, look, hasServer, isLasting }) {
     history.finding = null;
     select(operation);
   };
-  const warnings = (data.warnings ?? []).map(textOf).filter((text) => !isInOutcome(result.outcome, text));
+  const warnings = (data.warnings ?? []).map(textOf);
   useKeys((pressed) => historyKey(pressed, page));
   return html`
     <${TopBar} place="a recorded history" hasServer=${hasServer} help=${() => setDialog('help')}>

@@ -4,7 +4,6 @@
 import { html, classes, useEffect, useState } from '../common/preact-helpers.js';
 import { endOf } from './data.js';
 import { icon } from '../common/icons.js';
-import { isInOutcome } from '../common/outcome.js';
 import { count, label, moment, plural } from '../common/text.js';
 
 // Number of operations that a list shows at first. These are the last ones, because a contradiction is at the end.
@@ -85,7 +84,8 @@ export function OperationPanel({ history, operation, children }) {
 /** Shows the answers that break each guarantee of the store, and what was not checked. `show` marks a finding in the
  * chart, and perhaps selects one of its operations. */
 export function GuaranteesPanel({ history, outcome, show }) {
-  const unchecked = (history.data.not_checked ?? []).filter((text) => !isInOutcome(outcome, text));
+  // An outcome has these too, at the head of the page.
+  const unchecked = outcome ? [] : history.data.not_checked ?? [];
   const row = (finding, { letter, text, whereabouts, operation }) => html`<li key=${letter}><b>${letter}</b>
     <button type="button" class="link-button" onClick=${() => show(finding, operation)}>${label(text)}</button>
     <div class="quiet">${label(whereabouts)}</div></li>`;

@@ -14,7 +14,10 @@ export function Verdict({ trace, page }) {
   const { outcome } = page.result;
   // The properties of the trace have their own strip and panel, which know nothing of violations on other paths.
   const isOther = (check) => (check.verdict === 'violated' && check.name !== data.property) || !data.properties.some(({ name }) => name === check.name);
-  return html`<${VerdictHead} outcome=${outcome && { ...outcome, checks: outcome.checks.filter(isOther) }} own=${ownVerdict(trace, page)}>
+  // The statements below the headline tell a refusal of logs.
+  const refused = trace.observed?.refusal && trace.observed.check;
+  const isUntold = (check) => isOther(check) && !(check.class === refused?.class && check.name === refused?.name);
+  return html`<${VerdictHead} outcome=${outcome && { ...outcome, checks: outcome.checks.filter(isUntold) }} own=${ownVerdict(trace, page)}>
     ${trace.scenario && html`<p class="statement">${sentence(trace.scenario.summary)}</p>`}
     ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
     ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
@@ -30,11 +33,10 @@ export function Verdict({ trace, page }) {
 // Returns what the trace says by itself. The marked step of logs that conform explains a violation in the history.
 function ownVerdict(trace, { go, result: { outcome } }) {
   const text = trace.witness ? headline(trace, go) : sentence(trace.sentence);
-  const own = { headline: html`<h1>${trace.isSuspicion && html`<strong>Inconclusive.</strong> `}${text}</h1>`, said: trace.observed?.details };
+  const own = { headline: html`<h1>${trace.isSuspicion && html`<strong>Inconclusive.</strong> `}${text}</h1>` };
   const isLogs = Boolean(trace.observed?.accounts);
   if (isLogs && outcome && !trace.observed.refusal) return own;
-  const isShown = ({ name, summary }) => summary === outcome.headline || name.startsWith(`${trace.data.property} in `);
-  const check = isLogs ? undefined : outcome?.checks.find(isShown);
+  const check = isLogs ? undefined : outcome?.checks.find((one) => one.in_headline);
   return { ...own, verdict: trace.violation === null ? undefined : trace.words.verdict, check, reason: text };
 }
 

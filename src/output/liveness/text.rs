@@ -5,7 +5,7 @@ use models::registry::{GoalView, Instance, LassoView};
 
 use super::FAIRNESS;
 use crate::output::check::result_data::{CheckRun, NetworkRun};
-use crate::output::check::{bounds, next_commands, scope, subject};
+use crate::output::check::{bounds, class, next_commands, scope, subject};
 use crate::output::counterexample::steps_with_notes;
 use crate::output::formatting::{
     BAD, DIM, bytes, counted, fitted_table, paragraph, seconds, thousands, width,
@@ -56,7 +56,15 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> Outcome {
         text += &format!("\n{}{}", show(lasso, width()), next_commands(run));
     }
     let (subject, name) = (subject(run.instance), &judged.network.name);
-    Outcome::new(format!("{subject}, network {name}: {}", headline(worst)), text)
+    Outcome {
+        headline_check: Some([class(run.instance), check_name(judged, worst)]),
+        ..Outcome::new(format!("{subject}, network {name}: {}", headline(worst)), text)
+    }
+}
+
+/// Returns the name of a goal's check in an outcome.
+pub(crate) fn check_name(judged: &NetworkRun, goal: &GoalView) -> String {
+    format!("{} in the network {}", goal.goal.name, judged.network.name)
 }
 
 /// Returns the report on a saved loop that was executed again.

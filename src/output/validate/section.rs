@@ -42,7 +42,7 @@ impl Section {
 
 pub(super) fn check(class: &str, file: &str, verdict: Option<Exit>) -> Check {
     let kind = (verdict == Some(Exit::Inconclusive)).then_some("unknown");
-    Check { kind, ..Check::new(SUITE, class, file, verdict) }
+    Check { kind, names_subject: true, ..Check::new(SUITE, class, file, verdict) }
 }
 
 pub(super) fn why_stopped(reason: Reason) -> String {

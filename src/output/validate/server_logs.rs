@@ -80,9 +80,7 @@ impl ServerLogs {
                 _ if !report.alarms.is_empty() => Some(Exit::Inconclusive),
                 _ => (!suffices || self.stopped.is_some()).then_some(Exit::Inconclusive),
             };
-            let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
-            let name = self.name() + &cluster.unwrap_or_default();
-            let class = format!("{}.{}", self.protocol, report.format);
+            let [class, name] = self.class_and_name(report);
             let took = self.took / self.reports.len() as u32;
             let details = if rank < MOST_SHOWN { self.details(report) } else { String::new() };
             let outcome = Outcome::new(self.headline(report), details);
@@ -108,6 +106,12 @@ impl ServerLogs {
         all
     }
 
+    /// Identifies the check of a report in the outcome.
+    pub(super) fn class_and_name(&self, report: &Report) -> [String; 2] {
+        let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
+        [format!("{}.{}", self.protocol, report.format), self.name() + &cluster.unwrap_or_default()]
+    }
+
     /// Names the fields that the verdicts do not cover.
     pub(super) fn unchecked_fields(&self) -> impl Iterator<Item = String> {
         let rows = self.reports.iter().flat_map(|report| unchecked(&report.fields));
@@ -119,7 +123,7 @@ impl ServerLogs {
         json!({
             "schema": SCHEMA,
             "protocol": self.protocol,
-            "verdict": if matches!(exit, Exit::Holds | Exit::Violated) { exit.name() } else { "unknown" },
+            "verdict": if exit == Exit::Inconclusive { "unknown" } else { exit.name() },
             "stopped": self.stopped.map(why_stopped),
             "logs": null,
             "history": history,

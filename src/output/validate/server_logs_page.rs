@@ -63,6 +63,8 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         .collect();
     trace.initial["observed"]["refusal"] =
         report.refusal.as_ref().map(|refusal| marks(refusal, &excerpt.lines)).into();
+    let [class, name] = logs.class_and_name(report);
+    trace.initial["observed"]["check"] = json!({ "class": class, "name": name });
     trace.initial["observed"]["explanations"] = explanations.into();
     Some(trace)
 }

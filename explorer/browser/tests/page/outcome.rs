@@ -130,7 +130,6 @@ fn a_linearizable_history_does_not_hide_an_inconclusive_outcome() {
     with_browser(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
         let report = changed(&recording_report(folder.path(), 2), |content| {
-            content["history"]["warnings"] = json!(["n1 got no final reads"]);
             let outcome = &mut content["outcome"];
             outcome["verdict"] = json!("inconclusive");
             outcome["headline"] = json!("run: unfinished");
@@ -203,5 +202,30 @@ fn a_loop_that_luck_leaves_is_no_violation() {
         assert_eq!(browser.text(".good[data-verdict=holds]").await.matches("with luck").count(), 1);
         assert_eq!(texts(browser, ".to-violation").await, ["Loop"]);
         assert!(!browser.text("main").await.contains("violated"));
+    });
+}
+
+#[test]
+fn fields_decide_which_checks_are_listed_and_an_outcome_without_them_opens() {
+    with_browser(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let report = recording_report(folder.path(), 1);
+        let checks = json!([
+            {"name": "a", "verdict": "holds", "summary": "other words", "in_headline": true},
+            {"name": "b", "verdict": "holds", "summary": "fine", "names_subject": true},
+            {"name": "old", "verdict": "holds", "summary": "holds"},
+        ]);
+        let outcome = json!({
+            "verdict": "holds", "headline": "fine", "warnings": [], "not_checked": [], "checks": checks,
+        });
+        let alone = json!({"kind": "outcome", "outcome": outcome});
+        open(browser, folder.path(), &changed(&report, |content| *content = alone)).await;
+        assert_eq!(texts(browser, ".checks li").await, ["fine", "old: holds"]);
+
+        let released = include_str!("../../../../tests/released/80eaaa1e/page-of-recording.json");
+        let released = serde_json::from_str(released).expect("JSON");
+        open(browser, folder.path(), &changed(&report, |content| *content = released)).await;
+        assert!(browser.text(".bad h1").await.contains("not linearizable"));
+        assert_no_errors(browser, "file:", None).await;
     });
 }
