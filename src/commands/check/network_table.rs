@@ -10,6 +10,7 @@ use super::liveness::{instance_and_network, judge};
 use super::plan::Plan;
 use super::without_purge;
 use crate::output::check::result_data::{Cell, NetworkTable, TableRow};
+use crate::output::formatting::fact;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::interrupt::Watches;
 use crate::{output, progress};
@@ -20,17 +21,17 @@ pub(super) fn run(
     networks: Vec<&str>,
 ) -> Result<Exit, Failure> {
     let teller = plan.teller()?;
-    let (mut planned, mut refusal) = (Vec::new(), None);
+    let (mut planned, mut refused) = (Vec::new(), Vec::new());
     for protocol in protocols {
         for (title, request) in rows(*protocol, plan) {
             match groups(*protocol, (&request, &networks), plan) {
                 Ok(groups) => planned.push((title, groups)),
-                Err(error) => refusal = refusal.or(Some(error)),
+                Err(error) => refused.push((title, error)),
             }
         }
     }
-    if let Some(error) = refusal.filter(|_| planned.is_empty()) {
-        return Err(error.into());
+    if planned.is_empty() && !refused.is_empty() {
+        return Err(refused.swap_remove(0).1.into());
     }
     let (watches, mut table) =
         (Watches::new()?, NetworkTable { networks, rows: Vec::new(), seconds: 0.0 });
@@ -46,7 +47,14 @@ pub(super) fn run(
     }
     table.seconds = plan.context.began.elapsed().as_secs_f64();
     let text = output::liveness::table::text(&table, &plan.asked, &plan.context.program());
-    let outcome = output::check_outcome::of_networks(&table, text);
+    let mut outcome = output::check_outcome::of_networks(&table, text);
+    // Nobody misses the row of a protocol without such a network, but the user's options can remove others.
+    refused.retain(|(_, error)| !matches!(error, NetworkError::Undefined(_)));
+    for (title, error) in refused {
+        let gap = format!("{title}: {error}");
+        outcome.details += &fact("not checked", &gap);
+        outcome.not_checked.push(gap);
+    }
     let json = output::liveness::json::table(&table, outcome.exit().name());
     Ok(teller.tell(outcome, &json, || Ok(explorer::Page::default())))
 }
