@@ -1,6 +1,7 @@
 //! The last step of every command that checks something: tells its outcome in all outputs that the user asked for.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Instant;
 
 use explorer::Page;
@@ -47,39 +48,110 @@ impl<'a> Teller<'a> {
     /// Prints the outcome, writes the reports, and returns the exit code. `json` and `page` have the evidence.
     pub(crate) fn tell(
         mut self,
-        outcome: Outcome,
+        mut outcome: Outcome,
         json: &impl Serialize,
         page: impl FnOnce() -> Result<Page, Failure>,
     ) -> Exit {
-        self.wrote(Some(match self.format {
-            Format::Json => print_json(json, &outcome),
-            Format::Human if self.breaks_lines => {
-                output::print_report(&outcome.text(), self.format)
-            }
-            Format::Human => output::print(&outcome.text()),
-        }));
-        self.write(outcome, page)
+        if !self.format.is_json() {
+            // People need not wait for the files, because they see an error below the verdict.
+            self.wrote(Some(match self.breaks_lines {
+                true => output::print_report(&outcome.text(), self.format),
+                false => output::print(&outcome.text()),
+            }));
+            return self.write(outcome, page);
+        }
+        let before = outcome.exit();
+        let mut reports = self.write_reports(&mut outcome, page);
+        let printed = match outcome.exit() == before {
+            true => print_json(json, &outcome),
+            false => print_json(&with_error_as_verdict(json), &outcome),
+        };
+        if let Err(failure) = printed {
+            fail(&mut outcome, &failure);
+            reports.write(&mut outcome);
+        }
+        outcome.exit()
     }
 
     /// Writes the reports. If any output is missing, the exit code is that of a failure, whatever the verdict.
     pub(crate) fn write(
-        mut self,
+        self,
         mut outcome: Outcome,
         page: impl FnOnce() -> Result<Page, Failure>,
     ) -> Exit {
+        self.write_reports(&mut outcome, page);
+        outcome.exit()
+    }
+
+    fn write_reports(
+        self,
+        outcome: &mut Outcome,
+        page: impl FnOnce() -> Result<Page, Failure>,
+    ) -> Reports<'a> {
+        self.unwritten.iter().for_each(|failure| fail(outcome, failure));
+        let mut reports =
+            Reports { page: None, junit: self.files.junit.as_deref(), began: Instant::now() };
         if let Some(path) = &self.files.report {
-            let written = html(page, &outcome)
-                .and_then(|text| files::write_text(path, ResultFile::Page, &text));
-            if !self.wrote(Some(written)) {
-                files::note_old(path, ResultFile::Page);
+            match page() {
+                Ok(page) => reports.page = Some((path, Arc::new(page))),
+                Err(failure) => fail_page(outcome, path, &failure),
             }
         }
-        let unwritten = self.unwritten.iter().map(|why| Check::failed("files", &why.message, why));
-        outcome.checks.extend(unwritten);
-        self.wrote(write_junit(self.files.junit.as_ref(), &outcome));
-        self.unwritten.iter().for_each(output::diagnose);
-        if self.unwritten.is_empty() { outcome.exit() } else { Exit::Failed }
+        reports.write(outcome);
+        reports
     }
+}
+
+/// The reports that can still be written. A file is replaced if the verdict changes, but a pipe gets only one report.
+struct Reports<'a> {
+    page: Option<(&'a Path, Arc<Page>)>,
+    junit: Option<&'a Path>,
+    began: Instant,
+}
+
+impl Reports<'_> {
+    fn write(&mut self, outcome: &mut Outcome) {
+        if let Some((path, mut page)) = self.page.take() {
+            Arc::make_mut(&mut page).outcome = outcome.json();
+            match write_page(path, Arc::clone(&page), self.began) {
+                Ok(()) => self.page = path.is_file().then_some((path, page)),
+                Err(failure) => fail_page(outcome, path, &failure),
+            }
+        }
+        if let Some(path) = self.junit.take() {
+            match write_junit(path, outcome) {
+                Ok(()) => self.junit = path.is_file().then_some(path),
+                Err(failure) => {
+                    files::note_old(path, ResultFile::Junit);
+                    fail(outcome, &failure);
+                    self.write(outcome);
+                }
+            }
+        }
+    }
+}
+
+/// Makes a missing output the verdict. The other checks keep their results.
+fn fail(outcome: &mut Outcome, failure: &Failure) {
+    output::diagnose(failure);
+    let check = Check::failed("files", &failure.message, failure);
+    outcome.lead_with(Check { verdict: Some(Exit::Failed), ..check });
+}
+
+fn fail_page(outcome: &mut Outcome, path: &Path, failure: &Failure) {
+    files::note_old(path, ResultFile::Page);
+    fail(outcome, failure);
+}
+
+/// Corrects the fields in which a report repeats the verdict of its command.
+fn with_error_as_verdict(report: &impl Serialize) -> serde_json::Value {
+    let mut report = serde_json::json!(report);
+    for field in ["/verdict", "/validation/verdict"] {
+        if let Some(verdict) = report.pointer_mut(field) {
+            *verdict = Exit::Failed.name().into();
+        }
+    }
+    report
 }
 
 /// Tells that a command has ended without a verdict. The options come from the raw arguments, which may be the cause.
@@ -89,13 +161,14 @@ pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
         context.command.get(1).and_then(|word| word.to_str()).filter(|word| !word.starts_with('-'));
     let command = format!("{} {}", context.program(), verb.unwrap_or_default());
     let failure = failure.masked(&context.command);
-    let mut outcome = Outcome::new(failure.message.clone(), String::new());
-    outcome.checks.push(Check::failed(&command, &command, &failure));
+    let mut outcome = Outcome::default();
+    outcome.lead_with(Check::failed(&command, &command, &failure));
     let is_json = args::requested_format(&context.command).is_json();
     if !is_json || print_json(&output::json::failure(&failure), &outcome).is_err() {
         output::diagnose(&failure);
     }
-    match write_junit(args::requested_file(&context.command, "--junit").as_ref(), &outcome) {
+    match args::requested_file(&context.command, "--junit").map(|path| write_junit(&path, &outcome))
+    {
         Some(Err(unwritten)) if unwritten.message != failure.message => {
             output::diagnose(&unwritten)
         }
@@ -107,21 +180,19 @@ pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
     outcome.exit()
 }
 
-fn html(
-    page: impl FnOnce() -> Result<Page, Failure>,
-    outcome: &Outcome,
-) -> Result<String, Failure> {
-    let (began, mut page, mut bare) = (Instant::now(), page()?, Page::default());
-    (page.outcome, bare.outcome) = (outcome.json(), outcome.json());
+fn write_page(path: &Path, page: Arc<Page>, began: Instant) -> Result<(), Failure> {
+    let mut bare = Page::default();
+    bare.outcome = page.outcome.clone();
     // Only a history can be so large that it takes seconds.
     let text = match page.history {
         Some(_) => waiting::unless_interrupted(began, move || explorer::report_on_page(&page)),
         None => Some(explorer::report_on_page(&page)),
     };
-    Ok(text.unwrap_or_else(|| {
+    let text = text.unwrap_or_else(|| {
         output::note("interrupted, so the page has only the verdict");
         explorer::report_on_page(&bare)
-    })?)
+    })?;
+    files::write_text(path, ResultFile::Page, &text)
 }
 
 fn print_json(report: &impl Serialize, outcome: &Outcome) -> Result<(), Failure> {
@@ -134,9 +205,7 @@ fn print_json(report: &impl Serialize, outcome: &Outcome) -> Result<(), Failure>
     output::print(&output::json::text(&Whole { report, outcome: outcome.json() })?)
 }
 
-fn write_junit(path: Option<&PathBuf>, outcome: &Outcome) -> Option<Result<(), Failure>> {
-    path.map(|path| {
-        files::check_writable(path, ResultFile::Junit)?;
-        files::write_text(path, ResultFile::Junit, &output::junit::xml(outcome)?)
-    })
+fn write_junit(path: &Path, outcome: &Outcome) -> Result<(), Failure> {
+    files::check_writable(path, ResultFile::Junit)?;
+    files::write_text(path, ResultFile::Junit, &output::junit::xml(outcome)?)
 }

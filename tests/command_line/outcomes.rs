@@ -28,6 +28,7 @@ const MODELS: &[Row] = &[
     ("check two-phase-commit --scope all --max-depth 2", 3, "inconclusive", ""),
     ("check raft --network chained --surely", 1, "with luck", ""),
     ("check raft --network all --max-states 10", 3, "inconclusive", ""),
+    ("check all --network full --set terms=1 --max-states 10", 3, "inconclusive", "totem: "),
     ("check --threads 1 --save code.json FAULTY", 1, "is violated", "election safety"),
     ("simulate basic-paxos --runs 100", 0, "no violation", "no proof"),
     ("simulate --threads 1 FAULTY", 1, "is violated", ""),
@@ -59,6 +60,7 @@ const RECORDINGS: &[Row] = &[
     ("validate nil-read.edn watch-gap.jsonl --separately", 1, ": 1 breaks", ""),
     ("validate nil-read.edn unread-node --separately", 0, "2 linearizable", "n1, which"),
     ("validate watch-gap.jsonl empty.jsonl --separately", 2, ": 1 with an error", ""),
+    ("validate nil-read.edn broken.jsonl --separately", 2, ": 1 with an error", ""),
     ("record raft-rs --seconds 3 --out run --validate", 0, ": linearizable", ""),
     ("validate --protocol raft run", 0, "conforms", ""),
     ("validate --protocol raft run/servers.jsonl.gz watch-gap.jsonl", 1, "reliable-watches", ""),
@@ -124,7 +126,7 @@ fn assert_agreement(&(command, expected, words, gap): &Row, folder: &Path) {
     assert_eq!(outcome["checks"][0]["verdict"], verdict, "{command}");
     assert!(outcome["not_checked"].to_string().contains(gap), "{command}: {outcome}");
     let released = json["verdict"].as_str().or(json["validation"]["verdict"].as_str());
-    assert!(code == 2 || released.and_then(code_of).is_none_or(|it| it == code), "{command}");
+    assert!(released.and_then(code_of).is_none_or(|it| it == code), "{command}");
 
     let junit = Report::deserialize_from_str(&read("out.xml")).unwrap();
     let fits = [
@@ -251,6 +253,52 @@ fn a_full_disk_costs_no_verdict() {
             assert!(said.contains("hint: free some space"), "{command} {option}: {said}");
         }
     }
+}
+
+#[test]
+fn an_output_that_cannot_be_written_is_the_verdict_of_all_others() {
+    let folder = inputs();
+    let outputs = ["--witness out.order", "--report out.html", "--junit out.xml", "> out.json"];
+    for lost in outputs {
+        let full = format!("{} /dev/full", lost.split_once(' ').unwrap().0);
+        let options = outputs.join(" ").replace(lost, &full);
+        let command = format!("rm -f out.*; quorate validate nil-read.edn --format json {options}");
+        assert_eq!(shell(&command, folder.path()).status.code(), Some(2), "{lost}");
+        let read = |name| {
+            (!lost.ends_with(name))
+                .then(|| std::fs::read_to_string(folder.path().join(name)).unwrap())
+        };
+        if let Some(json) = read("out.json") {
+            let json: Value = serde_json::from_str(&json).unwrap();
+            assert_eq!([&json["verdict"], &json["outcome"]["verdict"]], ["error"; 2], "{lost}");
+            assert!(
+                json["outcome"]["headline"].to_string().contains("cannot be written"),
+                "{json}"
+            );
+            assert_eq!(json["outcome"]["checks"][1]["verdict"], "holds", "{lost}");
+        }
+        let failed = r#""outcome":{"verdict":"error""#;
+        assert!(read("out.html").is_none_or(|page| page.contains(failed)), "{lost}");
+        assert!(read("out.xml").is_none_or(|junit| junit.contains("<error")), "{lost}");
+    }
+}
+
+#[test]
+fn a_server_whose_report_was_not_written_ends_with_an_error() {
+    let script =
+        "mkfifo address; quorate explore nil-read.edn --port 0 --junit /dev/full > address &
+        read line < address; kill $!; wait $!";
+    assert_eq!(shell(script, inputs().path()).status.code(), Some(2));
+}
+
+#[test]
+fn junit_escapes_the_characters_that_xml_forbids() {
+    let name = "\u{1}\u{fffe}\u{ffff}.edn";
+    let script =
+        format!("cp nil-read.edn {name}; quorate validate {name} --junit out.xml >&2; cat out.xml");
+    let junit = shell(&script, inputs().path()).stdout;
+    assert!(junit.contains(r"\u0001\ufffe\uffff.edn"), "{junit}");
+    assert!(!junit.contains(['\u{1}', '\u{fffe}', '\u{ffff}']), "{junit}");
 }
 
 #[test]

@@ -54,12 +54,10 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
             ));
         }
         if is_recording {
-            return serve(
-                context,
-                args,
-                listener,
-                (Opened::Nothing, Some(recording(context, args)?)),
-            );
+            let (validated, told) = recording(context, args)?;
+            let served = serve(context, args, listener, (Opened::Nothing, Some(validated)))?;
+            // A server has no verdict, but a file that could not be read or written is still an error.
+            return Ok(if told == Exit::Failed { told } else { served });
         }
         if let Some(name) = &args.example {
             let trace = named_paths::example(context, args, name, &interrupt::Watches::new()?)?;
@@ -245,7 +243,7 @@ fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
     Ok(Opened::Trace(Box::new(trace)))
 }
 
-fn recording(context: &Context, args: &ExploreArgs) -> Result<Validated, Failure> {
+fn recording(context: &Context, args: &ExploreArgs) -> Result<(Validated, Exit), Failure> {
     no_protocol(args, "the command names a file")?;
     let mut judging = args.judging.clone();
     judging.explain_time.get_or_insert(EXPLAIN_TIME);
@@ -260,6 +258,6 @@ fn recording(context: &Context, args: &ExploreArgs) -> Result<Validated, Failure
         return Err(Failure::new(Kind::Stopped, outcome.headline));
     }
     validate::write_witness(&plan, &validation, &mut teller);
-    teller.write(outcome, || Ok(validate::page(&plan, &validation, true)));
-    Ok(validate::for_server(&plan, validation))
+    let told = teller.write(outcome, || Ok(validate::page(&plan, &validation, true)));
+    Ok((validate::for_server(&plan, validation), told))
 }

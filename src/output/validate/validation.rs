@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use models::registry::SCHEMA;
 use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
@@ -109,7 +110,8 @@ impl Validation {
         }
         let mut outcome = joined(parts);
         outcome.not_checked.extend(logs.unchecked_fields());
-        let mut json = logs.json(outcome.exit(), self.judged().next().map(|one| &one.json));
+        let worst = self.judged().min_by_key(|one| Reverse(one.outcome.exit()));
+        let mut json = logs.json(outcome.exit(), worst.map(|one| &one.json));
         if let Some(failure) = self.errors.first() {
             json["error"] = error(failure);
         }
@@ -130,11 +132,26 @@ impl Validation {
         let left_out = self.left_out.iter().map(|one| format!("{}: {}", one.file, one.reason));
         outcome.not_checked.extend(left_out);
 
-        let mut json = judged.first().copied().unwrap_or(&self.histories[0]).json.clone();
+        let mut json = self.fields_of_worst();
         json["recordings"] = self.judged().map(|one| one.json.clone()).collect();
         json["errors"] = self.errors.iter().map(error).collect();
         (json["left_out"], json["unread"]) = (json!(self.left_out), json!(unread));
         (outcome, json)
+    }
+
+    /// Returns the report on the worst recording. One that passes never stands for a file without a verdict.
+    fn fields_of_worst(&self) -> Value {
+        let rank = |one: &&Section| Reverse((one.outcome.exit(), one.verdict.is_some()));
+        let worst = self.histories.iter().min_by_key(rank);
+        if self.errors.is_empty() {
+            return worst.map(|one| one.json.clone()).unwrap_or_default();
+        }
+        let mut json = match worst.filter(|one| one.outcome.exit() != Exit::Holds) {
+            Some(worst) => worst.json.clone(),
+            None => json!({ "schema": SCHEMA, "core": null }),
+        };
+        json["verdict"] = Exit::Failed.name().into();
+        json
     }
 
     fn details(&self, judged: &[&Section], unread: &[LeftOut]) -> String {
