@@ -233,6 +233,19 @@ fn transactions_of_etcd_over_several_keys_have_a_verdict() {
 }
 
 #[test]
+fn linearizable_keys_do_not_hide_an_unknown_verdict_on_the_transactions_of_etcd() {
+    let fork = include_str!("../recordings/faulty/etcd-long-fork.json");
+    let correct: String = fork.split_inclusive('\n').take(3).collect();
+    assert_eq!(judged(&correct, "").0, 0);
+    let input =
+        json!({"Type": "txn", "Txn": {"Conditions": [{"Key": "a", "ExpectedRevision": 7}]}});
+    let on_unknown_revision =
+        json!({"ClientId": 4, "Input": input, "Call": 30, "Output": {"Txn": {}}, "Return": 40});
+    let (code, report) = judged(&format!("{correct}{on_unknown_revision}\n"), "");
+    assert_eq!((code, &report["reason"]), (3, &json!("weakened")), "{report}");
+}
+
+#[test]
 fn demonstrations_of_transactions_inside_the_program_have_their_verdicts() {
     for (demo, code) in [("linearizable-transactions", 0), ("stale-transactions", 1)] {
         let (found, report, _) =

@@ -4,14 +4,14 @@
 use std::time::Instant;
 
 use checker::linearize::Level;
-use models::isolation::{OBJECT, Undecided, Verdict};
+use models::isolation::{self, OBJECT, Undecided, Verdict};
 use models::judge::Answer;
 use traces::directory::RecordingFiles;
-use traces::{History, Outcome};
+use traces::{FailedCas, Format, Function, History, Outcome};
 
 use super::plan::Plan;
 use super::{judging, reasoning, transactions};
-use crate::output::validate::{Judged, Recording, Survey, Transactions};
+use crate::output::validate::{Judged, Operations, Recording, Survey, Transactions};
 use crate::runtime::error::{Failure, Kind};
 
 /// `is_in_full` says that the report will have more than one line.
@@ -30,45 +30,96 @@ pub(super) fn check(
     let survey = |history: &History, object: &str| {
         Survey::of(history, object, &plan.since(began).with_grace().stop())
     };
-    let recording = |survey, judged: Box<dyn Judged>| Recording {
+    let (survey, judged): (_, Box<dyn Judged>) = match judge(plan, history)? {
+        View::Transactions(mut judged) => {
+            if judged.result() == Verdict::Unknown(Undecided::WrongOrder) {
+                return Err(wrong_order("it does not explain the transactions"));
+            }
+            let survey = survey(&judged.history, OBJECT);
+            transactions::explain(plan, &mut judged);
+            (survey, judged)
+        }
+        View::Operations(mut judged) => {
+            if let Answer::Contradictory(mistake) = &judged.decision.judgement.answer {
+                return Err(wrong_order(mistake));
+            }
+            let took = began.elapsed();
+            let survey = survey(&judged.history, judged.object.name());
+            reasoning::explain(plan, &mut judged, took, is_in_full);
+            (survey, judged)
+        }
+    };
+    Ok(Recording {
         files: files.clone(),
         judged,
         survey,
-        missing: missing.clone(),
+        missing,
         was_interrupted: plan.was_interrupted,
         began: plan.context.began,
         memory_limit: plan.memory_limit,
-    };
-    let of_transactions = |mut judged: Transactions| {
-        if judged.result() == Verdict::Unknown(Undecided::WrongOrder) {
-            return Err(wrong_order("it does not explain the transactions"));
-        }
-        let survey = survey(&judged.history, OBJECT);
-        transactions::explain(plan, &mut judged);
-        Ok(recording(survey, Box::new(judged)))
-    };
-    if transactions::are_wanted(plan, &history)? {
-        return of_transactions(transactions::judge(plan, history)?);
+    })
+}
+
+/// The view of a history that decides its verdict.
+enum View {
+    Operations(Box<Operations>),
+    Transactions(Box<Transactions>),
+}
+
+/// Single operations lack what ties the keys of a request together, and transactions lack failed conditions. If the
+/// first view lacks something, a pass at the strongest level needs the other view too.
+fn judge(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+    match transactions::are_wanted(plan, &history)? {
+        true => transactions_first(plan, history),
+        false => operations_first(plan, history),
     }
-    let is_usual = plan.object.is_none() && plan.level == Level::Linearizable;
-    let whole = (is_usual && history.has_split_transactions()).then(|| history.clone());
-    let mut judged = judging::judge(plan, history)?;
-    let took = began.elapsed();
-    match (whole, &judged.decision.judgement.answer) {
-        (_, Answer::Contradictory(mistake)) => return Err(wrong_order(mistake)),
-        // A report of etcd is judged key by key first, which also covers failed conditions. If that finds no
-        // violation, its transactions over several keys are judged as a whole.
-        (Some(whole), answer @ (Answer::Linearizable(_) | Answer::Weakened)) => {
-            let isolated = transactions::judge(&plan.since(began), whole)?;
-            if isolated.result() == Verdict::Broken || matches!(answer, Answer::Weakened) {
-                return of_transactions(isolated);
-            }
+}
+
+fn operations_first(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+    let began = Instant::now();
+    let needs_both = plan.level == Level::Linearizable && history.has_split_transactions();
+    let copy = needs_both.then(|| history.clone());
+    let single = judging::judge(plan, history)?;
+    if let Some(copy) = copy.filter(|_| is_explained(&single)) {
+        let whole = transactions::judge(&plan.since(began), copy)?;
+        // Without a read of what another transaction has changed, nothing ties the keys together.
+        let agrees =
+            matches!(whole.result(), Verdict::Kept | Verdict::Unknown(Undecided::NothingInferred));
+        if !agrees || matches!(single.decision.judgement.answer, Answer::Weakened) {
+            return Ok(View::Transactions(Box::new(whole)));
         }
-        _ => {}
     }
-    let survey = survey(&judged.history, judged.object.name());
-    reasoning::explain(plan, &mut judged, took, is_in_full);
-    Ok(recording(survey, Box::new(judged)))
+    Ok(View::Operations(Box::new(single)))
+}
+
+fn transactions_first(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+    let began = Instant::now();
+    let copy = loses_evidence_as_transactions(&history).then(|| history.clone());
+    let whole = transactions::judge(plan, history)?;
+    let is_strongest = whole.options.level == isolation::Level::STRICT_SERIALIZABLE;
+    if let Some(copy) = copy.filter(|_| is_strongest && whole.result() == Verdict::Kept) {
+        let single = judging::judge(&Plan { object: None, ..plan.since(began) }, copy)?;
+        if !is_explained(&single) {
+            return Ok(View::Operations(Box::new(single)));
+        }
+    }
+    Ok(View::Transactions(Box::new(whole)))
+}
+
+fn is_explained(single: &Operations) -> bool {
+    matches!(single.decision.judgement.answer, Answer::Linearizable(_) | Answer::Weakened)
+}
+
+/// Whether single operations may say what a key was not, for which transactions have no step.
+fn loses_evidence_as_transactions(history: &History) -> bool {
+    let is_observed = history.conventions.failed_cas == FailedCas::Observed;
+    let is_failed_cas = |one: &traces::Operation| {
+        one.function == Function::Cas && matches!(one.outcome, Outcome::Failed { .. })
+    };
+    let are_single =
+        !history.has_transactions() && history.header.object.as_deref() != Some(OBJECT);
+    history.format == Format::EtcdReport
+        || are_single && is_observed && history.operations.iter().any(is_failed_cas)
 }
 
 fn wrong_order(mistake: &str) -> Failure {
