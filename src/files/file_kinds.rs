@@ -32,7 +32,7 @@ pub(crate) fn is_saved(path: &Path) -> bool {
 }
 
 /// Whether the beginning of a file has operations in the format of a recording.
-fn is_recording(path: &Path) -> bool {
+pub(crate) fn is_recording(path: &Path) -> bool {
     const MOST_READ: usize = 1 << 20;
     let read = Arc::new(AtomicUsize::new(0));
     let counter = Arc::clone(&read);

@@ -1,5 +1,6 @@
 //! Finds the histories and the logs that the paths of a plan lead to.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -32,10 +33,40 @@ pub(super) fn find(plan: &Plan<'_>) -> Result<(Found, Option<Logs>), Failure> {
     if logs.logs().next().is_none() {
         return Err(no_logs(protocol, &plan.paths));
     }
+    let mere_logs =
+        logs.logs().filter(|file| !has_operations(file)).map(|file| file.name.clone()).collect();
     logs.strip_prefix(&plan.hidden_folder);
     let paths = beside_logs(plan, &logs);
-    let found = if paths.is_empty() { Found::default() } else { histories(plan, &paths)? };
+    let mut found = if paths.is_empty() { Found::default() } else { histories(plan, &paths)? };
+    let others = Vec::from_iter(plan.paths.iter().filter(|path| !paths.contains(path)).cloned());
+    let search = move || among_logs(&others, &mere_logs);
+    let among = match waiting::until(|| plan.stops_reading(began), search) {
+        Ok(among) => among,
+        Err(reason) => return Ok((found, Some((protocol, Err(reason))))),
+    };
+    for mut files in among {
+        files.strip_prefix(&plan.hidden_folder);
+        let is_known = |path: &Path| {
+            found.recordings.iter().flat_map(RecordingFiles::paths).any(|known| known == path)
+        };
+        if !files.paths().any(is_known) {
+            found.recordings.push(files);
+        }
+    }
     Ok((found, Some((protocol, Ok(logs)))))
+}
+
+/// Returns the histories that `validate` would check at these paths without `--protocol`. Directories of logs have all
+/// kinds of files, so only those count that begin with operations.
+fn among_logs(paths: &[PathBuf], logs: &BTreeSet<String>) -> Vec<RecordingFiles> {
+    // The search for logs has read each path, so an error means that it has no recording.
+    let found =
+        paths.chunks(1).filter_map(|path| traces::directory::find(path, &mut |_| Ok(())).ok());
+    let is_history = |files: &RecordingFiles| {
+        !logs.contains(&files.name())
+            && files.paths().any(|path| path.is_file() && file_kinds::is_recording(path))
+    };
+    found.flat_map(|found| found.recordings).filter(is_history).collect()
 }
 
 fn histories(plan: &Plan<'_>, paths: &[PathBuf]) -> Result<Found, Failure> {
@@ -86,9 +117,6 @@ fn beside_logs(plan: &Plan<'_>, found: &conformance::Found) -> Vec<PathBuf> {
     let is_recording = |path: &&PathBuf| {
         ["history.jsonl", "history.jsonl.gz"].iter().any(|name| path.join(name).is_file())
     };
-    let has_operations = |file: &conformance::File| {
-        file.text().is_ok_and(|text| text.beginning().contains("\"process\""))
-    };
     // A pattern such as `*.log*` also names rotated files in which nothing happens.
     let is_quiet_log = |file: &conformance::File| {
         file.is_named_like_a_log()
@@ -103,6 +131,10 @@ fn beside_logs(plan: &Plan<'_>, found: &conformance::Found) -> Vec<PathBuf> {
         .chain(named.map(|(file, _)| &file.path))
         .cloned()
         .collect()
+}
+
+fn has_operations(file: &conformance::File) -> bool {
+    file.text().is_ok_and(|text| text.beginning().contains("\"process\""))
 }
 
 /// Fails if the user has named a file that is no log. The caller knows that it is no history either.

@@ -10,7 +10,8 @@ use crate::progress;
 use crate::runtime::error::{Failure, Kind};
 
 pub(super) fn check(plan: &Plan<'_>, (protocol, found): Logs, all: &mut Validation) {
-    let judged = all.last.as_ref().map(|recording| &recording.judged);
+    let judged =
+        all.last.as_ref().filter(|_| all.histories.len() == 1).map(|recording| &recording.judged);
     let joined = judged.and_then(|judged| Joined::of(judged.history(), judged.decision()?));
     let (began, reason, stopped) = (Instant::now(), plan.stop(), OnceLock::new());
     let stop = || reason().inspect(|reason| _ = stopped.set(*reason)).is_some();
