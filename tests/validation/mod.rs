@@ -1,6 +1,7 @@
 //! The command `validate`, on histories, transactions and the logs of servers.
 
 mod external_recordings;
+mod faulty_recordings;
 mod first_sentences;
 mod guarantees;
 mod isolation;
