@@ -25,6 +25,8 @@ const MOST_COVERS: usize = 8;
 const STALE_WITHIN: usize = 6;
 /// Number of questions near the start among which a shorter failure is looked for.
 const NEAREST: usize = 200;
+/// Least number of walks for a time, so that a slow machine cannot pass without any.
+const LEAST_WALKS: u64 = 100;
 
 /// Settings of [`drive`].
 #[derive(Clone, Debug, Default)]
@@ -51,7 +53,7 @@ pub struct Options {
 pub enum Walks {
     /// Number of walks to drive.
     Count(u64),
-    /// Time after which no further walk begins.
+    /// Time after which no further walk begins, once 100 have been driven.
     Time(Duration),
 }
 
@@ -190,21 +192,20 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
         Ok(())
     }
 
-    /// Drives the random walks. A limit or an interrupt ends them without changing the verdict.
+    /// Drives the random walks.
     fn walk(&mut self) -> Result<(), Error> {
         let began = Instant::now();
         self.is_walking = true;
         while !self.is_over()
             && self.options.walks.is_some_and(|walks| match walks {
                 Walks::Count(count) => self.report.walks.count() < count,
-                Walks::Time(time) => began.elapsed() < time,
+                Walks::Time(time) => {
+                    began.elapsed() < time || self.report.walks.count() < LEAST_WALKS
+                }
             })
         {
             let path = random_walk(self.graph, &mut self.random);
-            match self.drive_path(&path) {
-                Err(error) if error.is_stop() => break,
-                result => result?,
-            }
+            self.drive_path(&path)?;
         }
         Ok(())
     }

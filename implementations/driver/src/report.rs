@@ -41,7 +41,7 @@ pub struct Report {
     pub suggestions: Suggestions,
     /// Error that ended a run for suggestions after it had found a difference.
     pub broken: Option<Error>,
-    /// Limit or interrupt that ended the run before all planned paths were driven.
+    /// Limit or interrupt that ended the run before all planned paths and walks were driven.
     pub cut: Option<Cut>,
     /// Time from the beginning to the first question.
     pub planning: Duration,

@@ -24,14 +24,24 @@ impl Session<'_> {
         {
             return line;
         }
-        self.adapter.reset();
-        let again = self.begin_servers(true).and_then(|_| self.adapter.ask(question));
-        if is_fine(&again) {
+        // A missing `start` fails each time. Any other failure must not vanish in a second attempt.
+        if self.ask_anew(question, false)?.is_none()
+            && let Some(answer) = self.ask_anew(question, true)?
+        {
             self.needs_start = Some(true);
-            return again;
+            return Ok(answer);
         }
         self.adapter.reset();
         line
+    }
+
+    /// Asks the first question of a new adapter. Returns `None` if that fails.
+    fn ask_anew(&mut self, question: &Value, starts: bool) -> Result<Option<Value>, Fault> {
+        self.adapter.reset();
+        match self.begin_servers(starts).and_then(|_| self.adapter.ask(question)) {
+            line if is_fine(&line) || matches!(line, Err(Fault::Stopped)) => line.map(Some),
+            _ => Ok(None),
+        }
     }
 
     /// Returns the answer to `begin`, or with `starts`, one with the messages of all servers.

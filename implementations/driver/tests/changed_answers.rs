@@ -1,5 +1,7 @@
 //! Changes the answers of a correct model, as adapters do that show less, or whose servers differ.
 
+use std::time::Duration;
+
 use checker::{Verdict, Watch};
 use driver::{Adapter, Error, Fault, ModelAdapter, Options, Repeated, Report, Topic, Walks};
 use registry::Request;
@@ -204,6 +206,57 @@ fn random_walks_find_what_depends_on_more_than_the_state_and_a_seed_repeats_them
     let [first, second] = [(); 2].map(|()| run(Some(Walks::Count(2000)), 0));
     assert_eq!(first.failure.map(|failure| failure.path.len()), Some(5));
     assert_eq!((first.walks, first.walks.differing), (second.walks, 1));
+}
+
+/// A correct model that accepts `start`. It fails, or is interrupted, at the question with a certain number.
+struct Disturbed<'a> {
+    servers: ModelAdapter<'a>,
+    asked: u64,
+    at: u64,
+    interrupts: Option<&'a Watch>,
+}
+
+impl Adapter for Disturbed<'_> {
+    fn ask(&mut self, question: &Value) -> Result<Value, Fault> {
+        self.asked += 1;
+        match self.interrupts {
+            _ if question["do"] == "start" => return Ok(json!({})),
+            _ if self.asked != self.at => {}
+            Some(watch) => watch.interrupt(),
+            None => return Ok(json!({"error": "a race"})),
+        }
+        self.servers.ask(question)
+    }
+
+    fn reset(&mut self) {}
+}
+
+#[test]
+fn neither_a_single_failure_nor_an_interrupt_at_any_question_passes() {
+    let model = instance("raft", &request("lone-server", None)).expect("an instance");
+    let mut options = Options::default();
+    options.walks = Some(Walks::Count(2));
+    let run = |at, interrupts: bool| {
+        let watch = Watch::new();
+        let servers = ModelAdapter::new(model.stepper().expect("actors"));
+        let mut adapter =
+            Disturbed { servers, asked: 0, at, interrupts: interrupts.then_some(&watch) };
+        let report = driver::drive(&*model, &mut adapter, &options, &watch).expect("a report");
+        (report.verdict(), adapter.asked)
+    };
+    let (verdict, questions) = run(0, false);
+    assert_eq!(verdict, Verdict::Holds);
+    for at in 1..questions {
+        assert_eq!(run(at, false).0, Verdict::Violated, "{at}");
+        assert_eq!(run(at, true).0, Verdict::Inconclusive, "{at}");
+    }
+}
+
+#[test]
+fn walks_for_a_time_have_a_least_number() {
+    let mut options = Options::default();
+    options.walks = Some(Walks::Time(Duration::ZERO));
+    assert_eq!(raft(&options, |_, _| {}).walks.count(), 100);
 }
 
 /// Replaces a random part of a value by a random value.
