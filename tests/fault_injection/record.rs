@@ -656,3 +656,10 @@ fn record_names_the_package_of_a_missing_server() {
         assert!(said.starts_with("error:"), "{said}");
     }
 }
+
+#[test]
+fn a_demonstration_of_a_system_that_is_not_installed_is_inconclusive() {
+    let arguments = ["record", "--demonstrations=1", "--demo", "cut-off-member"];
+    let output = Command::new(quorate()).args(arguments).env("PATH", "").output().expect("it runs");
+    assert_eq!(output.status.code(), Some(3), "{output:?}");
+}

@@ -195,3 +195,10 @@ fn every_engine_finds_the_same_counts_in_small_models_of_the_suite() {
         }
     }
 }
+
+#[test]
+fn a_way_to_store_states_that_fails_makes_the_benchmark_inconclusive() {
+    let bench = "bench --scale --protocol raft --scope small --set terms=1 --memory-limit 1 --runs 1 --format json";
+    let (code, report) = common::json(&common::quorate(), &Vec::from_iter(bench.split(' ')));
+    assert_eq!(code, 3, "{report}");
+}

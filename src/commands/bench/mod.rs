@@ -98,7 +98,8 @@ pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> 
         output::human(&context.program(), &measured)
     };
     crate::output::print(&text)?;
-    Ok(if is_interrupted { Exit::Inconclusive } else { Exit::Holds })
+    let least = if is_interrupted { Exit::Inconclusive } else { Exit::Holds };
+    Ok(measured.comparisons.iter().map(Comparison::exit).fold(least, Exit::max))
 }
 
 /// Runs the engines or judges of a task in turn: each of them once in each of `runs` rounds. After Ctrl-C,

@@ -77,7 +77,18 @@ pub(super) fn run(context: &Context, args: &BenchArgs, protocol: &str) -> Result
         true => json(&command, &rows, is_interrupted)?,
         false => human(&format!("{} {command}", context.program()), &rows),
     })?;
-    Ok(if is_interrupted { Exit::Inconclusive } else { Exit::Holds })
+    Ok(match counts_differ(&rows) {
+        true => Exit::Violated,
+        false if is_interrupted || rows.iter().any(|row| row.missing.is_some()) => {
+            Exit::Inconclusive
+        }
+        false => Exit::Holds,
+    })
+}
+
+fn counts_differ(rows: &[Row]) -> bool {
+    let mut counts = rows.iter().flat_map(|row| &row.runs).map(|run| run.distinct_states);
+    counts.next().is_some_and(|first| counts.any(|count| count != first))
 }
 
 impl Subject<'_> {
@@ -177,8 +188,7 @@ fn human(command: &str, rows: &[Row; 4]) -> String {
     {
         text += &paragraph("  ", &format!("{way}: {}", output::reason(missing)), width());
     }
-    let mut counts = rows.iter().flat_map(|row| &row.runs).map(|run| run.distinct_states);
-    if counts.next().is_some_and(|first| counts.any(|count| count != first)) {
+    if counts_differ(rows) {
         text += "  The runs found different numbers of states: at least one of them is wrong.\n";
     }
     let explanation = "Each way has two threads, or two processes of one thread. The speed is a multiple of that in \

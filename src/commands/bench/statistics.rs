@@ -2,6 +2,7 @@
 
 use super::process::{NoMeasurement, Run, RunResult};
 use super::tasks::{Competitor, Task};
+use crate::runtime::error::Exit;
 
 /// A comparison with its measurements: one row for each engine or judge.
 pub(super) struct Comparison {
@@ -83,6 +84,16 @@ impl Comparison {
         all.all(|found| Some(found) == first)
     }
 
+    /// A competitor that reaches a limit is measured as slower than that, but one that fails is not measured at all.
+    pub(super) fn exit(&self) -> Exit {
+        let has_failed = |row: &Row| matches!(row.missing, Some(NoMeasurement::Failed(_)));
+        match self.agrees() {
+            false => Exit::Violated,
+            true if self.rows.iter().any(has_failed) => Exit::Inconclusive,
+            true => Exit::Holds,
+        }
+    }
+
     /// For a competitor that was stopped at a limit, returns the time until it was stopped, as a multiple of
     /// the median time of the first competitor. The real ratio is larger. Returns `None` for any other
     /// competitor.
@@ -162,6 +173,17 @@ mod tests {
         let more_than = |index: usize| comparison.more_than(&comparison.rows[index]);
         assert_eq!([more_than(0), more_than(1), more_than(2)], [None, Some(20.0 / 3.0), None]);
         assert_eq!((comparison.rounds(), comparison.agrees()), (3, true));
+    }
+
+    #[test]
+    fn a_competitor_that_differs_or_fails_is_no_success() {
+        let mut differing = row(&[(1.0, 1.0)]);
+        differing.runs[0].found = RunResult::States(99);
+        let failed = Row { missing: Some(NoMeasurement::Failed(String::new())), ..row(&[]) };
+        let exits = [row(&[(2.0, 1.0)]), differing, failed].map(|other| {
+            Comparison { task: Task::default(), rows: vec![row(&[(1.0, 1.0)]), other] }.exit()
+        });
+        assert_eq!(exits, [Exit::Holds, Exit::Violated, Exit::Inconclusive]);
     }
 
     #[test]

@@ -48,7 +48,8 @@ pub(super) fn run(
     };
     output::print(&text)?;
     let is_shown = rows.iter().all(|row| row.runs() == times && row.confirmed() == times);
-    Ok(if is_shown { Exit::Holds } else { Exit::Inconclusive })
+    let is_complete = !rows.is_empty() && !is_stopped(watch);
+    Ok(if is_shown && is_complete { Exit::Holds } else { Exit::Inconclusive })
 }
 
 fn is_stopped(watch: &Watch) -> bool {
