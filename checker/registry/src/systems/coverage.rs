@@ -83,15 +83,16 @@ fn first_name(text: &str) -> Option<String> {
 /// the commands of one variant contain different variants, as `Request(Put(1))` and `Request(Get)` do, these belong to
 /// the kind. `None` for a command without any variant.
 pub(crate) fn kinds_of_commands(commands: &[String]) -> Vec<Option<String>> {
-    let kind = |command: &String| {
-        let outer = first_name(command);
-        let alike = || commands.iter().filter(|other| first_name(other) == outer);
-        let mut inner = capitalised_words(command);
-        inner.retain(|word| alike().any(|other| !capitalised_words(other).contains(word)));
+    let named: Vec<_> =
+        commands.iter().map(|one| (first_name(one), capitalised_words(one))).collect();
+    let kind = |(outer, inner): &(Option<String>, Vec<&str>)| {
+        let alike = || named.iter().filter(|(other, _)| other == outer);
+        let inner =
+            inner.iter().copied().filter(|word| alike().any(|(_, other)| !other.contains(word)));
         let words: Vec<&str> = outer.as_deref().into_iter().chain(inner).collect();
         (!words.is_empty()).then(|| words.join(" "))
     };
-    commands.iter().map(kind).collect()
+    named.iter().map(kind).collect()
 }
 
 /// Returns the names of types and variants in a `Debug` text. Words within strings are left out.
