@@ -5,8 +5,12 @@
 //! This test is a program that runs itself. If the variable `QUORATE_TEST_PROTOCOL` is set, it is a command line
 //! with the broken protocol.
 
+#[path = "common/neutral_options.rs"]
+mod neutral_options;
+
 use std::borrow::Cow;
 use std::process::{Command, ExitCode, Output};
+use std::sync::LazyLock;
 
 use quorate::checker::system::{Condition, Environment, Ignored, Pending, Property, Protocol};
 use quorate::models::registry::{Bug, Describe, Scope, SimulationHints};
@@ -14,6 +18,8 @@ use quorate::stateright::actor::{Actor, Id, Out};
 
 /// Variable that makes this program a command line instead of a test.
 const AS_COMMAND: &str = "QUORATE_TEST_PROTOCOL";
+
+static MISTAKE: LazyLock<Option<String>> = LazyLock::new(|| std::env::var(AS_COMMAND).ok());
 
 fn main() -> ExitCode {
     if std::env::var_os(AS_COMMAND).is_some() {
@@ -44,6 +50,7 @@ fn main() -> ExitCode {
     ignored_parts_are_reported();
     a_wrong_reduction_is_switched_off();
     random_runs_follow_the_scopes();
+    no_option_takes_a_stage_away();
     ExitCode::SUCCESS
 }
 
@@ -108,6 +115,35 @@ fn random_runs_follow_the_scopes() {
     }
     let (text, _) = output(&["--scope", "all"]);
     assert!(text.contains("30,000 random runs"), "{text}");
+}
+
+fn no_option_takes_a_stage_away() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let program = std::env::current_exe().expect("this program");
+    // Only random runs, unbounded faults and bounded faults find these mistakes, in this order.
+    let rows = [
+        ("in-no-scope", "--scope all"),
+        ("counts-twice", ""),
+        ("counts-twice", "--scope all"),
+        ("in-flight", ""),
+    ];
+    for (mistake, scope) in rows {
+        let exit = |options: &str| {
+            let folder = tempfile::tempdir_in(&directory).expect("a directory");
+            let words = format!("check broken {scope} {options}");
+            let mut check = Command::new(&program);
+            check.args(words.split_whitespace()).env(AS_COMMAND, mistake).current_dir(&folder);
+            check.output().expect("it runs").status.code()
+        };
+        assert_eq!(exit(""), Some(1), "{mistake}");
+        for options in neutral_options::OF_CHECK
+            .iter()
+            .chain(neutral_options::OF_MODELS)
+            .chain(neutral_options::OF_BOTH)
+        {
+            assert_ne!(exit(options), Some(0), "{mistake} {scope} {options}");
+        }
+    }
 }
 
 fn command(arguments: &[&str]) -> Output {
@@ -176,12 +212,18 @@ impl Describe for Broken {
 
     fn protocol(&self, bounds: &Bounds, bug: Option<&'static str>) -> Sender {
         assert!(bug != Some("at-the-beginning"), "the beginning is broken");
+        // A mistake of which the command line knows nothing, as after an edit.
+        let bug = bug.or(MISTAKE.as_deref());
         let bug = bug.filter(|bug| *bug != "in-no-scope" || bounds.rare == 1);
         Sender { bug, commands: bounds.commands }
     }
 
     fn hints_for_simulation(&self) -> SimulationHints {
         SimulationHints::new(&[&["rare"]], &["anything"])
+    }
+
+    fn wants_unbounded_faults(&self) -> bool {
+        MISTAKE.as_deref() == Some("counts-twice")
     }
 
     fn message_kinds(&self) -> &'static [&'static str] {
@@ -203,20 +245,20 @@ impl Sender {
 
 impl Actor for Sender {
     type Msg = ();
-    type State = bool;
+    type State = u8;
     type Timer = ();
     type Storage = ();
     type Random = ();
 
-    fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> bool {
+    fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> u8 {
         out.send(id, ());
-        false
+        0
     }
 
-    fn on_msg(&self, _: Id, is_read: &mut Cow<bool>, _: Id, (): (), _: &mut Out<Self>) {
+    fn on_msg(&self, _: Id, read: &mut Cow<u8>, _: Id, (): (), _: &mut Out<Self>) {
         assert!(self.bug != Some("in-the-handler"), "the handler is broken");
-        if self.has_wrong_reduction() || self.bug == Some("in-no-scope") {
-            *is_read.to_mut() = true;
+        if self.has_wrong_reduction() || matches!(self.bug, Some("in-no-scope" | "counts-twice")) {
+            *read.to_mut() = 2.min(**read + 1);
         }
     }
 }
@@ -238,9 +280,20 @@ impl Protocol for Sender {
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        let holds =
-            |own: &Sender, _, is_read: &bool| !is_read || own.bug == Some("obsolete-harmless");
-        vec![Property::always("anything", "nothing", Condition::Actor(holds))]
+        let holds = |own: &Sender, _, read: &u8| {
+            *read <= u8::from(matches!(own.bug, Some("obsolete-harmless" | "counts-twice")))
+        };
+        let is_quiet = Condition::System(|view| view.state.network.in_flight().is_empty());
+        let quiet = (self.bug == Some("in-flight"))
+            .then(|| Property::always("quiet", "no message", is_quiet));
+        [Property::always("anything", "nothing", Condition::Actor(holds))]
+            .into_iter()
+            .chain(quiet)
+            .collect()
+    }
+
+    fn reads_network(&self, _: &str) -> Option<bool> {
+        Some(true)
     }
 
     fn is_obsolete(&self, _: &Pending<'_, Self>) -> bool {

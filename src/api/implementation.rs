@@ -48,7 +48,7 @@
 
 #[doc(inline)]
 pub use ::implementation::{
-    Check, CountedTimer, Error, Event, Facts, LargestField, Outbox, Outcome, Server, Stage,
+    Cause, Check, CountedTimer, Error, Event, Facts, LargestField, Outbox, Outcome, Server, Stage,
     Unchecked,
 };
 #[doc(no_inline)]

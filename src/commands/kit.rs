@@ -1,11 +1,14 @@
-//! The folder of `--kit`, in which a test finds its counterexample.
+//! The folder of `--kit`, in which a test finds its counterexample, or the cause of an error.
 
 use std::fs;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use models::registry::{Instance, SavedCounterexample};
+use serde_json::json;
 
 use crate::files::{self, ResultFile, html_report};
+use crate::output;
 use crate::output::outcome::Outcome;
 use crate::runtime::command_context::Registry;
 use crate::runtime::error::Failure;
@@ -13,11 +16,15 @@ use crate::runtime::error::Failure;
 const COUNTEREXAMPLE: &str = "counterexample.json";
 const PAGE: &str = "counterexample.html";
 const REQUESTS: &str = "requests.jsonl";
+const CAUSE: &str = "cause.json";
 
 /// Removes the results of an earlier run, which a kit would take for new ones. Refuses to remove any other file.
 pub(super) fn clear(folder: &Path) -> Result<(), Failure> {
     if !folder.exists() {
         return Ok(());
+    }
+    if fs::read(folder.join(CAUSE)).is_ok_and(|text| text.starts_with(br#"{"cause":"#)) {
+        fs::remove_file(folder.join(CAUSE)).map_err(|error| files::unwritable(folder, error))?;
     }
     let paths = [COUNTEREXAMPLE, PAGE, REQUESTS].map(|name| folder.join(name));
     let [counterexample, page, requests] = &paths;
@@ -38,16 +45,31 @@ pub(super) fn write(
     outcome: &Outcome,
 ) -> Result<(), Failure> {
     let unwritable = |error| files::unwritable(folder, error);
-    if !folder.exists() {
-        fs::create_dir_all(folder).map_err(unwritable)?;
-        fs::write(folder.join(".gitignore"), "*\n").map_err(unwritable)?;
-    }
+    create(folder).map_err(unwritable)?;
     let explained = instance.explained(saved);
     files::write_json(&folder.join(COUNTEREXAMPLE), ResultFile::Counterexample, &explained)?;
     let mut page = html_report::counterexample(registry, Some(saved))?;
     page.outcome = outcome.json();
     files::write_text(&folder.join(PAGE), ResultFile::Page, &explorer::report_on_page(&page)?)?;
     fs::write(folder.join(REQUESTS), requests.join("\n") + "\n").map_err(unwritable)
+}
+
+/// Leaves the cause of a failure, if it has one, for the kit to read and remove. Only the kit's advice depends on it.
+pub(super) fn write_cause(folder: &Path, failure: &Failure) {
+    let Some(cause) = failure.cause else { return };
+    let path = folder.join(CAUSE);
+    let file = create(folder).and_then(|()| fs::File::create_new(&path));
+    if let Err(error) = file.and_then(|mut file| writeln!(file, "{}", json!({"cause": cause}))) {
+        output::note(&files::unwritable(&path, error).message);
+    }
+}
+
+fn create(folder: &Path) -> io::Result<()> {
+    if folder.exists() {
+        return Ok(());
+    }
+    fs::create_dir_all(folder)?;
+    fs::write(folder.join(".gitignore"), "*\n")
 }
 
 /// Returns the page of the counterexample, if there is one.

@@ -57,6 +57,6 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
 impl From<WrongSetting> for Failure {
     fn from(wrong: WrongSetting) -> Failure {
         let kind = if wrong.is_unknown { Kind::UnknownName } else { Kind::Bounds };
-        Failure { kind, message: wrong.to_string(), hint: wrong.hint() }
+        Failure { kind, message: wrong.to_string(), hint: wrong.hint(), cause: None }
     }
 }

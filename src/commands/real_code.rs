@@ -51,7 +51,10 @@ impl<'a> RealCode<'a> {
         let code = watch
             .stopped()
             .and(waiting::given_up("the first answers of the adapter"))
-            .map_or_else(|| Ok(code?), Err)?;
+            .map_or_else(|| Ok(code?), Err)
+            .inspect_err(|failure| {
+                kit.into_iter().for_each(|folder| kit::write_cause(folder, failure))
+            })?;
         let registry = vec![code.listed()].leak();
         let context = Context { registry, command: context.command.clone(), ..*context };
         Ok(RealCode { code, context, watch, args, kit, unwritten })
@@ -67,7 +70,9 @@ impl<'a> RealCode<'a> {
         if let Some((path, error)) = self.args.transcript.as_ref().zip(self.unwritten.get()) {
             output::note(&files::unwritable(path, error.to_string()).message);
         }
-        result.map_err(|failure| self.code.take_error().map_or(failure, Failure::from))
+        result.map_err(|failure| self.code.take_error().map_or(failure, Failure::from)).inspect_err(
+            |failure| self.kit.into_iter().for_each(|folder| kit::write_cause(folder, failure)),
+        )
     }
 
     /// Returns the end of a command line that names this adapter.

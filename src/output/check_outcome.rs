@@ -1,11 +1,13 @@
 //! The outcomes of `check`: on one scope, on all scopes, and on a table of networks. Each property is a check.
 
 use checker::Verdict;
+use checker::search::liveness::Outlook;
 use checker::search::{PropertyReport, PropertyVerdict};
 use models::registry::{Covered, EventView, Listed, StateView};
+use simulation::stages::Stage;
 
 use super::check::result_data::{CheckRun, ImpossibleScope, NetworkRun, NetworkTable};
-use super::check::{self, real_code, scope_all, unbounded_faults};
+use super::check::{self, real_code, scope_all, stages, unbounded_faults};
 use super::counterexample::{self, ShownPath};
 use super::formatting::{counted, width};
 use super::liveness;
@@ -26,6 +28,7 @@ pub(crate) fn of_scope(run: &CheckRun<'_>) -> Outcome {
         let is_violated = verdict == Some(Exit::Violated);
         outcome.checks.push(Check {
             summary,
+            names_subject: is_violated,
             evidence: is_violated.then(|| trace(run, property)).flatten().unwrap_or_default(),
             took: std::mem::take(&mut took),
             ..Check::new(&suite, &class, property.name, verdict)
@@ -38,16 +41,18 @@ pub(crate) fn of_scope(run: &CheckRun<'_>) -> Outcome {
     }
     outcome.checks.extend(run.liveness.iter().flat_map(|judged| goals(judged, &suite, &class)));
     outcome.not_checked.extend(check::ignored(run.instance).into_iter().map(str::to_owned));
+    let unjudged = run.scale.iter().flat_map(|scale| &scale.unjudged);
+    outcome.not_checked.extend(
+        unjudged.map(|name| format!("`{name}`, which is newer than the trusted checkpoint")),
+    );
     if let Some(facts) = &run.real {
         outcome.not_checked.extend(real_code::not_checked(&facts.unchecked, &facts.not_explored));
     }
-    if run.added.is_some_and(|added| !added.holds()) {
-        outcome.not_checked.push("unbounded faults, whose search has no verdict".to_owned());
-    }
+    run.others().for_each(|stage| stages::add_to(&mut outcome, stage, &suite, &class));
     if run.verdict() == Verdict::Holds {
         outcome.not_checked.push(format!("anything beyond the bounds {}", check::bounds_of(run)));
     }
-    // A suspicion, or a scope that was too small, is no property of the search.
+    // A scope that was too small is no property of the search.
     let verdict = Some(run.verdict().into());
     match outcome.checks.iter().any(|check| check.verdict == verdict) {
         true => outcome,
@@ -67,7 +72,7 @@ fn verdict_on(run: &CheckRun<'_>, property: &Property) -> (Option<Exit>, String)
         PropertyVerdict::Violated if run.instance.questions().contains(&property.name) => {
             (None, "a question, whose answer is no violation")
         }
-        PropertyVerdict::Violated if is_open => {
+        PropertyVerdict::Violated if check::lacks_reach(run) => {
             (Some(Exit::Inconclusive), "not reached, so the invariants say little")
         }
         PropertyVerdict::Violated => (None, "not reached: the changed bounds may be the reason"),
@@ -92,12 +97,17 @@ fn trace(run: &CheckRun<'_>, property: &Property) -> Option<String> {
 /// unexpected violation, or else a summary.
 pub(crate) fn of_scopes(
     (program, protocol): (&str, &dyn Listed),
-    runs: &[CheckRun<'_>],
+    (runs, random): (&[CheckRun<'_>], Option<&Stage>),
     impossible: &[ImpossibleScope],
     never_fired: &[Covered],
 ) -> Outcome {
     let mut all = Outcome::default();
     for run in runs {
+        let mut others = Outcome::default();
+        run.others().for_each(|stage| stages::add_to(&mut others, stage, "", ""));
+        let scope = run.instance.scope();
+        all.not_checked
+            .extend(others.not_checked.iter().map(|gap| format!("in the scope {scope}, {gap}")));
         for mut check in of_scope(run).checks {
             let is_known = run.instance.known_violation() == Some(&check.name);
             if is_known && check.verdict == Some(Exit::Violated) {
@@ -121,10 +131,14 @@ pub(crate) fn of_scopes(
     // Nothing is known about a rule that never acts, so the verdict cannot be "holds".
     let idle = never_fired.iter().map(|one| open(&scope_all::event(one), "never did anything"));
     all.checks.extend(idle);
-    let report = match wrong {
+    random
+        .into_iter()
+        .for_each(|stage| stages::add_to(&mut all, stage, protocol.name(), protocol.name()));
+    let mut report = match wrong {
         Some(run) => of_scope(run),
-        None => scope_all::summary((program, protocol), all.exit(), runs, never_fired),
+        None => scope_all::summary((program, protocol), all.exit(), (runs, random), never_fired),
     };
+    report.not_checked.append(&mut all.not_checked);
     Outcome { checks: all.checks, ..report }
 }
 
@@ -150,9 +164,12 @@ pub(crate) fn of_networks(table: &NetworkTable<'_>, details: String) -> Outcome 
 
 fn goals(judged: &NetworkRun, suite: &str, class: &str) -> Vec<Check> {
     let checks = judged.goals.iter().map(|goal| {
-        let name = format!("{} in the network {}", goal.goal.name, judged.network.name);
+        let name = liveness::text::check_name(judged, goal);
         Check {
-            summary: liveness::text::headline(goal),
+            summary: match goal.outlook {
+                Outlook::Undecided(_) => liveness::text::headline(goal),
+                _ => goal.summary(),
+            },
             evidence: goal.lasso.iter().map(|lasso| liveness::text::show(lasso, width())).collect(),
             ..Check::new(suite, class, &name, Some(judged.verdict_on(goal).into()))
         }

@@ -153,7 +153,10 @@ pub(crate) fn check<'a>(run: &'a CheckRun<'a>) -> Check<'a> {
         generated_states: has_states.then_some(report.generated),
         depth: has_states.then_some(report.depth),
         complete: report.complete,
-        limit_reached: report.cut.map(|cut| cut.name()),
+        limit_reached: report
+            .cut
+            .or(run.others().find_map(|stage| stage.cut()))
+            .map(|cut| cut.name()),
         seconds: report.elapsed.as_secs_f64(),
         total_seconds: run.total_seconds,
         states_per_second: has_states.then_some(run.states_per_second()),
@@ -403,7 +406,10 @@ fn named_values(bound: &'static BoundSpec) -> Vec<NamedValue<'static>> {
 
 /// Returns the reason why there is no result.
 pub(super) fn error(failure: &Failure) -> Value {
-    json!({ "kind": failure.kind.name(), "message": failure.message, "hint": failure.hint })
+    let mut error =
+        json!({ "kind": failure.kind.name(), "message": failure.message, "hint": failure.hint });
+    failure.cause.into_iter().for_each(|cause| error["cause"] = json!(cause));
+    error
 }
 
 pub(crate) fn failure(failure: &Failure) -> Value {

@@ -6,7 +6,7 @@ use models::registry::{Explained, Listed};
 use serde::Serialize;
 use simulation::{Finding, Report, Symptom};
 
-use super::check::{bounds, real_code, scope_all};
+use super::check::{bounds, real_code, scope_all, stages};
 use super::counterexample::{self, ShownPath};
 use super::formatting::{UNBROKEN, bytes, counted, paragraph, seconds, thousands, width};
 use super::liveness;
@@ -70,6 +70,7 @@ impl Simulated<'_> {
             let gaps = &mut outcome.not_checked;
             gaps.push("all other runs: random runs are no proof".to_owned());
             gaps.extend(self.report.not_checked.iter().map(|name| format!("`{name}`")));
+            gaps.extend(stages::open_recoveries(&self.report.recovery));
             if let Some(real) = &self.real {
                 gaps.extend(real_code::not_checked(real.unchecked, &real.not_explored));
             }

@@ -105,11 +105,12 @@ pub(crate) struct Failure {
     pub(crate) kind: Kind,
     pub(crate) message: String,
     pub(crate) hint: Option<String>,
+    pub(crate) cause: Option<implementation::Cause>,
 }
 
 impl Failure {
     pub(crate) fn new(kind: Kind, message: impl Into<String>) -> Failure {
-        Failure { kind, message: message.into(), hint: None }
+        Failure { kind, message: message.into(), hint: None, cause: None }
     }
 
     pub(crate) fn hint(self, hint: impl Into<String>) -> Failure {
@@ -128,7 +129,7 @@ impl Failure {
         let mut passwords = Passwords::default();
         passwords.add_from_arguments(&words);
         let mask = |text: String| passwords.masked(&text);
-        Failure { kind: self.kind, message: mask(self.message), hint: self.hint.map(mask) }
+        Failure { message: mask(self.message), hint: self.hint.map(mask), ..self }
     }
 
     /// Converts an error of clap. Its first paragraph becomes the message, and the others become the hint.
@@ -169,7 +170,7 @@ impl From<RequestError> for Failure {
             }
             _ => error.hint(),
         };
-        Failure { kind, message: error.to_string(), hint }
+        Failure { hint, ..Failure::new(kind, error.to_string()) }
     }
 }
 
@@ -218,15 +219,15 @@ impl From<explorer::Problem> for Failure {
             Problem::Panicked(_) => Kind::Model,
             Problem::Internal(_) => Kind::Internal,
         };
-        Failure { kind, message: problem.to_string(), hint: problem.hint() }
+        Failure { kind, message: problem.to_string(), hint: problem.hint(), cause: None }
     }
 }
 
 impl From<implementation::Error> for Failure {
     fn from(error: implementation::Error) -> Failure {
         match error {
-            implementation::Error::Adapter { message, hint, .. } => {
-                Failure::new(Kind::Adapter, message).hint(hint)
+            implementation::Error::Adapter { message, hint, cause, .. } => {
+                Failure { cause, ..Failure::new(Kind::Adapter, message).hint(hint) }
             }
             implementation::Error::Request(error) => error.into(),
             implementation::Error::Search(error) => error.into(),
@@ -242,6 +243,9 @@ impl From<SearchError> for Failure {
             (SearchError::Panicked { .. }, Some(place)) => failure.hint(format!(
                 "the message of the panic was: {place}. The properties were not judged"
             )),
+            (SearchError::Unconfirmed { .. }, _) => {
+                Failure { cause: Some(implementation::Cause::NotDeterministic), ..failure }
+            }
             _ => failure,
         }
     }

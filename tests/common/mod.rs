@@ -6,6 +6,7 @@ pub mod certificates;
 pub mod document_commands;
 #[cfg(target_os = "linux")]
 pub mod long_running_inputs;
+pub mod neutral_options;
 pub mod options;
 #[cfg(target_os = "linux")]
 pub mod record_command;

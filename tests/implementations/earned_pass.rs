@@ -28,18 +28,15 @@ fn the_random_runs_and_the_growing_searches_each_find_what_one_scope_would_miss(
         ("unused_event.py", "snapshots are intact"),
         ("one_read.py", "linearizability"),
     ] {
-        // `--keep-going` leaves the random runs out.
-        for (options, unit) in [("", "run"), ("--keep-going", "state")] {
-            let result = on("check", options, adapter);
-            let mut stages =
-                result.1["implementation"]["stages"].as_array().expect("a list").iter();
-            let finder = stages.find(|stage| stage["result"] == "violated").expect(adapter);
-            assert_eq!(
-                (violated(&result), &finder["unit"]),
-                ((1, property), &json!(unit)),
-                "{adapter}"
-            );
-        }
+        let result = on("check", "--keep-going", adapter);
+        let stages = result.1["implementation"]["stages"].as_array().expect("a list").iter();
+        let finders = stages.filter(|stage| stage["result"] == "violated");
+        let is_sampled: Vec<_> = finders.map(|stage| stage["unit"] == "run").collect();
+        assert_eq!(
+            (violated(&result), &*is_sampled),
+            ((1, property), &[true, false][..]),
+            "{adapter}"
+        );
     }
 }
 

@@ -5,3 +5,4 @@ mod earned_pass;
 mod kits;
 mod optional_parts;
 pub mod real_code;
+mod verdict_rule;

@@ -131,7 +131,7 @@ fn a_process_that_ends_or_hangs_in_a_step_is_a_counterexample() {
     );
     let message = report["error"]["message"].to_string();
     assert!(
-        code == 2 && message.contains("but not when a new process repeated the step"),
+        code == 2 && message.contains("does not always recur: S1 failed: the adapter ended"),
         "{message}"
     );
 }
@@ -156,7 +156,8 @@ fn the_skeleton_runs_and_is_not_green() {
     let (code, report) = run("check", "--junit j.xml -- python3 adapter.py", folder.path());
     assert_eq!((code, &report["not_reached"][0]), (3, &"a leader is elected".into()));
     let junit = std::fs::read_to_string(folder.path().join("j.xml")).expect("a file");
-    assert!(junit.contains("errors=\"3\""), "{junit}");
+    // Three properties are not reached, and neither sample has recovered.
+    assert!(junit.contains("errors=\"5\""), "{junit}");
 
     let page =
         std::fs::read_to_string(Path::new(EXAMPLES).join("../docs/json.md")).expect("the page");

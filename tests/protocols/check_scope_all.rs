@@ -65,7 +65,7 @@ fn a_scope_cut_by_a_limit_makes_the_verdict_inconclusive() {
     assert!(scopes.len() > 10 && scopes.iter().all(|scope| scope["distinct_states"] != 0));
     assert_eq!(report["impossible"], Value::Array(Vec::new()));
     let junit = std::fs::read_to_string(directory.path().join("report.xml")).expect("a report");
-    assert_eq!(junit.matches("<testsuite ").count(), scopes.len());
+    assert_eq!(junit.matches("<testsuite ").count(), scopes.len() + 1, "one for the random runs");
 }
 
 #[test]

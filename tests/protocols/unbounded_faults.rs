@@ -68,8 +68,13 @@ fn a_path_that_is_saved_without_bounds_replays() {
 #[test]
 fn a_property_that_is_left_out_is_named_and_its_bug_does_not_pass() {
     let (code, report) = check("two-phase-commit --bug client-not-told", Path::new("."));
+    assert_eq!(
+        (code, &report["counterexample"]["property"]),
+        (1, &json!("the client is told the outcome"))
+    );
+    let (code, report) = check("two-phase-commit --scope small", Path::new("."));
     let names = report["unbounded_faults"]["not_checked"].as_array().expect("names");
-    assert!(code == 3 && names.contains(&json!("the client is told the outcome")), "{report}");
+    assert!(code == 0 && names.contains(&json!("the client is told the outcome")), "{report}");
 }
 
 #[test]
@@ -115,8 +120,8 @@ fn real_code_fails_by_crashes_and_only_on_request_by_duplicates() {
     assert_eq!(run("replay", "c.json -- python3 counter.py restart 3", folder.path()).0, 1);
 
     let (code, report) = counter("", "deliver 3");
-    assert_eq!((code, &report["implementation"]["violated_by_duplicates"]), (0, &json!("rare")));
-    assert_eq!(report.get("unbounded_faults"), None);
+    assert_eq!((code, &report["implementation"]["violated_by_duplicates"]), (3, &json!("rare")));
+    assert_eq!(report["unbounded_faults"]["verdict"], "inconclusive");
     let (code, report) = counter("--set duplicates=1", "deliver 3");
     assert_eq!((code, &report["unbounded_faults"]["needs_duplicates"]), (1, &json!(true)));
 

@@ -2,7 +2,7 @@
 //!
 //! `bounds.rs` draws the bounds of a batch of runs, `runs/` chooses their events, `search.rs` spreads the batches over
 //! threads, and `shrinking/` makes a finding readable. These know a model only as a `Family`, which `protocol.rs` and
-//! `actor_model.rs` implement.
+//! `actor_model.rs` implement. `stages.rs` puts random runs and searches in a row, as every `check` does.
 //!
 //! Only counters and a bounded set of behaviours outlive a batch. The shrinker counts its effort in steps, so its
 //! result does not depend on the machine. In real code, a server's state is identified by the events that led to it, so
@@ -17,6 +17,8 @@ mod runs;
 mod search;
 mod settings;
 mod shrinking;
+#[doc(hidden)]
+pub mod stages;
 mod summary;
 
 pub use actor_model::{ActorOutcome, simulate_actors};

@@ -24,6 +24,7 @@ use crate::summary::Summary;
 /// Random runs of a protocol, with all bounds drawn that a request does not pin.
 pub struct Simulation {
     pub(crate) protocol: &'static dyn Listed,
+    pub(crate) request: Request,
     pub(crate) ranges: Ranges,
 }
 
@@ -138,7 +139,11 @@ impl Simulation {
         protocol: &'static dyn Listed,
         request: &Request,
     ) -> Result<Simulation, RequestError> {
-        Ok(Simulation { protocol, ranges: Ranges::new(protocol, request)? })
+        Ok(Simulation {
+            protocol,
+            request: request.clone(),
+            ranges: Ranges::new(protocol, request)?,
+        })
     }
 
     /// Draws bounds as for a batch of runs, so that a benchmark can give them to other engines.
@@ -157,6 +162,7 @@ impl Simulation {
             self.protocol.stoppable(&|| search.is_stopped(), &mut || result = Some(search.run()));
         let (mut summary, found) = result.expect("the search has run")?;
         let hints = self.protocol.simulation_hints();
+        summary.needs_recovery = hints.healed_scope.is_some();
         if may_hang {
             summary.objection = Some("a step may hang; a shorter --answer-time shows which");
         } else if hints.must_reach_all
@@ -164,8 +170,6 @@ impl Simulation {
             && summary.never_reached().iter().any(|name| !hints.excused.contains(name))
         {
             summary.objection.get_or_insert("a `sometimes` property was not reached");
-        } else if hints.healed_scope.is_some() && summary.is_cut_before_recovery() {
-            summary.objection.get_or_insert("the time was too short to test progress");
         }
         let confirm = |found: Found| {
             let finding =
@@ -174,7 +178,10 @@ impl Simulation {
         };
         let finding = found.map(confirm).transpose()?;
         let verdict = summary.verdict(finding.as_ref().and_then(Finding::violated).is_some());
-        Ok(Outcome { verdict, summary, finding })
+        match self.protocol.simulation_hints().failure {
+            Some(message) if verdict != Verdict::Violated => Err(SearchError::Panicked { message }),
+            _ => Ok(Outcome { verdict, summary, finding }),
+        }
     }
 
     /// Executes a finding again; `None` if it does not show its goal this time.

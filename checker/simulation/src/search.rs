@@ -96,12 +96,18 @@ impl<'a> Search<'a> {
             let is_violated =
                 found.as_ref().is_some_and(|found| found.case.goal != Goal::Suspicion);
             let cut = self.watch.stopped().filter(|_| !is_violated);
+            let tally = std::mem::take(&mut *lock(&self.tally));
+            let shortfall = match (run, runs) {
+                (Some(_), _) => Some("the run has not ended"),
+                (None, Some(_)) => Some("the time limit has come before the last run"),
+                (None, None) => tally.shortfall(),
+            };
             let summary = Summary {
                 elapsed: self.began.elapsed(),
                 cut,
                 requests: self.family.hints().requests.as_ref().map(|count| count.load(Relaxed)),
-                objection: cut.and(run).map(|_| "the run has not ended"),
-                ..std::mem::take(&mut *lock(&self.tally)).finish(self.size)
+                objection: cut.and(shortfall),
+                ..tally.finish(self.size)
             };
             found.iter_mut().filter(|_| is_violated).for_each(|found| self.shrink(found));
             Ok((summary, found))

@@ -12,7 +12,8 @@ pub struct Settings {
     pub seed: u64,
     /// Number of threads; by default, one for each core.
     pub threads: usize,
-    /// Limit on time; by default, 30 seconds. Shrinking may take half a second longer.
+    /// Limit on time; by default, 30 seconds. Shrinking may take half a second longer. A pass needs all
+    /// [`runs`](Settings::runs) to end within it, or else the first 300.
     pub time: Option<Duration>,
     /// Limit on the memory of the process, in bytes.
     pub memory: Option<u64>,

@@ -16,6 +16,10 @@ use crate::runs::batch::Batch;
 /// Highest number of behaviours that are remembered, so that memory stays bounded. Any other one counts as new.
 const MOST_BEHAVIOURS: usize = 1 << 18;
 
+/// Number of runs, from the first on, that have to end within a time limit. A slower machine gets no pass for less.
+const LEAST_RUNS: u64 = 300;
+const TOO_FEW_RUNS: &str = "the time was too short for the 300 runs that a pass needs";
+
 /// What the runs have covered. After a violation or a limit on time, the counts depend on the threads.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -44,6 +48,8 @@ pub struct Summary {
     pub recoveries: Recoveries,
     /// A reason against a pass that the counts do not show.
     pub(crate) objection: Option<&'static str>,
+    /// Whether progress is among the properties, so that healed runs without any result are no pass.
+    pub(crate) needs_recovery: bool,
 }
 
 /// How often a property was looked at.
@@ -92,9 +98,13 @@ impl Summary {
         self.properties.iter().filter(|one| one.expectation == Expectation::Sometimes)
     }
 
-    /// Whether runs have ended, but the time limit has come before the result of any healed one.
-    pub(crate) fn is_cut_before_recovery(&self) -> bool {
-        self.cut == Some(Cut::Time) && self.runs > 0 && self.recoveries.decided() == 0
+    pub(crate) fn doubt_on_recovery(&self) -> Option<&'static str> {
+        let Recoveries { suspected, undecided, .. } = self.recoveries;
+        if suspected > 0 {
+            return Some("the cluster may not recover from faults");
+        }
+        (self.needs_recovery && undecided > 0 && self.recoveries.decided() == 0)
+            .then_some("no healed run has shown whether the cluster recovers")
     }
 
     /// Says why runs without a violation are no pass; `None` if they are one.
@@ -108,8 +118,7 @@ impl Summary {
             _ if self.runs == 0 => Some("no run has ended"),
             _ if self.steps == 0 && self.requests.is_none() => Some("no event is possible"),
             _ if is_vacuous => Some("no `sometimes` property was reached"),
-            _ if self.recoveries.suspected > 0 => Some("the cluster may not recover from faults"),
-            _ => None,
+            _ => self.doubt_on_recovery(),
         }
     }
 
@@ -141,6 +150,8 @@ pub(crate) struct Tally {
     pub(crate) summary: Summary,
     /// For each behaviour, the number of runs before the first batch that has shown it.
     behaviours: FxHashMap<u64, u64>,
+    /// How many of the first [`LEAST_RUNS`] have ended.
+    first_runs: u64,
 }
 
 impl Tally {
@@ -152,6 +163,7 @@ impl Tally {
         (before, runs): (u64, u64),
         events: Vec<Covered>,
     ) {
+        self.first_runs += runs.min(LEAST_RUNS.saturating_sub(before));
         let summary = &mut self.summary;
         summary.runs += runs;
         summary.steps += batch.steps;
@@ -191,6 +203,11 @@ impl Tally {
                 summary.late_behaviours = 1;
             }
         }
+    }
+
+    /// Says why the runs are too few for a pass, if nobody has chosen their number.
+    pub(crate) fn shortfall(&self) -> Option<&'static str> {
+        (self.first_runs < LEAST_RUNS).then_some(TOO_FEW_RUNS)
     }
 
     /// Ends the counting. `batch` is the number of runs in a batch, any of which may have shown a behaviour first.

@@ -10,7 +10,8 @@ use serde_json::{Value, json};
 
 use crate::adapter::in_process::{self, NewAdapter};
 use crate::adapter::server::Server;
-use crate::connect::{Facts, Implementation, Settings};
+use crate::checked::{Checked, Facts};
+use crate::connect::{Implementation, Settings};
 use crate::error::Error;
 
 /// An exhaustive check of a [`Server`].
@@ -124,21 +125,18 @@ impl Check {
     ///
     /// # Errors
     /// A bound or an invariant does not exist, the servers are not deterministic, or their dumps are incomplete.
-    pub fn run(mut self) -> Result<Outcome, Error> {
+    pub fn run(self) -> Result<Outcome, Error> {
         let (launch, watch) = (in_process::launch(self.adapter, self.declaration), Watch::new());
         let code =
             Implementation::launch((launch, Vec::new()), &self.request, self.settings, &watch)?;
-        let instance =
-            code.listed().instance(&code.fit(&self.request, &mut self.options, &watch)?)?;
-        let checked = instance.check(&self.options, &watch);
-        let checked = checked.map_err(|error| code.cause_of(error))?;
+        let Checked { instance, report: checked, judgement, facts, .. } =
+            code.check(&self.request, &self.options, &watch)?;
         let witness = checked.report.counterexample().and_then(|(name, path)| {
             instance.witness(
                 name,
                 &path.steps.iter().map(|(event, _)| event.clone()).collect::<Vec<_>>(),
             )
         });
-        let (judgement, facts) = (instance.judge(&checked), code.facts(&*instance, &checked));
         let explanation = witness.map(|witness| witness.sentence);
         Ok(Outcome {
             verdict: judgement.verdict,
@@ -200,7 +198,7 @@ impl fmt::Display for Outcome {
             let unit = if report.distinct < report.explored { "set-states" } else { "states" };
             write!(text, "{} in {} {unit}", self.verdict.name(), report.explored)?;
             if let Some(name) = self.facts.violated_by_duplicates {
-                write!(text, " with bounded faults; a duplicate would violate `{name}`")?;
+                write!(text, "; a duplicate would violate `{name}`")?;
             }
             self.not_reached
                 .iter()

@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use checker::{SearchError, Watch};
 use registry::{CheckReport, Instance, Listed, Request, SavedCounterexample};
-use serde::Serialize;
 
 use crate::adapter::connection::{self, Launch};
 use crate::adapter::input;
-use crate::error::Error;
+use crate::checked::Facts;
+use crate::error::{Cause, Error};
 use crate::instance::Code;
 use crate::model::bounds::{Bounds, DEFAULT_SERVERS, SERVERS};
 use crate::model::description::{Description, HEALED};
@@ -20,8 +20,7 @@ use crate::model::invariants::{Invariants, NO_ERROR, Unchecked};
 use crate::model::timers::{CountedTimer, Timers};
 use crate::servers::node::Step;
 use crate::servers::session::Launcher;
-use crate::servers::{LargestField, NoOutcome, Servers, lock};
-use crate::stages::Stage;
+use crate::servers::{NoOutcome, Servers, lock};
 use crate::steps::steps_of;
 
 /// The choices of a user that concern the adapter.
@@ -52,43 +51,6 @@ impl Default for Settings {
 /// Real code behind an adapter that is running. Dropping the value ends the adapter.
 pub struct Implementation {
     pub(crate) code: &'static Code,
-}
-
-/// What a report on real code says beyond that on a model.
-#[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct Facts {
-    /// The invariants that were not checked.
-    pub unchecked: Vec<Unchecked>,
-    /// Number of distinct states of single servers.
-    pub server_states: usize,
-    /// Number of distinct steps that the adapter was asked for.
-    pub steps_asked: usize,
-    /// Number of paths by which equal dumps were compared; `None` if all states were explored, but this test
-    /// was not finished.
-    pub paths_sampled: Option<usize>,
-    /// The field with the most values, if a limit has ended the search.
-    pub largest_field: Option<LargestField>,
-    /// An invariant that is violated with unbounded faults, on a path with a duplicate that the adapter has not asked for.
-    /// The check then has bounded faults.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub violated_by_duplicates: Option<&'static str>,
-    /// The simulation and the searches by which the bounds were chosen, in their order.
-    pub stages: Vec<Stage>,
-    /// What random runs have seen in place of progress. The verdict is then at best inconclusive.
-    pub suspicion: Option<String>,
-    /// The options with which `simulate` repeats that run.
-    pub suspicious_run: Option<String>,
-    /// See [`Implementation::timers`].
-    pub timers: Vec<CountedTimer>,
-    /// See [`Implementation::ignored_fields`].
-    pub ignored_fields: Vec<String>,
-    /// See [`Implementation::remarks`].
-    pub remarks: Vec<String>,
-    /// See [`Implementation::not_explored`].
-    pub not_explored: Vec<&'static str>,
-    /// The adapter's goals, if random runs have reached them after their faults.
-    pub goals_reached: Vec<&'static str>,
 }
 
 impl Implementation {
@@ -129,7 +91,7 @@ impl Implementation {
                 simulated,
                 description,
                 command,
-                sampled: Mutex::default(),
+                sampled: Mutex::new(Some(0)),
                 fitted: Mutex::default(),
             })),
         })
@@ -142,7 +104,15 @@ impl Implementation {
 
     /// Returns the reason why a search or a walk has failed, if it is the adapter.
     pub fn take_error(&self) -> Option<Error> {
-        lock(&self.code.description.error).take()
+        let launcher = &self.code.description.any_cluster().launcher;
+        let failure = launcher.first_failure.get().or(launcher.discarded_failure.get()).cloned();
+        match lock(&self.code.description.error).take() {
+            Some(error) if !error.is_caused_by(Cause::NotDeterministic) => Some(error),
+            error => {
+                let difference = error.as_ref().map(Error::to_string);
+                failure.map(|failure| failure.with_remarks(difference.iter())).or(error)
+            }
+        }
     }
 
     /// Returns the adapter's error if that has caused this one.
@@ -189,7 +159,7 @@ impl Implementation {
         &self.code.description.invariants.goals
     }
 
-    /// Names what Quorate could explore, but the adapter has not used so far. Goals also need a run that `has_healed`.
+    /// Names what Quorate could explore, but the adapter has not used so far. Progress and goals need a run that `has_healed`.
     pub fn not_explored(&self, has_healed: bool) -> Vec<&'static str> {
         let (servers, invariants) =
             (self.code.description.any_cluster(), &self.code.description.invariants);
@@ -199,6 +169,7 @@ impl Implementation {
             (servers.launcher.has_timed.load(Relaxed), "drift"),
             (servers.declaration.has_calls, "call timeouts"),
             (!invariants.across_servers.is_empty(), "own invariants across servers"),
+            (!invariants.has_progress || has_healed, "progress"),
             (!invariants.goals.is_empty() && has_healed, "goals"),
         ];
         all.into_iter().filter(|(is_used, _)| !is_used).map(|(_, what)| what).collect()
@@ -206,34 +177,23 @@ impl Implementation {
 
     /// Returns the facts about the last check, which was that of this instance.
     pub fn facts(&self, instance: &dyn Instance, checked: &CheckReport) -> Facts {
+        if let Some(fitted) = self.code.fitted(instance) {
+            return fitted.facts.clone();
+        }
         let servers = self.code.servers_of(instance);
         let (server_states, steps_asked) = servers.sizes();
-        let is_endless = instance.unbounded_faults().is_some() && !checked.report.complete;
-        let is_cut = (checked.report.cut.is_some() || is_endless)
-            && checked.report.counterexample().is_none();
-        let fitted = lock(&self.code.fitted);
+        let is_cut = !checked.report.complete && checked.report.counterexample().is_none();
         Facts {
             unchecked: self.unchecked().to_vec(),
             server_states,
             steps_asked,
-            violated_by_duplicates: fitted.violated_by_duplicates,
-            stages: fitted.stages.clone(),
-            suspicion: fitted.suspicion.clone(),
-            suspicious_run: fitted.suspicious_run.clone(),
             timers: self.timers(),
             ignored_fields: self.ignored_fields(),
             remarks: self.remarks(),
-            not_explored: self.not_explored(fitted.has_healed),
-            goals_reached: if fitted.has_healed
-                && fitted.suspicion.is_none()
-                && checked.report.counterexample().is_none()
-            {
-                self.goals().to_vec()
-            } else {
-                Vec::new()
-            },
+            not_explored: self.not_explored(false),
             paths_sampled: *lock(&self.code.sampled),
             largest_field: is_cut.then(|| servers.largest_field()).flatten(),
+            ..Facts::default()
         }
     }
 }
@@ -268,10 +228,13 @@ fn describe(
     {
         defaults = defaults.with_rival_commands(&servers.declaration);
     }
-    servers.reports_hangs = invariants.has(NO_ERROR);
+    servers.reports_errors = invariants.has(NO_ERROR);
+    for node in &new {
+        servers.hand_over(node, invariants.failure_of(node))?;
+    }
     Ok(Description {
         scope: "default",
-        timers: Arc::new(Timers::of(&servers, &new)),
+        timers: Arc::new(Timers::of(&servers, &new, &invariants)?),
         clusters: Arc::new(Mutex::new([(count, Arc::new(servers))].into())),
         last_judged: Arc::default(),
         defaults,
@@ -283,6 +246,7 @@ fn describe(
 
 impl Drop for Implementation {
     fn drop(&mut self) {
+        lock(&self.code.fitted).take();
         for description in [&self.code.description, &self.code.simulated] {
             lock(&description.clusters).values().for_each(|servers| servers.close());
         }

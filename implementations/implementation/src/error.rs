@@ -15,6 +15,8 @@ pub enum Error {
         message: String,
         /// What its author can do about it.
         hint: String,
+        /// The kind of the fault, where a program may want to react to it.
+        cause: Option<Cause>,
     },
     /// A bound or an invariant does not exist, or a value is impossible.
     #[error(transparent)]
@@ -24,9 +26,33 @@ pub enum Error {
     Search(#[from] SearchError),
 }
 
+/// A kind of fault of an adapter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Cause {
+    /// The adapter has ended or answered with an error, where it should have begun or started a server.
+    NoStart,
+    /// The same steps have had different results.
+    NotDeterministic,
+    /// The same steps have ended with and without an error or a violation.
+    SporadicFailure,
+}
+
 impl Error {
     pub(crate) fn adapter(message: impl Into<String>, hint: impl Into<String>) -> Error {
-        Error::Adapter { message: message.into(), hint: hint.into() }
+        Error::Adapter { message: message.into(), hint: hint.into(), cause: None }
+    }
+
+    pub(crate) fn caused_by(mut self, new: impl Into<Option<Cause>>) -> Error {
+        if let Error::Adapter { cause, .. } = &mut self {
+            *cause = new.into();
+        }
+        self
+    }
+
+    pub(crate) fn is_caused_by(&self, wanted: Cause) -> bool {
+        matches!(self, Error::Adapter { cause, .. } if *cause == Some(wanted))
     }
 
     /// Adds lines that may name the cause.
@@ -40,7 +66,7 @@ impl Error {
     /// Returns the message, followed by the hint if there is one.
     pub(crate) fn with_hint(&self) -> String {
         match self {
-            Error::Adapter { message, hint } => format!("{message}\nhint: {hint}"),
+            Error::Adapter { message, hint, .. } => format!("{message}\nhint: {hint}"),
             other => other.to_string(),
         }
     }

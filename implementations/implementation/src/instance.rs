@@ -1,6 +1,7 @@
 //! Real code as an entry of the registry. Everything is as for a built-in protocol, except that a verdict is given
 //! only after a second look at the servers.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -16,16 +17,17 @@ use registry::{
 use stateright::Expectation;
 
 use crate::advice::advice;
+use crate::checked::Checked;
 use crate::error::Error;
 use crate::exported_test::exported_test;
 use crate::model::actor::RealServer;
 use crate::model::bounds::SERVERS;
 use crate::model::description::{Description, HEALED, SIMULATION};
-use crate::model::invariants::{HARMS, LEADER_CHANGES};
+use crate::model::invariants::HARMS;
 use crate::model::protocol::{IMPOSSIBLE, UNANSWERED};
 use crate::saved_steps::upgraded;
+use crate::servers::node::Step;
 use crate::servers::{NoOutcome, Servers, lock};
-use crate::stages::Fitted;
 use crate::steps::steps_of;
 
 pub(crate) struct Code {
@@ -37,7 +39,8 @@ pub(crate) struct Code {
     pub(crate) command: Vec<String>,
     /// Number of paths by which the last check has tested the dumps; `None` if that test was cut short.
     pub(crate) sampled: Mutex<Option<usize>>,
-    pub(crate) fitted: Mutex<Fitted>,
+    /// The result of [`fit`](crate::Implementation::fit), whose callers ask an instance for it.
+    pub(crate) fitted: Mutex<Option<Arc<Checked>>>,
 }
 
 impl Code {
@@ -57,6 +60,10 @@ impl Code {
         }
         let inner = self.in_scope(request.scope.as_deref()).instance(request)?;
         Ok(Guarded { code: self, servers: self.servers_of(&*inner), inner })
+    }
+
+    pub(crate) fn fitted(&self, instance: &dyn Instance) -> Option<Arc<Checked>> {
+        lock(&self.fitted).clone().filter(|fitted| fitted.instance.bounds() == instance.bounds())
     }
 
     pub(crate) fn actor_of(&self, instance: &dyn Instance) -> RealServer {
@@ -125,7 +132,9 @@ impl Listed for Code {
         hints.excused = self.description.excused();
         hints.healed_scope = self.healed.invariants.judges_healed_runs().then_some(HEALED);
         hints.heals_each_run = !self.healed.invariants.goals.is_empty();
-        hints.requests = Some(Arc::clone(&self.simulated.any_cluster().launcher.requests));
+        let launcher = &self.simulated.any_cluster().launcher;
+        hints.requests = Some(Arc::clone(&launcher.requests));
+        hints.failure = launcher.discarded_failure.get().map(Error::with_hint);
         hints
     }
 
@@ -164,9 +173,10 @@ impl Guarded {
         self.code.allows_search().map_err(|error| self.failed(error.into()))?;
         let servers = &self.servers;
         let search = || guarded(|| self.inner.check(options, watch));
-        let checked = servers
-            .launcher
-            .until(&|| watch.stopped().is_some_and(|cut| cut != Cut::Depth), search);
+        let checked = servers.launcher.until(
+            &|| watch.stopped().is_some_and(|cut| !matches!(cut, Cut::Depth | Cut::States)),
+            search,
+        );
         let has_given_up = servers.has_given_up.swap(false, Relaxed);
         let mut checked = checked??;
         // The servers have no bound on losses, and restart as often as they crash.
@@ -185,16 +195,10 @@ impl Guarded {
         }
         if has_given_up {
             leave_open(&mut checked);
+            checked.report.cut = checked.report.cut.or(watch.stopped());
         }
         shrink_paths(self, &mut checked, options.limits.time);
         Ok(checked)
-    }
-
-    fn confirm(&self, path: &Path<StateView, EventView>) -> Result<(), NoOutcome> {
-        self.servers.confirm(&steps_of(
-            &self.code.actor_of(self),
-            path.steps.iter().map(|(event, _)| event),
-        )?)
     }
 
     /// Keeps the error of the adapter, and returns one with its text.
@@ -205,39 +209,49 @@ impl Guarded {
         SearchError::Panicked { message }
     }
 
-    /// Runs each path of a report on live servers, and tests the dumps if a verdict relies on them.
-    fn look_again(
+    /// Runs each path of a report on live servers. If it is complete, tests the dumps of the steps that it has `relied_on`,
+    /// by the size of their cluster.
+    pub(crate) fn look_again(
         &self,
         checked: &mut CheckReport,
-        threads: usize,
-        is_stopped: &(dyn Fn() -> bool + Sync),
-    ) -> Result<(), NoOutcome> {
-        let (servers, report) = (&self.servers, &checked.report);
+        relied_on: BTreeMap<usize, Vec<Step>>,
+        (options, watch): (&Options, &Watch),
+    ) -> Result<(), SearchError> {
+        let report = &checked.report;
         let counterexamples =
             report.properties.iter().filter(|property| property.expectation == Expectation::Always);
         // Goes on at a limit, because a violation is worth the time of one path.
         for path in counterexamples.filter_map(|property| property.path.as_ref()) {
-            self.confirm(path)?;
+            self.confirm_live(path)?;
         }
         *lock(&self.code.sampled) = (!report.complete).then_some(0);
         if !report.complete {
             return Ok(());
         }
-        let steps = lock(&self.code.fitted).relied_on.take().unwrap_or_else(|| servers.steps());
-        match servers.launcher.until(is_stopped, || servers.sample(steps, threads)) {
+        let sample = |(count, steps)| {
+            self.code.description.cluster(count).sample(steps, options.threads.max(1))
+        };
+        match self
+            .servers
+            .launcher
+            .within(&options.limits, watch, || relied_on.into_iter().map(sample).sum())
+        {
             Ok(paths) => *lock(&self.code.sampled) = Some(paths),
-            Err(NoOutcome::Broken(error)) if report.counterexample().is_none() => {
-                return Err(error.into());
+            Err(broken @ NoOutcome::Broken(_)) if report.counterexample().is_none() => {
+                return Err(self.failed(broken));
             }
-            Err(_) => leave_open(checked),
+            Err(_) => {
+                leave_open(checked);
+                checked.report.cut = watch.stopped();
+            }
         }
         // Any answer of the search may have shown hidden state.
-        Ok(self.code.allows_search()?)
+        self.code.allows_search().map_err(|error| self.failed(error.into()))
     }
 }
 
 /// Takes back all verdicts that need a complete search.
-fn leave_open(checked: &mut CheckReport) {
+pub(crate) fn leave_open(checked: &mut CheckReport) {
     let report = &mut checked.report;
     for property in report.properties.iter_mut().filter(|property| property.path.is_none()) {
         property.verdict = PropertyVerdict::Inconclusive;
@@ -250,34 +264,26 @@ fn leave_open(checked: &mut CheckReport) {
 
 impl Instance for Guarded {
     fn check(&self, options: &Options, watch: &Watch) -> Result<CheckReport, SearchError> {
-        let began = Instant::now();
-        let is_own = |request: &Request| {
-            self.code.guarded(request).is_ok_and(|other| other.bounds() == self.bounds())
-        };
-        let searched =
-            lock(&self.code.fitted).checked.take().filter(|(request, _)| is_own(request));
-        let mut checked = match searched {
-            Some((_, checked)) => checked,
-            None => {
-                *lock(&self.code.fitted) = Fitted::default();
-                self.search(options, watch)?
-            }
-        };
-        let is_late = || options.limits.time.is_some_and(|time| began.elapsed() > time);
-        let looked = self.look_again(&mut checked, options.threads.max(1), &|| {
-            watch.stopped().is_some() || is_late()
-        });
-        looked.map_err(|reason| self.failed(reason))?;
-        let report = &mut checked.report;
-        if !report.complete {
-            report.cut = report.cut.or(watch.stopped()).or(is_late().then_some(Cut::Time));
+        if let Some(fitted) = self.code.fitted(self) {
+            return Ok(fitted.report.clone());
         }
-        report.elapsed = began.elapsed() + lock(&self.code.fitted).time;
+        let (began, mut rest) = (Instant::now(), options.clone());
+        let mut checked = self.search(options, watch)?;
+        rest.limits.time = rest.limits.time.map(|time| time.saturating_sub(began.elapsed()));
+        self.look_again(
+            &mut checked,
+            [(self.servers.count, self.servers.steps())].into(),
+            (&rest, watch),
+        )?;
+        checked.report.elapsed = began.elapsed();
         Ok(checked)
     }
 
     /// A property that is never reached is no violation, but the invariants then say too little for "holds".
     fn judge(&self, checked: &CheckReport) -> Judgement {
+        if let Some(fitted) = self.code.fitted(self) {
+            return fitted.judgement.clone();
+        }
         let mut judgement = self.inner.judge(checked);
         let properties = checked.report.properties.iter();
         let denied = properties.filter(|property| property.verdict == PropertyVerdict::Violated);
@@ -285,12 +291,7 @@ impl Instance for Guarded {
             denied.partition(|property| property.path.is_some());
         judgement.violated = violated.iter().map(|property| property.name).collect();
         judgement.not_reached = not_reached.iter().map(|property| property.name).collect();
-        let fitted = lock(&self.code.fitted);
-        if fitted.lacks_new_leader && violated.is_empty() && checked.report.complete {
-            judgement.not_reached.push(LEADER_CHANGES);
-        }
-        if violated.is_empty() && (!judgement.not_reached.is_empty() || fitted.suspicion.is_some())
-        {
+        if violated.is_empty() && !not_reached.is_empty() {
             judgement.verdict = Verdict::Inconclusive;
         }
         judgement
@@ -301,7 +302,8 @@ impl Instance for Guarded {
     }
 
     fn confirm_live(&self, path: &Path<StateView, EventView>) -> Result<(), SearchError> {
-        self.confirm(path).map_err(|reason| self.failed(reason))
+        let steps = steps_of(&self.code.actor_of(self), path.steps.iter().map(|(event, _)| event));
+        steps.and_then(|steps| self.servers.confirm(&steps)).map_err(|reason| self.failed(reason))
     }
 
     fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {

@@ -23,7 +23,7 @@
 //!   answers compared. After a complete search, each state gets a path through all steps that seem to leave it
 //!   unchanged, and a sample of other second ways is followed by known steps (`servers/sample.rs`).
 //!
-//! `fitting/` chooses the bounds that nobody has set, and `model/progress/` judges the runs whose faults are healed.
+//! `staging/` chooses the stages of a check, and `model/progress/` judges the runs whose faults are healed.
 //!
 //! **`stale=0` is a bound, not a reduction.** To verify that a message is obsolete, the engine would deliver it in
 //! every later state of its receiver, which takes as many calls as keeping it.
@@ -38,17 +38,17 @@
 //!   a plain search of the same actors, and the verdicts of their model.
 //! - `invariants.rs` has a violating run for each invariant, and correct runs that look like one. `faults.rs`,
 //!   `second_look.rs` and `answers.rs` cover the network, dishonest dumps, and wrong answers.
-//! - `ties.rs` tells rare orders of threads from servers that are not deterministic.
+//! - `ties.rs` tells rare orders of threads from servers that are not deterministic, or fail now and then.
 //! - `clocks.rs` and `syncs.rs` compare searches with oracles, and `all_parts.rs` combines the optional parts.
 //! - `tests/implementations/real_code.rs` and `tests/transcripts/9-real-code.txt` run processes, and `.ci/track_record` real libraries.
 
 mod adapter;
 mod advice;
 mod check;
+mod checked;
 mod connect;
 mod error;
 mod exported_test;
-mod fitting;
 mod instance;
 mod json;
 mod model;
@@ -56,12 +56,14 @@ mod replay;
 mod saved_steps;
 mod servers;
 mod stages;
+mod staging;
 mod steps;
 
 pub use adapter::server::{Event, Outbox, Server};
 pub use check::{Check, Outcome};
-pub use connect::{Facts, Implementation, Settings};
-pub use error::Error;
+pub use checked::{Checked, Facts};
+pub use connect::{Implementation, Settings};
+pub use error::{Cause, Error};
 pub use exported_test::EXPORTED;
 pub use model::description::NAME;
 pub use model::invariants::{PROMPT_PROGRESS, Unchecked};

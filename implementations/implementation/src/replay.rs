@@ -7,7 +7,7 @@ use checker::search::guarded;
 use registry::{Instance, Listed, Request, SavedCounterexample};
 
 use crate::connect::Implementation;
-use crate::error::Error;
+use crate::error::{Cause, Error};
 use crate::saved_steps::{Rerun, follow, upgraded};
 use crate::servers::NoOutcome;
 use crate::steps::steps_of;
@@ -38,18 +38,25 @@ impl Implementation {
         }
         let mut confirmed = self.confirm_rerun(instance, &rerun);
         // The last pass may have taken a rare order of threads, which no new process repeats.
-        if confirmed.is_err() && servers.declaration.has_threads && !rerun.is_shown {
+        let differs =
+            confirmed.as_ref().is_err_and(|error| error.is_caused_by(Cause::NotDeterministic));
+        if differs && servers.declaration.has_threads && !rerun.is_shown {
             servers.forget_steps();
             rerun = self.follow_once(instance, saved, watch)?;
             confirmed = self.confirm_rerun(instance, &rerun);
         }
-        confirmed.map(|()| rerun).map_err(NoOutcome::into_error)
+        match servers.launcher.discarded_failure.get() {
+            Some(failure) if !rerun.is_shown => Err(failure.clone()),
+            _ => confirmed.map(|()| rerun),
+        }
     }
 
-    fn confirm_rerun(&self, instance: &dyn Instance, rerun: &Rerun) -> Result<(), NoOutcome> {
+    fn confirm_rerun(&self, instance: &dyn Instance, rerun: &Rerun) -> Result<(), Error> {
         let events = rerun.replayed.path.steps.iter().map(|(event, _)| event);
-        let steps = steps_of(&self.code.actor_of(instance), events)?;
-        self.code.servers_of(instance).confirm(&steps)
+        let steps = steps_of(&self.code.actor_of(instance), events);
+        steps
+            .and_then(|steps| self.code.servers_of(instance).confirm(&steps))
+            .map_err(NoOutcome::into_error)
     }
 
     fn follow_once(

@@ -10,13 +10,12 @@ use serde_json::{Value, json};
 
 use crate::json::Json;
 use crate::model::bounds::{ELECTIONS, HEARTBEATS, TERMS};
-use crate::model::invariants::{NO_ERROR, OF_GOAL, PROGRESS, PROMPT_PROGRESS};
 
 /// Result of running a saved counterexample again.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Rerun {
-    /// The steps that were taken, with the property of the file, or with an error or a livelock in its place.
+    /// The steps that were taken, with the property of the file, or with another violated invariant in its place.
     pub replayed: Replayed,
     /// Whether the last state violates this invariant, or reaches this `sometimes` property.
     pub is_shown: bool,
@@ -62,8 +61,7 @@ pub(crate) fn follow(
             |index: &usize| satisfied[*index] == (properties[*index].kind == Kind::Sometimes);
         [wanted]
             .into_iter()
-            .chain([NO_ERROR, PROGRESS, PROMPT_PROGRESS].into_iter().filter_map(index))
-            .chain((0..properties.len()).filter(|index| properties[*index].statement == OF_GOAL))
+            .chain((0..properties.len()).filter(|index| properties[*index].kind == Kind::Always))
             .find(is_shown)
     };
     let mut walk = instance.begin();

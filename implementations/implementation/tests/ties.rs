@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use checker::Verdict;
-use implementation::{Check, Error};
-use serde_json::json;
+use implementation::{Cause, Check, Error};
+use serde_json::{Value, json};
 use simulation::{Outcome, Settings};
 
 use crate::toy::{count, toy};
@@ -76,6 +76,48 @@ fn a_violation_is_found_behind_a_rare_order() {
 #[test]
 fn a_violation_that_needs_the_rare_order_gets_no_verdict() {
     assert!(simulate(threaded(true, only_in(TIMEOUT), |_, order| order == 0)).is_err());
+}
+
+/// Returns servers with threads whose answer with this number, counted over all adapters, is damaged.
+fn failing_once(number: u64, damage: fn(&mut Value)) -> Check {
+    let answers = Arc::new(AtomicU64::new(0));
+    let check = toy(move |memory, question| {
+        let state = json!({"term": count(memory, "steps"), "wrong": false});
+        let mut answer =
+            json!({"state": state, "timers": ["a", "b"], "invariants": {"fine": true}});
+        if question["do"] != "start" && answers.fetch_add(1, Relaxed) == number {
+            damage(&mut answer);
+        }
+        answer
+    });
+    let check = check.invariant("right", |states| states.values().all(|one| one["wrong"] == false));
+    check.declare("threads", true).set("servers", 1).set("elections", 4)
+}
+
+#[test]
+fn a_failure_in_any_single_answer_is_reported_with_its_text() {
+    type Damage = fn(&mut Value);
+    let failures: [(&str, Damage); 4] = [
+        ("a race", |answer| *answer = json!({"error": "a race"})),
+        ("`fine`", |answer| answer["invariants"]["fine"] = false.into()),
+        ("went back from term", |answer| answer["state"]["term"] = 0.into()),
+        ("`right`", |answer| answer["state"]["wrong"] = true.into()),
+    ];
+    for (text, damage) in failures {
+        for number in 0..24 {
+            let mut settings = Settings::with_runs(32);
+            (settings.threads, settings.shrinks) = (1, false);
+            match failing_once(number, damage).simulate(&settings) {
+                Err(Error::Adapter { message, cause: Some(Cause::SporadicFailure), .. }) => {
+                    assert!(
+                        message.contains(text) && message.contains("start; timeout"),
+                        "{message}"
+                    );
+                }
+                other => panic!("{text} in {number}: {:?}", other.map(|one| one.to_string())),
+            }
+        }
+    }
 }
 
 #[test]

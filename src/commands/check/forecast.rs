@@ -32,7 +32,7 @@ pub(super) fn during<T>(
     search: impl FnOnce() -> T,
 ) -> T {
     let (options, asked, program) = (&plan.options, &plan.asked.request, plan.context.program());
-    if plan.real.is_some() || options.limits.depth.is_some() || options.limits.states.is_some() {
+    if options.limits.depth.is_some() || options.limits.states.is_some() {
         return search();
     }
     std::thread::scope(|scope| {

@@ -7,10 +7,9 @@ mod network_table;
 mod plan;
 #[cfg(feature = "processes")]
 mod processes;
-mod random_runs;
 mod scale;
 mod scope_all;
-mod unbounded_faults;
+mod second_search;
 mod without_purge;
 
 pub(crate) use self::plan::ALL_SCOPES;
@@ -26,8 +25,10 @@ use checker::search::Cut;
 use checker::system::Kind as PropertyKind;
 use checker::{Limits, Options, Verdict, Watch};
 use models::registry::{
-    CheckReport, Instance, Listed, Network, instance_with_property, shrink_paths, within_bounds,
+    Instance, Listed, Network, PropertyInfo, Request, UNBOUNDED_FAULTS, instance_with_property,
+    shrink_paths, within_bounds,
 };
+use simulation::stages::{Need, Stage, Stages};
 
 use self::example::{find_example, path_to_example};
 use self::plan::{Plan, Task};
@@ -36,7 +37,7 @@ use super::real_code::RealCode;
 use super::telling::Teller;
 use crate::args::CheckArgs;
 use crate::files::{ResultFile, html_report};
-use crate::output::check::result_data::{Added, CheckRun, NetworkRun};
+use crate::output::check::result_data::{CheckRun, NetworkRun};
 use crate::output::formatting::shell_word;
 use crate::output::next_steps::SavedPath;
 use crate::runtime::command_context::Context;
@@ -61,17 +62,25 @@ pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> 
     let real = RealCode::connect(context, adapter, &args.instance.request(), interrupt::watch()?)?;
     let result = Plan::new(&real.context, args, Some(&real)).and_then(|mut plan| {
         plan.options.limits.time = real.time_left(plan.options.limits.time);
-        let limits = plan.options.limits.clone();
-        let fit = || real.code.fit(&plan.asked.request, &mut plan.options, &real.watch);
-        let unit = if plan.asked.request.has_unbounded_faults() { "set-states" } else { "states" };
-        let request = match plan.asked.request.set.is_empty() {
-            true => progress::during("sampling and searching", fit)?,
-            false => progress::counting(unit, &real.watch, &limits, fit)?,
-        };
-        let code = real.code.listed();
-        check_one(&plan, code, (&*code.instance(&request)?, None))
+        check_code(&plan, &real)
     });
     real.finish(result)
+}
+
+fn check_code(plan: &Plan<'_>, real: &RealCode<'_>) -> Result<Exit, Failure> {
+    let (request, options, teller) = (&plan.asked.request, &plan.options, plan.teller()?);
+    note_endless_walks(plan, options);
+    let check = || real.code.check(request, options, &real.watch);
+    let unit = if request.has_unbounded_faults() { "set-states" } else { "states" };
+    let checked = match request.set.iter().all(|(name, _)| name == UNBOUNDED_FAULTS) {
+        true => progress::during("sampling and searching", check)?,
+        false => progress::counting(unit, &real.watch, &options.limits, check)?,
+    };
+    let (code, instance) = (real.code.listed(), &*checked.instance);
+    let run =
+        plan.run(options, code, (&checked.stages, checked.subject), (instance, &checked.report));
+    let run = CheckRun { real: Some(checked.facts), judgement: checked.judgement, ..run };
+    Ok(publish(plan, code, run, example(plan, code, instance)?, teller))
 }
 
 fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
@@ -80,13 +89,13 @@ fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
         Task::Scope(protocol) => {
             let instance =
                 instance_with_property(protocol, request, plan.asked.example.as_deref())?;
-            check_one(plan, protocol, (&*instance, None))
+            check_one(plan, protocol, (instance, None))
         }
         Task::AllScopes(protocol) => scope_all::run(plan, protocol),
         Task::Network(protocol, name) => {
             let (instance, network) =
                 liveness::instance_and_network(protocol, (request, name), plan)?;
-            check_one(plan, protocol, (&*instance, Some(network)))
+            check_one(plan, protocol, (instance, Some(network)))
         }
         Task::Table(ref protocols, ref networks) => {
             network_table::run(plan, protocols, networks.clone())
@@ -98,14 +107,9 @@ fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
 fn check_one(
     plan: &Plan<'_>,
     protocol: &'static dyn Listed,
-    (instance, network): (&dyn Instance, Option<Network>),
+    (instance, network): (Box<dyn Instance>, Option<Network>),
 ) -> Result<Exit, Failure> {
-    let example = plan
-        .asked
-        .example
-        .as_deref()
-        .map(|name| find_example(protocol, (instance, &plan.asked.request), name));
-    let example = example.transpose()?;
+    let example = example(plan, protocol, &*instance)?;
     let mut options = plan.options.clone();
     // Goes on after a violation that is expected, or that is not the one which the user wants to see.
     let is_expected = instance.known_violation().is_some();
@@ -114,58 +118,50 @@ fn check_one(
     let teller = plan.teller()?;
     note_endless_walks(plan, &options);
 
-    let began = Instant::now();
-    let Searched { mut checked, scaled, watch, other, added } =
-        search((plan, &options), (protocol, instance))?;
-    let instance = other.as_deref().unwrap_or(instance);
-    if plan.real.is_none() {
-        shrink_paths(instance, &mut checked, options.limits.time);
-    }
-    let judgement = instance.judge(&checked);
+    let (began, watch) = (Instant::now(), interrupt::watch()?);
+    let (stages, scaled) = search((plan, &options), (protocol, instance), &watch)?;
+    let mut run = plan.run_of_model(&options, protocol, &stages);
     if scaled.as_ref().is_some_and(|scaled| !scaled.is_first) {
-        return Ok(judgement.verdict.into());
+        return Ok(run.judgement.verdict.into());
     }
-    let judged = match network.filter(|_| judgement.verdict == Verdict::Holds) {
+    let judged = match network.filter(|_| run.judgement.verdict == Verdict::Holds) {
         Some(network) => {
-            liveness::judge(instance, vec![network], plan, (&options, &watch, began))?.pop()
+            liveness::judge(run.instance, vec![network], plan, (&options, &watch, began))?.pop()
         }
         None => None,
     };
-
-    let lasso = judged
-        .as_ref()
-        .and_then(NetworkRun::lasso)
-        .map(|lasso| (lasso.repeats.goal.name, &lasso.path));
-    let violation = lasso.or(checked.report.counterexample());
-    let example = example.filter(|_| options.keep_going || violation.is_none());
-    let shown = example.and_then(|example| path_to_example(&checked, example)).or(violation);
-    let within = shown.and_then(|(name, path)| within_bounds(protocol, instance, name, path));
-    let shown =
-        shown.map(|(name, path)| (name, within.as_ref().map_or(path, |within| &within.path)));
-    let run = CheckRun {
-        instance,
-        real: plan.real.map(|real| real.code.facts(instance, &checked)),
-        scopes: protocol.scopes().len(),
-        asked: &plan.asked,
-        options: &options,
-        checked: &checked,
-        judgement,
-        liveness: judged.as_ref(),
-        total_seconds: plan.context.began.elapsed().as_secs_f64(),
-        peak_memory: memory::peak() + scaled.as_ref().map_or(0, |scaled| scaled.peak_of_others),
-        scale: scaled.as_ref().map(|scaled| &scaled.facts),
-        shown,
-        saved: None,
-        replay: None,
-        remarks: &watch.remarks(),
-        added: added.as_ref(),
-        within: within.as_ref(),
-    };
-    Ok(publish(plan, run, teller))
+    run.liveness = judged.as_ref();
+    run.scale = scaled.as_ref().map(|scaled| &scaled.facts);
+    run.total_seconds = plan.context.began.elapsed().as_secs_f64();
+    run.peak_memory = memory::peak() + scaled.as_ref().map_or(0, |scaled| scaled.peak_of_others);
+    Ok(publish(plan, protocol, run, example, teller))
 }
 
-/// Saves the shown path, and tells the outcome.
-fn publish(plan: &Plan<'_>, run: CheckRun<'_>, mut teller: Teller<'_>) -> Exit {
+fn example(
+    plan: &Plan<'_>,
+    protocol: &'static dyn Listed,
+    instance: &dyn Instance,
+) -> Result<Option<PropertyInfo>, Failure> {
+    let find = |name| find_example(protocol, (instance, &plan.asked.request), name);
+    plan.asked.example.as_deref().map(find).transpose()
+}
+
+/// Chooses the path to show, saves it, and tells the outcome.
+fn publish(
+    plan: &Plan<'_>,
+    protocol: &'static dyn Listed,
+    run: CheckRun<'_>,
+    example: Option<PropertyInfo>,
+    mut teller: Teller<'_>,
+) -> Exit {
+    let lasso = run.liveness.and_then(NetworkRun::lasso);
+    let violation = lasso.map(|lasso| (lasso.repeats.goal.name, &lasso.path)).or(run.shown);
+    let example = example.filter(|_| run.options.keep_going || violation.is_none());
+    let shown = example.and_then(|example| path_to_example(run.checked, example)).or(violation);
+    let within = shown.and_then(|(name, path)| within_bounds(protocol, run.instance, name, path));
+    let shown =
+        shown.map(|(name, path)| (name, within.as_ref().map_or(path, |within| &within.path)));
+    let run = CheckRun { shown, within: within.as_ref(), ..run };
     let (instance, prefix_steps) = run.shown_in();
     let saved = run.shown.map(|(name, path)| instance.save(name, prefix_steps, path));
     let found = saved.as_ref().map(|saved| (instance, saved));
@@ -181,61 +177,36 @@ fn publish(plan: &Plan<'_>, run: CheckRun<'_>, mut teller: Teller<'_>) -> Exit {
     teller.tell(outcome, &output::json::check(&run), page)
 }
 
-/// The result of the search for violations of safety.
-struct Searched {
-    checked: CheckReport,
-    scaled: Option<scale::Scaled>,
-    watch: Arc<Watch>,
-    /// The instance without purge, if that had to be searched instead, or that with unbounded faults, if only it is
-    /// violated.
-    other: Option<Box<dyn Instance>>,
-    added: Option<Added>,
-}
-
-impl Searched {
-    fn of(checked: CheckReport, watch: Arc<Watch>) -> Searched {
-        Searched { checked, scaled: None, watch, other: None, added: None }
-    }
-}
-
+/// Runs the stages that look for violations of safety in one scope of a model.
 fn search(
     (plan, options): (&Plan<'_>, &Options),
-    (protocol, instance): (&'static dyn Listed, &dyn Instance),
-) -> Result<Searched, Failure> {
-    let check = |instance: &dyn Instance, options: &Options, watch: &Watch| {
+    (protocol, instance): (&'static dyn Listed, Box<dyn Instance>),
+    watch: &Arc<Watch>,
+) -> Result<(Vec<Stage>, Option<scale::Scaled>), Failure> {
+    let (mut stages, mut scaled) = (Stages::new(options, watch), None);
+    let check = |instance: &dyn Instance, options: &Options| {
         let search = || progress::checking(instance, options, watch);
-        forecast::during(plan, (protocol, instance), watch, search)
+        let mut checked = forecast::during(plan, (protocol, instance), watch, search)?;
+        shrink_paths(instance, &mut checked, options.limits.time);
+        Ok(checked)
     };
-    if let Some(RealCode { watch, .. }) = plan.real {
-        let checked = check(instance, options, watch)?;
-        return Ok(Searched::of(checked, watch.clone()));
-    }
-    let (watches, began) = (interrupt::Watches::new()?, Instant::now());
-    let watch = watches.next();
+    let request = Request::of(&*instance);
     if plan.asked.scale.given_option().is_some() {
-        let (checked, scaled) = scale::check((plan, options), instance, &watch)?;
-        return Ok(Searched { scaled, ..Searched::of(checked, watch) });
+        stages.search(instance, Need::Required, |instance, options| {
+            let (checked, facts) = scale::check((plan, options), instance, watch)?;
+            scaled = facts;
+            Ok::<_, Failure>(checked)
+        })?;
+    } else if let Err(error) = stages.search(instance, Need::Required, check) {
+        let has_time = watch.stopped() != Some(Cut::Time);
+        let other =
+            has_time.then(|| without_purge::instead(plan, (protocol, request), (&error, watch)));
+        stages.search(other.flatten().ok_or(error)?, Need::Required, check)?;
     }
-    let other = match check(instance, options, &watch) {
-        Ok(checked) => {
-            let added =
-                unbounded_faults::after((plan, options), (protocol, instance, &checked), &watches)?;
-            return Ok(match added {
-                Some(added) if added.is_violated() => {
-                    Searched { other: Some(added.instance), ..Searched::of(added.checked, watch) }
-                }
-                added => Searched { added, ..Searched::of(checked, watch) },
-            });
-        }
-        Err(error) if watch.stopped() == Some(Cut::Time) => return Err(error.into()),
-        Err(error) => {
-            without_purge::instead(plan, (protocol, instance), (&error, &watch)).ok_or(error)?
-        }
-    };
-    let (watch, mut options) = (watches.next(), options.clone());
-    options.limits.time = options.limits.time.map(|time| time.saturating_sub(began.elapsed()));
-    let checked = check(&*other, &options, &watch)?;
-    Ok(Searched { other: Some(other), ..Searched::of(checked, watch) })
+    if scaled.as_ref().is_none_or(|scaled| scaled.is_first) {
+        second_search::add(plan, protocol, &mut stages, watch)?;
+    }
+    Ok((stages.done, scaled))
 }
 
 /// Tells the user if a random walk may never end because the user set no limit. The default memory limit is ignored

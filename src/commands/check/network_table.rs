@@ -111,7 +111,8 @@ fn judge_group(
         Ok(checked) => checked,
         Err(error) => {
             let protocol = find(plan.context.registry, instance.protocol())?;
-            let other = without_purge::instead(plan, (protocol, &*instance), (&error, &watch));
+            let other =
+                without_purge::instead(plan, (protocol, Request::of(&*instance)), (&error, &watch));
             return judge_group((other.ok_or(error)?, networks), plan, (watches, is_interrupted));
         }
     };

@@ -4,14 +4,16 @@ use std::path::PathBuf;
 
 use checker::{Engine, Limits, Options};
 use models::registry::{
-    Listed, NETWORKS, Request, RequestError, UNBOUNDED_FAULTS, find, nearest, network_of_bug,
+    CheckReport, Instance, Listed, NETWORKS, Request, RequestError, UNBOUNDED_FAULTS, find,
+    nearest, network_of_bug,
 };
+use simulation::stages::{self, End, Stage};
 
 use crate::args::{CheckArgs, Format, ReportArgs};
 use crate::commands::real_code::{self, RealCode};
 use crate::commands::telling::Teller;
 use crate::files::ResultFile;
-use crate::output::check::result_data::Asked;
+use crate::output::check::result_data::{Asked, CheckRun};
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
 use crate::runtime::{memory, missing_features};
@@ -79,6 +81,49 @@ impl<'a> Plan<'a> {
 
     pub(super) fn teller(&self) -> Result<Teller<'a>, Failure> {
         Teller::new(self.format, self.reports, &[(&self.save, ResultFile::Counterexample)])
+    }
+
+    /// Prepares the report on the stages of a model, which is about the violated search, or else the first.
+    pub(super) fn run_of_model<'r>(
+        &'r self,
+        options: &'r Options,
+        protocol: &dyn Listed,
+        stages: &'r [Stage],
+    ) -> CheckRun<'r> {
+        let subject = stages.iter().position(|stage| stage.end == End::Violated).unwrap_or(0);
+        let searched = stages[subject].searched().expect("a scope is searched");
+        self.run(options, protocol, (stages, subject), (&*searched.instance, &searched.checked))
+    }
+
+    /// Prepares a report that is about the stage with the index `subject`, which has this instance and result.
+    pub(super) fn run<'r>(
+        &'r self,
+        options: &'r Options,
+        protocol: &dyn Listed,
+        (stages, subject): (&'r [Stage], usize),
+        (instance, checked): (&'r dyn Instance, &'r CheckReport),
+    ) -> CheckRun<'r> {
+        let mut judgement = instance.judge(checked);
+        judgement.verdict = stages::verdict(stages);
+        CheckRun {
+            instance,
+            real: None,
+            scopes: protocol.scopes().len(),
+            asked: &self.asked,
+            options,
+            checked,
+            stages,
+            subject,
+            judgement,
+            liveness: None,
+            total_seconds: self.context.began.elapsed().as_secs_f64(),
+            peak_memory: memory::peak(),
+            scale: None,
+            shown: checked.report.counterexample(),
+            saved: None,
+            replay: None,
+            within: None,
+        }
     }
 
     pub(super) fn is_for_all_scopes(&self) -> bool {

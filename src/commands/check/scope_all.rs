@@ -3,23 +3,23 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use checker::search::Cut;
-use checker::{Limits, Options};
+use checker::{Limits, Options, Watch};
 use models::registry::{
-    self, CheckReport, Covered, Instance, Listed, Request, RequestError, SavedCounterexample,
+    self, Covered, Instance, Listed, Request, RequestError, SavedCounterexample, UNBOUNDED_FAULTS,
 };
+use simulation::stages::{Evidence, Need, Stage, Stages};
+use simulation::{Finding, Settings, Simulation};
 
 use super::plan::Plan;
-use super::random_runs::RandomRuns;
-use super::{saved_path, unbounded_faults, without_purge};
+use super::{saved_path, second_search, without_purge};
 use crate::commands::telling::Teller;
 use crate::files::{self, html_report};
-use crate::output::check::result_data::{Added, CheckRun, ImpossibleScope};
+use crate::output::check::result_data::{CheckRun, ImpossibleScope};
 use crate::output::next_steps::simulate_command;
 use crate::output::outcome::Outcome;
+use crate::output::simulate::Simulated;
 use crate::runtime::error::{Exit, Failure, Kind};
-use crate::runtime::interrupt::{self, Watches};
-use crate::runtime::memory;
+use crate::runtime::{interrupt, memory};
 use crate::{output, progress};
 
 /// Time limit for each scope if several are explored and the user sets no limit.
@@ -27,10 +27,7 @@ pub(crate) const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
 
 /// A scope that was explored, with its result.
 struct Explored {
-    instance: Box<dyn Instance>,
-    checked: CheckReport,
-    remarks: Vec<String>,
-    added: Option<Added>,
+    stages: Vec<Stage>,
     saved: Option<SavedCounterexample>,
     total_seconds: f64,
     peak_memory: u64,
@@ -41,60 +38,40 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
     let options = &plan.options;
     let time = options.limits.time.or(Some(DEFAULT_TIME_LIMIT));
     let limits = Limits { time, ..options.limits.clone() };
-    let is_bounded = !plan.asked.request.has_unbounded_faults();
-    let options =
-        Options { limits, coverage: options.engine.is_ours() && is_bounded, ..options.clone() };
+    let options = Options { limits, coverage: options.engine.is_ours(), ..options.clone() };
     let (instances, impossible) = instances(plan, protocol)?;
     let names = protocol.scopes().iter().map(|scope| scope.name.len()).max().unwrap_or(0);
-    let watches = Watches::new()?;
+    let watch = interrupt::watch()?;
 
     let mut explored: Vec<Explored> = Vec::new();
-    let scopes = protocol.scopes().len();
+    let mut is_wrong = false;
     let is_for_people = !plan.format.is_json();
     // Each scope waits with the number of states of its first search, so that second searches come last, the smallest first.
     let mut waiting: VecDeque<_> = instances.into_iter().map(|instance| (0, instance)).collect();
     while let Some((_, instance)) = waiting.pop_front() {
-        let watch = watches.next();
-        let checked = progress::checking(&*instance, &options, &watch);
-        if let Err(error) = &checked
-            && let Some(other) =
-                without_purge::instead(plan, (protocol, &*instance), (error, &watch))
-        {
+        let (scope, request) = (instance.scope(), Request::of(&*instance));
+        let mut stages = Stages::new(&options, &watch);
+        let check = |instance: &dyn Instance, options: &Options| {
+            progress::checking(instance, options, &watch)
+        };
+        if let Err(error) = stages.search(instance, Need::Required, check) {
+            let other = without_purge::instead(plan, (protocol, request), (&error, &watch));
+            let other = other.ok_or_else(|| in_scope(scope, error.into()))?;
             let states = watch.progress().distinct;
             waiting.insert(waiting.partition_point(|(known, _)| *known <= states), (states, other));
             continue;
         }
-        let checked = checked.map_err(|error| in_scope(instance.scope(), error.into()))?;
-        let added =
-            unbounded_faults::after((plan, &options), (protocol, &*instance, &checked), &watches);
-        let (instance, checked, added) =
-            match added.map_err(|error| in_scope(instance.scope(), error))? {
-                Some(added) if added.is_violated() => (added.instance, added.checked, None),
-                added => (instance, checked, added),
-            };
-        let saved = checked.report.counterexample();
-        let saved = saved.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
-        let total_seconds = plan.context.began.elapsed().as_secs_f64();
-        let peak_memory = memory::peak();
-        let one = Explored {
-            instance,
-            checked,
-            remarks: watch.remarks(),
-            added,
-            saved,
-            total_seconds,
-            peak_memory,
-        };
+        second_search::add(plan, protocol, &mut stages, &watch)
+            .map_err(|error| in_scope(scope, error.into()))?;
+        let run = plan.run_of_model(&options, protocol, &stages.done);
         if is_for_people {
-            output::print_report(
-                &output::check::scope_all::line(&one.run(plan, &options, scopes), names),
-                plan.format,
-            )?;
+            output::print_report(&output::check::scope_all::line(&run, names), plan.format)?;
         }
-        let goes_on = !one.is_wrong() || plan.options.keep_going;
-        let is_interrupted = one.checked.report.cut == Some(Cut::Interrupt);
-        explored.push(one);
-        if !goes_on || is_interrupted {
+        let CheckRun { instance, checked, total_seconds, peak_memory, .. } = run;
+        is_wrong |= instance.is_wrong(checked);
+        let saved = run.shown.map(|(name, path)| instance.save(name, checked.prefix_steps, path));
+        explored.push(Explored { stages: stages.done, saved, total_seconds, peak_memory });
+        if is_wrong && !options.keep_going || interrupt::is_requested() {
             break;
         }
     }
@@ -107,14 +84,30 @@ pub(super) fn run(plan: &Plan<'_>, protocol: &'static dyn Listed) -> Result<Exit
         }
         output::print("\n")?;
     }
-    let goes_on = !explored.iter().any(Explored::is_wrong)
-        && is_bounded
-        && !interrupt::is_requested()
-        && options.limits.states.is_none()
-        && options.limits.depth.is_none();
-    let random = goes_on.then(|| RandomRuns::take((plan, &options), protocol, &watches.next()));
-    let random = random.transpose()?.flatten();
-    Ok(finish(plan, &options, (protocol, &explored, &impossible), random, teller))
+    let random = if is_wrong { None } else { random_runs((plan, &options), protocol, &watch)? };
+    let runs = explored.iter().map(|one| CheckRun {
+        saved: one.saved.as_ref(),
+        total_seconds: one.total_seconds,
+        peak_memory: one.peak_memory,
+        ..plan.run_of_model(&options, protocol, &one.stages)
+    });
+    Ok(finish(plan, (protocol, runs.collect(), &impossible), random, teller))
+}
+
+/// Takes random runs, which combine bounds that no scope has together. `None` if the protocol is unfit for that.
+fn random_runs(
+    (plan, options): (&Plan<'_>, &Options),
+    protocol: &'static dyn Listed,
+    watch: &Watch,
+) -> Result<Option<Stage>, Failure> {
+    let Some(runs) = Settings::after_scopes(protocol).and_then(|all| all.runs) else {
+        return Ok(None);
+    };
+    let simulation =
+        Simulation::new(protocol, &plan.asked.request.clone().without(UNBOUNDED_FAULTS))?;
+    let mut stages = Stages::new(options, watch);
+    progress::simulating(watch, || stages.sample(&simulation, runs))?;
+    Ok(stages.done.pop())
 }
 
 type Instances = Vec<Box<dyn Instance>>;
@@ -155,8 +148,8 @@ fn in_scope(scope: &str, failure: Failure) -> Failure {
 
 /// Returns the kinds of events that had no effect in any scope. Empty if some of the `scopes` were not explored, and if
 /// the user has changed bounds or switched on a bug, because both can make events impossible.
-fn never_fired(explored: &[Explored], scopes: usize) -> Vec<Covered> {
-    let is_as_defined = |one: &Explored| {
+fn never_fired(explored: &[CheckRun<'_>], scopes: usize) -> Vec<Covered> {
+    let is_as_defined = |one: &CheckRun<'_>| {
         one.instance.bug().is_none()
             && one.instance.unbounded_faults().is_none()
             && one.instance.changed_bounds().is_empty()
@@ -165,7 +158,7 @@ fn never_fired(explored: &[Explored], scopes: usize) -> Vec<Covered> {
         return Vec::new();
     }
     let covered = explored.iter().flat_map(|one| {
-        let covered = one.instance.coverage_with_script(&one.checked).into_iter();
+        let covered = one.instance.coverage_with_script(one.checked).into_iter();
         // An event that has not fired in a part of a scope may fire in the rest.
         covered.filter(|covered| covered.fired > 0 || one.checked.report.complete)
     });
@@ -176,78 +169,53 @@ fn never_fired(explored: &[Explored], scopes: usize) -> Vec<Covered> {
 /// show the first scope with an unexpected violation, if there is one.
 fn finish(
     plan: &Plan<'_>,
-    options: &Options,
-    (protocol, explored, impossible): (&dyn Listed, &[Explored], &[ImpossibleScope]),
-    random: Option<RandomRuns>,
+    (protocol, mut runs, impossible): (&'static dyn Listed, Vec<CheckRun<'_>>, &[ImpossibleScope]),
+    random: Option<Stage>,
     mut teller: Teller<'_>,
 ) -> Exit {
-    let wrong = explored.iter().position(Explored::is_wrong);
-    let found = match (wrong.map(|index| &explored[index]), &random) {
-        (Some(one), _) => Some(&*one.instance).zip(one.saved.as_ref()),
-        (None, Some(RandomRuns { outcome, saved, .. })) => {
-            outcome.finding.as_ref().map(|one| &*one.instance).zip(saved.as_ref())
-        }
-        (None, None) => None,
+    let sampled = random.as_ref().and_then(|stage| match &stage.evidence {
+        Evidence::Sampled(_, outcome, report) => Some((outcome, report)),
+        _ => None,
+    });
+    let finding = sampled.and_then(|(outcome, _)| outcome.finding.as_ref());
+    let saved = finding.and_then(Finding::saved);
+    let wrong = runs.iter_mut().find(|run| run.instance.is_wrong(run.checked));
+    let found = match &wrong {
+        Some(run) => Some(run.instance).zip(run.saved),
+        None => finding.map(|one| &*one.instance).zip(saved.as_ref()),
     };
-    let (saved, random) =
-        (found.map(|(_, saved)| saved), random.as_ref().map(RandomRuns::simulated));
-    let scopes = protocol.scopes().len();
     let is_stored = teller.wrote(files::save_counterexample(&plan.save, found));
-    let mut runs: Vec<CheckRun<'_>> =
-        explored.iter().map(|one| one.run(plan, options, scopes)).collect();
-    if let Some(index) = wrong {
-        runs[index].replay = Some(saved_path(plan, is_stored));
-    }
-    let (never_fired, program) = (never_fired(explored, scopes), plan.context.program());
-    let mut outcome =
-        output::check_outcome::of_scopes((&program, protocol), &runs, impossible, &never_fired);
-    if let Some(random) = &random {
-        let mut simulated = random.outcome();
-        if let Some(finding) = &random.outcome.finding {
+    wrong.into_iter().for_each(|run| run.replay = Some(saved_path(plan, is_stored)));
+    let simulated = sampled.map(|(outcome, report)| Simulated {
+        protocol,
+        outcome,
+        report: (**report).clone(),
+        counterexample: found.map(|(instance, saved)| instance.explained(saved)),
+        real: None,
+        peak_memory_bytes: memory::peak(),
+    });
+    let (never_fired, program) =
+        (never_fired(&runs, protocol.scopes().len()), plan.context.program());
+    let mut outcome = output::check_outcome::of_scopes(
+        (&program, protocol),
+        (&runs, random.as_ref()),
+        impossible,
+        &never_fired,
+    );
+    match (&simulated, finding) {
+        (Some(simulated), Some(finding)) => {
+            let request = plan.asked.request.clone().without(UNBOUNDED_FAULTS);
+            let command = simulate_command(&program, Some(protocol.name()), &request);
             let mut path = saved_path(plan, is_stored);
-            let command = simulate_command(&program, Some(protocol.name()), &plan.asked.request);
             path.check = format!("{command} --run {}", finding.run);
-            simulated.details += &random.advice(&path, plan.asked.has_page);
-            outcome = Outcome { checks: [outcome.checks, simulated.checks].concat(), ..simulated };
-        } else {
-            // These runs are an extra, so it does not count if they have reached little.
-            simulated.checks.retain(|check| check.verdict == Some(Exit::Holds));
-            outcome.checks.extend(simulated.checks);
-            outcome.details += &random.after_scopes();
+            outcome = Outcome { checks: outcome.checks, ..simulated.outcome() };
+            outcome.details += &simulated.advice(&path, plan.asked.has_page);
         }
+        (Some(simulated), None) => outcome.details += &simulated.after_scopes(),
+        (None, _) => {}
     }
-    let (verdict, results) = (outcome.exit().name(), (&*runs, random.as_ref()));
+    let (verdict, results) = (outcome.exit().name(), (&*runs, simulated.as_ref()));
     let json = output::json::scopes(protocol.name(), verdict, results, impossible, &never_fired);
-    teller.tell(outcome, &json, || html_report::counterexample(plan.context.registry, saved))
-}
-
-impl Explored {
-    /// Whether there is a violation that the protocol does not declare as known.
-    fn is_wrong(&self) -> bool {
-        self.instance.is_wrong(&self.checked)
-    }
-
-    /// Converts the result for one scope to the form that the output needs. `scopes` is the number of scopes
-    /// of the protocol.
-    fn run<'a>(&'a self, plan: &'a Plan<'_>, options: &'a Options, scopes: usize) -> CheckRun<'a> {
-        CheckRun {
-            real: None,
-            instance: &*self.instance,
-            scopes,
-            asked: &plan.asked,
-            options,
-            checked: &self.checked,
-            remarks: &self.remarks,
-            added: self.added.as_ref(),
-            within: None,
-            liveness: None,
-            judgement: self.instance.judge(&self.checked),
-            total_seconds: self.total_seconds,
-            peak_memory: self.peak_memory,
-            shown: self.checked.report.counterexample(),
-            saved: self.saved.as_ref(),
-            replay: None,
-            scale: None,
-        }
-    }
+    let page = || html_report::counterexample(plan.context.registry, found.map(|(_, saved)| saved));
+    teller.tell(outcome, &json, page)
 }

@@ -11,19 +11,19 @@ use crate::output;
 /// the search of `watch` was interrupted.
 pub(super) fn instead(
     plan: &Plan<'_>,
-    (protocol, instance): (&'static dyn Listed, &dyn Instance),
+    (protocol, searched): (&'static dyn Listed, Request),
     (error, watch): (&SearchError, &Watch),
 ) -> Option<Box<dyn Instance>> {
     let found = error.wrongly_obsolete()?;
     if watch.stopped() == Some(Cut::Interrupt) {
         return None;
     }
-    let request = Request::of(instance).with("purge", 0);
+    let request = searched.with("purge", 0);
     let other = instance_with_property(protocol, &request, plan.asked.example.as_deref()).ok();
     let other = other.filter(|other| !other.environment().purge)?;
     output::warning(&format!(
         "scope {}: {found}\nThe scope is searched again without this reduction, as with `--set purge=0`.",
-        instance.scope()
+        other.scope()
     ));
     Some(other)
 }

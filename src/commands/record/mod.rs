@@ -190,6 +190,6 @@ impl From<recorder::Error> for Failure {
             recorder::Error::Plan(_) => Kind::Usage,
             _ => Kind::Cluster,
         };
-        Failure { kind, message: error.to_string(), hint: error.hint() }
+        Failure { kind, message: error.to_string(), hint: error.hint(), cause: None }
     }
 }

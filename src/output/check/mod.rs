@@ -4,6 +4,7 @@ pub(crate) mod real_code;
 pub(crate) mod result_data;
 pub(crate) mod scale;
 pub(crate) mod scope_all;
+pub(crate) mod stages;
 pub(crate) mod unbounded_faults;
 
 use checker::search::{Cut, PropertyReport, PropertyVerdict};
@@ -12,6 +13,7 @@ use checker::{Engine, Verdict};
 use models::registry::{
     BoundSetting, Bug, EventView, Instance, Replayed, StateView, UNBOUNDED_FAULTS,
 };
+use simulation::stages::End;
 
 use self::result_data::CheckRun;
 use self::scale as check_scale;
@@ -35,19 +37,20 @@ pub(super) fn details(run: &CheckRun<'_>) -> String {
     text += &properties(run);
     text += "\n";
     text.extend(real_code::beside_properties(run));
-    text += &unbounded_faults::unchecked(run.instance);
+    text += &unbounded_faults::unchecked(run);
     if run.asked.coverage {
         text += &coverage(run);
         text += "\n";
     }
-    text.extend(run.real.iter().map(|facts| real_code::stages(&facts.stages)));
-    if !real_code::is_sampled(run) {
+    text.extend(run.real.iter().map(|facts| real_code::stages(run, facts)));
+    if !run.is_sampled() {
         text += &cost(run);
         text += "\n";
     }
     for sentence in meaning(run)
         .into_iter()
         .chain(real_code::suspicion(run))
+        .chain(real_code::other_size(run))
         .chain(unbounded_faults::about_path(run))
     {
         text += &paragraph("  ", &sentence, width());
@@ -131,13 +134,18 @@ pub(super) fn bounds(bounds: &[(&str, BoundSetting)]) -> String {
 pub(super) fn headline(run: &CheckRun<'_>) -> String {
     let states = match run.instance.unbounded_faults() {
         Some(_) => unbounded_faults::size(run.instance, run.checked),
+        None if run.is_sampled() => stages::size(&run.stages[run.subject]),
         None => format!("{} states", thousands(run.checked.report.distinct)),
     };
     let extent = unbounded_faults::any_number(run.instance)
         .map_or_else(|| format!("in all {}", reachable(run)), |faults| format!("with {faults}"));
     let every =
         if unbounded_faults::left_out(run.instance).is_empty() { "every" } else { "every checked" };
+    let has_goals = run.real.as_ref().is_some_and(|facts| !facts.goals_reached.is_empty());
     let verdict = match (run.judgement.verdict, &*run.judgement.not_reached) {
+        (Verdict::Holds, _) if has_goals => {
+            format!("every invariant holds {extent}; goals were only sampled")
+        }
         (Verdict::Holds, []) => format!("{every} property holds {extent}"),
         (Verdict::Holds, not_reached) => {
             let but = match not_reached {
@@ -147,21 +155,20 @@ pub(super) fn headline(run: &CheckRun<'_>) -> String {
             format!("{every} `always` property holds {extent}, but {but}")
         }
         (Verdict::Violated, _) => violated(run),
-        (Verdict::Inconclusive, [first, ..]) => {
+        (Verdict::Inconclusive, [first, ..]) if lacks_reach(run) => {
             format!("inconclusive, `{first}` is reached in none of the {}", reachable(run))
         }
-        (Verdict::Inconclusive, []) if is_only_suspected(run) => {
-            "inconclusive, the cluster may not recover from faults".to_owned()
-        }
-        (Verdict::Inconclusive, []) => {
-            format!("inconclusive, {} after {states}", end_reason(run))
-        }
+        (Verdict::Inconclusive, _) => match stages::objection(run) {
+            Some(objection) => format!("inconclusive, {objection}"),
+            None => format!("inconclusive, {} after {states}", end_reason(run)),
+        },
     };
     format!("{}: {verdict}", subject(run.instance))
 }
 
-fn is_only_suspected(run: &CheckRun<'_>) -> bool {
-    run.checked.report.complete && real_code::suspicion(run).is_some()
+/// Whether no search of real code has reached all that a pass needs.
+pub(super) fn lacks_reach(run: &CheckRun<'_>) -> bool {
+    matches!(run.stages[run.subject].end, End::Doubtful(_))
 }
 
 /// Returns the number of reachable states, for a search that has explored all of them.
@@ -204,12 +211,16 @@ pub(super) fn violation(run: &CheckRun<'_>, property: &Report) -> String {
 /// Says why the search ended early.
 pub(super) fn end_reason(run: &CheckRun<'_>) -> String {
     match run.checked.report.cut {
-        Some(Cut::Interrupt) => "interrupted".to_owned(),
-        Some(limit) => format!("--{limit} was reached"),
+        Some(cut) => limit_reached(cut),
+        None if run.real.is_some() => stages::result(&run.stages[run.subject]),
         None => check_scale::accident(run)
             .map_or("the search ended", check_scale::end_reason)
             .to_owned(),
     }
+}
+
+fn limit_reached(cut: Cut) -> String {
+    if cut == Cut::Interrupt { "interrupted".to_owned() } else { format!("--{cut} was reached") }
 }
 
 pub(super) fn bounds_of(run: &CheckRun<'_>) -> String {
@@ -359,7 +370,7 @@ fn cost(run: &CheckRun<'_>) -> String {
             ),
         },
         check_scale::cost(run),
-        run.added.map(unbounded_faults::added_cost).unwrap_or_default(),
+        run.added().map(|(_, added)| unbounded_faults::added_cost(added)).unwrap_or_default(),
         of_adapter,
     ]
     .concat()
@@ -370,7 +381,7 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
     let report = &run.checked.report;
     match run.judgement.verdict {
         Verdict::Holds => holds(run),
-        Verdict::Violated if real_code::is_sampled(run) => {
+        Verdict::Violated if run.is_sampled() => {
             vec!["The path was shrunk, but a shorter one may exist.".to_owned()]
         }
         Verdict::Violated if report.complete => {
@@ -393,14 +404,17 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
                 ""
             }
         )],
-        Verdict::Inconclusive if !run.judgement.not_reached.is_empty() => {
+        Verdict::Inconclusive if lacks_reach(run) => {
             real_code::without_progress(run)
         }
         Verdict::Inconclusive if run.real.as_ref().is_some_and(|facts| facts.paths_sampled.is_none()) => vec![
             "All states were explored without a violation, but the test of the dumps was not finished. If a dump is \
              incomplete, states are missing.".to_owned(),
         ],
-        Verdict::Inconclusive if is_only_suspected(run) => Vec::new(),
+        Verdict::Inconclusive if stages::objection(run).is_some() => Vec::new(),
+        Verdict::Inconclusive if run.is_sampled() => {
+            vec!["The random runs were cut short, and nothing was searched. Let them end, or search bounds of your own with --set.".to_owned()]
+        }
         Verdict::Inconclusive => inconclusive(run),
     }
 }
@@ -410,8 +424,10 @@ fn meaning(run: &CheckRun<'_>) -> Vec<String> {
 fn bounds_reached(run: &CheckRun<'_>) -> String {
     let bounds = run.instance.bounds();
     let is_bound = |reached: &&str| bounds.iter().any(|(name, _)| name == reached);
-    let widest =
-        run.added.filter(|added| added.holds()).map_or(run.checked, |added| &added.checked);
+    let widest = run
+        .added()
+        .and_then(|(stage, _)| stage.exhausted())
+        .map_or(run.checked, |added| &added.checked);
     let (bounds, mut limits): (Vec<&str>, Vec<&str>) =
         widest.bounds_reached.iter().copied().partition(is_bound);
     limits.retain(|limit| run.instance.bounds_behind(limit).is_empty());
@@ -517,8 +533,7 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
     let report = &run.checked.report;
     let is_unbounded = run.instance.unbounded_faults().is_some();
     if is_unbounded && report.cut.is_none() {
-        let field = run.real.as_ref().and_then(real_code::largest_field);
-        return unbounded_faults::obstacles(run).into_iter().chain(field).collect();
+        return unbounded_faults::obstacles(run, real_code::largest_field(run));
     }
     let mut sentences = Vec::new();
     // The breadth-first engine completes each depth before it begins the next one, so only the last depth can
@@ -547,6 +562,10 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
     }
     let smaller = if run.real.is_some() { "smaller" } else { "a smaller --scope or smaller" };
     sentences.push(match report.cut {
+        None if run.real.is_some() && !report.engine.is_random() => {
+            "No scope has fitted into the budget. A search of bounds that you --set has none."
+                .to_owned()
+        }
         None => check_scale::accident(run).map_or_else(
             || {
                 "Random walks can find a violation, but never show that there is none: choose \
@@ -567,8 +586,8 @@ fn inconclusive(run: &CheckRun<'_>) -> Vec<String> {
             format!("Raise --{limit}, or choose {smaller} bounds with --set.")
         }
     });
-    if let Some(facts) = &run.real {
-        sentences.extend(real_code::largest_field(facts));
+    if run.real.is_some() {
+        sentences.extend(real_code::largest_field(run));
         return sentences;
     }
     if !is_unbounded {

@@ -3,8 +3,10 @@
 use checker::system::NetworkKind;
 use implementation::{CountedTimer, Facts, Rerun, Stage, Unchecked};
 use models::registry::Instance;
+use simulation::stages::{End, Evidence};
 
 use super::result_data::CheckRun;
+use super::stages::{result, work};
 use crate::output::counterexample;
 use crate::output::formatting::{OPEN, UNBROKEN, and, counted, paragraph, thousands, width};
 use crate::output::outcome::Outcome;
@@ -83,28 +85,37 @@ pub(crate) fn remarks(on_fields: &[String], others: &[String]) -> String {
 }
 
 /// Says what was sampled, and what was exhausted. A scope within a later one is left out.
-pub(super) fn stages(stages: &[Stage]) -> String {
+pub(super) fn stages(run: &CheckRun<'_>, Facts { stages, .. }: &Facts) -> String {
     let is_within = |stage: &Stage, later: &Stage| {
-        (stage.result, stage.unit) == (later.result, later.unit)
-            && later.bounds.len() <= stage.bounds.len()
+        let is_no_less = |(name, value): &(&str, u8)| {
+            stage.bounds.iter().any(|own| own.0 == *name && own.1 <= *value)
+        };
+        stage.result == later.result
+            && (stage.result == "exhausted" || stage.size > 0 && stage.bounds == later.bounds)
+            && stage.unit == later.unit
+            && later.bounds.iter().all(is_no_less)
     };
     let mut text = String::new();
-    for (index, stage) in stages.iter().enumerate() {
+    for (index, (stage, whole)) in stages.iter().zip(run.stages).enumerate() {
         if stages[index + 1..].iter().any(|later| is_within(stage, later)) {
             continue;
         }
-        let mut parts: Vec<_> =
-            stage.bounds.iter().map(|(name, value)| format!("{name}{UNBROKEN}{value}")).collect();
+        let told = |&(name, value): &(&str, u8)| match (name, value) {
+            ("network", 0) => "an unordered network".to_owned(),
+            ("network", _) => "an ordered network".to_owned(),
+            _ => format!("{name}{UNBROKEN}{value}"),
+        };
+        let mut parts: Vec<_> = stage.bounds.iter().map(told).collect();
         parts.extend(
             (!stage.unbounded.is_empty())
                 .then(|| format!("any number of {}", and(&stage.unbounded))),
         );
-        let what = if parts.is_empty() {
-            "random runs with many faults".to_owned()
-        } else {
-            parts.join(", ")
+        let size = counted(stage.size, stage.unit);
+        let sentence = match whole.evidence {
+            Evidence::Skipped(work) => format!("{work}: {}", result(whole)),
+            Evidence::Sampled(..) => format!("{} ({size})", work(whole)),
+            Evidence::Searched(_) => format!("{} ({size})", parts.join(", ")),
         };
-        let sentence = format!("{what} ({})", counted(stage.size, stage.unit));
         text += &paragraph(&format!("  {:13}", stage.result), &sentence, width());
     }
     if text.is_empty() { text } else { text + "\n" }
@@ -112,10 +123,12 @@ pub(super) fn stages(stages: &[Stage]) -> String {
 
 /// Says what random runs have seen in place of progress.
 pub(super) fn suspicion(run: &CheckRun<'_>) -> Option<String> {
-    let seen =
-        run.real.as_ref()?.suspicion.as_ref().filter(|_| {
-            run.judgement.violated.is_empty() && run.judgement.not_reached.is_empty()
-        })?;
+    let seen = run
+        .real
+        .as_ref()?
+        .suspicion
+        .as_ref()
+        .filter(|_| run.judgement.violated.is_empty() && !super::lacks_reach(run))?;
     let options = run.real.as_ref()?.suspicious_run.as_ref()?;
     Some(format!(
         "After the faults of a random run were healed, {seen}. This is only a suspicion. `simulate {options}` \
@@ -123,9 +136,17 @@ pub(super) fn suspicion(run: &CheckRun<'_>) -> Option<String> {
     ))
 }
 
-/// Whether random runs have found the reported violation, so that nothing was searched.
-pub(super) fn is_sampled(run: &CheckRun<'_>) -> bool {
-    run.real.as_ref().and_then(|facts| facts.stages.last()).is_some_and(|stage| stage.unit == "run")
+/// Says how to keep the size of the cluster, if a check has failed with a size that it has chosen itself.
+pub(super) fn other_size(run: &CheckRun<'_>) -> Option<String> {
+    let stages = run.real.as_ref()?.stages.iter().zip(run.stages);
+    let mut failed =
+        stages.filter(|(_, whole)| matches!(whole.end, End::Violated | End::Doubtful(_)));
+    let servers =
+        |stage: &Stage| stage.bounds.iter().find(|(name, _)| *name == "servers").map(|one| one.1);
+    let (usual, own) = (servers(run.real.as_ref()?.stages.first()?)?, servers(failed.next()?.0)?);
+    (own != usual).then(|| {
+        format!("This cluster has {own} servers. If the code is meant only for {usual}, set `servers` in the `bounds` of the adapter, or in the options of the kit.")
+    })
 }
 
 pub(super) fn cost(facts: &Facts) -> String {
@@ -158,7 +179,7 @@ pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
              `simulate` respects the durations too, and gets much further."
         }
         _ if is_cut => {
-            "The search of a larger scope has not ended. Raise --time-limit, or trade one bound for another with --set."
+            "The search of a larger scope has spent its budget. Ask for it with --set, or trade one bound for another."
         }
         ..20 => {
             "Hardly anything happens. List the `timers` that are set in every answer, fire them in `timeout`, and \
@@ -182,15 +203,15 @@ pub(super) fn without_progress(run: &CheckRun<'_>) -> Vec<String> {
 const MANY_VALUES: usize = 9;
 
 /// Names the field that may have made the search too large.
-pub(super) fn largest_field(facts: &Facts) -> Option<String> {
-    let field = facts.largest_field.as_ref()?;
+pub(super) fn largest_field(run: &CheckRun<'_>) -> Option<String> {
+    let field = run.real.as_ref()?.largest_field.as_ref()?;
     let (name, values, examples) =
         (&field.name, thousands(field.values as u64), field.examples.join(", "));
     Some(match field.values {
         ..MANY_VALUES => format!(
             "The field with the most values is `{name}`, with {values}. That is few for a counter or a clock, so the \
-             messages in flight are the likelier cause. `crashes=0`, `heartbeats=0`, `network=ordered` or `servers=2` \
-             make them fewer."
+             messages in flight are the likelier cause.{}",
+            smaller_bounds(run.instance)
         ),
         _ => format!(
             "The field with the most values is `{name}`: {values} in one server, such as {examples}. Is it a counter \
@@ -199,11 +220,35 @@ pub(super) fn largest_field(facts: &Facts) -> Option<String> {
     })
 }
 
+/// Names the changes that would leave fewer messages in flight.
+fn smaller_bounds(instance: &dyn Instance) -> String {
+    let is_ordered = instance.environment().network == NetworkKind::Ordered;
+    let bounds = super::unbounded_faults::bounds(instance).into_iter();
+    let changes = bounds.filter_map(|(name, value)| match (name, value.number) {
+        ("crashes" | "heartbeats", 1..) => Some(format!("`{name}=0`")),
+        ("stale", 1) if !is_ordered => Some("`stale=0`".to_owned()),
+        ("network", 0) if instance.unbounded_faults().is_none() => {
+            Some("`network=ordered`".to_owned())
+        }
+        ("servers", 3..) => Some("`servers=2`".to_owned()),
+        _ => None,
+    });
+    match Vec::from_iter(changes).join(" or ") {
+        changes if changes.is_empty() => changes,
+        changes => format!(" They are fewer with {changes}."),
+    }
+}
+
 /// Whether servers that elect or agree need at most one other for a majority.
 fn has_small_quorums(run: &CheckRun<'_>) -> bool {
     let checks = |name| run.checked.report.property(name).is_some();
     (checks("election safety") || checks("agreement"))
         && run.instance.bounds().iter().any(|(name, value)| *name == "servers" && value.number < 4)
+        && run
+            .real
+            .iter()
+            .flat_map(|facts| &facts.stages)
+            .all(|stage| !stage.bounds.contains(&("servers", 5)))
 }
 
 /// Says what "holds" leaves open for real code.
@@ -212,6 +257,10 @@ pub(super) fn provisos(run: &CheckRun<'_>) -> Vec<String> {
     let is_unbounded = run.instance.unbounded_faults().is_some();
     let has_lost = run.checked.bounds_reached.contains(&"stale");
     let all = [
+        (
+            !run.judgement.not_reached.is_empty(),
+            "What this scope does not reach, another exhausted one does.",
+        ),
         (
             has_lost && is_unbounded,
             "A server that refuses a message of an old term does not answer it. With `--set stale=1`, it does.",

@@ -8,6 +8,7 @@ use models::registry::{
     BoundSetting, CheckReport, EventView, GoalView, Instance, Judgement, LassoView, Network,
     Request, SavedCounterexample, StateView, WithinBounds,
 };
+use simulation::stages::{Evidence, Searched, Stage};
 
 use crate::args::{LivenessArgs, ScaleArgs};
 use crate::output::next_steps::SavedPath;
@@ -30,23 +31,6 @@ pub(crate) struct Asked {
 /// Name of a scope that cannot be explored with the given bounds or bug, and the reason.
 pub(crate) type ImpossibleScope = (&'static str, String);
 
-/// A search with unbounded faults that has followed a bounded one.
-pub(crate) struct Added {
-    pub(crate) instance: Box<dyn Instance>,
-    pub(crate) checked: CheckReport,
-    pub(crate) remarks: Vec<String>,
-}
-
-impl Added {
-    pub(crate) fn holds(&self) -> bool {
-        self.instance.judge(&self.checked).verdict == Verdict::Holds
-    }
-
-    pub(crate) fn is_violated(&self) -> bool {
-        self.checked.report.counterexample().is_some()
-    }
-}
-
 /// A completed check, as the modules for text, JSON and JUnit print it.
 pub(crate) struct CheckRun<'a> {
     pub(crate) instance: &'a dyn Instance,
@@ -57,12 +41,12 @@ pub(crate) struct CheckRun<'a> {
     pub(crate) asked: &'a Asked,
     pub(crate) options: &'a Options,
     pub(crate) checked: &'a CheckReport,
-    /// Why the search has given up, if its faults are unbounded.
-    pub(crate) remarks: &'a [String],
-    pub(crate) added: Option<&'a Added>,
+    pub(crate) stages: &'a [Stage],
+    /// Index of the stage that `instance` and `checked` describe.
+    pub(crate) subject: usize,
     /// The path in `shown` with its bounds, if the search had unbounded faults.
     pub(crate) within: Option<&'a WithinBounds>,
-    /// Verdict on the protocol, which `checked` alone does not decide.
+    /// The judgement on `checked`, but with the verdict of all stages.
     pub(crate) judgement: Judgement,
     /// Verdicts on liveness; `None` without a network, and unless `judgement` says that the scope is safe.
     pub(crate) liveness: Option<&'a NetworkRun>,
@@ -80,6 +64,29 @@ pub(crate) struct CheckRun<'a> {
 }
 
 impl<'a> CheckRun<'a> {
+    pub(crate) fn others(&self) -> impl DoubleEndedIterator<Item = &'a Stage> {
+        self.stages[..self.subject].iter().chain(&self.stages[self.subject + 1..])
+    }
+
+    /// Whether the report is about random runs, which a violation or a limit has ended.
+    pub(crate) fn is_sampled(&self) -> bool {
+        matches!(self.stages[self.subject].evidence, Evidence::Sampled(..))
+    }
+
+    /// Returns the search of a model with unbounded faults that has followed the reported one.
+    pub(crate) fn added(&self) -> Option<(&'a Stage, &'a Searched)> {
+        let stage = self.others().next().filter(|_| self.real.is_none())?;
+        stage
+            .searched()
+            .filter(|one| one.instance.unbounded_faults().is_some() && self.subject == 0)
+            .map(|one| (stage, one))
+    }
+
+    /// Says why the search has given up, if its faults are unbounded.
+    pub(crate) fn remarks(&self) -> &'a [String] {
+        self.stages[self.subject].searched().map_or(&[], |one| &one.remarks)
+    }
+
     /// Returns the instance to which `shown` and `saved` belong, and the length of its script.
     pub(crate) fn shown_in(&self) -> (&'a dyn Instance, usize) {
         self.within.map_or((self.instance, self.checked.prefix_steps), |within| {

@@ -3,6 +3,7 @@
 
 use checker::Verdict;
 use models::registry::{Covered, Listed};
+use simulation::stages::Stage;
 
 use super::result_data::CheckRun;
 use super::unbounded_faults;
@@ -22,12 +23,15 @@ pub(crate) fn line(run: &CheckRun<'_>, names: usize) -> String {
         Verdict::Violated => (GOOD, "violated, as expected"),
         Verdict::Inconclusive => (OPEN, "inconclusive"),
     };
-    let added = run.added.filter(|added| added.holds()).map(|added| &*added.instance);
+    let added = run.added().and_then(|(stage, _)| stage.exhausted()).map(|added| &*added.instance);
     let mut unbounded = added
         .and_then(unbounded_faults::any_number)
         .map_or_else(String::new, |faults| format!("\n  {}  and with {faults}", padded("", names)));
     if let left_out @ 1.. = unbounded_faults::left_out(added.unwrap_or(run.instance)).len() {
         unbounded += &format!(", except {left_out} of the properties");
+    }
+    if run.added().is_some_and(|(stage, _)| stage.exhausted().is_none()) {
+        unbounded += &format!("\n  {}  unfinished with unbounded faults", padded("", names));
     }
     let not_reached = match run.judgement.not_reached.len() {
         0 => String::new(),
@@ -54,7 +58,7 @@ pub(crate) fn impossible(scope: &str, reason: &str, names: usize) -> String {
 pub(crate) fn summary(
     (program, protocol): (&str, &dyn Listed),
     verdict: Exit,
-    runs: &[CheckRun<'_>],
+    (runs, random): (&[CheckRun<'_>], Option<&Stage>),
     never_fired: &[Covered],
 ) -> Outcome {
     let sum = |count: fn(&CheckRun<'_>) -> u64| thousands(runs.iter().map(count).sum());
@@ -71,7 +75,12 @@ pub(crate) fn summary(
     let text = match verdict {
         Exit::Holds if is_all_reached => format!("{every} property holds in all {scopes} scopes"),
         Exit::Holds => format!("{every} `always` property holds in all {scopes} scopes"),
-        _ if complete == scopes => "inconclusive, a part of the protocol does nothing".to_owned(),
+        _ if complete == scopes => match random.filter(|_| never_fired.is_empty()) {
+            Some(stage) => {
+                format!("inconclusive, {} in the random runs", super::stages::result(stage))
+            }
+            None => "inconclusive, a part of the protocol does nothing".to_owned(),
+        },
         _ => format!("inconclusive, {complete} of {scopes} scopes were explored"),
     };
     let mut summary = "\n".to_owned();

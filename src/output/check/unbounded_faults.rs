@@ -4,8 +4,9 @@ use checker::search::PropertyVerdict;
 use checker::system::UnboundedFaults;
 use models::registry::{BoundSetting, CheckReport, Instance, UNBOUNDED_FAULTS};
 use serde::Serialize;
+use simulation::stages::{End, Searched, Stage};
 
-use super::result_data::{Added, CheckRun};
+use super::result_data::CheckRun;
 use crate::output::formatting::{
     GOOD, OPEN, UNBROKEN, and, bytes, counted, paragraph, seconds, width,
 };
@@ -43,19 +44,21 @@ pub(crate) fn size(instance: &dyn Instance, checked: &CheckReport) -> String {
 pub(super) fn second_line(run: &CheckRun<'_>) -> String {
     if let Some(name) = run.real.as_ref().and_then(|facts| facts.violated_by_duplicates) {
         let text = format!(
-            "This verdict is about bounded faults. With unbounded ones, `{name}` is violated on a path that needs a \
-             duplicate, which the adapter has not asked for. `--unbounded-faults --set{UNBROKEN}duplicates=1` shows it."
+            "With unbounded faults, `{name}` is violated on a path that needs a \
+             duplicate, which the adapter has not asked for. That search has ended there. `--unbounded-faults --set{UNBROKEN}duplicates=1` shows it."
         );
         return format!("{OPEN}{}{OPEN:#}\n", paragraph("", &text, width()).trim_end());
     }
-    let Some(added @ Added { instance, checked, .. }) = run.added else { return String::new() };
+    let Some((stage, Searched { instance, checked, .. })) = run.added() else {
+        return String::new();
+    };
     let faults = any_number(&**instance).unwrap_or_default();
     let cost = format!(
         "{}, {}",
         size(&**instance, checked),
         seconds(checked.report.elapsed.as_secs_f64())
     );
-    match added.holds() {
+    match stage.end == End::Passed {
         true => format!("{GOOD}and with unbounded faults: {faults}{GOOD:#}\n"),
         false => {
             format!("{OPEN}the search with unbounded faults was not finished ({cost}){OPEN:#}\n")
@@ -87,15 +90,23 @@ pub(crate) fn left_out(instance: &dyn Instance) -> &[&'static str] {
 }
 
 /// Lists the properties that need the bounded search.
-pub(super) fn unchecked(instance: &dyn Instance) -> String {
-    match left_out(instance) {
+pub(super) fn unchecked(run: &CheckRun<'_>) -> String {
+    match left_out(run.instance) {
         [] => String::new(),
         names => {
             let text = format!(
                 "{} (only a search with bounded faults has the messages in flight)",
                 names.join("; ")
             );
-            paragraph("  not checked  ", &text, width()) + "\n"
+            let bounded = run
+                .others()
+                .find_map(Stage::exhausted)
+                .map(|one| size(&*one.instance, &one.checked));
+            let bounded =
+                bounded.map(|size| format!("these hold too, in {size}")).unwrap_or_default();
+            paragraph("  not checked  ", &text, width())
+                + &paragraph("  with bounds  ", &bounded, width())
+                + "\n"
         }
     }
 }
@@ -114,7 +125,7 @@ pub(super) fn cost(run: &CheckRun<'_>) -> String {
 }
 
 /// Returns the numbers of the search that has followed the bounded one.
-pub(super) fn added_cost(Added { instance, checked, .. }: &Added) -> String {
+pub(super) fn added_cost(Searched { instance, checked, .. }: &Searched) -> String {
     let time = seconds(checked.report.elapsed.as_secs_f64());
     format!("  with unbounded faults: {} in {time}\n", size(&**instance, checked))
 }
@@ -140,26 +151,27 @@ fn has_duplicates(run: &CheckRun<'_>) -> bool {
 }
 
 /// Says why a search has no verdict, although no limit has ended it.
-pub(super) fn obstacles(run: &CheckRun<'_>) -> Vec<String> {
+pub(super) fn obstacles(run: &CheckRun<'_>, largest_field: Option<String>) -> Vec<String> {
     let report = &run.checked.report;
+    if run.real.as_ref().is_some_and(|facts| facts.violated_by_duplicates.is_some()) {
+        return vec!["Other violations may lie behind that path. Without --unbounded-faults, no message arrives twice.".to_owned()];
+    }
     if !report.complete && run.real.is_some() {
         // The remark would quote whole dumps. The field with the most values follows instead.
-        let text = "The search gave up, because states seem to grow without end. If the servers count their restarts, \
-                    try `--set crashes=0`. Otherwise leave --unbounded-faults out.";
-        return vec![text.to_owned()];
+        let cure = match run.instance.environment().crashes {
+            0 => "Leave",
+            _ => "If the servers count their restarts, try `--set crashes=0`. Otherwise leave",
+        };
+        let text = format!(
+            "The search gave up, because states seem to grow without end. {cure} --unbounded-faults out."
+        );
+        return [text].into_iter().chain(largest_field).collect();
     }
     if !report.complete {
         let remarks =
-            run.remarks.iter().map(|remark| format!("The search gave up, because {remark}."));
+            run.remarks().iter().map(|remark| format!("The search gave up, because {remark}."));
         let advice = "`Protocol::beyond` can bound a field, and `Protocol::tolerates_any_number_of` an event.";
         return remarks.chain([advice.to_owned()]).collect();
-    }
-    if let Some(bug) = run.instance.bug().filter(|bug| left_out(run.instance).contains(&bug.breaks))
-    {
-        return vec![format!(
-            "The bug breaks `{}`, which only a search without --unbounded-faults checks.",
-            bug.breaks
-        )];
     }
     let open = report.properties.iter().filter(|one| one.verdict == PropertyVerdict::Inconclusive);
     let names: Vec<_> = open.map(|one| format!("`{}`", one.name)).collect();
@@ -187,9 +199,9 @@ pub(crate) struct UnboundedJson<'a> {
 }
 
 pub(crate) fn json<'a>(run: &'a CheckRun<'a>) -> Option<UnboundedJson<'a>> {
-    let (instance, checked, obstacles) = match run.added {
-        Some(added) => (&*added.instance, &added.checked, &added.remarks[..]),
-        None => (run.instance, run.checked, run.remarks),
+    let (instance, checked, obstacles) = match run.added() {
+        Some((_, added)) => (&*added.instance, &added.checked, &added.remarks[..]),
+        None => (run.instance, run.checked, run.remarks()),
     };
     let (unbounded, report) = (instance.unbounded_faults()?, &checked.report);
     Some(UnboundedJson {

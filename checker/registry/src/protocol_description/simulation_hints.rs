@@ -27,6 +27,9 @@ pub struct SimulationHints {
     /// Counts the requests to an adapter.
     #[doc(hidden)]
     pub requests: Option<Arc<AtomicU64>>,
+    /// Describes a failure that was seen, but is on no path.
+    #[doc(hidden)]
+    pub failure: Option<String>,
     /// Whether a step takes as long as a question to another process.
     #[doc(hidden)]
     pub is_slow: bool,

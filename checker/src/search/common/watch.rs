@@ -1,6 +1,6 @@
 //! Connects a running search with its observers: live counters, and a way to stop the search.
 
-use std::sync::atomic::{AtomicU8, AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
 use super::report::Cut;
@@ -18,6 +18,8 @@ pub struct Watch {
     table_load: AtomicU32,
     table_bytes: AtomicU64,
     cut: AtomicU8,
+    /// Set even if `cut` has an earlier reason.
+    is_interrupted: AtomicBool,
     /// Number of generated states at which the search ends; 0 if there is no such limit.
     aim: AtomicU64,
     remarks: Mutex<Vec<String>>,
@@ -53,6 +55,7 @@ impl Watch {
 
     /// Asks the search to stop and to report what it has, as after Ctrl-C.
     pub fn interrupt(&self) {
+        self.is_interrupted.store(true, Relaxed);
         self.stop(Cut::Interrupt);
     }
 
@@ -141,9 +144,12 @@ impl Watch {
     /// Prepares the watch for a search with other limits. Only an interrupt remains.
     #[doc(hidden)]
     pub fn renew(&self) {
-        if self.stopped().is_some_and(|cut| cut != Cut::Interrupt) {
-            self.cut.store(0, Relaxed);
+        self.cut.store(0, Relaxed);
+        if self.is_interrupted.load(Relaxed) {
+            self.stop(Cut::Interrupt);
         }
+        self.remarks.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        self.totals.lock().unwrap_or_else(PoisonError::into_inner).clear();
         self.restart();
     }
 

@@ -51,6 +51,10 @@ impl Declaration {
         self.events.iter().position(|known| known.name == event)
     }
 
+    pub(crate) fn sets(&self, bound: &str) -> bool {
+        self.bounds.iter().any(|(name, _)| name == bound)
+    }
+
     /// Notes for which events and optional bounds the adapter's `bounds` ask, or the bounds that a user has `set`.
     pub(crate) fn note_bounds(&mut self, set: &[(String, String)]) {
         for (name, value) in self.bounds.iter().chain(set) {

@@ -7,6 +7,7 @@ use crate::error::Error;
 
 pub(crate) const SERVERS: BoundSpec = count("servers", "servers in the cluster", 1, 9);
 pub(crate) const DEFAULT_SERVERS: u8 = 3;
+pub(crate) const COMMANDS: &str = "commands";
 pub(crate) const ELECTIONS: &str = "elections";
 pub(crate) const HEARTBEATS: &str = "heartbeats";
 pub(crate) const CALL_TIMEOUTS: &str = "call-timeouts";
@@ -128,7 +129,7 @@ impl Bounds {
     /// Raises the default for commands to 2, unless the adapter has chosen it. Servers that apply nothing but commands
     /// cannot disagree about a single one.
     pub(crate) fn with_rival_commands(mut self, declaration: &Declaration) -> Bounds {
-        let is_chosen = declaration.bounds.iter().any(|(name, _)| name == "commands");
+        let is_chosen = declaration.sets(COMMANDS);
         let index = self.specs.iter().position(|spec| spec.name == "commands");
         index.filter(|_| !is_chosen).into_iter().for_each(|index| self.values[index] = 2);
         self
@@ -147,17 +148,18 @@ impl Bounds {
     /// Returns the bounds that a simulation does not draw: faults that the adapter has not promised to survive, and what
     /// it has ruled out.
     pub(crate) fn fixed(&self, declaration: &Declaration) -> Vec<&'static str> {
-        let is_declared = |name| declaration.bounds.iter().any(|(declared, _)| declared == name);
         let is_fixed = |name: &&'static str| match *name {
             STALE => true,
             DRIFT => declaration.has_clocks,
             // How many servers may be down depends on their number.
             DOWN | "servers" if declaration.limits_down => true,
             TERMS => self.specs.contains(&TERM_BOUND),
-            "servers" | "network" => is_declared(*name),
+            "servers" | "network" => declaration.sets(name),
             "duplicates" => self.get(name) == 0,
             "disconnects" if !declaration.reconnects => self.get(name) == 0,
-            "crashes" | "disconnects" | CALL_TIMEOUTS => is_declared(*name) && self.get(name) == 0,
+            "crashes" | "disconnects" | CALL_TIMEOUTS => {
+                declaration.sets(name) && self.get(name) == 0
+            }
             _ => false,
         };
         self.specs.iter().map(|spec| spec.name).filter(is_fixed).collect()

@@ -5,9 +5,10 @@ use serde::Serialize;
 
 use crate::adapter::declaration::Declaration;
 use crate::adapter::shown::Field::{self, Applied, CommitIndex, Log, Role, Term};
-use crate::adapter::shown::Shown;
+use crate::adapter::shown::{Claim, Shown};
 use crate::adapter::verdicts::Verdicts;
 use crate::error::Error;
+use crate::servers::node::Node;
 
 pub(crate) const NO_ERROR: &str = "no error";
 pub(crate) const ELECTION_SAFETY: &str = "election safety";
@@ -209,6 +210,15 @@ impl Invariants {
             }
         }
         self
+    }
+
+    /// Says how a server has failed by its own account, in words that continue its name.
+    pub(crate) fn failure_of(&self, node: &Node) -> Option<String> {
+        let mut own = node.shown.invariants.iter().filter(|(name, _)| self.has(name));
+        let denied = own.find(|(_, claim)| matches!(claim, Claim::IsTrue(false)));
+        let error = node.error().filter(|_| self.has(NO_ERROR));
+        let error = error.map(|error| format!("failed: {error}"));
+        error.or(denied.map(|(name, _)| format!("violated `{name}`")))
     }
 
     pub(crate) fn has(&self, name: &str) -> bool {

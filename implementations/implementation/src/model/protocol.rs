@@ -66,6 +66,12 @@ impl RealCode {
         &self.server.rules.servers
     }
 
+    pub(super) fn holds(&self, invariant: &str, ghost: &Ghost) -> bool {
+        !ghost.violations.contains_key(invariant)
+            && !self.is_denied(invariant, ghost)
+            && (invariant != LINEARIZABILITY || ghost.clients.is_linearizable(Register::ReadWrite))
+    }
+
     /// Whether this is an invariant across servers which the adapter calls false.
     pub(super) fn is_denied(&self, invariant: &str, ghost: &Ghost) -> bool {
         self.invariants.across_servers.contains(&invariant)
@@ -80,10 +86,7 @@ impl RealCode {
 
 /// Condition of the invariant with this index.
 fn holds<const INDEX: usize>(code: &RealCode, ghost: &Ghost) -> bool {
-    let (name, _) = code.invariants.checked[INDEX];
-    !ghost.violations.contains_key(name)
-        && !code.is_denied(name, ghost)
-        && (name != LINEARIZABILITY || ghost.clients.is_linearizable(Register::ReadWrite))
+    code.holds(code.invariants.checked[INDEX].0, ghost)
 }
 
 const CONDITIONS: [fn(&RealCode, &Ghost) -> bool; invariants::MOST] = for_each_index!(holds);
@@ -158,6 +161,7 @@ impl Protocol for RealCode {
     }
 
     fn record(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
+        self.record_for_ties(ghost, step);
         self.record_reach(ghost, step);
         self.record_safety(ghost, step);
         self.record_state(ghost, step);

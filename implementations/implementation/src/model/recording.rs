@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use checker::search::guarded;
 use checker::system::{Cause, Step};
 
 use super::clocks::Change;
@@ -10,20 +11,16 @@ use super::events::{Message, Timer};
 use super::ghost::{Ghost, Observer};
 use super::invariants::NO_ERROR;
 use super::protocol::RealCode;
+use crate::adapter::effects::Effects;
+use crate::adapter::shown::Shown;
 use crate::servers::node::Status;
 
 impl RealCode {
     /// Records what the invariants need.
     pub(super) fn record_safety(&self, ghost: &mut Cow<'_, Ghost>, step: &Step<'_, Self>) {
         let servers = self.servers().count;
-        let mut observer = Observer {
-            ghost,
-            invariants: &self.invariants,
-            server: step.actor.into(),
-            servers,
-            is_quiet: self.has_unbounded_faults,
-            is_recovering: step.after.is_some_and(|after| after.is_recovering),
-        };
+        let is_recovering = step.after.is_some_and(|after| after.is_recovering);
+        let mut observer = self.observer(ghost, step.actor.into(), is_recovering);
         if let Cause::Message { message: Message::Command(operation), .. } = step.cause {
             observer.calls(*operation);
         }
@@ -45,6 +42,61 @@ impl RealCode {
             if let Message::Sent(reply) = &sent.message {
                 observer.replies(&reply.content);
             }
+        }
+    }
+
+    /// Lets the invariants judge any result that threads give this step, now or when it is repeated.
+    pub(super) fn record_for_ties(&self, ghost: &Ghost, step: &Step<'_, Self>) {
+        let Some(after) = step.after.filter(|_| self.servers().has_ties()) else { return };
+        let node = after.settled();
+        if node.harm.get().is_some() {
+            return;
+        }
+        let (code, ghost) = (self.clone(), ghost.clone());
+        let (server, is_recovering) = (node.server, after.is_recovering);
+        let before = step.before.filter(|before| before.status == Status::Running);
+        let before = before.map(|before| Arc::clone(&before.shown));
+        let operation = match step.cause {
+            Cause::Message { message: Message::Command(operation), .. } => Some(*operation),
+            _ => None,
+        };
+        let harm = move |shown: &Shown, effects: &Effects| {
+            let mut ghost = Cow::Borrowed(&ghost);
+            let is_recovering = shown.is_recovering.unwrap_or(is_recovering);
+            let mut observer = code.observer(&mut ghost, server, is_recovering);
+            operation.into_iter().for_each(|operation| observer.calls(operation));
+            observer.shows(before.as_deref(), shown);
+            let replies = effects.sent.iter().filter(|sent| sent.to == code.servers().count);
+            replies.for_each(|reply| observer.replies(&reply.content));
+            if !ghost.states.is_empty() {
+                ghost.to_mut().states[server] = Some(shown.whole().clone());
+            }
+            guarded(|| code.violation(&ghost)).unwrap_or_else(|error| Some(error.to_string()))
+        };
+        self.servers().judge_results(node, Arc::new(harm));
+    }
+
+    /// Describes the first violated invariant, in words that continue the name of a server.
+    fn violation(&self, ghost: &Ghost) -> Option<String> {
+        let (name, _) =
+            self.invariants.checked.iter().find(|(name, _)| !self.holds(name, ghost))?;
+        let how = ghost.violations.get(name).map(|how| format!(": it {how}"));
+        Some(format!("violated `{name}`{}", how.unwrap_or_default()))
+    }
+
+    fn observer<'a, 'g>(
+        &'a self,
+        ghost: &'a mut Cow<'g, Ghost>,
+        server: usize,
+        is_recovering: bool,
+    ) -> Observer<'a, 'g> {
+        Observer {
+            ghost,
+            invariants: &self.invariants,
+            server,
+            servers: self.servers().count,
+            is_quiet: self.has_unbounded_faults,
+            is_recovering,
         }
     }
 

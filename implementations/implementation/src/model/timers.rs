@@ -4,18 +4,15 @@
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
 use super::bounds::{ELECTIONS, HEARTBEATS};
+use super::invariants::Invariants;
 use crate::adapter::input::Input;
 use crate::json::Json;
 use crate::servers::node::Node;
-use crate::servers::{Servers, lock};
-
-/// Time for firing the timers of a new server. One that hangs is left to the search.
-const TRIAL: Duration = Duration::from_secs(3);
+use crate::servers::{NoOutcome, Servers, lock};
 
 /// A kind of timer, and the bound against which it has counted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -42,7 +39,11 @@ pub(crate) struct Timers {
 
 impl Timers {
     /// `new` has the state of each server after `start`.
-    pub(crate) fn of(servers: &Servers, new: &[Node]) -> Timers {
+    pub(crate) fn of(
+        servers: &Servers,
+        new: &[Node],
+        invariants: &Invariants,
+    ) -> Result<Timers, NoOutcome> {
         let followers: Vec<_> = new.iter().filter(|node| !node.shown.is_leading()).collect();
         let setters = |timer: &Json| {
             followers
@@ -59,7 +60,7 @@ impl Timers {
         common.sort_by_key(|(_, timer)| timer.kind());
         common.dedup_by_key(|(_, timer)| timer.kind());
         if common.len() > 1 {
-            common = most_effective(&servers.live(), common);
+            common = most_effective(&servers.live(), common, invariants)?;
         }
         let timers = Timers {
             has_leaders: new.iter().any(|node| node.shown.implies_leader()),
@@ -71,7 +72,7 @@ impl Timers {
             has_seen_new_term: AtomicBool::new(false),
         };
         new.iter().for_each(|node| timers.note(node));
-        timers
+        Ok(timers)
     }
 
     pub(crate) fn is_election(&self, node: &Node, timer: &Json) -> bool {
@@ -110,24 +111,27 @@ impl Timers {
 }
 
 /// Fires each timer at a new server, and keeps those that do most.
-fn most_effective<'a>(live: &Servers, timers: Vec<(usize, &'a Json)>) -> Vec<(usize, &'a Json)> {
+fn most_effective<'a>(
+    live: &Servers,
+    timers: Vec<(usize, &'a Json)>,
+    invariants: &Invariants,
+) -> Result<Vec<(usize, &'a Json)>, NoOutcome> {
     let effect = |(server, timer): &(usize, &Json)| {
-        let before = live.start(*server).ok()?.node;
-        let began = Instant::now();
-        let fire = || live.next(&before, &Input::Timeout((*timer).clone()));
-        let after = live.launcher.until(&|| began.elapsed() > TRIAL, fire).ok()?;
+        let before = live.start(*server)?.node;
+        let after = live.next(&before, &Input::Timeout((*timer).clone()))?;
+        live.hand_over(&after.node, invariants.failure_of(&after.node))?;
         let (old, new) = (&before.shown, &after.node.shown);
-        Some((
+        Ok((
             old.term != new.term,
             old.state != new.state,
             before.look != after.node.look,
             !after.effects.sent.is_empty(),
         ))
     };
-    let effects: Vec<_> = timers.iter().map(effect).collect();
+    let effects = timers.iter().map(effect).collect::<Result<Vec<_>, NoOutcome>>()?;
     let best = timers
         .into_iter()
         .zip(&effects)
         .filter(|(_, effect)| Some(*effect) == effects.iter().max());
-    best.map(|(timer, _)| timer).collect()
+    Ok(best.map(|(timer, _)| timer).collect())
 }

@@ -40,9 +40,7 @@ impl Servers {
         if let Some(known) = &*slot {
             return Ok(Arc::clone(known));
         }
-        if self.has_given_up.load(Relaxed) {
-            return Err(NoOutcome::Stopped);
-        }
+        self.spend_question()?;
         let verdicts = self.ask_for_verdicts(&verdicts::question(states)).map_err(|trouble| {
             self.has_given_up.fetch_or(matches!(trouble, Trouble::Stopped), Relaxed);
             self.explain(trouble, &[])

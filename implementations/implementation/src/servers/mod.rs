@@ -7,9 +7,10 @@ pub(crate) mod node;
 mod sample;
 mod second_look;
 pub(crate) mod session;
+mod sporadic;
 mod ties;
 
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
@@ -21,13 +22,14 @@ use self::judge::Judged;
 pub use self::largest_field::LargestField;
 use self::node::{Node, Origin, Outcome, Status, Step, print_of, print_with_threads};
 use self::session::{Launcher, Session, Trouble, died};
+use self::sporadic::Unjudged;
 use self::ties::Ties;
 use crate::adapter::answer::{Answer, exchange, malformed, own_failure, text_of};
 use crate::adapter::declaration::Declaration;
 use crate::adapter::input::{self, Input};
 use crate::adapter::mistakes;
 use crate::adapter::shown::Shown;
-use crate::error::Error;
+use crate::error::{Cause, Error};
 use crate::json::Json;
 
 /// Number of steps after which live servers forget all that they were asked, so that memory stays bounded.
@@ -44,16 +46,17 @@ pub(crate) struct Servers {
     first: OnceLock<Arc<Shown>>,
     /// Set if the answer to `crash` has no `dump`, so that it is not worth asking.
     hides_disk: AtomicBool,
-    /// Whether a step that hangs is a violation. Then later ones need not get the full time.
-    pub(crate) reports_hangs: bool,
+    /// Whether a step that fails or hangs is a violation. After one hang, later ones then need not get the full time.
+    pub(crate) reports_errors: bool,
     has_hung: AtomicBool,
     /// Set once an answer was not waited for. The search that needed it is then incomplete.
     pub(crate) has_given_up: AtomicBool,
-    /// The progress beyond which even servers without faults do not get, once that has shown.
-    pub(crate) capacity: OnceLock<u64>,
+    /// Number of new steps and verdicts for which a search may still ask, before it has to give up.
+    pub(crate) questions_left: AtomicU64,
     idle: Mutex<Vec<Session>>,
     known: Mutex<Known>,
     ties: Mutex<Ties>,
+    unjudged: Arc<Mutex<Unjudged>>,
     /// Held while a rare result is being replaced.
     replacing: Mutex<()>,
     judged: Arc<Mutex<Judged>>,
@@ -90,7 +93,7 @@ impl NoOutcome {
             NoOutcome::Stranded => Error::adapter(
                 "the servers are not deterministic: a step of the path has had a result that does not come again",
                 "their threads have taken a rare order; run the command again",
-            ),
+            ).caused_by(Cause::NotDeterministic),
             NoOutcome::Stopped => Error::adapter(
                 "the run was stopped before the adapter had answered",
                 "--transcript FILE writes all questions and answers",
@@ -129,13 +132,14 @@ impl Servers {
             is_live: false,
             first: OnceLock::new(),
             hides_disk: AtomicBool::new(false),
-            reports_hangs: true,
+            reports_errors: true,
             has_hung: AtomicBool::new(false),
             has_given_up: AtomicBool::new(false),
-            capacity: OnceLock::new(),
+            questions_left: AtomicU64::new(u64::MAX),
             idle: Mutex::default(),
             known: Mutex::default(),
             ties: Mutex::default(),
+            unjudged: Arc::default(),
             replacing: Mutex::default(),
             judged: Arc::default(),
         }
@@ -146,7 +150,7 @@ impl Servers {
         let new = Servers::new(Arc::clone(&self.launcher), count, self.declaration.clone());
         Servers {
             first: self.first.clone(),
-            reports_hangs: self.reports_hangs,
+            reports_errors: self.reports_errors,
             is_live: self.is_live,
             judged: Arc::clone(&self.judged),
             ..new
@@ -157,7 +161,8 @@ impl Servers {
     /// of a run then goes on where the last one has left the server.
     pub(crate) fn live(&self) -> Servers {
         let declaration = Declaration { copies: false, ..self.declaration.clone() };
-        Servers { is_live: true, declaration, ..self.resized(self.count) }
+        let unjudged = Arc::clone(&self.unjudged);
+        Servers { is_live: true, declaration, unjudged, ..self.resized(self.count) }
     }
 
     pub(crate) fn forget_steps(&self) {
@@ -213,9 +218,7 @@ impl Servers {
         if self.is_live && self.launcher.is_stopped.load(Relaxed) {
             self.has_given_up.store(true, Relaxed);
         }
-        if self.has_given_up.load(Relaxed) {
-            return Err(NoOutcome::Stopped);
-        }
+        self.spend_question()?;
         if self.is_stranded(from) {
             return Err(NoOutcome::Stranded);
         }
@@ -237,6 +240,13 @@ impl Servers {
         Ok(known.steps.entry((from.clone(), input.clone())).or_insert(outcome).clone())
     }
 
+    fn spend_question(&self) -> Result<(), NoOutcome> {
+        if self.questions_left.fetch_sub(1, Relaxed) == 0 {
+            self.has_given_up.store(true, Relaxed);
+        }
+        if self.has_given_up.load(Relaxed) { Err(NoOutcome::Stopped) } else { Ok(()) }
+    }
+
     /// Returns the result of an event without asking the adapter.
     pub(crate) fn known_outcome(&self, from: &Node, input: &Input) -> Option<Outcome> {
         if input.is_crash() && (self.is_live || self.hides_disk.load(Relaxed)) {
@@ -247,7 +257,7 @@ impl Servers {
 
     fn ask(&self, from: &Node, input: &Input) -> Result<Outcome, NoOutcome> {
         // After one hang, dozens may follow at the same depth. The one that is reported gets the full time again.
-        let is_brief = self.reports_hangs && self.has_hung.load(Relaxed);
+        let is_brief = self.reports_errors && self.has_hung.load(Relaxed);
         let brief = self.launcher.unusual_wait();
         let patience =
             if is_brief { brief.min(self.launcher.patience) } else { self.launcher.patience };
@@ -259,10 +269,13 @@ impl Servers {
                 self.ask_in(None, (from, input), patience)
             }
             // Earlier answers may have died with the process, so each is now waited for.
-            Err(Trouble::Differs(..) | Trouble::Broken(_))
+            Err(trouble @ (Trouble::Differs(..) | Trouble::Broken(_)))
                 if !had_died && self.launcher.has_died.load(Relaxed) =>
             {
-                self.ask_in(None, (from, input), patience)
+                match self.ask_in(None, (from, input), patience) {
+                    Ok(outcome) if outcome.node.error().is_none() => Err(trouble),
+                    failed => failed,
+                }
             }
             result => result,
         };
@@ -277,7 +290,10 @@ impl Servers {
             match self.ask_in(None, (from, input), patience) {
                 Err(Trouble::Died { .. }) => {}
                 Err(trouble) => return Err(self.explain(trouble, &from.way())),
-                Ok(_) => return Err(second_look::died_once(&how, from, input).into()),
+                Ok(_) => {
+                    let how = format!("failed: the adapter {how}");
+                    return Err(sporadic::failure(&how, from, input).into());
+                }
             }
         }
         self.has_hung.fetch_or(hangs, Relaxed);
@@ -322,7 +338,7 @@ impl Servers {
         (from, input): (&Node, &Input),
         patience: Duration,
     ) -> Result<Step, Trouble> {
-        let usable = session.take().and_then(|session| session.recovered(&self.declaration));
+        let usable = session.take().filter(Session::is_usable);
         let session = session.insert(usable.map_or_else(|| self.new_session(), Ok)?);
         let line = session.ask((from, input), &self.declaration, patience)?;
         let answer = session.read(&line, &|| from.question(input), &self.declaration)?;
@@ -354,7 +370,7 @@ impl Servers {
                         exchange(&question(), &line.text)
                     ),
                     "`start` replaces a server by a new one with an empty disk, and `crash` may be answered with {}",
-                ));
+                ).caused_by((*input == Input::Start).then_some(Cause::NoStart)));
             }
             (Some(error), _) => {
                 return Ok(from.followed_by(input, Status::Failed(error.clone())));

@@ -3,7 +3,7 @@
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
 use checker::fingerprint::{Fingerprint, fingerprint};
 use serde::{Serialize, Serializer};
@@ -15,6 +15,9 @@ use crate::adapter::input::Input;
 use crate::adapter::open_calls::OpenCalls;
 use crate::adapter::shown::Shown;
 use crate::json::{Json, difference};
+
+/// Says how a result of one step would have violated an invariant, in words that continue the name of the server.
+pub(crate) type Harm = Arc<dyn Fn(&Shown, &Effects) -> Option<String> + Send + Sync>;
 
 /// A state of one server, which is identified by its fingerprint.
 #[derive(Clone)]
@@ -38,6 +41,8 @@ pub(crate) struct Content {
     /// For a live server, this field and the next are those of [`checker::system::Standing`].
     pub(crate) is_silent: bool,
     pub(crate) is_idle: bool,
+    /// Judges other results of the step that led here, once a run of servers with threads has taken it.
+    pub(crate) harm: OnceLock<Harm>,
     /// The step that first led here; `None` for a server that has not started.
     pub(super) origin: Option<Origin>,
 }
@@ -117,6 +122,7 @@ impl Node {
             has_dump: false,
             is_silent: false,
             is_idle: false,
+            harm: OnceLock::new(),
             origin,
         }))
     }
@@ -148,6 +154,7 @@ impl Node {
             has_dump: dump_print.is_some(),
             is_silent,
             is_idle: is_silent && from.look == look && origin.effects.started.is_empty(),
+            harm: OnceLock::new(),
             origin: Some(origin),
         }))
     }

@@ -3,12 +3,12 @@
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use super::node::{Node, Status, Step};
+use super::node::{Status, Step};
 use super::sample::{self, Probe};
 use super::session::Trouble;
 use super::{NoOutcome, Servers, lock};
 use crate::adapter::input::{Input, name};
-use crate::error::Error;
+use crate::error::{Cause, Error};
 
 impl Servers {
     /// Runs the steps of all servers in a new process, in this order, and compares each answer.
@@ -63,7 +63,8 @@ impl Servers {
     /// needed for it.
     fn explain_briefly(&self, mut trouble: Trouble, mut steps: Vec<Step>) -> NoOutcome {
         let mut candidate = steps.len();
-        while let Trouble::Differs(index, _) = trouble
+        while let Trouble::Differs(difference) = &trouble
+            && let index = difference.index
             && let Some(skipped) = steps[..candidate.min(index)].iter().rposition(Step::is_loop)
         {
             let shorter = [&steps[..skipped], &steps[skipped + 1..=index]].concat();
@@ -82,23 +83,29 @@ impl Servers {
 
     /// Turns the trouble with a path into an error. `steps` is the path, if one of its steps has differed.
     pub(super) fn explain(&self, trouble: Trouble, steps: &[Step]) -> NoOutcome {
-        let (index, what) = match trouble {
-            Trouble::Stopped => return NoOutcome::Stopped,
-            Trouble::Stranded => return NoOutcome::Stranded,
-            Trouble::Broken(error) => return error.into(),
-            Trouble::Differs(index, what) => (index, what),
+        match trouble {
+            Trouble::Stopped => NoOutcome::Stopped,
+            Trouble::Stranded => NoOutcome::Stranded,
+            Trouble::Broken(error) => error.into(),
+            Trouble::Differs(other) => {
+                self.explain_difference(&steps[..other.index], &other.step, &other.what)
+            }
             Trouble::Changed(step) => {
-                let way = step.from.way();
-                let differs = Trouble::Differs(way.len(), "`state` or `sent` differs".to_owned());
-                return self.explain(differs, &[way, vec![*step]].concat());
+                self.explain_difference(&step.from.way(), &step, "`state` or `sent` differs")
             }
             Trouble::Died { .. } => {
                 unreachable!("the caller decides what the end of an adapter means")
             }
-        };
-        let (step, server) = (&steps[index], name(steps[index].from.server));
-        let own = steps[..index].iter().filter(|earlier| earlier.from.server == step.from.server);
-        let (first, second) = (labels(&step.from.way()), labels(own));
+        }
+    }
+
+    /// Describes a step that has had another result after the `earlier` ones.
+    fn explain_difference(&self, earlier: &[Step], step: &Step, what: &str) -> NoOutcome {
+        let server = name(step.from.server);
+        let [first, second] = [&step.from.way(), earlier].map(|steps| {
+            let own = steps.iter().filter(|one| one.from.server == step.from.server);
+            labels(own.map(|one| &one.input))
+        });
         let event = step.input.label();
         let error = match step.from.status {
             _ if step.input == Input::Start => Error::adapter(
@@ -127,24 +134,13 @@ impl Servers {
                  server is not deterministic. `simulate` needs no dump",
             ),
         };
-        error.with_remarks(lock(&self.launcher.hidden).iter()).into()
+        error
+            .caused_by(Cause::NotDeterministic)
+            .with_remarks(lock(&self.launcher.hidden).iter())
+            .into()
     }
 }
 
-/// Describes an adapter that has ended or hung in a step, but not when the step was repeated.
-pub(super) fn died_once(how: &str, from: &Node, input: &Input) -> Error {
-    Error::adapter(
-        format!(
-            "the adapter {how} in a step of {}, but not when a new process repeated the step\n  path  {}; {}",
-            name(from.server),
-            labels(&from.way()),
-            input.label()
-        ),
-        "look for something that `start` does not reset, or a lack of memory; --answer-time gives a slow adapter more \
-         time",
-    )
-}
-
-fn labels<'a>(steps: impl IntoIterator<Item = &'a Step>) -> String {
-    steps.into_iter().map(|step| step.input.label()).collect::<Vec<_>>().join("; ")
+pub(super) fn labels<'a>(inputs: impl Iterator<Item = &'a Input>) -> String {
+    inputs.map(Input::label).collect::<Vec<_>>().join("; ")
 }

@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use base::line_process::{Line, NoAnswer, excerpt};
 use checker::fingerprint::{Fingerprint, fingerprint};
+use checker::search::stepping::with_limits;
+use checker::{Limits, Watch};
 use rustc_hash::FxHashMap;
 use serde_json::Value;
 
@@ -19,7 +21,7 @@ use crate::adapter::connection::{Connection, Launch};
 use crate::adapter::declaration::Declaration;
 use crate::adapter::input::{self, Input};
 use crate::adapter::open_calls::OpenCalls;
-use crate::error::Error;
+use crate::error::{Cause, Error};
 use crate::json::Parser;
 
 /// Number of copies that an adapter has to keep at most. A later copy replaces an earlier one with the same number.
@@ -58,6 +60,10 @@ pub(crate) struct Launcher {
     pub(crate) notes: Mutex<BTreeSet<String>>,
     /// The last reason that the adapter has given why its dumps are not complete.
     pub(crate) hidden: Mutex<Option<String>>,
+    /// The first failure of a run with threads, for the case that its path cannot be executed again.
+    pub(crate) first_failure: OnceLock<Error>,
+    /// The first failure in a result of threads that no run has seen. It rules out a pass.
+    pub(crate) discarded_failure: OnceLock<Error>,
 }
 
 impl Launcher {
@@ -81,6 +87,8 @@ impl Launcher {
             remarks: Mutex::default(),
             notes: Mutex::default(),
             hidden: Mutex::default(),
+            first_failure: OnceLock::new(),
+            discarded_failure: OnceLock::new(),
         }
     }
 
@@ -94,6 +102,11 @@ impl Launcher {
     /// Returns a time far beyond that of any answer so far.
     pub(crate) fn unusual_wait(&self) -> Duration {
         Duration::from_micros(self.slowest.load(Relaxed) * 20).max(Duration::from_millis(250))
+    }
+
+    /// Runs `work`, and gives up waiting for answers at a limit, which `watch` then names.
+    pub(crate) fn within<T>(&self, limits: &Limits, watch: &Watch, work: impl FnOnce() -> T) -> T {
+        with_limits(limits, watch, || self.until(&|| watch.stopped().is_some(), work))
     }
 
     /// Runs `work`, and gives up waiting for answers as soon as `is_stopped` returns true.
@@ -129,13 +142,26 @@ pub(crate) enum Trouble {
         how: String,
         hangs: bool,
     },
-    /// The adapter has answered a known step in another way; with the index of the step, and the difference.
-    Differs(usize, String),
+    Differs(Box<Difference>),
     /// A step whose first answer is forgotten has had another result.
     Changed(Box<Step>),
     /// The server cannot be led to its state again, because its threads have taken a rare order on the way.
     Stranded,
     Broken(Error),
+}
+
+/// Another answer to a known step.
+pub(crate) struct Difference {
+    /// Index of the step in its path.
+    pub(super) index: usize,
+    pub(super) step: Step,
+    pub(super) what: String,
+    /// The answer, or how the adapter has ended instead.
+    pub(super) answer: Result<Answer, String>,
+}
+
+fn differs((index, step): (usize, &Step), what: String, answer: Result<Answer, String>) -> Trouble {
+    Trouble::Differs(Box::new(Difference { index, step: step.clone(), what, answer }))
 }
 
 impl From<Error> for Trouble {
@@ -144,7 +170,8 @@ impl From<Error> for Trouble {
     }
 }
 
-/// A running adapter that has answered `begin`. After any [`Trouble`], it must be dropped or [`Session::recovered`].
+/// A running adapter that has answered `begin`. After any [`Trouble`], it must be dropped unless it
+/// [is usable](Session::is_usable).
 pub(crate) struct Session {
     launcher: Arc<Launcher>,
     connection: Box<dyn Connection>,
@@ -162,8 +189,6 @@ pub(crate) struct Session {
     parser: Parser,
     /// Whether the questions of this exchange were all sent at its beginning.
     has_sent_ahead: bool,
-    /// Number of those questions whose answers have not been read.
-    unread: usize,
     /// Whether a step was asked for, and its result was not [taken](Session::has_taken).
     is_asking: bool,
     /// The thread that has asked last.
@@ -187,7 +212,6 @@ impl Session {
             retires: false,
             parser: Parser::default(),
             has_sent_ahead: false,
-            unread: 0,
             is_asking: false,
             user: THREAD.with(Arc::downgrade),
         };
@@ -201,7 +225,7 @@ impl Session {
             let message =
                 format!("the adapter cannot begin{}", answer::exchange(&question, &line.text));
             let hint = "answer `begin` with {}, or choose another size of the cluster with --set servers=N";
-            return Err(Error::adapter(message, hint).into());
+            return Err(Error::adapter(message, hint).caused_by(Cause::NoStart).into());
         }
         session.finish(&line, &question)?;
         Ok((session, line))
@@ -254,7 +278,8 @@ impl Session {
         let last = from.question(input);
         let lines: Vec<&str> =
             questions.iter().map(|(question, _)| &**question).chain([&*last]).collect();
-        self.send_ahead(&lines.join("\n"));
+        // Once threads have left the path, its later steps are no execution of the cluster, and may fail for no fault.
+        self.send_ahead(&lines.join("\n"), !declaration.has_threads);
         self.live[server] = None;
         self.is_asking = true;
         if saves {
@@ -281,21 +306,14 @@ impl Session {
         Ok(line)
     }
 
-    /// Skips the rest of an exchange in which a step has differed; `None` if the process may be damaged.
-    pub(super) fn recovered(mut self, declaration: &Declaration) -> Option<Session> {
-        if !self.is_asking {
-            return Some(self);
-        }
-        while self.unread > 0 && !self.has_failed {
-            let line = self.receive("(a later step of this path)", self.launcher.patience).ok()?;
-            self.read(&line, &String::new, declaration).ok()?;
-        }
-        (!self.has_failed).then_some(self)
+    /// Whether servers with threads can try a step again in this process.
+    pub(super) fn is_usable(&self) -> bool {
+        !(self.is_asking && self.has_failed)
     }
 
     /// Asks a question that changes no server.
     pub(crate) fn ask_aside(&mut self, question: &str) -> Result<Line, Trouble> {
-        self.send_ahead(question);
+        self.send_ahead(question, true);
         let line = self.receive_aside(question)?;
         self.finish(&line, question)?;
         Ok(line)
@@ -322,10 +340,7 @@ impl Session {
         };
         let mut questions: Vec<_> = steps.iter().enumerate().map(question).collect();
         // On another way than the first, only the answers tell the ids of the calls.
-        match declaration.has_calls {
-            true => self.has_sent_ahead = false,
-            false => self.send_ahead(&questions.join("\n")),
-        }
+        self.send_ahead(&questions.join("\n"), !declaration.has_calls && !declaration.has_threads);
         let mut calls =
             vec![OpenCalls::default(); if declaration.has_calls { self.live.len() } else { 0 }];
         for (index, (step, question)) in steps.iter().zip(&mut questions).enumerate() {
@@ -361,7 +376,8 @@ impl Session {
                     died(&how, true, question).into()
                 }
                 Trouble::Died { how, .. } if node.error().is_none() => {
-                    Trouble::Differs(index, format!("only after the second, the adapter {how}"))
+                    let what = format!("only after the second, the adapter {how}");
+                    differs((index, step), what, Err(how))
                 }
                 other => other,
             })?;
@@ -372,7 +388,7 @@ impl Session {
         }
         let answer = self.read(&line, &|| question.to_owned(), declaration)?;
         let difference = step.difference(&answer, self.live.len(), declaration.is_ordered);
-        difference.map_or(Ok(line), |what| Err(Trouble::Differs(index, what)))
+        difference.map_or(Ok(line), |what| Err(differs((index, step), what, Ok(answer))))
     }
 
     /// Like [`Session::expect`], but the ids of calls have to be the same too, because later questions have them.
@@ -387,15 +403,15 @@ impl Session {
         if first.is_empty() || line.text == b"{}" {
             return Ok(());
         }
-        match &self.read(&line, &|| question.to_owned(), declaration)?.effects.call_ids {
-            second if second == first => Ok(()),
-            second => Err(Trouble::Differs(
-                index,
-                format!(
-                    "the ids in `call` are {first:?} after the first, and {second:?} after the second"
-                ),
-            )),
+        let answer = self.read(&line, &|| question.to_owned(), declaration)?;
+        let second = &answer.effects.call_ids;
+        if second == first {
+            return Ok(());
         }
+        let what = format!(
+            "the ids in `call` are {first:?} after the first, and {second:?} after the second"
+        );
+        Err(differs((index, step), what, Ok(answer)))
     }
 
     /// Reads the answer to `save` or `load`.
@@ -436,11 +452,10 @@ impl Session {
         Ok(answer)
     }
 
-    fn send_ahead(&mut self, questions: &str) {
-        self.has_sent_ahead = !self.launcher.has_died.load(Relaxed);
+    fn send_ahead(&mut self, questions: &str, is_allowed: bool) {
+        self.has_sent_ahead = is_allowed && !self.launcher.has_died.load(Relaxed);
         if self.has_sent_ahead {
             self.connection.send(questions);
-            self.unread = questions.lines().count();
         }
     }
 
@@ -459,7 +474,6 @@ impl Session {
             self.connection.send(question);
         }
         let received = self.connection.receive(patience, &|| launcher.is_stopped.load(Relaxed));
-        self.unread = self.unread.saturating_sub(1);
         self.has_failed |= received.is_err();
         if launcher.transcript.is_some() {
             self.unwritten += &format!("→ {question}\n");
@@ -517,5 +531,8 @@ pub(super) fn died(how: &str, hangs: bool, question: &str) -> Error {
             "the adapter has to answer each line of its input; --transcript FILE writes all questions and answers"
         }
     };
+    let question_json: Value = serde_json::from_str(question).unwrap_or_default();
+    let is_start = question_json["do"] == "begin" || question_json["do"] == "start";
     Error::adapter(format!("the adapter {how}\nthe last question was: {}", excerpt(question)), hint)
+        .caused_by((is_start && !hangs).then_some(Cause::NoStart))
 }

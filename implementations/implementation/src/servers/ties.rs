@@ -1,23 +1,22 @@
 //! Makes servers with threads look deterministic. Their runtime breaks ties at random, and each of its choices is a real
-//! execution, so a step is repeated until it has its first result.
+//! execution, so a step is repeated until it has its first result. `sporadic.rs` sees to it that no failure is lost
+//! in this way.
 //!
 //! That result may itself be a rare one, as when a busy machine has made the runtime preempt a thread. The usual result
 //! then replaces it. A server with the rare one in its past is *stranded*: it takes no new step in that run.
 
-use std::time::{Duration, Instant};
-
-use checker::fingerprint::{Fingerprint, fingerprint};
+use checker::fingerprint::Fingerprint;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::node::{Node, Step};
 use super::session::{Session, Trouble};
-use super::{Servers, lock};
+use super::{Servers, lock, sporadic};
 use crate::adapter::input::Input;
 
 const MOST_ATTEMPTS: usize = 30;
 
-/// Time that failed attempts may take in all, beyond half of the time so far.
-const GRACE: Duration = Duration::from_secs(15);
+/// Number of attempts that may fail in all, beyond one for each step.
+const FREE_RETRIES: usize = 3_000;
 
 /// Number of results in each of the two tables.
 const MOST_RESULTS: usize = 400_000;
@@ -33,9 +32,9 @@ const RARE_REMARK: &str = "a step had a rare result that did not come again, as 
 const REMARK: &str = "some steps were not deterministic, and were repeated until they gave their first result; another \
                       run, or a replay, may end differently";
 
+#[derive(Default)]
 pub(super) struct Ties {
-    began: Instant,
-    wasted: Duration,
+    retries: usize,
     /// What the last steps have led to, newer and older. Live servers forget their answers much sooner.
     results: [FxHashMap<Fingerprint, Fingerprint>; 2],
     /// The states that replaced results have led to.
@@ -48,24 +47,10 @@ pub(super) struct Ties {
     replacements: usize,
 }
 
-impl Default for Ties {
-    fn default() -> Ties {
-        Ties {
-            began: Instant::now(),
-            wasted: Duration::ZERO,
-            results: Default::default(),
-            rare: FxHashSet::default(),
-            confirmed: FxHashSet::default(),
-            steps: 0,
-            replacements: 0,
-        }
-    }
-}
-
 impl Ties {
     /// Returns the state that a step has to lead to. For a new step, that is the one which it has led to now.
     fn usual_result(&mut self, step: &Step) -> &mut Fingerprint {
-        let key = fingerprint(&(step.from.print, &step.input));
+        let key = sporadic::key(step);
         let [newer, older] = &mut self.results;
         if newer.len() >= MOST_RESULTS {
             *older = std::mem::take(newer);
@@ -91,7 +76,7 @@ impl Ties {
 }
 
 impl Servers {
-    pub(super) fn has_ties(&self) -> bool {
+    pub(crate) fn has_ties(&self) -> bool {
         self.is_live && self.declaration.has_threads
     }
 
@@ -100,21 +85,25 @@ impl Servers {
         &self,
         mut attempt: impl FnMut() -> Result<T, Trouble>,
     ) -> Result<T, Trouble> {
-        let attempts = if self.declaration.has_threads { MOST_ATTEMPTS } else { 1 };
-        for _ in 1..attempts {
-            let began = Instant::now();
-            let result = attempt();
-            if !matches!(result, Err(Trouble::Differs(..) | Trouble::Changed(_))) {
-                return result;
-            }
+        let mut attempts = 0;
+        loop {
+            let trouble = match attempt() {
+                Err(trouble @ (Trouble::Differs(_) | Trouble::Changed(_)))
+                    if self.declaration.has_threads =>
+                {
+                    trouble
+                }
+                result => return result,
+            };
+            self.discard(&trouble);
             self.launcher.note(REMARK);
             let mut ties = lock(&self.ties);
-            ties.wasted += began.elapsed();
-            if ties.wasted > GRACE + ties.began.elapsed() / 2 {
-                return result;
+            ties.retries += 1;
+            attempts += 1;
+            if attempts == MOST_ATTEMPTS || ties.retries > FREE_RETRIES + ties.steps {
+                return Err(trouble);
             }
         }
-        attempt()
     }
 
     /// Fails if this step of live servers with threads has had another result before.
@@ -145,9 +134,8 @@ impl Servers {
         session: &mut Option<Session>,
     ) -> Result<(), Trouble> {
         let (rare, step) = match &trouble {
-            Trouble::Differs(index, _) if self.has_ties() => {
-                let step = from.way().swap_remove(*index);
-                (step.outcome.node.print, step)
+            Trouble::Differs(other) if self.has_ties() => {
+                (other.step.outcome.node.print, other.step.clone())
             }
             Trouble::Changed(step) => (*lock(&self.ties).usual_result(step), Step::clone(step)),
             _ => return Err(trouble),
@@ -160,7 +148,7 @@ impl Servers {
             }
             let usual = match self.find_usual_result((&step.from, &step.input), session) {
                 Ok(usual) => usual,
-                Err(Trouble::Stopped) => return Err(Trouble::Stopped),
+                Err(other @ (Trouble::Stopped | Trouble::Broken(_))) => return Err(other),
                 Err(_) => return Err(trouble),
             };
             lock(&self.ties).replace(rare, &usual);

@@ -23,7 +23,7 @@ use super::invariants::{MOST, OF_GOAL, PROGRESS, PROMPT_PROGRESS};
 use super::protocol::RealCode;
 use crate::servers::lock;
 
-const FINISHED: &str = "the servers decide nothing more, even without faults";
+const SINGLE_VALUE: &str = "the servers decide a single value, even without faults";
 
 type State = SystemState<RealCode>;
 
@@ -81,10 +81,6 @@ impl RealCode {
         system: &System<RealCode>,
         state: &State,
     ) -> Option<(Healing, Option<String>)> {
-        let capacity = &self.servers().capacity;
-        if capacity.get().is_some_and(|most| highest_progress(state) >= *most) {
-            return Some((Healing::Excused(FINISHED), None));
-        }
         let mut run = HealedRun::new(system, state.clone());
         let (end, is_proven) = match run.run() {
             End::Progress => return Some((Healing::Progress, None)),
@@ -92,10 +88,9 @@ impl RealCode {
             end @ (End::Violation(_) | End::Storm | End::Behind(_)) => (end, false),
             end => match reach_without_faults(system, run.before)? {
                 reach if reach > run.before => (end, proof::is_hopeless(&self.server, &run)),
-                // Some protocols decide only once. One with a commit index is meant to go on.
-                reach @ 1.. if self.first.shown.commit_index.is_none() => {
-                    capacity.get_or_init(|| reach);
-                    return Some((Healing::Excused(FINISHED), None));
+                // Some protocols decide only once. One with a commit index or a second value is meant to go on.
+                1 if run.before == 1 && self.first.shown.commit_index.is_none() => {
+                    return Some((Healing::Excused(SINGLE_VALUE), None));
                 }
                 _ => (end, false),
             },
@@ -209,7 +204,7 @@ fn highest_progress(state: &State) -> u64 {
     present.max().unwrap_or(0).max(state.aux.progress)
 }
 
-/// Returns how far new servers get without any fault, or some progress beyond `wanted`.
+/// Returns how far new servers get without any fault, or some progress beyond `wanted`. A run that fails counts for nothing.
 fn reach_without_faults(system: &System<RealCode>, wanted: u64) -> Option<u64> {
     let mut state = system.init_states().pop()?;
     loop {
@@ -218,6 +213,7 @@ fn reach_without_faults(system: &System<RealCode>, wanted: u64) -> Option<u64> {
         match end {
             _ if reach > wanted => return Some(reach),
             End::Undecided => return None,
+            End::Violation(_) => return Some(0),
             End::Progress => state = run.state,
             _ => return Some(reach),
         }

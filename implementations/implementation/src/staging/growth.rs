@@ -24,16 +24,8 @@ impl Free {
     }
 }
 
-/// Why a bound has grown.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Need {
-    /// A goal or the default asks for it.
-    Due,
-    Optional,
-}
-
 pub(super) struct Growth<'a> {
-    asked: &'a Request,
+    asked: Request,
     declaration: &'a Declaration,
     free: Vec<Free>,
     is_plain: bool,
@@ -42,7 +34,7 @@ pub(super) struct Growth<'a> {
 impl<'a> Growth<'a> {
     /// Begins with the smallest scope. Unless the check `is_plain`, only the heartbeats are free.
     pub(super) fn new(
-        asked: &'a Request,
+        asked: &Request,
         declaration: &'a Declaration,
         defaults: &Bounds,
         is_plain: bool,
@@ -62,11 +54,11 @@ impl<'a> Growth<'a> {
             let value = if begins_lower { default / 2 } else { default };
             Free { name, default, value }
         });
-        Growth { asked, declaration, free: free.collect(), is_plain }
+        Growth { asked: asked.clone(), declaration, free: free.collect(), is_plain }
     }
 
-    pub(super) fn is_free(&self, bound: &str) -> bool {
-        self.free.iter().any(|free| free.name == bound)
+    pub(super) fn pin(&mut self, bound: &str, value: u8) {
+        self.asked.set.push((bound.to_owned(), value.to_string()));
     }
 
     pub(super) fn request(&self) -> Request {
@@ -75,8 +67,9 @@ impl<'a> Growth<'a> {
             .fold(self.asked.clone(), |request, free| request.with(free.name, free.value))
     }
 
-    /// Raises one bound after a search that has ended; `None` if no larger scope is wanted.
-    pub(super) fn grow(&mut self, last: &CheckReport) -> Option<Need> {
+    /// Raises one bound after a search that has ended, and returns whether a goal or the default asks for that. `None`
+    /// if no larger scope is wanted.
+    pub(super) fn grow(&mut self, last: &CheckReport) -> Option<bool> {
         let unreached =
             last.report.properties.iter().filter(|one| one.verdict == PropertyVerdict::Violated);
         let unreached: Vec<_> = unreached.map(|one| one.name).collect();
@@ -116,7 +109,6 @@ impl<'a> Growth<'a> {
         })?;
         next.value += 1;
         let is_vital = next.name != HEARTBEATS || self.declaration.has_clocks;
-        let is_due = !unreached.is_empty() || next.surplus() <= 0 && is_vital;
-        Some(if is_due { Need::Due } else { Need::Optional })
+        Some(!unreached.is_empty() || next.surplus() <= 0 && is_vital)
     }
 }
