@@ -5,6 +5,7 @@ package quorate
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"net/url"
@@ -68,7 +69,7 @@ func (t test) simulate() {
 	}
 	if _, err := os.Stat(requests); err == nil {
 		report += "\nTo replay these steps under a debugger:\n  " + t.replayLine()
-	} else if isNondeterminism(report) {
+	} else if cause := t.takeCause(); cause == "not-deterministic" || cause == "sporadic-failure" {
 		report += "\n" + nondeterminismAdvice
 	}
 	t.Fatalf("quorate: %v\n%s", err, report)
@@ -177,8 +178,13 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// isNondeterminism ignores the remark on ties, which a report of another failure may have.
-func isNondeterminism(report string) bool {
-	_, failure, _ := strings.Cut(report, "error:")
-	return regexp.MustCompile("not deterministic|different results|execute the path again").MatchString(failure)
+// takeCause returns the cause of the program's error, or "" if it has named none.
+func (t test) takeCause() string {
+	path := filepath.Join(t.folder, "cause.json")
+	defer os.Remove(path)
+	var file struct{ Cause string }
+	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &file) != nil {
+		return ""
+	}
+	return file.Cause
 }

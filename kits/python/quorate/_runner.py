@@ -28,6 +28,7 @@ __tracebackhide__ = True  # Tells pytest to show the user's line, and not these.
 RUNS = 300
 ANSWERS = 3
 OUTCOMES = "QUORATE_EARLIER_CALLS"
+REACHED = "reached"
 NONDETERMINISM = """
 In Python, the usual causes are a variable of a module or a class, which all servers share; a set of objects that are
 hashed by their address; `id`; a clock in C; and a generator of random numbers that was made before `start`."""
@@ -55,8 +56,9 @@ def check(
 ) -> str:
     """Explores every order of events. Prints and returns the report of a pass, and raises any other.
 
-    It samples long runs, and then lets all but your `bounds` grow for up to three minutes, so how far it gets depends
-    on the machine. With `exactly`, it only exhausts your bounds and the defaults of the others, without a time limit.
+    It samples long runs, and then lets all but your `bounds` grow, equally far on every machine. If that takes more
+    than ten minutes, it is inconclusive. With `exactly`, it only exhausts your bounds and the defaults of the others,
+    without a time limit.
 
     `skip` switches invariants off. `args` go to `quorate check`, such as `["--time-limit", "30s"]`.
     """
@@ -96,9 +98,11 @@ def run(verb: str, server: type[BaseServer], options: Options, words: list[str])
     if not caller:
         raise SetupError("Quorate has to start this code again, so put it into a test or a script")
     folder = caller.folder()
+    chosen = by_option([*words, *words_of_environment()]).values()
     if OUTCOMES in os.environ:
         earlier = json.loads(Path(os.environ[OUTCOMES]).read_text())
         if len(caller.outcomes) == len(earlier):
+            Path(os.environ[OUTCOMES]).with_name(REACHED).touch()
             _serving.answer_all(server, options, ANSWERS)
             with contextlib.suppress(Exception):
                 caller.tear_down()
@@ -106,9 +110,9 @@ def run(verb: str, server: type[BaseServer], options: Options, words: list[str])
         code, report = earlier[len(caller.outcomes)]
     elif (saved := caller.directory / os.environ.get("QUORATE_REPLAY", "")).name == folder.name:
         _serving.replay(server, options, saved / "requests.jsonl")
-        code, report = run_program(caller, saved, ["replay", str(saved / "counterexample.json")])
+        skips = [word for option in chosen if option[0] == "--skip" for word in option]
+        code, report = run_program(caller, saved, ["replay", str(saved / "counterexample.json"), *skips])
     else:
-        chosen = by_option([*words, *words_of_environment()]).values()
         code, report = run_program(caller, folder, [verb, *(word for option in chosen for word in option)])
     caller.outcomes.append((code, report))
     if code != 0:
@@ -133,15 +137,26 @@ def run_program(caller: _caller.Caller, folder: Path, words: list[str]) -> tuple
             encoding="utf-8",
             errors="replace",
         )
-    report = result.stdout
+        is_reached = outcomes.with_name(REACHED).exists()
+    report, cause = result.stdout, take_cause(folder)
     if result.returncode in (1, 3) and (folder / "requests.jsonl").exists():
         line = f"QUORATE_REPLAY={shlex.quote(str(folder))} PYTHONHASHSEED=0 {shlex.join(caller.debugger)}"
         report += f"\nTo replay these steps under a debugger:\n  {line}"
-    elif result.returncode == 2 and ("not deterministic" in report or "different results" in report):
+    elif cause in ("not-deterministic", "sporadic-failure"):
         report += NONDETERMINISM
-    elif result.returncode == 2 and 'question was: {"do":"begin"' in report:
+    elif cause == "no-start" and not is_reached:
         report += "\nQuorate starts the test again, which has to keep its name, and reach this call in its main thread."
     return result.returncode, report
+
+
+def take_cause(folder: Path) -> str:
+    """Returns the cause of the program's error, or an empty text if it has named none."""
+    path = folder / "cause.json"
+    if not path.exists():
+        return ""
+    cause = json.loads(path.read_text())["cause"]
+    path.unlink()
+    return str(cause)
 
 
 def program() -> str:

@@ -1,7 +1,7 @@
 //! Runs the program `quorate`, with the current test as its adapter.
 
-use std::env;
 use std::process::Command;
+use std::{env, fs};
 
 use crate::Options;
 use crate::hazards::{self, watchdog::ANSWER_MARGIN};
@@ -9,16 +9,20 @@ use crate::runner::Test;
 
 /// Returns the report, as an error unless it is a pass.
 pub(crate) fn simulate(test: &Test, options: &Options) -> Result<String, String> {
+    run(test, "simulate", &arguments(options)?)
+}
+
+fn arguments(options: &Options) -> Result<Vec<String>, String> {
     let answer_time =
         format!("--answer-time={}ms", (options.step_limit + ANSWER_MARGIN).as_millis());
     let defaults = ["--runs=300".into(), answer_time];
     let environment = shell_words::split(&env::var("QUORATE_OPTIONS").unwrap_or_default())
         .map_err(|error| format!("QUORATE_OPTIONS: {error}"))?;
-    run(test, "simulate", &overlay(&overlay(&defaults, &options.arguments), &environment))
+    Ok(overlay(&overlay(&defaults, &options.arguments), &environment))
 }
 
 /// Returns the report on the saved counterexample, as an error unless it is repaired.
-pub(crate) fn replay(test: &Test) -> Result<String, String> {
+pub(crate) fn replay(test: &Test, chosen: &Options) -> Result<String, String> {
     let counterexample = test.folder.join("counterexample.json");
     if !counterexample.exists() {
         return Err(
@@ -26,7 +30,9 @@ pub(crate) fn replay(test: &Test) -> Result<String, String> {
                 .into(),
         );
     }
-    run(test, "replay", &[counterexample.display().to_string()])
+    let (all, mut words) = (arguments(chosen)?, vec![counterexample.display().to_string()]);
+    words.extend(options(&all).filter(|option| option[0].starts_with("--skip")).flatten().cloned());
+    run(test, "replay", &words)
 }
 
 fn run(test: &Test, verb: &str, arguments: &[String]) -> Result<String, String> {
@@ -46,13 +52,23 @@ fn run(test: &Test, verb: &str, arguments: &[String]) -> Result<String, String> 
     if output.status.success() {
         return Ok(report);
     }
-    if report.contains("not deterministic") || report.contains("have different results") {
+    if take_cause(test)
+        .is_some_and(|cause| cause == "not-deterministic" || cause == "sporadic-failure")
+    {
         report += &format!("\n{}\n", hazards::causes_of_nondeterminism());
     }
     if test.folder.join("requests.jsonl").exists() {
         report += &format!("\nTo replay these steps under a debugger:\n  {}\n", replay_line(test));
     }
     Err(report)
+}
+
+/// Returns the cause of the program's error, if it has named one.
+fn take_cause(test: &Test) -> Option<serde_json::Value> {
+    let path = test.folder.join("cause.json");
+    let file: serde_json::Value = serde_json::from_slice(&fs::read(&path).ok()?).ok()?;
+    fs::remove_file(path).ok()?;
+    file.get("cause").cloned()
 }
 
 fn replay_line(test: &Test) -> String {

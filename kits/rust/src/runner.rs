@@ -51,7 +51,7 @@ fn play_role<S: Server>(
         }
         test.folder = folder;
         in_own_thread(|| adapter::replay(start, options, &requests))?;
-        return Ok(program::replay(&test)?);
+        return Ok(program::replay(&test, options)?);
     }
     test.ensure_selectable()?;
     Ok(program::simulate(&test, options)?)
