@@ -3,6 +3,7 @@
 Needs `quorate` on the PATH or in QUORATE_PROGRAM, and `.ci/install go`.
 Fails unless nine bugs of ten, and every bug of Figure 8, are found within 50,000 requests.
 Bugs with a `group` have their own row in the summary, and do not count for that.
+With --check, fails unless plain `quorate check` finds nine bugs of ten.
 """
 
 import argparse
@@ -48,6 +49,8 @@ def main() -> bool:
         for case in configurations(cases):
             print(case.library, "-", shlex.join(case.unplanted()), sep="\t")
         return True
+    if options.check:
+        return measure_check(cases)
     return check_baselines(cases, options.correct) if options.correct else measure(cases, options.seeds)
 
 
@@ -60,6 +63,7 @@ def parse_options() -> argparse.Namespace:
     sets.add_argument("--all", action="store_true", help="use the tuning set and the held-out set")
     modes = parser.add_mutually_exclusive_group()
     modes.add_argument("--correct", metavar="TIME", help="simulate each configuration without a bug for this time")
+    modes.add_argument("--check", action="store_true", help="run `quorate check` without options on each bug")
     modes.add_argument("--commands", action="store_true", help="only build, and print the commands of the adapters")
     options = parser.parse_intermixed_args()
     if options.seeds < 1:
@@ -113,6 +117,19 @@ def measure_bug(case: Case, seeds: int) -> float:
     return median
 
 
+def measure_check(cases: list[Case]) -> bool:
+    print_head("library", "bug", "verdict", "found after")
+    found = 0
+    for case in cases:
+        report = report_of(["check"], case.planted())
+        stages = report.get("implementation", {}).get("stages", [])
+        finders = [f"{one['size']:,} {one['unit']}s, {one['bounds']}" for one in stages if one["result"] == "violated"]
+        print_row(case.library, f"`{case.bug.name}`", report["outcome"]["verdict"], "".join(finders[:1]))
+        found += report["outcome"]["verdict"] == "violated"
+    print(f"\nfound {found} of {len(cases)}")
+    return 100 * found >= REQUIRED_PERCENT * len(cases)
+
+
 def within(budget: int, medians: list[float]) -> int:
     return sum(median <= budget for median in medians)
 
@@ -129,14 +146,19 @@ def check_baselines(cases: list[Case], time: str) -> bool:
 
 
 def simulate(command: list[str], *options: str) -> dict[str, Any]:
+    report = report_of(["simulate", "--threads=1", *options], command)
+    if "error" in report:
+        sys.exit(f"{shlex.join(command)}: {report['error']['message']}")
+    return report
+
+
+def report_of(arguments: list[str], command: list[str]) -> dict[str, Any]:
     program = os.environ.get("QUORATE_PROGRAM", "quorate")
-    command = [program, "simulate", "--format=json", "--threads=1", *options, "--", *command]
+    command = [program, *arguments, "--format=json", "--", *command]
     output = subprocess.run(command, stdout=subprocess.PIPE).stdout
     if not output:
         sys.exit(f"{shlex.join(command)}: no report")
     report: dict[str, Any] = json.loads(output)
-    if "error" in report:
-        sys.exit(f"{shlex.join(command)}: {report['error']['message']}")
     return report
 
 
