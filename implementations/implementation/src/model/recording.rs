@@ -52,7 +52,11 @@ impl RealCode {
         if node.harm.get().is_some() {
             return;
         }
-        let (code, ghost) = (self.clone(), ghost.clone());
+        let (code, mut ghost) = (self.clone(), ghost.clone());
+        // The adapter never has to judge a cluster of which only a part has started.
+        if matches!(step.cause, Cause::Start) {
+            ghost.states.clear();
+        }
         let (server, is_recovering) = (node.server, after.is_recovering);
         let before = step.before.filter(|before| before.status == Status::Running);
         let before = before.map(|before| Arc::clone(&before.shown));

@@ -301,6 +301,9 @@ impl Step {
     }
 }
 
+/// A [`Harm`] changes nothing, so a panic cannot leave it half changed.
+impl std::panic::RefUnwindSafe for Content {}
+
 /// Drops the past of a state in a loop, because that of a live server can be too long for the stack.
 impl Drop for Content {
     fn drop(&mut self) {
