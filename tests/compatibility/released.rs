@@ -171,7 +171,12 @@ fn a_checkpoint_continues_although_its_protocol_has_gained_a_bound_and_a_propert
             let warning =
                 std::fs::read_to_string(directory.path().join("warning")).expect("a file");
             let new = "what is delivered is committed";
-            assert_eq!(now.to_string().contains(new), is_judged, "{now}");
+            assert_eq!(now["properties"].to_string().contains(new), is_judged, "{now}");
+            assert_eq!(
+                now["outcome"]["not_checked"].to_string().contains(new),
+                !is_judged,
+                "{now}"
+            );
             assert_eq!(warning.contains(new), !is_judged, "{warning}");
         }
     }

@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 
 use checker::search::{Cut, PropertyVerdict};
 use checker::system::Kind;
-use checker::{Engine, Options, Watch};
+use checker::{Engine, Options, Verdict, Watch};
 use registry::{CheckReport, Request, UNBOUNDED_FAULTS};
 use simulation::Simulation;
-use simulation::stages::{End, Evidence, Need, Stage, Stages};
+use simulation::stages::{self, End, Evidence, Need, Stage, Stages};
 
 use self::growth::Growth;
 use crate::checked::Checked;
@@ -91,7 +91,13 @@ impl Implementation {
             relied_on: BTreeMap::new(),
             violated_by_duplicates: None,
         };
-        staging.run(asked, has_bounds)?;
+        match staging.run(asked, has_bounds) {
+            // A violation of random runs stands even if the dumps allow no search.
+            Err(error) if stages::verdict(&staging.stages.done) == Verdict::Violated => {
+                staging.stages.skip("the search", error.to_string());
+            }
+            result => result?,
+        }
         staging.conclude(began)
     }
 
@@ -124,7 +130,7 @@ impl Staging<'_> {
         } else {
             self.sample_freely()?
         }
-        self.shorten();
+        self.shorten()?;
         self.aim_at(&bounded)?;
         if !has_bounds {
             let is_covered = self.lift_faults(&bounded)?;
@@ -191,34 +197,38 @@ impl Staging<'_> {
         let start = || (0..count).try_for_each(|server| cluster.start(server).map(drop));
         let (limits, watch) = (self.stages.limits(), self.watch);
         watch.renew();
-        match cluster.launcher.within(&limits, watch, start) {
+        let result = cluster
+            .launcher
+            .within(&limits, watch, || start().map_err(|why| (why, start().is_ok())));
+        match result {
             Ok(()) => return Ok(true),
-            Err(NoOutcome::Broken(error)) if !error.is_caused_by(Cause::NoStart) => {
+            // Only a refusal that recurs is one of this size.
+            Err((NoOutcome::Broken(error), starts_now))
+                if starts_now || !error.is_caused_by(Cause::NoStart) =>
+            {
                 return Err(error);
             }
-            Err(reason) => self.stages.skip(work, reason.into_error().to_string()),
+            Err((reason, _)) => self.stages.skip(work, reason.into_error().to_string()),
         }
         Ok(false)
     }
 
     /// Searches the bounds of a short violation that random runs have found, for a shortest path that shows the disks.
-    fn shorten(&mut self) {
+    fn shorten(&mut self) -> Result<(), Error> {
         let Some(Stage { end: End::Violated, evidence: Evidence::Sampled(_, outcome, _), .. }) =
             self.stages.done.last()
         else {
-            return;
+            return Ok(());
         };
         let Some(finding) = outcome.finding.as_ref().filter(|one| one.path.len() <= SHORT_PATH)
         else {
-            return;
+            return Ok(());
         };
         if finding.instance.scope() == SIMULATION && !self.options.keep_going {
             let request = Request { scope: None, ..Request::of(&*finding.instance) };
-            // The violation stands even if the dumps allow no search.
-            if let Err(error) = self.search(&request, Need::Extra(Some(SMALL))) {
-                self.stages.skip("the search for a shortest path", error.to_string());
-            }
+            self.search(&request, Need::Extra(Some(SMALL)))?;
         }
+        Ok(())
     }
 
     /// Searches with unbounded faults, and ever more terms and commands. Returns whether that has covered the defaults.
@@ -253,7 +263,7 @@ impl Staging<'_> {
             exhausted.push(request);
             is_covered |= terms == DEFAULT_TERMS && more.is_some();
         }
-        Ok(is_covered)
+        Ok(is_covered && self.unreached.is_empty())
     }
 
     /// Bounds the terms, if the servers have any and nobody else has.
