@@ -3,6 +3,7 @@
 //! [`Warning`](crate::Warning).
 
 use std::io;
+use std::num::NonZeroU32;
 
 /// Reason why a history cannot be read, with its place: `history.jsonl:12: …`.
 #[derive(Debug, thiserror::Error)]
@@ -202,6 +203,23 @@ pub enum Problem {
     /// of the message says which.
     #[error("{0}")]
     Header(&'static str),
+    /// The file is a table, but its columns are not those of a history.
+    #[error(
+        "is a table with the columns {found}; a history needs the columns process, f, value, result, type, \
+         invoke and return, and key if it has keys"
+    )]
+    UnknownColumns {
+        /// Names of the columns.
+        found: String,
+    },
+    /// The problem is in one of several objects that share a line.
+    #[error("item {item}: {problem}")]
+    InItem {
+        /// Position of the object in its file, from 1.
+        item: NonZeroU32,
+        /// The problem in this object.
+        problem: Box<Problem>,
+    },
 }
 
 fn hint(nearest: Option<&str>) -> String {
@@ -214,7 +232,8 @@ fn hint(nearest: Option<&str>) -> String {
 pub(crate) const NOT_UTF8: &str = "the text is not UTF-8; save the file with the encoding UTF-8";
 
 /// A problem with its line, which becomes an [`Error`] when the name of the file is added.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("line {line}: {problem}")]
 pub(crate) struct ProblemAtLine {
     pub line: u32,
     pub problem: Problem,
@@ -231,6 +250,14 @@ impl Problem {
 }
 
 impl ProblemAtLine {
+    /// Adds the position of an object that shares its line, unless the problem has one.
+    pub(crate) fn in_item(self, item: Option<NonZeroU32>) -> ProblemAtLine {
+        match (item, &self.problem) {
+            (None, _) | (_, Problem::InItem { .. } | Problem::Unreadable(_)) => self,
+            (Some(item), _) => Problem::InItem { item, problem: self.problem.into() }.at(self.line),
+        }
+    }
+
     pub(crate) fn in_file(self, file: &str) -> Error {
         Error { file: file.to_owned(), line: self.line, problem: self.problem }
     }

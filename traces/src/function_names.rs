@@ -57,14 +57,16 @@ impl FunctionNames {
         }
     }
 
+    /// Returns the function with this name in any spelling.
+    pub fn known(&self, name: &str) -> Option<Function> {
+        self.0.get(name).or_else(|| self.0.get(without_spelling(name).as_str())).copied()
+    }
+
     fn look_up(&self, name: &str) -> Result<Function, Problem> {
-        if let Some(function) = self.0.get(name) {
-            return Ok(*function);
+        if let Some(function) = self.known(name) {
+            return Ok(function);
         }
         let plain = without_spelling(name);
-        if let Some(function) = self.0.get(plain.as_str()) {
-            return Ok(*function);
-        }
         if is_transaction(name) {
             return Err(Problem::Transaction { found: format!("`{name}`") });
         }

@@ -6,7 +6,8 @@ use crate::calls_and_returns::Events;
 use crate::calls_and_returns::NEMESIS;
 use crate::error::{Problem, ProblemAtLine};
 use crate::formats::{
-    etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines, plume, porcupine_json,
+    etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines, plume, porcupine_events, porcupine_json,
+    table,
 };
 use crate::history_builder::HistoryBuilder;
 use crate::syntax::edn::Scanner;
@@ -56,6 +57,9 @@ pub fn read_with(
         open.report.finish(&mut builder);
     }
     open.requests.finish(&mut builder)?;
+    if open.has_positions_as_times {
+        builder.history.clock = Clock::Order;
+    }
     open.events.finish(&mut builder);
     let history = builder.finish(format);
     if history.has_transactions() { history.into_transactions() } else { Ok(history) }
@@ -68,6 +72,7 @@ struct Open {
     events: Events,
     report: etcd::Report,
     requests: porcupine_json::Requests,
+    has_positions_as_times: bool,
 }
 
 /// Reads one source and returns its format. If `known` is given, the source must have this format. For an
@@ -89,6 +94,12 @@ fn read_one(
     if input.is_at_end() && input.window().trim_ascii().is_empty() {
         return Ok(known);
     }
+    open.has_positions_as_times |= input.has_positions_as_times;
+    if open.has_positions_as_times && builder.history.files.len() > 1 {
+        let text = "Porcupine's events have no times, so they cannot be joined with another file; \
+                    check each file alone";
+        return Err(Problem::syntax(text).at(0));
+    }
     let is_plume = builder.dialect.is_plume || !is_asked && plume::is_step(input.window());
     let name = if is_plume { Some(Format::PLUME) } else { found.map(Format::name) };
     let earlier = if builder.history.annotations.is_plume {
@@ -103,7 +114,8 @@ fn read_one(
         (_, Some(_)) => {}
         (_, None) => {
             let known = Format::names().join(", ");
-            return Err(Problem::UnknownFormat { known }.at(0));
+            let of_table = table::Header::find(input.window()).and_then(|header| header.refusal());
+            return Err(of_table.unwrap_or(Problem::UnknownFormat { known }).at(0));
         }
     }
     let format = found.filter(|_| !is_plume).unwrap_or_default();
@@ -128,8 +140,8 @@ fn read_one(
     Ok(Some(format))
 }
 
-/// Removes the fences of Markdown and the quotes of a spreadsheet program, if the text has them. Returns the rest
-/// with its format.
+/// Removes the fences of Markdown and the quotes of a spreadsheet program, if the text has them. Converts a table to
+/// JSON lines, and Porcupine's events to its operations. Returns the result with its format.
 fn unwrapped(
     mut input: Input,
     first_prose: &FirstProse,
@@ -138,13 +150,18 @@ fn unwrapped(
     let begin = &input.window()[..input.window().len().min(ENOUGH)];
     if before_fence(begin).is_some_and(|before| recognise(before).is_none()) {
         input = input.unfenced(first_prose.clone())?;
-        while input.window().len() < ENOUGH && input.fill()? {}
     }
-    // The fields of the first object decide, and one watch or transaction can have megabytes.
-    while !input.is_at_end() && is_cut_off(first_object(input.window())) {
-        input.double()?;
+    let mut found = recognise_input(&mut input)?;
+    if found.is_none()
+        && let Some(header) =
+            table::Header::find(input.window()).filter(table::Header::has_operations)
+    {
+        input = table::to_json_lines(input, header)?;
+        found = recognise_input(&mut input)?;
+    } else if porcupine_events::is_event(first_object(input.window())) {
+        input = porcupine_events::to_operations(input)?;
+        found = recognise_input(&mut input)?;
     }
-    let mut found = recognise(input.window());
     let is_plain = match found {
         Some((Format::JepsenLog, true)) => !input.has_quoted_columns(),
         Some((_, is_certain)) => is_certain,
@@ -159,6 +176,16 @@ fn unwrapped(
         }
     }
     Ok((input, found.map(|(format, _)| format)))
+}
+
+/// Reads enough of an input to [`recognise`] it.
+fn recognise_input(input: &mut Input) -> Result<Option<(Format, bool)>, ProblemAtLine> {
+    while input.window().len() < ENOUGH && input.fill()? {}
+    // The fields of the first object decide, and one watch or transaction can have megabytes.
+    while !input.is_at_end() && is_cut_off(first_object(input.window())) {
+        input.double()?;
+    }
+    Ok(recognise(input.window()))
 }
 
 /// Whether a text is the beginning of a JSON object without its end.

@@ -142,6 +142,16 @@ fn operations_of_porcupine_are_read_as_in_the_cases() {
 }
 
 #[test]
+fn events_of_porcupine_are_read_as_in_the_cases() {
+    cases("porcupine-events.txt", &Options::default());
+}
+
+#[test]
+fn tables_are_read_as_in_the_cases() {
+    cases("tables.txt", &Options::default());
+}
+
+#[test]
 fn other_words_and_wrappings_are_read_as_in_the_cases() {
     cases("other-words.txt", &Options::default());
 }

@@ -67,7 +67,16 @@ const JSON_STEPS: &str = r#"{"process":0,"f":"txn","value":[["append",1,2],["r",
 {"process":1,"f":"txn","value":[["w","k",1],["r",1,null]],"type":"invoke","invoke":1}
 "#;
 
-const FILES: [(&str, Format); 9] = [
+const TABLE: &str = "sep=;\nprocess;f;value;result;type;invoke;return\n0;put;\"a\n\"\"b\";;ok;1;2\n;;\n\
+    1;cas;[1,2];FALSE;ok;3;4\n";
+
+const EVENTS: &str = r#"[{"Kind":false,"Value":{"Op":"put","Value":"a"},"Id":0},{"Kind":false,"Value":{"Op":"get"},"Id":1},
+{"ClientId":0,"Kind":true,"Value":{"Value":"a"},"Id":1,"Node":2}]
+"#;
+
+const FILES: [(&str, Format); 11] = [
+    (TABLE, Format::JsonLines),
+    (EVENTS, Format::PorcupineKv),
     (STEPS, Format::JepsenEdn),
     (JSON_STEPS, Format::JsonLines),
     (GO, Format::PorcupineKv),
@@ -98,7 +107,8 @@ fn try_read(bytes: &[u8], options: &Options) -> Result<History, Error> {
         // If the file has no line feeds, its lines end with carriage returns.
         let lines = 1 + if ends(b'\n') > 0 { ends(b'\n') } else { ends(b'\r') };
         let is_compressed = bytes.starts_with(&[0x1f, 0x8b]);
-        let is_whole = matches!(problem, Problem::UnknownFormat { .. });
+        let is_whole =
+            matches!(problem, Problem::UnknownFormat { .. } | Problem::UnknownColumns { .. });
         assert!(file == "f" && (*line > 0 || is_whole), "{problem}");
         assert!(*line as usize <= lines || is_compressed, "{problem} in line {line} of {lines}");
     }

@@ -7,5 +7,7 @@ pub(crate) mod jepsen_json;
 pub(crate) mod jepsen_log;
 pub(crate) mod json_lines;
 pub(crate) mod plume;
+pub(crate) mod porcupine_events;
 pub(crate) mod porcupine_json;
 pub(crate) mod protocol_events;
+pub(crate) mod table;

@@ -1,6 +1,9 @@
 //! Finds the JSON objects in a file: one in each line, spread over several lines, or in an array. This
 //! module knows no format of histories.
 
+use std::num::NonZeroU32;
+
+use super::item_counter::ItemCounter;
 use crate::bytes::text_decoding::Input;
 use crate::error::{Problem, ProblemAtLine};
 
@@ -20,6 +23,7 @@ enum Layout {
 #[derive(Debug, Default)]
 pub(crate) struct Objects {
     layout: Option<Layout>,
+    items: ItemCounter,
 }
 
 /// Extent of the object at the beginning of the window, which is the part of the file in memory. A line
@@ -30,6 +34,8 @@ pub(crate) struct Place {
     /// Length of the object in bytes, with the separator before the next object.
     whole: usize,
     lines: u32,
+    /// Position of the object in its file, if it shares its line with another one.
+    pub item: Option<NonZeroU32>,
 }
 
 impl Place {
@@ -60,7 +66,7 @@ impl Objects {
         }
         while let Some((length, whole)) = input.next_line()? {
             if !input.window()[..length].trim_ascii().is_empty() {
-                return Ok(Some(Place { length, whole, lines: 1 }));
+                return Ok(Some(Place { length, whole, lines: 1, item: None }));
             }
             input.consume(whole, 1);
         }
@@ -77,6 +83,7 @@ impl Objects {
     }
 
     fn next_spread(&mut self, input: &mut Input) -> Result<Option<Place>, ProblemAtLine> {
+        let mut is_after_comma = false;
         loop {
             skip_blank(input)?;
             let Some(&first) = input.window().first() else {
@@ -92,12 +99,21 @@ impl Objects {
                     let text = "there is more text after the end of the array";
                     return Err(Problem::syntax(text).at(input.line()));
                 }
-                (b',', Some(Layout::Array(_))) => input.consume(1, 0),
+                (b',', Some(Layout::Array(_))) => {
+                    input.consume(1, 0);
+                    if std::mem::replace(&mut is_after_comma, true) {
+                        self.items.skip();
+                    }
+                }
                 (b']', Some(Layout::Array(_))) => {
                     input.consume(1, 0);
                     self.layout = Some(Layout::Closed);
                 }
-                _ => return object(input).map(Some),
+                _ => {
+                    let place = object(input)?;
+                    let rest = if place.lines == 0 { &input.window()[place.whole..] } else { &[] };
+                    return Ok(Some(Place { item: self.items.next(input.line(), rest), ..place }));
+                }
             }
         }
     }
@@ -135,16 +151,16 @@ fn object(input: &mut Input) -> Result<Place, ProblemAtLine> {
         if !window.starts_with(b"{") {
             let line = input.next_line()?;
             let (length, _) = line.unwrap_or_default();
-            return Ok(Place { length, whole: length, lines: 0 });
+            return Ok(Place { length, whole: length, lines: 0, item: None });
         }
         if let Some(length) = end(window) {
             let lines = memchr::memchr_iter(b'\n', &window[..length]).count();
             let lines = u32::try_from(lines).unwrap_or(u32::MAX);
-            return Ok(Place { length, whole: length, lines });
+            return Ok(Place { length, whole: length, lines, item: None });
         }
         if input.is_at_end() {
             let (length, _) = input.next_line()?.unwrap_or_default();
-            return Ok(Place { length, whole: length, lines: 0 });
+            return Ok(Place { length, whole: length, lines: 0, item: None });
         }
         input.double()?;
     }

@@ -1,6 +1,7 @@
 //! Reads text piece by piece from a file or stream. Decompresses gzip and converts other encodings to
 //! UTF-8. Removes the colours of a terminal. The module knows no format of histories.
 
+pub(crate) mod conversion;
 mod gzip;
 pub(crate) mod markdown_fences;
 mod spreadsheet_quotes;
@@ -17,7 +18,7 @@ use crate::error::{Problem, ProblemAtLine};
 use markdown_fences::FirstProse;
 
 /// Maximum length in bytes of a line or an EDN value, because each of them must fit into memory as a whole.
-const LONGEST: usize = 64 << 20;
+pub(crate) const LONGEST: usize = 64 << 20;
 
 /// Minimum size of the buffer in bytes.
 const PIECE: usize = 256 << 10;
@@ -140,6 +141,8 @@ pub(crate) struct Input {
     is_cut: Arc<AtomicBool>,
     /// Number of lines that were consumed.
     lines: u32,
+    /// Whether a conversion has made times from positions, which cannot be compared with those of another file.
+    pub has_positions_as_times: bool,
 }
 
 impl Input {
@@ -204,6 +207,13 @@ impl Input {
         self.decoded(|rest| Box::new(markdown_fences::Decoder::new(rest, first_prose)))
     }
 
+    /// Returns an input with the text that `converter` makes.
+    pub fn converted(
+        converter: impl conversion::Converter + 'static,
+    ) -> Result<Input, ProblemAtLine> {
+        Input::begun(Box::new(conversion::Decoder::new(converter)))
+    }
+
     /// Returns an input that reads the remaining text through the reader that `decoder` makes.
     fn decoded(
         self,
@@ -226,6 +236,7 @@ impl Input {
             is_at_end: false,
             is_cut: Arc::default(),
             lines: 0,
+            has_positions_as_times: false,
         };
         while input.window().len() < 8 && input.fill()? {}
         Ok(input)
@@ -289,7 +300,11 @@ impl Input {
                     return Ok(read > 0);
                 }
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                Err(error) => return Err(Problem::Unreadable(error).at(self.last_line())),
+                Err(error) => {
+                    // A conversion knows the line of its problem.
+                    let unreadable = |error| Problem::Unreadable(error).at(self.last_line());
+                    return Err(error.downcast().unwrap_or_else(unreadable));
+                }
             }
         }
     }
