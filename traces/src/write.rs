@@ -104,7 +104,9 @@ fn json_value(value: Value, names: &Names) -> serde_json::Value {
         Value::Nil => serde_json::Value::Null,
         Value::Bool(value) => value.into(),
         Value::Int(number) => number.into(),
-        Value::Text(text) => names.text(text).into(),
+        Value::Text(text) => {
+            names.large_number(value).map_or_else(|| names.text(text).into(), Into::into)
+        }
         Value::List(list) => {
             names.list(list).iter().map(|value| json_value(*value, names)).collect()
         }
@@ -393,7 +395,9 @@ fn edn_word(word: &str, line: &mut String) {
 
 fn edn_value(value: Value, names: &Names, line: &mut String) {
     match value {
-        Value::Text(text) => edn_text(names.text(text), line),
+        Value::Text(text) if names.large_number(value).is_none() => {
+            edn_text(names.text(text), line)
+        }
         Value::List(list) => {
             line.push('[');
             for (index, value) in names.list(list).iter().enumerate() {

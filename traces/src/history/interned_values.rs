@@ -59,7 +59,7 @@ pub enum Value {
     Bool(bool),
     /// A whole number.
     Int(i64),
-    /// A text.
+    /// A text, or the digits of a number that is too large for `Int`: see [`Names::large_number`].
     Text(Text),
     /// A list of values. See [`Names::pair`] for the two values of a compare-and-set.
     List(List),
@@ -78,8 +78,24 @@ impl Names {
     /// Returns a text by its number.
     #[must_use]
     pub fn text(&self, text: Text) -> &str {
+        let bytes = self.texts.get(text.0.index());
         // Only valid texts are stored, so the default is never used.
-        std::str::from_utf8(self.texts.get(text.0.index())).unwrap_or_default()
+        std::str::from_utf8(bytes.strip_prefix(LARGE).unwrap_or(bytes)).unwrap_or_default()
+    }
+
+    /// Returns the value for an unsigned number. It differs from the text with the same digits.
+    pub(crate) fn unsigned(&mut self, number: u64) -> Value {
+        i64::try_from(number).map(Value::Int).unwrap_or_else(|_| {
+            let marked = [LARGE, number.to_string().as_bytes()].concat();
+            Value::Text(Text(Id::of(self.texts.number(&marked))))
+        })
+    }
+
+    /// Returns the number that a value stands for, if it is one from 2⁶³ on.
+    #[must_use]
+    pub fn large_number(&self, value: Value) -> Option<u64> {
+        let Value::Text(text) = value else { return None };
+        self.texts.get(text.0.index()).starts_with(LARGE).then(|| self.text(text).parse().ok())?
     }
 
     /// Returns the number of a text, and stores the text if it is new.
@@ -205,7 +221,10 @@ impl fmt::Display for Shown<'_> {
             Value::Nil => f.write_str("nil"),
             Value::Bool(value) => write!(f, "{value}"),
             Value::Int(value) => write!(f, "{value}"),
-            Value::Text(text) => write!(f, "{:?}", self.names.text(text)),
+            Value::Text(text) => match self.names.large_number(self.value) {
+                Some(number) => write!(f, "{number}"),
+                None => write!(f, "{:?}", self.names.text(text)),
+            },
             Value::List(list) => {
                 f.write_str("[")?;
                 for (index, value) in self.names.list(list).iter().enumerate() {
@@ -217,6 +236,9 @@ impl fmt::Display for Shown<'_> {
         }
     }
 }
+
+/// Stands before the digits of a large number. No text has this byte, because it is not UTF-8.
+const LARGE: &[u8] = &[0xff];
 
 /// First element in the result of a refused operation. No recording contains this text.
 const REFUSAL: &str = "\u{0}refused";

@@ -173,7 +173,8 @@ impl Scalar<'_> {
             Scalar::Int(number) => Value::Int(*number),
             Scalar::Text(text) => Value::Text(names.intern(text)),
             Scalar::List(items) => list(items, field, names, line)?,
-            Scalar::Large(_) | Scalar::Rounded(_) | Scalar::Other(_) => {
+            Scalar::Large(number) => names.unsigned(*number),
+            Scalar::Rounded(_) | Scalar::Other(_) => {
                 let expected = "null, true, false, a whole number of 64 bits, a text, or a list";
                 return Err(self.wrong(field, expected, line));
             }

@@ -115,7 +115,7 @@ impl Recorded for PriorityQueue {
             }
             other => {
                 let other = history.names.show(other);
-                Err(format!("a priority queue holds whole numbers, not {other}"))
+                Err(format!("a priority queue holds whole numbers below 2^63, not {other}"))
             }
         };
         let (entries, places) = operations(history, Self::FUNCTIONS, |operation| {

@@ -490,14 +490,16 @@ impl<'a> Scanner<'a> {
         if !digits.starts_with(|first: char| first.is_ascii_digit()) {
             return Ok(Value::Text(names.intern(text)));
         }
-        let whole = text.strip_suffix('N').unwrap_or(text).parse().ok();
+        let plain = text.strip_suffix('N').unwrap_or(text);
+        let whole = plain.parse().ok();
         // Whole numbers that are written as floats are accepted as in JSON: 7.0 is 7.
         let number = whole.or_else(|| match serde_json::from_str(text) {
             Ok(Scalar::Int(number)) => Some(number),
             _ => None,
         });
         let wrong = || self.wrong(format!("`{text}` is not a whole number of 64 bits"));
-        number.map(Value::Int).ok_or_else(wrong)
+        let large = || plain.parse().ok().map(|number| names.unsigned(number));
+        number.map(Value::Int).or_else(large).ok_or_else(wrong)
     }
 
     fn utf8<'b>(&self, bytes: &'b [u8]) -> Result<&'b str, Stop> {
