@@ -75,6 +75,12 @@ pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Fail
             let failure = unreadable(error).hint("name the format with --input-format");
             if is_named_as_recording { Err(failure) } else { Ok(Read::NotARecording(failure)) }
         }
+        Err(error)
+            if matches!(error.problem, Problem::UnknownColumns { .. })
+                && !is_named_as_recording(&error.file) =>
+        {
+            Ok(Read::NotARecording(unreadable(error)))
+        }
         Err(error) => Err(unreadable(error)),
         Ok(mut history) => match empty(&history) {
             Some(failure) if history.files.iter().any(|span| is_named_as_recording(&span.name)) => {

@@ -15,7 +15,10 @@ pub fn history(bytes: &[u8], format: Option<Format>) {
         Err(error) => {
             let is_whole = matches!(
                 error.problem,
-                Problem::UnknownFormat { .. } | Problem::Archive | Problem::OtherFileOfJepsen { .. }
+                Problem::UnknownFormat { .. }
+                    | Problem::UnknownColumns { .. }
+                    | Problem::Archive
+                    | Problem::OtherFileOfJepsen { .. }
             );
             assert!(error.file == "file" && (error.line > 0 || is_whole), "{error}");
             let lines = bytes.iter().filter(|byte| **byte == b'\n').count() + 1;

@@ -6,7 +6,7 @@ use crate::Error;
 use crate::error::Problem;
 
 /// Endings of the names of files that can be recordings.
-const ENDINGS: [&str; 6] = ["jsonl", "ndjson", "json", "edn", "log", "txt"];
+const ENDINGS: [&str; 8] = ["jsonl", "ndjson", "json", "edn", "log", "txt", "csv", "tsv"];
 
 /// Names of the files that `quorate record` writes.
 pub(super) const RECORDED: [&str; 4] = ["history.jsonl", "faults.jsonl", CALLS, WATCHES];
