@@ -33,6 +33,7 @@ fn examples_on_the_page_are_read_as_described() {
     assert_eq!((json[0].pending(), json[1].pending()), (1, 1));
     assert_eq!(json[2].header.object.as_deref(), Some("cas-register"));
     assert_eq!(json[2].names.keys(), 2);
+    assert_eq!(examples(&page, "csv")[0].operations[2].end(), 1_000_000_000);
     let edn = examples(&page, "edn");
     assert_eq!((edn.len(), edn[0].operations.len(), edn[0].faults.len()), (1, 2, 1));
     assert_eq!(edn[0].names.keys(), 1);
