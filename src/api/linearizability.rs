@@ -36,6 +36,8 @@ pub use models::{OBJECTS, objects};
 const EXPLAIN_TIME: Duration = Duration::from_millis(500);
 
 /// Checks a history against the object that it names, or else the first of [`OBJECTS`] that has all its functions.
+/// If something that was ignored or assumed can have decided the verdict, the answer is [`Answer::Weakened`], and
+/// `history.annotations.doubt` says why. The `limits` hold for each reading that is tried.
 ///
 /// # Errors
 /// No object fits the operations of the history.
@@ -47,5 +49,21 @@ pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusa
         weaker_time: EXPLAIN_TIME,
         attention: &Attention::default(),
     };
-    judge_as(OBJECTS, None, history, &options).map(|(_, judgement)| judgement)
+    let conventions = history.conventions;
+    let (object, judgement) = judge_as(OBJECTS, None, history, &options)?;
+    let holds = match judgement.answer {
+        Answer::Linearizable(_) => true,
+        Answer::NotLinearizable(_) => false,
+        _ => return Ok(judgement),
+    };
+    let retrial = |mut other| match models::judge::decide_as(OBJECTS, None, &mut other, &options) {
+        Ok((_, decision)) => decision.judgement.answer.is_explained(),
+        Err(_) => Some(false),
+    };
+    let judged = traces::guesses::Judged::new(history, conventions, Some(object.name()), holds);
+    let Some(doubt) = traces::guesses::Guesses::of(judged).doubt(&retrial) else {
+        return Ok(judgement);
+    };
+    history.annotations.doubt = Some(doubt);
+    Ok(Judgement { answer: Answer::Weakened, weaker: Vec::new(), ..judgement })
 }

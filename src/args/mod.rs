@@ -318,14 +318,22 @@ pub(crate) struct JudgingArgs {
     /// Meaning of a failed compare-and-set [default: as the recording states, or else as usual in its format]
     #[arg(long, value_name = "MEANING", value_enum)]
     pub(crate) failed_cas: Option<FailedCasArg>,
-    /// Meaning of the answer to a put or write [default: as the recording states; otherwise answers are not checked,
-    /// with a warning]
+    /// Meaning of the answer to a put or write [default: as the recording states; otherwise answers make a pass
+    /// unknown]
     #[arg(long, value_name = "MEANING", value_enum)]
     pub(crate) put_returns: Option<PutReturnsArg>,
     /// The functions that numbers stand for in Porcupine's operations, for example `get,put,cas` or `1=get,2=put`
     /// [default: get,put,append]
     #[arg(long, value_name = "FUNCTIONS")]
     pub(crate) op_numbers: Option<traces::OperationNumbers>,
+    /// Meaning of a field: `NAME=key` makes it part of the key, and `NAME=ignore` declares it harmless. Encodings are
+    /// `value=base64`, `result=old-count` and `result=from-N`; can be repeated
+    #[arg(long, value_name = "NAME=MEANING")]
+    pub(crate) field: Vec<traces::FieldMeaning>,
+    /// Meaning of errors that contain a text, or of a status `FIELD:VALUE`: ok, absent, mismatch, fail or unknown; can
+    /// be repeated
+    #[arg(long, value_name = "TEXT=MEANING", allow_hyphen_values = true)]
+    pub(crate) outcome: Vec<traces::OutcomeMeaning>,
     /// The value of each key before the first write [default: as the recording states, or else as usual in
     /// its format]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]

@@ -58,6 +58,8 @@ const MEANINGS: &[&str] = &[
     "--failed-cas",
     "--put-returns",
     "--op-numbers",
+    "--field",
+    "--outcome",
     "--initial",
     "--any-initial",
     "--keys",

@@ -4,6 +4,7 @@ mod external_recordings;
 mod faulty_recordings;
 mod first_sentences;
 mod guarantees;
+mod guesses;
 mod isolation;
 mod recordings;
 mod recordings_of_other_tools;

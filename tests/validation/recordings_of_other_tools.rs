@@ -92,7 +92,7 @@ fn recordings_that_were_judged_wrongly_have_the_right_verdict() {
             ),
             (
                 "put-returns-old.jsonl",
-                0,
+                3,
                 "put-returns-old.jsonl:2: answers of `put` are not judged",
             ),
             ("put-returns-old.jsonl --put-returns old", 1, "getset -8 = -2"),

@@ -7,7 +7,7 @@ use crate::event_fields::{Event, moment, natural, steps_in, version};
 use crate::history_builder::arguments_and_results::{
     interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
-use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
+use crate::history_builder::lock_answers::{is_of_lock, lock_answer};
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::edn::Raw;
 use crate::syntax::step_parser::{StepContext, Steps, find_steps};
@@ -68,6 +68,7 @@ impl Events {
         event: &Event<'_>,
         builder: &mut HistoryBuilder<'_>,
     ) -> Result<(), ProblemAtLine> {
+        builder.current = None;
         let at = self.time(event, builder)?;
         if let Some(index) = event.index {
             builder.id("index", natural("index", index)?, index.line)?;
@@ -81,11 +82,12 @@ impl Events {
             }
             Err(problem) => return Err(problem),
         };
-        name_unused_fields(event, builder);
         let number = builder.names().intern_process(process) as usize;
         if number >= self.processes.len() {
             self.processes.resize(number + 1, State::Idle);
         }
+        builder.current = self.operation_of(number, event, builder);
+        name_unused_fields(event, builder);
         let called = match (self.processes[number], event.kind.bytes) {
             (State::Calling(other), b":invoke") => {
                 let line = builder.history.operations[other].line;
@@ -134,6 +136,21 @@ impl Events {
             kind => self.end(called, kind == b":ok", at, event, builder)?,
         }
         self.same_function(called, event, builder)
+    }
+
+    /// Returns the index of the operation to which an event of a client belongs.
+    #[inline(always)]
+    fn operation_of(
+        &self,
+        process: usize,
+        event: &Event<'_>,
+        builder: &HistoryBuilder<'_>,
+    ) -> Option<u32> {
+        if let State::Calling(called) = self.processes[process] {
+            return Some(called as u32);
+        }
+        let is_new = event.kind.bytes == b":invoke" || !self.has_calls && steps_in(event).is_some();
+        is_new.then_some(builder.history.operations.len() as u32)
     }
 
     /// Adds the warnings about the recording as a whole, after the last file.
@@ -333,16 +350,17 @@ fn are_certain(steps: Raw<'_>) -> bool {
 /// Names the fields of a client's event that mean nothing for its type.
 #[inline]
 fn name_unused_fields(event: &Event<'_>, builder: &mut HistoryBuilder<'_>) {
-    if is_set(event.result)
+    if let Some(result) = event.result.filter(|result| !result.is_nil())
         && (builder.history.header.schema.is_none() || event.kind.bytes == b":invoke")
     {
         builder.unused_field("result", "here: a result is the `value` of a return", event.line);
+        builder.ignore("result", event.side(), &result.text());
     }
-    if let Some(error) = event.error.filter(|error| !error.is_nil())
-        && matches!(event.kind.bytes, b":ok" | b":invoke")
-        && error.word().ok().is_none_or(|text| is_error(&text))
-    {
-        builder.unused_field("error", "unless the type is `fail` or `info`", event.line);
+    if let Some(error) = event.error.filter(|error| !error.is_nil()) {
+        let error = error.word().unwrap_or_else(|_| error.text().into());
+        if is_error(&error) {
+            builder.keep_error(&error, matches!(event.kind.bytes, b":ok" | b":invoke"), event.line);
+        }
     }
 }
 
@@ -477,8 +495,7 @@ fn own_value(
 ) -> Result<Value, ProblemAtLine> {
     match raw {
         Some(map) if is_of_lock(function) && map.bytes.starts_with(b"{") => {
-            builder.notice(OF_LOCK, map.line);
-            Ok(lock_answer(function, map.bytes))
+            Ok(lock_answer(function, map.bytes, map.line, builder))
         }
         _ => value(raw, builder),
     }
@@ -512,7 +529,10 @@ fn split(
     event: &Event<'_>,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(Option<Key>, Value), ProblemAtLine> {
-    if keyed != Keyed::Field && is_set(event.key) {
+    if keyed != Keyed::Field
+        && let Some(key) = event.key.filter(|key| !key.is_nil())
+    {
+        builder.ignore("key", event.side(), &key.text());
         builder.unused_field("key", "because the first call has none", event.line);
     }
     let (key, inner) = match keyed {

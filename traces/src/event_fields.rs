@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use crate::error::{Problem, ProblemAtLine, short};
+use crate::history::ignored::Side;
 use crate::syntax::edn::Raw;
 use crate::syntax::step_parser::find_steps;
 
@@ -26,6 +27,11 @@ pub(crate) struct Event<'a> {
 }
 
 impl<'a> Event<'a> {
+    /// Returns the part of its operation that the event records.
+    pub fn side(&self) -> Side {
+        if self.kind.bytes == b":invoke" { Side::Call } else { Side::Answer }
+    }
+
     /// Returns the name of the function. The most frequent ones need no check of their encoding.
     #[inline(always)]
     pub fn name(&self) -> Result<Cow<'a, str>, ProblemAtLine> {

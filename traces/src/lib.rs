@@ -11,8 +11,11 @@ mod error;
 mod event_fields;
 mod formats;
 mod function_names;
+#[doc(hidden)]
+pub mod guesses;
 mod history;
 mod history_builder;
+mod meanings;
 pub mod passwords;
 mod read;
 mod read_options;
@@ -34,6 +37,7 @@ pub use history::{
 };
 #[doc(hidden)]
 pub use history::{revisions, timeline::Timeline};
+pub use meanings::{FieldMeaning, OutcomeMeaning};
 pub use read::{read, read_with};
 pub use read_options::{Dialect, Keys, OperationNumbers, Options, PutReturns};
 pub use write::{JsonLines, write_jepsen_edn, write_json_lines};

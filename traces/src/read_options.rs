@@ -41,6 +41,10 @@ pub struct Dialect {
     pub put_returns: Option<PutReturns>,
     /// Functions that numbers stand for in Porcupine's operations. If absent, 0 is get, 1 is put and 2 is append.
     pub operation_numbers: Option<OperationNumbers>,
+    /// Meanings of fields that would otherwise be ignored or taken as they are written.
+    pub fields: Vec<crate::FieldMeaning>,
+    /// Meanings of errors and statuses. The first that fits an operation counts.
+    pub outcomes: Vec<crate::OutcomeMeaning>,
     /// Whether to keep the field `time` for display in files that are judged by the order of their lines; see
     /// [`Annotations::times`](crate::Annotations::times).
     pub keeps_times: bool,

@@ -1,12 +1,13 @@
 //! Checks a history: against its level, as single operations or as transactions, and against the guarantees of its
 //! store. Only then is a violation explained, because explaining may use up the time.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use checker::linearize::Level;
 use models::isolation::{self, OBJECT, Undecided, Verdict};
 use models::judge::Answer;
 use traces::directory::RecordingFiles;
+use traces::guesses::{self, Guesses};
 use traces::{FailedCas, Format, Function, History, Outcome};
 
 use super::plan::Plan;
@@ -30,7 +31,7 @@ pub(super) fn check(
     let survey = |history: &History, object: &str| {
         Survey::of(history, object, &plan.since(began).with_grace().stop())
     };
-    let (survey, judged): (_, Box<dyn Judged>) = match judge(plan, history)? {
+    let (survey, judged): (_, Box<dyn Judged>) = match judge_firmly(plan, history)? {
         View::Transactions(mut judged) => {
             if judged.result() == Verdict::Unknown(Undecided::WrongOrder) {
                 return Err(wrong_order("it does not explain the transactions"));
@@ -64,6 +65,91 @@ pub(super) fn check(
 enum View {
     Operations(Box<Operations>),
     Transactions(Box<Transactions>),
+}
+
+impl View {
+    /// Whether the history is free of violations, if that was decided. It need not prove anything.
+    fn is_explained(&self) -> Option<bool> {
+        match self {
+            View::Operations(single) => single.decision.judgement.answer.is_explained(),
+            View::Transactions(whole) => match whole.result() {
+                Verdict::Kept
+                | Verdict::Unknown(Undecided::NothingInferred | Undecided::Weakened) => Some(true),
+                Verdict::Broken => Some(false),
+                _ => None,
+            },
+        }
+    }
+
+    /// Whether the verdict is a pass or a violation. `None` if it is unknown.
+    fn holds(&self) -> Option<bool> {
+        self.is_explained().filter(|_| match self {
+            View::Operations(single) => {
+                !matches!(single.decision.judgement.answer, Answer::Weakened)
+            }
+            View::Transactions(whole) => !matches!(whole.result(), Verdict::Unknown(_)),
+        })
+    }
+
+    /// Returns the history, and the name of its object if that is built in.
+    fn subject(&mut self) -> (&mut History, Option<&'static str>) {
+        match self {
+            View::Operations(single) => {
+                let own = single.object;
+                let built_in = models::OBJECTS.iter().find(|one| one.summary() == own.summary());
+                (&mut single.history, built_in.map(|one| one.name()))
+            }
+            View::Transactions(whole) => (&mut whole.history, Some(OBJECT)),
+        }
+    }
+}
+
+/// Without `--time-limit`, other readings get this time, and [`TRIALS`] times that of the verdict. They can be much
+/// harder than the history itself.
+const TIME_FOR_GUESSES: Duration = Duration::from_secs(30);
+const TRIALS: u32 = 100;
+
+/// Judges a history, and makes the verdict unknown if something that was ignored or assumed can have decided it.
+fn judge_firmly(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+    let began = Instant::now();
+    let conventions = history.conventions;
+    let is_rewritten = !history.has_transactions()
+        && (plan.args.any_initial || transactions::are_wanted(plan, &history)?);
+    let as_read = is_rewritten.then(|| history.clone());
+    let mut view = judge(plan, history)?;
+    let took = began.elapsed();
+    let Some(holds) = view.holds() else { return Ok(view) };
+
+    let (history, object) = view.subject();
+    let mut judged =
+        guesses::Judged::new(as_read.as_ref().unwrap_or(history), conventions, object, holds);
+    judged.is_object_named |= plan.object.is_some();
+    judged.is_initial_assumed &= !plan.args.any_initial;
+    let guesses = Guesses::of(judged);
+    let time = plan.since(began).time_limit.unwrap_or(TIME_FOR_GUESSES + took * TRIALS);
+    if let Some(doubt) = guesses.doubt(&retrial(plan, time)) {
+        drop(guesses);
+        let mut history = as_read.unwrap_or_else(|| std::mem::take(history));
+        history.annotations.doubt = Some(doubt);
+        // No engine runs on a history in doubt.
+        return judge(&Plan { time_limit: None, ..plan.clone() }, history);
+    }
+    let notices = guesses.notices(&retrial(plan, plan.explain_time(took)));
+    drop(guesses);
+    history.annotations.notices.extend(notices);
+    Ok(view)
+}
+
+/// Returns a check for other readings of a history, all of which share `time`.
+fn retrial(plan: &Plan<'_>, time: Duration) -> impl Fn(History) -> Option<bool> {
+    let began = Instant::now();
+    let plan = Plan { time_limit: Some(time), explain_time: Some(Duration::ZERO), ..plan.clone() };
+    let stop = plan.stop();
+    move |history| match stop() {
+        Some(_) => None,
+        // A reading that the object does not allow explains nothing.
+        None => judge(&plan.since(began), history).map_or(Some(false), |view| view.is_explained()),
+    }
 }
 
 /// Single operations lack what ties the keys of a request together, and transactions lack failed conditions. If the

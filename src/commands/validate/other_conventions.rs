@@ -45,11 +45,7 @@ impl Retrial<'_> {
 
     /// Whether a variant keeps the level of the plan. `None` if this was not decided in time.
     pub fn holds(&self, history: &mut History) -> Option<bool> {
-        match self.decide(history)?.judgement.answer {
-            Answer::Linearizable(_) | Answer::Kept(_) | Answer::Weakened => Some(true),
-            Answer::NotLinearizable(_) | Answer::Broken(_) => Some(false),
-            Answer::Unknown(_) | Answer::Contradictory(_) => None,
-        }
+        self.decide(history)?.judgement.answer.is_explained()
     }
 }
 

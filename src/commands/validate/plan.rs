@@ -80,6 +80,8 @@ impl<'a> Plan<'a> {
         }
         let mut dialect = Dialect::default();
         dialect.operation_numbers.clone_from(&args.op_numbers);
+        dialect.fields.clone_from(&args.field);
+        dialect.outcomes.clone_from(&args.outcome);
         dialect.keeps_times = true;
         dialect.has_no_clock = args.clock == Some(ClockArg::None);
         dialect.is_plume = args.input_format.as_deref() == Some(traces::Format::PLUME);

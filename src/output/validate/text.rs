@@ -77,6 +77,9 @@ impl Judged for Operations {
         let judgement = &self.decision.judgement;
         let engines = match (&judgement.engines[..], &judgement.answer) {
             ([], Answer::Unknown(_)) => "no engine, because a limit was reached first,".to_owned(),
+            ([], _) if self.history.annotations.doubt.is_some() => {
+                "no engine, because the meaning is in doubt,".to_owned()
+            }
             ([], _) => "no engine, because there is nothing to order,".to_owned(),
             (engines, _) => engines.join(" and "),
         };

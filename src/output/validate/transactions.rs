@@ -77,7 +77,7 @@ impl Judged for Transactions {
             thousands(self.failed() as u64),
             thousands(history.pending() as u64),
             seen.unwrap_or_default(),
-            counted(history.names.keys() as u64, "key"),
+            counted(history.keys() as u64, "key"),
         );
         let mut text = fact("object", &format!("transactions on {kinds}"))
             + &fact("format", history.format_name());
@@ -141,7 +141,7 @@ impl Judged for Transactions {
         json!({
             "object": OBJECT,
             "operations": history.operations.len(),
-            "keys": history.names.keys(),
+            "keys": history.keys(),
             "engine": ENGINE,
             "workload": self.workload(),
             "level": self.options.level.name(),

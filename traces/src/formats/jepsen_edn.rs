@@ -1,14 +1,13 @@
 //! EDN files with one map for each call and each return. These are the histories of Jepsen, whose maps may
 //! be in one vector or list, and the key-value logs of Porcupine.
 
-use std::borrow::Cow;
-
 use super::json_lines;
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::Events;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::event_fields::{Event, needed};
 use crate::history_builder::HistoryBuilder;
+use crate::history_builder::ignored_values::Written;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::edn::{Raw, Scanner, Stop};
 
@@ -98,8 +97,9 @@ fn step(
         None => return Ok(Step::End),
         Some(b'{') => {
             let mut unknown = Vec::new();
-            events.add(&event(scanner, &mut unknown)?, builder)?;
-            builder.unknown_fields(Within::Jepsen, &mut unknown, line);
+            let event = event(scanner, &mut unknown)?;
+            events.add(&event, builder)?;
+            builder.ignore_fields(Within::Jepsen, event.side(), &mut unknown, line);
         }
         // Jepsen writes `#jepsen.history.Op{…}`. The tag is not needed, because the map shows what it is.
         Some(b'#') => scanner.tag()?,
@@ -127,11 +127,11 @@ fn step(
 const NAMES: [&str; 11] =
     ["process", "type", "f", "value", "result", "key", "time", "index", "version", "node", "error"];
 
-/// Reads the map at the position of the scanner, and adds the names of other fields than [`NAMES`] to `unknown`.
+/// Reads the map at the position of the scanner, and adds other fields than [`NAMES`] to `unknown`.
 #[inline(always)]
 pub(crate) fn event<'a>(
     scanner: &mut Scanner<'a>,
-    unknown: &mut Vec<Cow<'a, str>>,
+    unknown: &mut Vec<Written<'a>>,
 ) -> Result<Event<'a>, Stop> {
     let line = scanner.line();
     scanner.advance();
@@ -153,8 +153,8 @@ pub(crate) fn event<'a>(
         let value = scanner.raw()?;
         let keyword = name.bytes.strip_prefix(b":").unwrap_or_default();
         let Some(number) = NAMES.iter().position(|known| known.as_bytes() == keyword) else {
-            unknown
-                .push(String::from_utf8_lossy(name.bytes.strip_prefix(b":").unwrap_or(name.bytes)));
+            let name = String::from_utf8_lossy(name.bytes.strip_prefix(b":").unwrap_or(name.bytes));
+            unknown.push((name, std::str::from_utf8(value.bytes).unwrap_or_default()));
             continue;
         };
         if fields[number].replace(value).is_some() {

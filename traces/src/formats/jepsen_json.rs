@@ -33,7 +33,9 @@ pub(crate) fn read(
         let text = std::str::from_utf8(place.of(input));
         let text = text.map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
         let fields: Fields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
-        events.add(&fields.event(line)?, builder)?;
+        let event = fields.event(line)?;
+        events.add(&event, builder)?;
+        builder.ignore_members(Within::Jepsen, text, event.side(), &fields.others);
         let mut unknown = fields.others.0.into_iter().map(|(name, _)| name).collect();
         builder.unknown_fields(Within::Jepsen, &mut unknown, line);
         place.consume(input);

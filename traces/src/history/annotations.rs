@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
+use super::ignored::Ignored;
 use super::revisions::Revisions;
 use super::steps::StepStore;
 
@@ -32,6 +33,9 @@ pub struct Annotations {
     /// Whether times only order the operations of each process, and say nothing about different processes.
     pub has_no_clock: bool,
     pub(crate) is_plume: bool,
+    pub(crate) ignored: Arc<Ignored>,
+    /// Number of keys that no operation has any more, because a field has become part of all keys.
+    pub(crate) replaced_keys: usize,
     /// For the process and the call of a pending operation, the time at which its client gave up.
     pub(crate) given_up: FxHashMap<(u32, u64), u64>,
 }

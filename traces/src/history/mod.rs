@@ -4,6 +4,7 @@
 
 pub(crate) mod annotations;
 pub(crate) mod fault_periods;
+pub(crate) mod ignored;
 pub(crate) mod interned_values;
 pub mod revisions;
 pub(crate) mod steps;
@@ -98,6 +99,13 @@ impl History {
         }
     }
 
+    /// Returns the number of keys that are in use.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keys(&self) -> usize {
+        self.names.keys().saturating_sub(self.annotations.replaced_keys)
+    }
+
     /// Returns the number of operations with an unknown outcome.
     #[must_use]
     pub fn pending(&self) -> usize {
@@ -134,6 +142,19 @@ pub struct Operation {
 }
 
 impl Operation {
+    pub(crate) fn is_ok(&self) -> bool {
+        matches!(self.outcome, Outcome::Ok { .. })
+    }
+
+    /// Returns the value that a write or a compare-and-set stores if it succeeds.
+    pub(crate) fn written(&self, names: &Names) -> Option<Value> {
+        match self.function {
+            Function::Write => Some(self.argument),
+            Function::Cas => names.pair(self.argument).map(|(_, new)| new),
+            _ => None,
+        }
+    }
+
     /// Returns the time of the return, or `u64::MAX` for a pending operation.
     #[must_use]
     pub fn end(&self) -> u64 {
@@ -248,6 +269,12 @@ impl Function {
         ("lock", Function::Acquire),
         ("unlock", Function::Release),
     ];
+
+    /// Whether the function is called for its result.
+    pub(crate) fn observes(self) -> bool {
+        use Function::{Contains, DeleteMin, Dequeue, Drain, Pop, Read};
+        matches!(self, Read | Contains | Dequeue | Pop | DeleteMin | Drain)
+    }
 
     /// Returns the function with this name, if it is one of [`Function::NAMES`].
     #[must_use]

@@ -2,6 +2,7 @@
 //! file format.
 
 pub(crate) mod arguments_and_results;
+pub(crate) mod ignored_values;
 pub(crate) mod lint;
 pub(crate) mod lock_answers;
 pub(crate) mod unanswered_calls;
@@ -14,6 +15,7 @@ use self::lint::{Ids, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::function_names::{FunctionNames, is_get_and_set, is_transaction};
+use crate::history::ignored::Ignored;
 use crate::revisions::{Counter, Origin, Revisions};
 use crate::syntax::edn::Scanner;
 use crate::syntax::json_scalar::Scalar;
@@ -36,6 +38,10 @@ pub(crate) struct HistoryBuilder<'a> {
     pub revisions: Revisions,
     /// For the number of a watch, its index in `revisions`.
     pub watch_places: BTreeMap<u64, usize>,
+    pub ignored: Ignored,
+    /// Index of the operation whose fields are being read. `None` in other lines.
+    pub current: Option<u32>,
+    are_meanings_applied: bool,
     /// The first line without times, and the number of such operations.
     untimed: Option<(u32, u64)>,
     has_times: bool,
@@ -75,6 +81,9 @@ impl<'a> HistoryBuilder<'a> {
             step_parser: StepParser::default(),
             revisions: Revisions::default(),
             watch_places: BTreeMap::new(),
+            ignored: Ignored::default(),
+            current: None,
+            are_meanings_applied: false,
             untimed: None,
             has_times: false,
             unknown_names: Vec::new(),
@@ -222,6 +231,12 @@ impl<'a> HistoryBuilder<'a> {
         Ok(number)
     }
 
+    /// Says that the next fields belong to the next operation, or if `is_call` to the next unanswered call.
+    pub fn begin_operation(&mut self, is_call: bool) {
+        let next = if is_call { self.calls.next_index() } else { self.history.operations.len() };
+        self.current = Some(next as u32);
+    }
+
     /// Adds a call that was written before its answer was known. If no other line contains the answer, the
     /// call becomes a pending operation.
     pub fn unanswered_call(&mut self, call: Operation) -> Result<(), ProblemAtLine> {
@@ -254,7 +269,7 @@ impl<'a> HistoryBuilder<'a> {
         self.revisions.counter = self.counter().unwrap_or_default();
         self.history.annotations.revisions = std::mem::take(&mut self.revisions).into();
         self.resolve_conventions(format);
-        if std::mem::take(&mut self.calls).add_to(&mut self.history) {
+        if std::mem::take(&mut self.calls).add_to(&mut self.history, &mut self.ignored) {
             self.sequences = Sequences::default();
             for (number, operation) in self.history.operations.iter().enumerate() {
                 self.sequences.add(number, operation);
@@ -279,8 +294,8 @@ impl<'a> HistoryBuilder<'a> {
             warnings.insert(kind, Warning { kind, file, line, count });
         }
         self.history.warnings = warnings.into_values().collect();
-        let are_writes_explained = self.put_returns().is_some();
-        unjudged_fields::add_notices(&mut self.history, are_writes_explained);
+        self.apply_meanings();
+        unjudged_fields::add_notices(&mut self.history);
         self.history
     }
 

@@ -1,7 +1,11 @@
 //! Finds arguments and results that no object judges, such as the previous value that a write has returned. Without
 //! a warning, users would believe that the verdict covers them.
 
+use std::sync::Arc;
+
 use super::lock_answers::{OF_LOCK, is_of_lock};
+use crate::error::short;
+use crate::history::ignored::UNSTATED;
 use crate::{Function, History, Names, Operation, Outcome, Value};
 
 const OF_WRITE: &str = "answers of `put` are not judged; if they are the previous value, use --put-returns old, \
@@ -10,33 +14,60 @@ const OF_WRITE: &str = "answers of `put` are not judged; if they are the previou
 const NAME_OF_LOCK: &str = "the value of an operation on a lock is not judged, so all of them count as \
                             operations on one lock; if the value names the lock, move it to the field `key`";
 
-/// Adds a notice for each kind of field that is not judged. Says nothing about the answers of writes if
-/// `are_writes_explained`, which means that the user has stated their meaning.
-pub(crate) fn add_notices(history: &mut History, are_writes_explained: bool) {
-    let mut annotations = std::mem::take(&mut history.annotations);
-    for (place, operation) in history.operations.iter().enumerate() {
-        let is_of_lock = is_of_lock(operation.function);
-        let of_argument =
-            (is_of_lock && operation.argument != Value::Nil && operation.key.is_none())
-                .then_some(NAME_OF_LOCK);
-        let of_result = match operation.function {
-            _ if !has_answer(operation, &history.names) => None,
-            Function::Write => (!are_writes_explained).then_some(OF_WRITE),
-            Function::Delete => Some("answers of `delete` are not judged"),
-            // A number is the index in a log, which is judged.
-            Function::Append if !matches!(operation.result, Value::Int(_)) => {
-                Some("answers of `append` are not judged")
-            }
-            Function::Enqueue | Function::Push | Function::Insert => {
-                Some("answers of operations that put an element are not judged")
-            }
-            _ => is_of_lock.then_some(OF_LOCK),
-        };
-        for message in of_argument.into_iter().chain(of_result) {
-            annotations.notice(message, history.file_of(place).unwrap_or_default(), operation.line);
+/// Number of errors that are named.
+const MOST_ERRORS: usize = 10;
+
+/// Adds a notice for each kind of field that is not judged, and for each error whose outcome was assumed.
+pub(crate) fn add_notices(history: &mut History) {
+    let ignored = Arc::clone(&history.annotations.ignored);
+    for place in 0..history.operations.len() {
+        let operation = &history.operations[place];
+        let may_name_lock = is_of_lock(operation.function)
+            && operation.argument != Value::Nil
+            && operation.key.is_none();
+        let of_result = unjudged_answer(operation, history);
+        for message in may_name_lock.then_some(NAME_OF_LOCK).into_iter().chain(of_result) {
+            add_notice(history, message, place);
         }
     }
-    history.annotations = annotations;
+    let mut named = Vec::new();
+    for (place, error) in ignored.errors.cells().filter(|_| ignored.are_outcomes_assumed) {
+        if named.len() < MOST_ERRORS && !named.contains(&error) {
+            named.push(error);
+        }
+        let subject = match error {
+            UNSTATED => "a cas that shows no outcome".to_owned(),
+            _ if named.contains(&error) => {
+                format!("an operation with the answer `{}`", short(error))
+            }
+            _ => "an operation with a further error".to_owned(),
+        };
+        add_notice(history, &format!("{subject} counts as pending"), place);
+    }
+}
+
+fn add_notice(history: &mut History, message: &str, place: usize) {
+    let file = history.file_of(place).unwrap_or_default().to_owned();
+    history.annotations.notice(message, &file, history.operations[place].line);
+}
+
+/// Returns the notice for an operation whose answer no built-in object judges.
+#[inline]
+pub(crate) fn unjudged_answer(operation: &Operation, history: &History) -> Option<&'static str> {
+    let message = match operation.function {
+        Function::Write if !history.annotations.ignored.are_puts_explained => OF_WRITE,
+        Function::Delete => "answers of `delete` are not judged",
+        // A number is the index in a log, which is judged.
+        Function::Append if !matches!(operation.result, Value::Int(_)) => {
+            "answers of `append` are not judged"
+        }
+        Function::Enqueue | Function::Push | Function::Insert => {
+            "answers of operations that put an element are not judged"
+        }
+        function if is_of_lock(function) => OF_LOCK,
+        _ => return None,
+    };
+    has_answer(operation, &history.names).then_some(message)
 }
 
 /// Whether the result of an operation says more than that the operation succeeded.

@@ -25,6 +25,10 @@ pub(crate) enum Within {
 }
 
 impl Within {
+    pub fn is_harmless(self, name: &str) -> bool {
+        self.harmless().iter().any(|known| is_same(known, name))
+    }
+
     /// The fields that carry nothing for a verdict, and get no notice. docs/history-format.md has the same list.
     fn harmless(self) -> &'static [&'static str] {
         match self {
@@ -53,13 +57,16 @@ impl HistoryBuilder<'_> {
     #[inline]
     pub fn unknown_fields(&mut self, within: Within, names: &mut Vec<Cow<'_, str>>, line: u32) {
         if !names.is_empty() {
-            names.retain(|name| !within.harmless().iter().any(|known| is_same(known, name)));
+            names.retain(|name| !within.is_harmless(name));
             names.sort_unstable();
             names.drain(..).for_each(|name| self.unknown_field(&name, line));
         }
     }
 
-    fn unknown_field(&mut self, name: &str, line: u32) {
+    pub(super) fn unknown_field(&mut self, name: &str, line: u32) {
+        if self.current.is_some() && self.is_explained(name) {
+            return;
+        }
         let notices = &mut self.history.annotations.notices;
         if let Some((_, place)) = self.unknown_names.iter().find(|(known, _)| known == name) {
             notices[*place].count += 1;

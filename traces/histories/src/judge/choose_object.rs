@@ -72,7 +72,17 @@ fn by_first_fitting(
             let named = objects.iter().copied().find(|object| object.name() == name);
             vec![named.ok_or_else(|| Refusal::Unknown(name.to_owned()))?]
         }
-        None => fitting(objects, history),
+        None => {
+            let mut all = fitting(objects, history);
+            // A store of texts has the functions of a log, but would drop its offsets and misread its lists.
+            if all.len() > 1
+                && let Some(log) = all.iter().position(|object| object.name() == "log")
+                && has_results_of_log(history)
+            {
+                all[..=log].rotate_right(1);
+            }
+            all
+        }
     };
     let usual = history.conventions.initial;
     let is_assumed = is_0_assumed(history);
@@ -111,6 +121,17 @@ pub fn as_transactions(mut history: History) -> Result<History, traces::Error> {
         history.conventions.initial = Value::Nil;
     }
     history.into_transactions()
+}
+
+fn has_results_of_log(history: &History) -> bool {
+    let shows_log = |one: &Operation| {
+        matches!(
+            (one.function, one.result),
+            (Function::Append, Value::Int(_)) | (Function::Read, Value::List(_))
+        )
+    };
+    history.operations.iter().any(|one| one.function == Function::Append)
+        && history.operations.iter().filter(|one| has_result(one)).any(shows_log)
 }
 
 fn is_0_assumed(history: &History) -> bool {

@@ -208,6 +208,18 @@ pub enum Answer {
     Contradictory(String),
 }
 
+impl Answer {
+    /// Whether the recording is free of violations, if that was decided. It need not prove anything.
+    #[doc(hidden)]
+    pub fn is_explained(&self) -> Option<bool> {
+        match self {
+            Answer::Linearizable(_) | Answer::Kept(_) | Answer::Weakened => Some(true),
+            Answer::NotLinearizable(_) | Answer::Broken(_) => Some(false),
+            Answer::Unknown(_) | Answer::Contradictory(_) => None,
+        }
+    }
+}
+
 /// Turns a [`Recorded`] type into a [`Judge`].
 #[derive(Debug)]
 pub struct Of<T>(std::marker::PhantomData<fn() -> T>);
@@ -323,7 +335,7 @@ fn unjudged(answer: Answer, history: &History, operations: usize, level: Level) 
     Decision::from(Judgement {
         answer,
         engines: Vec::new(),
-        keys: Some(history.names.keys().max(1)),
+        keys: Some(history.keys().max(1)),
         operations,
         elapsed: Duration::ZERO,
         level,

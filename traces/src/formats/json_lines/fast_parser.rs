@@ -29,7 +29,7 @@ pub(super) struct Line {
 pub(super) fn operation<'a>(
     text: &'a str,
     fields: &mut Fields<'a>,
-    unknown: &mut Vec<Cow<'a, str>>,
+    unknown: &mut Vec<(Cow<'a, str>, &'a str)>,
 ) -> Option<Line> {
     let mut plain = Plain::inside(text)?;
     loop {
@@ -66,10 +66,12 @@ pub(super) fn operation<'a>(
         plain.field("\"id\":", 12, &mut fields.id)?;
         if plain.at == start {
             let is_known = |name: &str| NAMES.iter().rev().any(|known| is_same(known, name));
-            unknown.push(plain.string().filter(|name| !is_known(name))?.into());
+            let name = plain.string().filter(|name| !is_known(name))?;
             plain.take(b':')?;
             plain.skip_blank();
+            let value = plain.at;
             plain.value(&mut Scalar::Nothing)?;
+            unknown.push((name.into(), text[value..plain.at].trim_end_matches([',', ' '])));
         }
     }
 }

@@ -6,7 +6,6 @@ pub(super) mod header;
 mod revisions;
 mod watches;
 
-use std::borrow::Cow;
 use std::num::NonZeroU64;
 
 use base::spelling::{self, Spelled};
@@ -17,10 +16,12 @@ use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use crate::function_names::is_get_and_set;
+use crate::history::ignored::Side;
 use crate::history_builder::arguments_and_results::{
     has_no_argument, interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
-use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
+use crate::history_builder::ignored_values::Written;
+use crate::history_builder::lock_answers::{is_of_lock, lock_answer};
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
@@ -96,11 +97,11 @@ fn add(
         return Err(Problem::syntax("a line must be a JSON object, which begins with `{`").at(line));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-    let mut read = Spelled::<Fields<'_>>::default();
-    if fast_parser::operation(text, &mut read.fields, &mut read.unknown).is_none() {
-        read = Spelled::parse(text).map_err(|error| syntax(&error, line))?;
+    let (mut fields, mut unknown) = Default::default();
+    if fast_parser::operation(text, &mut fields, &mut unknown).is_none() {
+        let read = Spelled::<Fields<'_>>::parse(text).map_err(|error| syntax(&error, line))?;
+        (fields, unknown) = (read.fields, builder.with_values(text, read.unknown));
     }
-    let Spelled { fields, mut unknown } = read;
     if fields.process.is_nothing() && fields.is_header {
         if !is_first {
             return Err(Problem::Header("a header must be the first line of its file").at(line));
@@ -127,14 +128,15 @@ fn add(
 fn add_operation(
     text: &str,
     fields: &Fields<'_>,
-    unknown: &mut Vec<Cow<'_, str>>,
+    unknown: &mut Vec<Written<'_>>,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
     if let Scalar::Text(process) = &fields.process
         && process == NEMESIS
     {
-        builder.unknown_fields(Within::Fault, unknown, line);
+        builder.current = None;
+        builder.ignore_fields(Within::Fault, Side::Either, unknown, line);
         return fault(text, fields, line, builder);
     }
     // A known function without a time is a mistake, because the operation may have taken effect.
@@ -147,6 +149,7 @@ fn add_operation(
         builder.notice(INFO_WITHOUT_CALL, line);
         return Ok(());
     }
+    builder.begin_operation(fields.is_call());
     let operation = operation(text, fields, line, builder)?;
     if builder.counter().is_some() {
         revisions::add_answer(
@@ -157,7 +160,7 @@ fn add_operation(
     } else if !fields.revision.is_nothing() {
         builder.unused_field("revision", "because the header lacks `versions`", line);
     }
-    builder.unknown_fields(Within::Operation, unknown, line);
+    builder.ignore_fields(Within::Operation, Side::Either, unknown, line);
     if fields.is_call() {
         return builder.unanswered_call(operation);
     }
@@ -270,8 +273,8 @@ fn operation(
     }
     operation.node = fields.node.optional_text("node", builder.names(), line)?;
     let error = if fields.error.is_zero() { None } else { error(text, fields, line)? };
-    if error.is_some() && matches!(kind, "ok" | CALL) {
-        builder.unused_field("error", "unless the type is `fail` or `info`", line);
+    if let Some(error) = error {
+        builder.keep_error(error, matches!(kind, "ok" | CALL), line);
     }
     if is_transaction {
         parse_steps(fields, StepContext { group: key, is_answered: kind == "ok" }, line, builder)?;
@@ -388,8 +391,7 @@ fn store_result(
     operation.result = match fields.result {
         Some(Scalar::Other(OBJECT)) if is_of_lock(function) => {
             let answer = Spelled::<Answer>::parse(text).map_err(|e| syntax(&e, line))?;
-            builder.notice(OF_LOCK, line);
-            lock_answer(function, answer.result.get().as_bytes())
+            lock_answer(function, answer.result.get().as_bytes(), line, builder)
         }
         _ => value("result", fields.result.as_ref(), builder.names(), line)?,
     };

@@ -69,6 +69,7 @@ impl Habits {
             requests.iter().find_map(|request| habits.ambiguity(request, numbered, builder));
         habits.doubt = doubt
             .or_else(|| habits.ambiguity_of_all(requests, numbered))
+            .or_else(|| habits.has_other_versions(requests).then(|| OTHER_VERSIONS.to_owned()))
             .map(|message| Doubt { name: "ambiguous", message });
         Ok(habits)
     }
@@ -217,6 +218,25 @@ impl Habits {
             .then(|| "puts have versions, but no get returns one in the field `Version`".to_owned())
     }
 
+    /// Whether a put says that it has skipped versions, or else all gets do.
+    fn has_other_versions(&self, requests: &[Request]) -> bool {
+        if !self.has_versions {
+            return false;
+        }
+        let done = |function| {
+            let answered = self.calls(requests, function).filter(|one| one.fate == Fate::Answered);
+            answered.filter(move |one| !self.is_denied(one, function))
+        };
+        let next = |put: &Request| put.version.unwrap_or(0).saturating_add(1);
+        let versions = FxHashMap::from_iter(
+            done(Function::Write).map(|put| ((put.key, put.value), next(put))),
+        );
+        let skips =
+            |get: &Request| Some(get.result_version > *versions.get(&(get.key, get.result))?);
+        done(Function::Write).any(|put| put.result_version > next(put))
+            || done(Function::Read).filter_map(skips).min() == Some(true)
+    }
+
     pub fn meaning(&self, request: &Request) -> Option<Meaning> {
         self.meanings.get(&request.kind).copied()
     }
@@ -293,6 +313,9 @@ impl Habits {
         }
     }
 }
+
+const OTHER_VERSIONS: &str = "versions do not grow by 1 with each put; check them with a model of your own \
+                              (`quorate validate FILE -- COMMAND`)";
 
 const OPTION: &str = "say what the numbers mean, as in --op-numbers 0=get,1=put,2=cas";
 

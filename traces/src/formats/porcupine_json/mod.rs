@@ -11,6 +11,7 @@ mod versioned_values;
 
 use crate::bytes::text_decoding::Input;
 use crate::error::{Problem, ProblemAtLine, short};
+use crate::history::ignored::{Side, UNSTATED};
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
 use crate::{Clock, Error, FailedCas, Function, History, Operation, Outcome, Value};
@@ -34,6 +35,7 @@ impl Requests {
     ) -> Result<(), ProblemAtLine> {
         let mut objects = Objects::default();
         while let Some(place) = objects.next(input)? {
+            builder.current = Some(self.0.len() as u32);
             self.0.push(Request::parse(place.of(input), input.line(), builder)?);
             place.consume(input);
         }
@@ -42,7 +44,8 @@ impl Requests {
 
     /// Adds the operations to the history, after the last file.
     pub fn finish(self, builder: &mut HistoryBuilder<'_>) -> Result<(), Error> {
-        let requests = self.0;
+        let mut requests = self.0;
+        mark_missing_answers(&mut requests, builder);
         let Some(first) = requests.first() else { return Ok(()) };
         if !builder.history.operations.is_empty() {
             let mixed =
@@ -51,6 +54,7 @@ impl Requests {
         }
         let habits = Habits::of(&requests, builder)?;
         for request in &requests {
+            builder.begin_operation(false);
             let added = operation(request, &habits, builder)
                 .and_then(|operation| builder.timed_operation(operation));
             added.map_err(|at| request.error(at.problem, builder))?;
@@ -58,6 +62,10 @@ impl Requests {
         for (file, span) in builder.history.files.iter_mut().enumerate() {
             span.first_operation = requests.partition_point(|request| request.file < file);
         }
+        builder.ignored.absent = habits.absent();
+        builder.ignored.are_outcomes_assumed = true;
+        builder.ignored.are_values_derived = habits.has_versions;
+        builder.apply_meanings();
         if habits.has_versions {
             versioned_values::convert(&requests, &mut builder.history);
         }
@@ -67,6 +75,17 @@ impl Requests {
         builder.usual_initial = Some(habits.absent());
         builder.history.annotations.doubt = habits.doubt;
         Ok(())
+    }
+}
+
+/// Where the answers to a function are objects, `null` is no answer.
+fn mark_missing_answers(requests: &mut [Request], builder: &HistoryBuilder<'_>) {
+    let with_object = requests.iter().filter(|request| request.is_output_object == Some(true));
+    let kinds = rustc_hash::FxHashSet::from_iter(with_object.map(|request| request.kind));
+    for request in requests.iter_mut().filter(|request| request.is_output_object.is_none()) {
+        if kinds.contains(&request.kind) {
+            request.set_error("null", builder);
+        }
     }
 }
 
@@ -112,53 +131,66 @@ fn operation(
         _ if habits.is_zero(request.result) => Value::Nil,
         _ => request.result,
     };
-    let shows_value = match function {
-        Function::Cas => {
-            !habits.is_zero(request.result) && !matches!(request.result, Value::Bool(_))
-        }
-        _ => function != Function::Read && !meaning.returns_previous && request.found == Some(true),
-    };
-    for message in
-        unused_fields(request, function, habits).chain(shows_value.then_some(OF_PREVIOUS))
-    {
-        let History { annotations, files, .. } = &mut builder.history;
-        annotations.notice(message, &files[request.file].name, line);
-    }
+    ignore_unused_fields(request, meaning, habits, builder);
     if function == Function::Delete && argument != Value::Nil {
         function = Function::Write;
     }
     let called = call(request.process, function, argument, request.call, line);
+    if let Some(at) = request.end.filter(|_| outcome == Outcome::Pending) {
+        builder.given_up(called, at);
+        let is_unstated = function == Function::Cas && request.fate == Fate::Answered;
+        if let Some(error) = request.error_text.as_deref().or(is_unstated.then_some(UNSTATED)) {
+            builder.keep_error(error, false, line);
+        }
+    }
     Ok(Operation { key: request.key, outcome, result, ..called })
 }
 
-/// Returns a notice for each field that is set, but has no meaning for `function`.
-fn unused_fields(
+/// Names each field that is set, but has no meaning for its function, and keeps conditions and results as ignored.
+fn ignore_unused_fields(
     request: &Request,
-    function: Function,
+    meaning: Meaning,
     habits: &Habits,
-) -> impl Iterator<Item = &'static str> {
+    builder: &mut HistoryBuilder<'_>,
+) {
+    let function = meaning.function;
     let is_set = |value| !habits.is_zero(value);
+    let mut unused = |message: &str, kept: Option<(&str, Side, Value)>| {
+        let History { annotations, files, .. } = &mut builder.history;
+        annotations.notice(message, &files[request.file].name, request.line);
+        if let Some((name, side, value)) = kept {
+            builder.ignore(name, side, &builder.history.names.show(value).to_string());
+        }
+    };
     let second = if request.has_numbered_arguments { request.value } else { request.expected };
-    let has_no_argument = matches!(function, Function::Read | Function::Delete);
-    let notices = [
-        (
-            function != Function::Cas && is_set(second),
+    if function != Function::Cas && is_set(second) {
+        unused(
             "`Expected` or `Arg2` is ignored outside of a cas",
-        ),
-        (
-            has_no_argument && is_set(request.written(function)),
-            "`Value` is ignored in the `Input` of a get or delete",
-        ),
-        (
-            function != Function::Write && request.version > Some(0),
-            "`Version` is ignored in an `Input`, except for a put",
-        ),
-        (
-            request.result_version > 0 && !(habits.has_versions && function == Function::Read),
-            "`Version` is ignored in an `Output`, except for a get where puts expect versions",
-        ),
-    ];
-    notices.into_iter().filter_map(|(applies, message)| applies.then_some(message))
+            Some(("Expected", Side::Call, second)),
+        );
+    }
+    if matches!(function, Function::Read | Function::Delete) && is_set(request.written(function)) {
+        unused("`Value` is ignored in the `Input` of a get or delete", None);
+    }
+    if let Some(version @ 1..) = request.version.filter(|_| function != Function::Write) {
+        let kept = ("Version", Side::Call, Value::Int(version.cast_signed()));
+        unused("`Version` is ignored in an `Input`, except for a put", Some(kept));
+    }
+    if request.result_version > 0 && !(habits.has_versions && function == Function::Read) {
+        let kept = ("Version", Side::Result, Value::Int(request.result_version.cast_signed()));
+        let message =
+            "`Version` is ignored in an `Output`, except for a get where puts expect versions";
+        unused(message, (!habits.has_versions).then_some(kept));
+    }
+    if function == Function::Cas {
+        if is_set(request.result) && !matches!(request.result, Value::Bool(_)) {
+            let is_echo = [request.expected, request.value].contains(&request.result);
+            unused(OF_PREVIOUS, (!is_echo).then_some(("result", Side::Result, request.result)));
+        }
+    } else if function != Function::Read && !meaning.returns_previous && request.found == Some(true)
+    {
+        unused(OF_PREVIOUS, Some(("Found", Side::Result, Value::Bool(true))));
+    }
 }
 
 /// Returns how a request has ended. An error without a known meaning leaves the outcome unknown, which is never

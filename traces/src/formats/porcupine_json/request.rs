@@ -6,9 +6,11 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
+use crate::history::ignored::Side;
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
-use crate::syntax::json_members::Members;
+use crate::meanings::{End, OutcomeMeaning};
+use crate::syntax::json_members::{Members, written};
 use crate::syntax::json_scalar::{Scalar, syntax};
 use crate::{Error, Function, Key, Names, Value};
 
@@ -43,6 +45,10 @@ pub(super) struct Request {
     /// Whether several fields are stored in `ok`, of which only some are true.
     pub is_partly_ok: bool,
     pub fate: Fate,
+    /// The error as it is written, unless it means success.
+    pub error_text: Option<Box<str>>,
+    /// Whether `Output` is an object. `None` if it is null or missing.
+    pub is_output_object: Option<bool>,
     /// Whether `Output` has a field for an error, even an empty one.
     pub has_error_field: bool,
     /// Whether `Input` is `{}`.
@@ -117,6 +123,7 @@ impl Request {
         let process = builder.names().intern_process(client);
         let mut request = Request { file, line, process, call, end, ..Request::default() };
         builder.unknown_fields(Within::Porcupine, &mut fields.others.set_in_go().collect(), line);
+        builder.ignore_members(Within::Porcupine, text, Side::Either, &fields.others);
         request.read_input(fields.input.get(), builder)?;
         if let Some(output) = fields.output {
             request.read_output(output.get(), builder)?;
@@ -139,6 +146,18 @@ impl Request {
         }
     }
 
+    /// Interprets an error. Go writes most values of the type `error` as `{}`.
+    pub fn set_error(&mut self, error: &str, builder: &HistoryBuilder<'_>) {
+        let stated = OutcomeMeaning::of_error(&builder.dialect.outcomes, error);
+        self.fate = match (stated, plain(error).trim_start_matches("err")) {
+            (Some(End::Ok), _) | (None, "ok") => Fate::Answered,
+            (Some(End::Absent), _) | (None, "nokey" | "notfound" | "keynotfound") => Fate::NoKey,
+            (None, "version" | "mismatch" | "versionmismatch") => Fate::Mismatch,
+            _ => Fate::Unknown,
+        };
+        self.error_text = (self.fate != Fate::Answered).then(|| error.into());
+    }
+
     fn read_input(
         &mut self,
         text: &str,
@@ -150,7 +169,9 @@ impl Request {
             Problem::Wrong { field: "Input", expected, found: short(text) }.at(line)
         })?;
         self.has_empty_input = members.0.is_empty();
-        for (role, name, scalar) in by_role(&members, role_in_input, line, builder)? {
+        for (role, name, scalar) in
+            by_role((text, &members), Side::Call, role_in_input, line, builder)?
+        {
             let names = builder.names();
             match role {
                 InInput::Op => {
@@ -182,6 +203,7 @@ impl Request {
         builder: &mut HistoryBuilder<'_>,
     ) -> Result<(), ProblemAtLine> {
         let line = self.line;
+        self.is_output_object = Some(text.starts_with('{'));
         if !text.starts_with('{') {
             let scalar: Scalar<'_> = serde_json::from_str(text).map_err(|e| syntax(&e, line))?;
             self.result = scalar.value("Output", builder.names(), line)?;
@@ -190,7 +212,9 @@ impl Request {
         let members: Members<'_> = serde_json::from_str(text).map_err(|e| syntax(&e, line))?;
         self.has_empty_output = members.0.is_empty();
         let mut is_unknown = false;
-        for (role, name, scalar) in by_role(&members, role_in_output, line, builder)? {
+        for (role, name, scalar) in
+            by_role((text, &members), Side::Answer, role_in_output, line, builder)?
+        {
             let is_true = !scalar.is_zero();
             match role {
                 InOutput::Value => self.result = scalar.value("Value", builder.names(), line)?,
@@ -203,12 +227,19 @@ impl Request {
                     self.ok = Some(is_true || self.ok == Some(true));
                 }
                 InOutput::Unknown(_) => is_unknown |= is_true,
-                InOutput::Error => (self.fate, self.has_error_field) = (fate(scalar), true),
+                InOutput::Error => {
+                    self.has_error_field = true;
+                    match scalar {
+                        _ if !is_true => {}
+                        Scalar::Text(error) => self.set_error(error, builder),
+                        _ => self.set_error(written(text, vec![name.into()])[0].1, builder),
+                    }
+                }
                 InOutput::Version => self.result_version = scalar.natural("Version", line)?,
             }
         }
         if is_unknown {
-            self.fate = Fate::Unknown;
+            (self.fate, self.error_text) = (Fate::Unknown, None);
         }
         Ok(())
     }
@@ -271,7 +302,8 @@ fn role_in_output(name: &str, is_flag: bool) -> Option<InOutput<'_>> {
 /// Returns one field for each role, and names all others that are set. A type can have `Value` for a put and `New` for
 /// a compare-and-set, of which the unused one is zero.
 fn by_role<'a, R: PartialEq>(
-    members: &'a Members<'a>,
+    (text, members): (&str, &'a Members<'a>),
+    side: Side,
     role_of: fn(&'a str, bool) -> Option<R>,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
@@ -282,6 +314,9 @@ fn by_role<'a, R: PartialEq>(
     let mut unknown = Vec::new();
     for (name, value) in all.into_iter().rev() {
         let Some(role) = role_of(name, matches!(value, Scalar::Bool(_))) else {
+            if !Within::Porcupine.is_harmless(name) {
+                builder.ignore_member(text, name, side, value);
+            }
             unknown.extend((!value.is_zero()).then(|| name.into()));
             continue;
         };
@@ -292,6 +327,7 @@ fn by_role<'a, R: PartialEq>(
             }
             Some(_) if value.is_zero() => {}
             Some((_, other, _)) => {
+                builder.ignore_member(text, name, side, value);
                 builder.unused_field(&short(name), &format!("beside `{}`", short(other)), line)
             }
         }
@@ -307,18 +343,4 @@ fn plain(name: &str) -> String {
 
 fn put_or_get(is_put: bool, names: &mut Names) -> Value {
     Value::Text(names.intern(if is_put { "put" } else { "get" }))
-}
-
-/// Interprets the field with the error. Go writes most values of the type `error` as `{}`.
-fn fate(error: &Scalar<'_>) -> Fate {
-    match error {
-        _ if error.is_zero() => Fate::Answered,
-        Scalar::Text(text) => match plain(text).trim_start_matches("err") {
-            "ok" => Fate::Answered,
-            "nokey" | "notfound" | "keynotfound" => Fate::NoKey,
-            "version" | "mismatch" | "versionmismatch" => Fate::Mismatch,
-            _ => Fate::Unknown,
-        },
-        _ => Fate::Unknown,
-    }
 }

@@ -58,8 +58,10 @@ pub(super) fn convert(requests: &[Request], history: &mut History) {
             let new = pair(new, next(request));
             operation.function = Function::Cas;
             operation.argument = Value::List(names.intern_list(&[expected, new]));
-            operation.result = Value::Nil;
-        } else if operation.result != Value::Nil {
+            if operation.is_ok() {
+                operation.result = Value::Nil;
+            }
+        } else if operation.is_ok() && operation.result != Value::Nil {
             operation.result = pair(operation.result, request.result_version);
         }
     }

@@ -1,0 +1,168 @@
+//! A verdict is firm only if nothing that was ignored or assumed can have decided it.
+
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use crate::common::shell::shell;
+use crate::common::{quorate, run};
+
+fn cases() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/recordings/guesses")
+}
+
+/// Returns the exit code, and the output in one line.
+fn validate(folder: &Path, arguments: &str) -> (i32, String) {
+    let command = format!("validate {arguments}");
+    let output = run(&quorate(), &Vec::from_iter(command.split_whitespace()), folder);
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code().unwrap(), Vec::from_iter(text.split_whitespace()).join(" "))
+}
+
+#[test]
+fn each_guess_is_named_and_its_option_settles_it() {
+    let table = std::fs::read_to_string(cases().join("cases.md")).unwrap();
+    for row in table.lines().skip(2) {
+        let cells = Vec::from_iter(row.split('|').map(str::trim));
+        let (code, text) = validate(&cases(), &format!("{} --explain-time 1min", cells[1]));
+        assert!(code.to_string() == cells[2] && text.contains(cells[3]), "{row}\n{code}: {text}");
+        let hurried = validate(&cases(), &format!("{} --explain-time 0s", cells[1]));
+        assert_eq!(hurried.0, code, "{row}");
+    }
+}
+
+#[test]
+fn no_limit_makes_a_guess_firm() {
+    for file in ["04-namespace.json", "02-no-such-key.json"] {
+        for limit in ["--time-limit 1ns", "--time-limit 2ms", "--memory-limit 1"] {
+            assert_eq!(validate(&cases(), &format!("{file} {limit}")).0, 3, "{file} {limit}");
+        }
+    }
+}
+
+#[test]
+fn the_doubt_reaches_every_report() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::copy(cases().join("04-namespace.json"), folder.path().join("h.json")).unwrap();
+    for level in ["linearizable", "strict-serializable"] {
+        let reports = "--report page.html --junit junit.xml --format json > report.json";
+        shell(&format!("quorate validate h.json --level {level} {reports}"), folder.path());
+        for file in ["page.html", "junit.xml", "report.json"] {
+            let text = std::fs::read_to_string(folder.path().join(file)).unwrap();
+            assert!(text.contains("--field Namespace=key"), "{level}, {file}");
+        }
+    }
+}
+
+#[test]
+fn the_library_follows_the_rule_and_takes_meanings() {
+    use quorate::linearizability::{Answer, Limits, check};
+    let answer = |fields: &[&str]| {
+        let text = std::fs::read(cases().join("04-namespace.json")).unwrap();
+        let mut dialect = traces::Dialect::default();
+        dialect.fields.extend(fields.iter().map(|field| field.parse().unwrap()));
+        let sources = [traces::Source::bytes("h", text)];
+        let mut history = traces::read_with(sources, &Default::default(), &dialect).unwrap();
+        check(&mut history, &Limits::default()).unwrap().answer
+    };
+    assert!(matches!(answer(&[]), Answer::Weakened));
+    assert!(matches!(answer(&["Namespace=key"]), Answer::Linearizable(_)));
+}
+
+/// An operation of a sequential run on four registers.
+struct Access {
+    process: u8,
+    key: usize,
+    is_write: bool,
+    value: usize,
+}
+
+/// If `is_faulty`, the last read misses a write of its own process, which breaks each level that is tested.
+fn random_run(random: &mut fastrand::Rng, is_faulty: bool) -> Vec<Access> {
+    let mut values = [0; 4];
+    let mut all = Vec::new();
+    for number in 1..random.usize(40..80) {
+        let key = random.usize(..4);
+        let is_write = values[key] == 0 || random.bool();
+        if is_write {
+            values[key] = number;
+        }
+        all.push(Access { process: random.u8(..3), key, is_write, value: values[key] });
+    }
+    let end = [(true, 100), (true, 101), (false, if is_faulty { 100 } else { 101 })];
+    all.extend(end.map(|(is_write, value)| Access { process: 0, key: 0, is_write, value }));
+    all
+}
+
+const FORMATS: [&str; 5] = ["lines", "porcupine", "edn", "jepsen-json", "transactions"];
+
+/// Writes an operation with further `fields`, which can replace its key.
+fn written(format: &str, time: usize, access: &Access, mut fields: Value) -> String {
+    let Access { process, is_write, value, .. } = *access;
+    let key = fields.as_object_mut().unwrap().remove("key").unwrap_or(json!(access.key));
+    let f = if is_write { "write" } else { "read" };
+    let (argument, result) = (is_write.then_some(value), (!is_write).then_some(value));
+    let with_fields = |mut line: Value| {
+        line.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        line
+    };
+    let event = |kind, value| {
+        with_fields(json!({"process": process, "type": kind, "f": f, "value": [key, value]}))
+    };
+    let events = format!("{}\n{}", event("invoke", argument), event("ok", Some(value)));
+    let mut line =
+        with_fields(json!({"process": process, "type": "ok", "invoke": time, "return": time + 5}));
+    match format {
+        "jepsen-json" => return events,
+        "edn" => {
+            let words = regex::Regex::new(r#""([^"]+)":?"#).unwrap();
+            return words.replace_all(&events, ":$1 ").replace("null", "nil");
+        }
+        "porcupine" => {
+            let input = with_fields(json!({"Op": f, "Key": key, "Value": argument}));
+            line = json!({"ClientId": process, "Input": input, "Call": time, "Output": {"Value": result}, "Return": time + 5});
+        }
+        "transactions" => {
+            (line["f"], line["value"]) = (json!("txn"), json!([[&f[..1], key, value]]))
+        }
+        _ => (line["f"], line["key"], line["value"]) = (json!(f), key, json!(value)),
+    }
+    line.to_string()
+}
+
+#[test]
+fn harmless_fields_change_nothing_and_a_hidden_key_accuses_nobody() {
+    let folder = tempfile::tempdir().unwrap();
+    for seed in 0..20 {
+        let mut random = fastrand::Rng::with_seed(seed as u64);
+        let format = FORMATS[seed % FORMATS.len()];
+        let level = ["linearizable", "sequential"][seed / 10];
+        let is_faulty = seed % 2 == 1;
+        let accesses = random_run(&mut random, is_faulty);
+        let mut check = |hidden: fn(usize) -> Value, options: &str| {
+            let line = |(index, access): (usize, &Access)| {
+                let mut fields = hidden(access.key);
+                fields["latency_ms"] = json!(random.u8(1..3));
+                fields["cost"] = json!(random.u8(1..100));
+                fields["ticket"] = json!(format!("t{index}"));
+                fields["host"] = json!(["a", "b"][random.usize(..2)]);
+                fields["build"] = json!("v1");
+                written(format, index * 10, access, fields) + "\n"
+            };
+            let text: String = accesses.iter().enumerate().map(line).collect();
+            std::fs::write(folder.path().join("h"), text).unwrap();
+            validate(folder.path(), &format!("h --level {level} {options}"))
+        };
+        let half = |key| json!({"key": key / 2, "space": key % 2});
+        let whole = |key| json!({"key": 0, "table": key / 2, "space": key % 2});
+        for (code, text) in
+            [check(|_| json!({}), ""), check(whole, "--field space=key --field table=key")]
+        {
+            assert_eq!(code, i32::from(is_faulty), "seed {seed}: {text}");
+        }
+        for (code, text) in [check(half, ""), check(whole, "")] {
+            assert_eq!(code == 1, is_faulty, "seed {seed}: {text}");
+            assert!(code == 0 || text.contains("--field space=key"), "seed {seed}: {text}");
+        }
+    }
+}

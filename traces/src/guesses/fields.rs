@@ -1,0 +1,211 @@
+//! Other readings of ignored fields. The operations that have a field, and its values, show what it can be: a part of
+//! the key, a status, or an argument or result of some functions.
+
+use std::collections::BTreeSet;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::guess::{Guess, Judged, OWN_MODEL, Weight, is_about_transport, option};
+use crate::history::ignored::{Field, Side, is_set};
+use crate::meanings::{End, extend_keys};
+use crate::{Function, History, Operation, StepKind, Value};
+
+/// Number of values up to which a field can be a status that every answer has.
+const MOST_STATUSES: usize = 8;
+
+/// Number of operations from which a field that never repeats counts as an id.
+const FEWEST_IDS: usize = 3;
+
+pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
+    let history = judged.history;
+    let mut all = Vec::new();
+    let mut previous: Option<Usage<'_>> = None;
+    for field in &history.annotations.ignored.fields {
+        let usage =
+            Usage { history, field, values: field.values.by_operation(history.operations.len()) };
+        // An object of the user's own gets the value of an operation on a lock.
+        let is_read = judged.object.is_none() && field.name == "value";
+        if is_read
+            || usage.is_constant()
+            || previous.as_ref().is_some_and(|call| usage.repeats(call))
+        {
+            continue;
+        }
+        all.extend(if judged.holds { usage.against_pass() } else { usage.against_violation() });
+        previous = Some(usage);
+    }
+    all
+}
+
+/// A field with its value in each operation.
+struct Usage<'a> {
+    history: &'a History,
+    field: &'a Field,
+    values: Vec<&'a str>,
+}
+
+impl<'a> Usage<'a> {
+    fn against_pass(&self) -> Vec<Guess<'a>> {
+        let guess = match self.first_if_only(|one| !observes(self.history, one)) {
+            Some(place) => Some(self.unchecked(place)),
+            // As a key, nearly any field would break a correct history, so this cannot count against the pass.
+            None if self.field.side == Side::Call => {
+                self.key().map(|key| key.weighing(Weight::Convention))
+            }
+            None => None,
+        };
+        guess.filter(|_| !self.is_id()).into_iter().collect()
+    }
+
+    fn against_violation(&self) -> Vec<Guess<'a>> {
+        if self.field.side == Side::Result || self.is_id() {
+            return Vec::new();
+        }
+        [self.key(), self.status(), self.argument()].into_iter().flatten().collect()
+    }
+
+    /// Returns the operations that count as successful, with their indices and values.
+    fn acknowledged(&self) -> impl Iterator<Item = (usize, &'a Operation, &'a str)> {
+        let all = self.history.operations.iter().enumerate().filter(|(_, one)| one.is_ok());
+        all.map(|(place, one)| (place, one, self.values[place]))
+    }
+
+    fn carriers(&self) -> impl Iterator<Item = (usize, &'a Operation, &'a str)> {
+        self.acknowledged().filter(|(.., value)| is_set(value))
+    }
+
+    /// Returns the first operation that has the field, if all that have it are of one kind.
+    fn first_if_only(&self, is_of_kind: impl Fn(&Operation) -> bool) -> Option<usize> {
+        let (first, ..) = self.carriers().next()?;
+        self.carriers().all(|(_, one, _)| is_of_kind(one)).then_some(first)
+    }
+
+    /// Whether different functions all have one value. With a single function, it can be a condition or a result.
+    fn is_constant(&self) -> bool {
+        self.values.windows(2).all(|pair| pair[0] == pair[1])
+            && self.history.operations.windows(2).any(|pair| pair[0].function != pair[1].function)
+    }
+
+    /// Whether answers only copy the field from their calls, as in Jepsen.
+    fn repeats(&self, call: &Usage<'_>) -> bool {
+        self.field.name == call.field.name
+            && self.carriers().all(|(place, _, value)| value == call.values[place])
+    }
+
+    /// Whether each operation has a value of its own.
+    fn is_id(&self) -> bool {
+        let mut seen = FxHashSet::default();
+        self.field.side != Side::Result
+            && self.acknowledged().all(|(.., value)| !value.is_empty() && seen.insert(value))
+            && seen.len() >= FEWEST_IDS
+            && (seen.len() > MOST_STATUSES || !seen.into_iter().any(is_about_transport))
+    }
+
+    fn advice(&self, if_so: &str) -> String {
+        format!("{if_so} if so, and {} if not", option("field", &self.field.name, "ignore"))
+    }
+
+    fn unchecked(&self, place: usize) -> Guess<'a> {
+        let name = &self.field.name;
+        let what = match self.field.side {
+            Side::Call => "a condition or an argument",
+            Side::Either => "a condition, an argument or a result",
+            Side::Answer | Side::Result => "an answer that matters, such as a version or a fence",
+        };
+        let advice = format!("{OWN_MODEL}, or give {}", option("field", name, "ignore"));
+        Guess::new(place, format!("the ignored `{name}` is {what}"), advice)
+    }
+
+    fn key(&self) -> Option<Guess<'a>> {
+        let field = self.field;
+        if field.side >= Side::Answer {
+            return None;
+        }
+        let mut firsts = FxHashMap::default();
+        let mut all = self.history.operations.iter().zip(&self.values);
+        let place =
+            all.position(|(one, value)| *firsts.entry(one.key).or_insert(value) != value)?;
+        let advice = self.advice(&format!("give {}", option("field", &field.name, "key")));
+        let guess = Guess::new(place, format!("`{}` is part of the key", field.name), advice);
+        if self.history.annotations.ignored.are_values_derived {
+            return Some(guess);
+        }
+        Some(guess.tried_by(|history| extend_keys(history, &field.values)).weighing(Weight::Likely))
+    }
+
+    /// A value can tell of a failure, unless it comes with a result, or is the only one that its function has.
+    fn status(&self) -> Option<Guess<'a>> {
+        if self.field.side == Side::Call {
+            return None;
+        }
+        let mut successes = FxHashSet::default();
+        let mut by_function = FxHashMap::<_, FxHashSet<&str>>::default();
+        for (_, one, value) in self.acknowledged() {
+            by_function.entry(one.function).or_default().insert(value);
+            successes.extend(has_found_something(self.history, one).then_some(value));
+        }
+        if successes.len() > MOST_STATUSES {
+            return None;
+        }
+        let may_fail = |(_, one, value): &(usize, &Operation, &str)| {
+            let varies = by_function[&one.function].len() > 1;
+            !value.is_empty() && !successes.contains(value) && (varies || is_about_transport(value))
+        };
+        let places = Vec::from_iter(self.acknowledged().filter(may_fail).map(|(place, ..)| place));
+        let values = BTreeSet::from_iter(places.iter().map(|place| self.values[*place]));
+        if values.len() > MOST_STATUSES && successes.len() > 1 {
+            return None;
+        }
+        let example = values.iter().max_by_key(|value| is_about_transport(value))?;
+        let name = &self.field.name;
+        let unknown = option("outcome", &format!("{name}:{example}"), "unknown");
+        let shown = Vec::from_iter(values.iter().copied().take(MOST_STATUSES)).join("`, `");
+        let reading = format!("`{name}` tells of failures (`{shown}`)");
+        let advice = self.advice(&format!("give {unknown} (or =fail, =absent)"));
+        Some(Guess::new(places[0], reading, advice).tried_by_ending(places, End::Unknown))
+    }
+
+    /// An argument of writes, such as a time to live, can change all that follows on their keys. One of reads, such as
+    /// an old revision, concerns only them, and so does a result that stands in an unknown field.
+    fn argument(&self) -> Option<Guess<'a>> {
+        let history = self.history;
+        let of_writes = self.first_if_only(|one| !observes(history, one));
+        let is_in_all = self.carriers().count() == self.acknowledged().count();
+        if let Some(first) = of_writes.filter(|_| self.field.side != Side::Answer && !is_in_all) {
+            let keys = FxHashSet::from_iter(self.carriers().map(|(_, one, _)| one.key));
+            let all = 0..history.operations.len();
+            let places = all.filter(|place| keys.contains(&history.operations[*place].key));
+            return Some(self.unchecked(first).tried_by_ending(places.collect(), End::Fail));
+        }
+        let first = self.first_if_only(|one| one.function.observes())?;
+        let has_results = self.acknowledged().any(|(_, one, _)| has_found_something(history, one));
+        let places = self.carriers().map(|(place, ..)| place).collect();
+        (self.field.side == Side::Call || !has_results)
+            .then(|| self.unchecked(first).tried_by_ending(places, End::Unknown))
+    }
+}
+
+fn observes(history: &History, operation: &Operation) -> bool {
+    match (history.steps(operation), operation.function) {
+        (Some(steps), _) => steps.iter().any(|step| !step.is_change()),
+        (None, Function::Other(_)) => operation.result != Value::Nil,
+        (None, function) => function.observes(),
+    }
+}
+
+/// Whether an operation has returned more than the zero value that a client may return after a failure.
+fn has_found_something(history: &History, operation: &Operation) -> bool {
+    let is_something = |value| match value {
+        Value::Nil | Value::Int(0) | Value::Bool(false) => false,
+        Value::Text(text) => !history.names.text(text).is_empty(),
+        Value::List(list) => !history.names.list(list).is_empty(),
+        _ => true,
+    };
+    match history.steps(operation) {
+        Some(steps) => steps.iter().any(|step| {
+            step.kind == StepKind::Read && is_something(step.value())
+                || !history.elements(step).is_empty()
+        }),
+        None => observes(history, operation) && is_something(operation.result),
+    }
+}

@@ -1,0 +1,194 @@
+//! Keeps the values that readers pass over, and gives them the meanings that the user has stated.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use base::spelling::{is_same, letters};
+
+use super::HistoryBuilder;
+use super::unread_fields::Within;
+use crate::history::ignored::{Column, Field, Side};
+use crate::meanings::{OutcomeMeaning, Role, decode, drop_results, extend_keys, set_end};
+use crate::syntax::json_members::{Members, written};
+use crate::syntax::json_scalar::Scalar;
+
+/// Number of fields whose values are kept. A recording may use values as the names of fields.
+const MOST_FIELDS: usize = 100;
+
+/// The name of a field, and its value as it is written.
+pub(crate) type Written<'a> = (Cow<'a, str>, &'a str);
+
+/// Whether a name is that of a measured time or a request's id. Values cannot always show this: latencies of 5, 7 and
+/// 5 ms look like two shards.
+fn is_measure_or_id(name: &str) -> bool {
+    const MEASURES: [&str; 6] = ["duration", "elapsed", "took", "rtt", "timestamp", "walltime"];
+    const IDS: [&str; 6] = ["requestid", "reqid", "opid", "traceid", "spanid", "clientid"];
+    let name = String::from_iter(letters(name).map(char::from));
+    name.contains("latency") || MEASURES.iter().chain(&IDS).any(|word| name.starts_with(word))
+}
+
+impl HistoryBuilder<'_> {
+    /// Keeps and names the unknown fields of the current operation, and empties `fields`.
+    #[inline]
+    pub fn ignore_fields(
+        &mut self,
+        within: Within,
+        side: Side,
+        fields: &mut Vec<Written<'_>>,
+        line: u32,
+    ) {
+        if fields.is_empty() {
+            return;
+        }
+        fields.sort_unstable();
+        for (name, value) in fields.drain(..).filter(|(name, _)| !within.is_harmless(name)) {
+            self.ignore(&name, side, value);
+            self.unknown_field(&name, line);
+        }
+    }
+
+    /// Finds the values of unknown fields in a JSON object. Parses it again only if one of them is kept.
+    pub fn with_values<'a>(&self, object: &'a str, names: Vec<Cow<'a, str>>) -> Vec<Written<'a>> {
+        let harmless = || self.ignored.fields.iter().filter(|field| field.is_harmless);
+        match names.iter().all(|name| harmless().any(|field| field.name == *name)) {
+            true => names.into_iter().map(|name| (name, "")).collect(),
+            false => written(object, names),
+        }
+    }
+
+    /// Does as [`Self::ignore_member`] for all fields that can matter.
+    pub fn ignore_members(
+        &mut self,
+        within: Within,
+        object: &str,
+        side: Side,
+        fields: &Members<'_>,
+    ) {
+        for (name, value) in fields.0.iter().filter(|(name, _)| !within.is_harmless(name)) {
+            self.ignore_member(object, name, side, value);
+        }
+    }
+
+    /// Keeps a field of the current operation that was parsed from a JSON `object`.
+    pub fn ignore_member(&mut self, object: &str, name: &str, side: Side, value: &Scalar<'_>) {
+        match value {
+            Scalar::Text(text) => self.ignore(name, side, text),
+            Scalar::Nothing | Scalar::Bool(_) | Scalar::Int(_) => {
+                self.ignore(name, side, &value.shown())
+            }
+            _ => self.ignore(name, side, self.with_values(object, vec![name.into()])[0].1),
+        }
+    }
+
+    /// Keeps the value of a field of the current operation, if there is one.
+    pub fn ignore(&mut self, name: &str, side: Side, written: &str) {
+        let Some(operation) = self.current else { return };
+        let count = self.ignored.fields.len();
+        let known = self.ignored.fields.iter().position(|one| one.side == side && one.name == name);
+        if known.is_none() && count < MOST_FIELDS {
+            let is_harmless = is_measure_or_id(name) && !self.is_explained(name);
+            let values = Column::default();
+            self.ignored.fields.push(Field { name: name.to_owned(), side, is_harmless, values });
+        }
+        let field = self.ignored.fields.get_mut(known.unwrap_or(count));
+        if let Some(field) = field.filter(|field| !field.is_harmless) {
+            let inside = written.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
+            let plain = if matches!(written, "null" | "nil") { "" } else { written };
+            field.values.push(operation, inside.or(written.strip_prefix(':')).unwrap_or(plain));
+        }
+    }
+
+    /// Keeps the error of the current operation. If it `is_misplaced` in a call or a success, it counts as any field.
+    pub fn keep_error(&mut self, error: &str, is_misplaced: bool, line: u32) {
+        if is_misplaced {
+            self.unused_field("error", "unless the type is `fail` or `info`", line);
+            self.ignore("error", Side::Answer, error);
+        } else if let Some(operation) = self.current {
+            self.ignored.errors.push(operation, error);
+        }
+    }
+
+    /// Whether the user has said what a field means.
+    pub fn is_explained(&self, name: &str) -> bool {
+        self.dialect.fields.iter().any(|one| is_same(&one.name, name))
+            || self.dialect.outcomes.iter().any(|one| one.value_of(name).is_some())
+    }
+
+    /// Applies the user's meanings once, after the last operation. What has none stays in the history as ignored.
+    pub fn apply_meanings(&mut self) {
+        if std::mem::replace(&mut self.are_meanings_applied, true) {
+            return;
+        }
+        self.keep_names_of_locks();
+        Arc::make_mut(&mut self.history.annotations.ignored).absent = self.ignored.absent;
+        self.ignored.fields.sort_by(|a, b| (&a.name, a.side).cmp(&(&b.name, b.side)));
+        if !self.dialect.outcomes.is_empty() {
+            self.apply_outcomes();
+        }
+        self.apply_roles();
+        let mut ignored = std::mem::take(&mut self.ignored);
+        ignored.fields.retain(|field| !field.is_harmless && !self.is_explained(&field.name));
+        ignored.are_puts_explained = self.put_returns().is_some();
+        self.history.annotations.ignored = Arc::new(ignored);
+    }
+
+    fn apply_outcomes(&mut self) {
+        let meanings = &self.dialect.outcomes;
+        let count = self.history.operations.len();
+        let mut ends = vec![None; count];
+        for (place, error) in self.ignored.errors.cells() {
+            ends[place] = OutcomeMeaning::of_error(meanings, error);
+        }
+        for meaning in meanings {
+            for field in &self.ignored.fields {
+                let Some(value) = meaning.value_of(&field.name) else { continue };
+                for (place, _) in field.values.cells().filter(|(_, text)| *text == value) {
+                    ends[place].get_or_insert(meaning.end);
+                }
+            }
+        }
+        self.ignored.errors.rearrange(|place| ends[place].is_none().then_some(place));
+        for (place, end) in ends.into_iter().enumerate() {
+            end.into_iter().for_each(|end| set_end(&mut self.history, place, end));
+        }
+    }
+
+    fn apply_roles(&mut self) {
+        for meaning in &self.dialect.fields {
+            let name = &meaning.name;
+            let field = self.ignored.fields.iter().find(|field| is_same(&field.name, name));
+            match (meaning.role, field) {
+                (Role::Key, Some(field)) => extend_keys(&mut self.history, &field.values),
+                (Role::Key, None) => {
+                    self.notice(
+                        &format!(
+                            "--field {name}=key has no effect: there is no such unknown field"
+                        ),
+                        1,
+                    );
+                }
+                (Role::Ignore, _) if is_same(name, "result") => drop_results(&mut self.history),
+                (Role::Ignore, _) => {}
+                (Role::Encoded(encoding), _) => {
+                    decode(&mut self.history, encoding);
+                    self.ignored.is_encoding_stated = true;
+                }
+            }
+        }
+    }
+
+    /// Treats the arguments of locks as an ignored field, because they may name the lock.
+    fn keep_names_of_locks(&mut self) {
+        let is_of_lock = |one: &crate::Operation| super::lock_answers::is_of_lock(one.function);
+        if !self.history.operations.first().is_some_and(is_of_lock) {
+            return;
+        }
+        for place in 0..self.history.operations.len() {
+            let argument = self.history.operations[place].argument;
+            if argument != crate::Value::Nil {
+                self.current = Some(place as u32);
+                self.ignore("value", Side::Call, &self.history.names.show(argument).to_string());
+            }
+        }
+    }
+}
