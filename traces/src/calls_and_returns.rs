@@ -209,7 +209,7 @@ impl Events {
         }
         match event.time {
             _ if !is_timed => Ok(position),
-            Some(time) => moment("time", time),
+            Some(time) => builder.time_of_event(time, &mut self.last_returns),
             None => Err(Problem::Missing("time").at(event.line)),
         }
     }

@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
-use crate::syntax::json_scalar::{Scalar, syntax};
+use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 use crate::{EventKind, Names, ProtocolEvent, Text};
 
 /// Events that only `validate --protocol` reads. A history does not keep them, because [`EventKind`] cannot grow.
@@ -23,7 +23,7 @@ struct Fields<'a> {
     event: Scalar<'a>,
     #[serde(borrow)]
     node: Scalar<'a>,
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "exact_time")]
     at: Scalar<'a>,
     #[serde(borrow)]
     to: Scalar<'a>,
@@ -71,7 +71,7 @@ pub(crate) fn read(
         true => Ok(None),
         false => scalar.natural(field, line).map(Some),
     };
-    let (node, at) = (fields.node.text("node", line)?, fields.at.moment("at", line)?);
+    let (node, at) = (fields.node.text("node", line)?, builder.time(&fields.at, "at", line)?);
     let (message, term) = (number(&fields.message, "message")?, number(&fields.term, "term")?);
     let detail = fields.value.map(RawValue::get);
     let names = builder.names();

@@ -77,6 +77,10 @@ impl Sequence {
 }
 
 impl Sequences {
+    pub fn times(&mut self) -> impl Iterator<Item = &mut u64> {
+        self.processes.iter_mut().flat_map(|one| [&mut one.last_call, &mut one.last_end])
+    }
+
     pub fn add(&mut self, number: usize, operation: &Operation) {
         let process = operation.process as usize;
         if process >= self.processes.len() {

@@ -5,6 +5,7 @@ pub(crate) mod arguments_and_results;
 pub(crate) mod ignored_values;
 pub(crate) mod lint;
 pub(crate) mod lock_answers;
+pub(crate) mod time_unit;
 pub(crate) mod unanswered_calls;
 pub(crate) mod unjudged_fields;
 pub(crate) mod unread_fields;
@@ -45,6 +46,8 @@ pub(crate) struct HistoryBuilder<'a> {
     /// The first line without times, and the number of such operations.
     untimed: Option<(u32, u64)>,
     has_times: bool,
+    /// Whether a time had a fraction.
+    pub is_in_seconds: bool,
     /// The unknown fields that were named, each with the index of its notice.
     unknown_names: Vec<(String, usize)>,
     functions: FunctionNames,
@@ -86,6 +89,7 @@ impl<'a> HistoryBuilder<'a> {
             are_meanings_applied: false,
             untimed: None,
             has_times: false,
+            is_in_seconds: false,
             unknown_names: Vec::new(),
             functions,
             ids: Ids::default(),

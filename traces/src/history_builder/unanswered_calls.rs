@@ -28,6 +28,10 @@ impl UnansweredCalls {
         FIRST_INDEX + self.0.len()
     }
 
+    pub fn operations(&mut self) -> impl Iterator<Item = &mut Operation> {
+        self.0.iter_mut().map(|(.., call)| call)
+    }
+
     pub fn add(&mut self, file: usize, call: Operation) {
         self.0.push((file, self.next_index(), call));
     }

@@ -4,7 +4,9 @@ use std::borrow::Cow;
 use std::fmt;
 
 use serde::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde_json::value::RawValue;
 
+use super::time::Time;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::{Names, Text, Value};
 
@@ -39,6 +41,14 @@ where
     Scalar::deserialize(deserializer).map(Some)
 }
 
+/// Deserializes a field with a time, which may have a fraction.
+pub(crate) fn exact_time<'de: 'a, 'a, D>(deserializer: D) -> Result<Scalar<'a>, D::Error>
+where
+    D: Deserializer<'de>,
+{
+    <&RawValue>::deserialize(deserializer).map(|raw| Scalar::time(raw.get()))
+}
+
 /// Description of a JSON object in [`Scalar::Other`].
 pub(crate) const OBJECT: &str = "an object";
 
@@ -51,8 +61,8 @@ pub(crate) enum Scalar<'a> {
     Int(i64),
     /// A positive whole number that is too large for `Int`.
     Large(u64),
-    /// A whole number that was written as a float and has lost its last digits.
-    Rounded(u64),
+    /// A time that is no whole number.
+    Fraction(Time),
     Text(Cow<'a, str>),
     List(Vec<Scalar<'a>>),
     /// A description of a value that no history can contain.
@@ -60,6 +70,23 @@ pub(crate) enum Scalar<'a> {
 }
 
 impl Scalar<'_> {
+    /// Parses the JSON in a field with a time.
+    pub(crate) fn time(json: &str) -> Scalar<'_> {
+        if let Ok(number) = json.parse() {
+            return Scalar::Int(number);
+        }
+        match Time::parse(json.trim_matches('"')) {
+            Some(time) if time.has_fraction() => Scalar::Fraction(time),
+            Some(time) => i64::try_from(time.whole).map_or(Scalar::Large(time.whole), Scalar::Int),
+            None if json.starts_with('-') && !json.ends_with(".0") => {
+                Scalar::Other("a negative number")
+            }
+            None => {
+                serde_json::from_str(json).unwrap_or(Scalar::Other("a value that is too large"))
+            }
+        }
+    }
+
     pub(crate) fn is_nothing(&self) -> bool {
         matches!(self, Scalar::Nothing)
     }
@@ -79,8 +106,8 @@ impl Scalar<'_> {
             Scalar::Bool(value) => value.to_string(),
             Scalar::Int(number) => number.to_string(),
             Scalar::Large(number) => number.to_string(),
-            Scalar::Rounded(_) => "a float that is too large to be exact".into(),
             Scalar::Text(text) => format!("{:?}", short(text)),
+            Scalar::Fraction(_) => "a fraction".into(),
             Scalar::List(_) => "a list".into(),
             Scalar::Other(what) => (*what).into(),
         }
@@ -114,10 +141,6 @@ impl Scalar<'_> {
     /// end of pending operations.
     #[inline(always)]
     pub(crate) fn moment(&self, field: &'static str, line: u32) -> Result<u64, ProblemAtLine> {
-        // Accepts a rounded number, because some writers compute nanoseconds from seconds as a float.
-        if let Scalar::Rounded(number) = self {
-            return Ok(*number);
-        }
         let number = self.natural(field, line)?;
         let is_time = number < u64::MAX;
         is_time.then_some(number).ok_or_else(|| self.wrong(field, "less than 2^64 - 1", line))
@@ -174,7 +197,7 @@ impl Scalar<'_> {
             Scalar::Text(text) => Value::Text(names.intern(text)),
             Scalar::List(items) => list(items, field, names, line)?,
             Scalar::Large(number) => names.unsigned(*number),
-            Scalar::Rounded(_) | Scalar::Other(_) => {
+            Scalar::Fraction(_) | Scalar::Other(_) => {
                 let expected = "null, true, false, a whole number of 64 bits, a text, or a list";
                 return Err(self.wrong(field, expected, line));
             }
@@ -234,7 +257,7 @@ impl<'de> Visitor<'de> for ScalarVisitor {
             return Ok(Scalar::Int(number as i64));
         }
         if (EXACT..u64::MAX as f64).contains(&number) {
-            return Ok(Scalar::Rounded(number as u64));
+            return Ok(Scalar::Other("a float that is too large to be exact"));
         }
         let is_large = number.abs() >= EXACT;
         Ok(Scalar::Other(if is_large { "a number that is too large" } else { "a fraction" }))

@@ -54,8 +54,8 @@ pub(super) fn operation<'a>(
         if plain.name("\"result\":", 5) {
             plain.value(fields.result.get_or_insert_default())?;
         }
-        plain.field("\"invoke\":", 6, &mut fields.invoke)?;
-        plain.field("\"return\":", 7, &mut fields.end)?;
+        plain.time("\"invoke\":", 6, &mut fields.invoke)?;
+        plain.time("\"return\":", 7, &mut fields.end)?;
         if plain.peek()? == b'}' {
             return Some(Line { length: plain.end()?, has_lists: plain.has_lists });
         }
@@ -85,7 +85,7 @@ pub(super) fn watch(text: &str) -> Option<(WatchLine<'_>, usize)> {
         plain.field("\"watch\":", 0, &mut fields.watch)?;
         plain.field("\"from\":", 1, &mut fields.from)?;
         plain.field("\"node\":", 2, &mut fields.node)?;
-        plain.field("\"at\":", 3, &mut fields.at)?;
+        plain.time("\"at\":", 3, &mut fields.at)?;
         if plain.name("\"events\":", 4) {
             let Scalar::List(events) = plain.scalar(0)? else { return None };
             let parts =
@@ -129,6 +129,20 @@ impl<'a> Plain<'a> {
     #[inline(always)]
     fn field(&mut self, name: &str, bit: u32, field: &mut Scalar<'a>) -> Option<()> {
         if self.name(name, bit) { self.value(field) } else { Some(()) }
+    }
+
+    /// Like [`Plain::field`], but a text is plain only if it is a whole number.
+    #[inline(always)]
+    fn time(&mut self, name: &str, bit: u32, field: &mut Scalar<'a>) -> Option<()> {
+        if !self.name(name, bit) {
+            return Some(());
+        }
+        let is_quoted = self.peek()? == b'"';
+        self.value(field)?;
+        if is_quoted && let Scalar::Text(text) = field {
+            *field = Scalar::Int(text.parse().ok()?);
+        }
+        Some(())
     }
 
     /// Skips a name with its quotes and its colon, if it is next and new. Returns whether it did.

@@ -7,7 +7,7 @@ use crate::error::ProblemAtLine;
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{HeaderValues, HistoryBuilder};
 use crate::revisions::Counter;
-use crate::syntax::json_scalar::{Scalar, is_there, syntax};
+use crate::syntax::json_scalar::{Scalar, exact_time, is_there, syntax};
 use crate::{Clock, FailedCas, Header, Keys, NilRead, PutReturns};
 
 /// Fields of a header.
@@ -34,7 +34,7 @@ struct HeaderFields<'a> {
     put_returns: Scalar<'a>,
     #[serde(borrow)]
     versions: Scalar<'a>,
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "exact_time")]
     until: Scalar<'a>,
 }
 
@@ -93,7 +93,7 @@ pub(crate) fn read(
         line,
     )?;
     if !fields.until.is_nothing() {
-        builder.history.annotations.until = Some(fields.until.moment("until", line)?);
+        builder.history.annotations.until = Some(builder.time(&fields.until, "until", line)?);
     }
     let counters = [("revision", Counter::Revision), ("zxid", Counter::Zxid)];
     let counter = fields.versions.one_of("versions", "`revision` or `zxid`", &counters, line)?;

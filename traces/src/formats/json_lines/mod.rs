@@ -25,7 +25,7 @@ use crate::history_builder::lock_answers::{is_of_lock, lock_answer};
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
-use crate::syntax::json_scalar::{OBJECT, Scalar, is_given, is_there, syntax};
+use crate::syntax::json_scalar::{OBJECT, Scalar, exact_time, is_given, is_there, syntax};
 use crate::syntax::step_parser::{PlainStep, StepContext, Steps, find_json_steps};
 use crate::{Function, Keys, Names, Operation, Outcome, Value};
 
@@ -132,6 +132,7 @@ fn add_operation(
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
+    builder.learn_unit(&fields.end, line)?;
     if let Scalar::Text(process) = &fields.process
         && process == NEMESIS
     {
@@ -188,9 +189,9 @@ struct Fields<'a> {
     kind: Scalar<'a>,
     #[serde(borrow, deserialize_with = "is_there")]
     result: Option<Scalar<'a>>,
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "exact_time")]
     invoke: Scalar<'a>,
-    #[serde(borrow, rename = "return")]
+    #[serde(borrow, rename = "return", deserialize_with = "exact_time")]
     end: Scalar<'a>,
     #[serde(borrow)]
     id: Scalar<'a>,
@@ -351,11 +352,11 @@ fn times(
             return Ok(builder.positions(line));
         }
         (true, false) => return Err(Problem::Missing("invoke").at(line)),
-        _ => fields.invoke.moment("invoke", line)?,
+        _ => builder.time(&fields.invoke, "invoke", line)?,
     };
     builder.check_times(true, line)?;
     match fields.kind.text("type", line)? {
-        _ if is_returned => Ok((from, fields.end.moment("return", line)?)),
+        _ if is_returned => Ok((from, builder.time(&fields.end, "return", line)?)),
         "ok" | "fail" => Err(Problem::Missing("return").at(line)),
         _ => Ok((from, u64::MAX)),
     }
@@ -456,10 +457,10 @@ fn fault(
     if fields.invoke.is_nothing() {
         return Err(Problem::Missing("invoke").at(line));
     }
-    let at = fields.invoke.moment("invoke", line)?;
+    let at = builder.time(&fields.invoke, "invoke", line)?;
     let until = match fields.end {
         Scalar::Nothing => None,
-        ref end => Some(end.moment("return", line)?),
+        ref end => Some(builder.time(end, "return", line)?),
     };
     if let Some(end) = until.filter(|end| *end < at) {
         return Err(Problem::ReturnBeforeCall { call: at, at: end }.at(line));

@@ -8,7 +8,7 @@ use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
 use crate::revisions::{Change, Origin, Response, Watch};
-use crate::syntax::json_scalar::{Scalar, syntax};
+use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 
 /// One response of a watch.
 #[derive(Debug, Default, serde::Deserialize)]
@@ -21,6 +21,7 @@ pub(super) struct WatchLine<'a> {
     range_end: Scalar<'a>,
     pub from: Scalar<'a>,
     pub node: Scalar<'a>,
+    #[serde(deserialize_with = "exact_time")]
     pub at: Scalar<'a>,
     pub events: Option<Vec<[Scalar<'a>; 3]>>,
     progress: Scalar<'a>,
@@ -62,7 +63,8 @@ pub(super) fn add_response(
         events.push(Change { revision, key, value: Some(value) });
     }
     let node = fields.node.optional_text("node", builder.names(), line)?;
-    let origin = Origin { node, ..builder.origin(line, fields.at.moment("at", line)?) };
+    let at = builder.time(&fields.at, "at", line)?;
+    let origin = Origin { node, ..builder.origin(line, at) };
     let (from, progress) =
         (positive(&fields.from, "from", line)?, positive(&fields.progress, "progress", line)?);
     if builder.counter().is_none() {

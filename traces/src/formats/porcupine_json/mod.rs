@@ -12,6 +12,7 @@ mod versioned_values;
 use crate::bytes::text_decoding::Input;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::history::ignored::{Side, UNSTATED};
+use crate::history_builder::time_unit::rescale;
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
 use crate::{Clock, Error, FailedCas, Function, History, Operation, Outcome, Value};
@@ -36,7 +37,14 @@ impl Requests {
         let mut objects = Objects::default();
         while let Some(place) = objects.next(input)? {
             builder.current = Some(self.0.len() as u32);
-            self.0.push(Request::parse(place.of(input), input.line(), builder)?);
+            let was_in_seconds = builder.is_in_seconds;
+            let request = Request::parse(place.of(input), input.line(), builder)?;
+            if builder.is_in_seconds != was_in_seconds {
+                let earlier =
+                    self.0.iter_mut().flat_map(|one| one.end.iter_mut().chain([&mut one.call]));
+                rescale(earlier, request.line)?;
+            }
+            self.0.push(request);
             place.consume(input);
         }
         Ok(())

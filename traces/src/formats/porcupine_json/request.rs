@@ -11,7 +11,7 @@ use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
 use crate::meanings::{End, OutcomeMeaning};
 use crate::syntax::json_members::{Members, written};
-use crate::syntax::json_scalar::{Scalar, syntax};
+use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 use crate::{Error, Function, Key, Names, Value};
 
 /// Times from this one on mean that an operation never returned. Most users write the largest `int64`.
@@ -78,11 +78,11 @@ struct Fields<'a> {
     client: Scalar<'a>,
     #[serde(borrow, rename = "Input", alias = "input")]
     input: &'a RawValue,
-    #[serde(borrow, rename = "Call", alias = "call")]
+    #[serde(borrow, rename = "Call", alias = "call", deserialize_with = "exact_time")]
     call: Scalar<'a>,
     #[serde(borrow, default, rename = "Output", alias = "output")]
     output: Option<&'a RawValue>,
-    #[serde(borrow, default, rename = "Return", alias = "return")]
+    #[serde(borrow, default, rename = "Return", alias = "return", deserialize_with = "exact_time")]
     end: Scalar<'a>,
     #[serde(borrow, flatten)]
     others: Members<'a>,
@@ -113,11 +113,12 @@ impl Request {
             Value::Nil => Value::Int(0),
             client => client,
         };
-        let call = fields.call.moment("Call", line)?;
+        builder.learn_unit(&fields.end, line)?;
+        let call = builder.time(&fields.call, "Call", line)?;
         let end = match fields.end {
             Scalar::Nothing | Scalar::Int(..0) => None,
             Scalar::Int(0) if call > 0 => None,
-            end => Some(end.moment("Return", line)?).filter(|end| *end < NEVER),
+            end => Some(builder.time(&end, "Return", line)?).filter(|end| *end < NEVER),
         };
         let file = builder.history.files.len().saturating_sub(1);
         let process = builder.names().intern_process(client);
