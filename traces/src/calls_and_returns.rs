@@ -4,6 +4,7 @@
 
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::event_fields::{Event, moment, natural, steps_in, version};
+use crate::function_names::is_set_if_absent;
 use crate::history_builder::arguments_and_results::{
     interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
@@ -236,10 +237,16 @@ impl Events {
         let function = builder.function(&name, event.function.line)?;
         let keyed = match self.keyed {
             Some(keyed) => keyed,
+            None if is_set_if_absent(function, &name) => {
+                detect(event, Function::Write, builder.keys())
+            }
             None => detect(event, function, builder.keys()),
         };
         self.keyed = Some(keyed);
-        let (key, argument) = split(keyed, function, event, builder)?;
+        let (key, mut argument) = split(keyed, function, event, builder)?;
+        if is_set_if_absent(function, &name) {
+            argument = builder.if_absent(argument);
+        }
         let operation = call(process, function, argument, at, event.line);
         let (version, node) = (version(event)?, node(event, builder)?);
         builder.operation(Operation { key, version, node, ..operation })
@@ -429,7 +436,7 @@ fn complete(
     operation: &mut Operation,
     value: Value,
     event: &Event<'_>,
-    builder: &HistoryBuilder<'_>,
+    builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
     use Function::{Cas, Enqueue, Insert, Push, Write};
     let function = operation.function;
@@ -441,6 +448,10 @@ fn complete(
     };
     if returns_observation(function) {
         operation.result = value;
+    } else if function == Cas && is_set_if_absent(function, &event.name()?) {
+        if builder.if_absent(value) != operation.argument {
+            operation.result = builder.was_absent(value, event.line)?;
+        }
     } else if operation.argument == Value::Nil && needs_argument(function) {
         operation.argument = value;
     } else if matches!(function, Write | Enqueue | Push | Insert | Cas)
@@ -477,7 +488,8 @@ fn client(process: Raw<'_>, names: &mut Names) -> Result<Option<Value>, ProblemA
         return Ok(is_client.then(|| Value::Text(names.intern(&name))));
     }
     let text = std::str::from_utf8(process.bytes).map_err(|_| wrong())?;
-    text.parse().map(|number| Some(Value::Int(number))).map_err(|_| wrong())
+    let large = |_| text.parse().map(|number| names.unsigned(number));
+    text.parse().map(Value::Int).or_else(large).map(Some).map_err(|_| wrong())
 }
 
 #[inline(always)]

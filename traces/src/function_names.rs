@@ -30,6 +30,9 @@ pub const SYNONYMS: [(&str, Function); 16] = [
 /// Words for a write that returns the previous value. Quorate writes the first one.
 pub(crate) const GET_AND_SET: [&str; 2] = ["getset", "get-and-set"];
 
+/// Words for a compare-and-set that expects no value, and has only the new one as its argument.
+const SET_IF_ABSENT: [&str; 3] = ["setnx", "set-nx", "set-if-absent"];
+
 /// The functions that a recording may call, by their names.
 #[derive(Debug)]
 pub(crate) struct FunctionNames(FxHashMap<Box<str>, Function>);
@@ -39,6 +42,7 @@ impl FunctionNames {
     pub fn new(own: &[String], names: &mut Names) -> FunctionNames {
         let mut functions: FxHashMap<Box<str>, Function> = FxHashMap::default();
         functions.extend(SYNONYMS.map(|(name, function)| (name.into(), function)));
+        functions.extend(SET_IF_ABSENT.map(|name| (name.into(), Function::Cas)));
         for name in own {
             functions.insert(name.as_str().into(), Function::Other(names.intern(name)));
         }
@@ -71,10 +75,15 @@ impl FunctionNames {
             return Err(Problem::Transaction { found: format!("`{name}`") });
         }
         // Suggests no synonyms, because most of them are so short that they resemble many unrelated words.
-        let is_synonym = |known: &str| SYNONYMS.iter().any(|(synonym, _)| *synonym == known);
+        let is_synonym = |known: &str| {
+            SYNONYMS.iter().any(|(synonym, _)| *synonym == known) || SET_IF_ABSENT.contains(&known)
+        };
         let known: Vec<&str> =
             self.0.keys().map(|known| &**known).filter(|known| !is_synonym(known)).collect();
-        let most = |known: &str| known.len().saturating_sub(1).min(2);
+        // Two more letters, as in `setxx`, are no slip: they name a condition that the shorter word would drop.
+        let most = |known: &str| {
+            if plain.starts_with(known) { 1 } else { known.len().saturating_sub(1).min(2) }
+        };
         let nearest = base::nearest_name::closest(&plain, &known, most).map(str::to_owned);
         Err(Problem::UnknownFunction { name: short(name), nearest })
     }
@@ -89,6 +98,14 @@ pub(crate) fn is_transaction(name: &str) -> bool {
 pub(crate) fn is_get_and_set(name: &str) -> bool {
     let is_long_enough = name.len() >= GET_AND_SET[0].len();
     is_long_enough && GET_AND_SET.contains(&without_spelling(name).as_str())
+}
+
+/// Whether `function`, which the recording calls `name`, writes only to a key without a value.
+#[inline(always)]
+pub(crate) fn is_set_if_absent(function: Function, name: &str) -> bool {
+    function == Function::Cas
+        && name.starts_with(['s', 'S'])
+        && SET_IF_ABSENT.contains(&without_spelling(name).as_str())
 }
 
 /// Converts a name such as `GETSET`, `getAndSet` or `get_and_set` to small letters with hyphens.

@@ -17,7 +17,10 @@ pub(super) fn value(history: &History, value: Value) -> serde_json::Value {
         Value::Nil => serde_json::Value::Null,
         Value::Bool(known) => known.into(),
         Value::Int(number) => number.into(),
-        Value::Text(text) => history.names.text(text).into(),
+        Value::Text(text) => history
+            .names
+            .large_number(value)
+            .map_or_else(|| history.names.text(text).into(), Into::into),
         Value::List(list) => {
             history.names.list(list).iter().map(|&element| self::value(history, element)).collect()
         }

@@ -5,6 +5,7 @@ pub(crate) mod arguments_and_results;
 pub(crate) mod ignored_values;
 pub(crate) mod lint;
 pub(crate) mod lock_answers;
+mod set_if_absent;
 pub(crate) mod time_unit;
 pub(crate) mod unanswered_calls;
 pub(crate) mod unjudged_fields;
@@ -46,6 +47,8 @@ pub(crate) struct HistoryBuilder<'a> {
     /// The first line without times, and the number of such operations.
     untimed: Option<(u32, u64)>,
     has_times: bool,
+    /// Number of times that a `setnx` has answered no.
+    keys_found_present: usize,
     /// Whether a time had a fraction.
     pub is_in_seconds: bool,
     /// The unknown fields that were named, each with the index of its notice.
@@ -89,6 +92,7 @@ impl<'a> HistoryBuilder<'a> {
             are_meanings_applied: false,
             untimed: None,
             has_times: false,
+            keys_found_present: 0,
             is_in_seconds: false,
             unknown_names: Vec::new(),
             functions,
@@ -317,14 +321,14 @@ impl<'a> HistoryBuilder<'a> {
             custom.initial
         };
         let options = self.options;
+        let failed_cas = self.header_values.failed_cas.or(self.evident_failed_cas());
         let conventions = &mut self.history.conventions;
         let known = asked.or(self.header_values.initial);
         self.history.is_initial_assumed = known.is_none();
         conventions.initial = known.or(self.usual_initial).unwrap_or(usual);
         conventions.nil_read =
             options.nil_read.or(self.header_values.nil_read).unwrap_or(custom.nil_read);
-        conventions.failed_cas =
-            options.failed_cas.or(self.header_values.failed_cas).unwrap_or(custom.failed_cas);
+        conventions.failed_cas = options.failed_cas.or(failed_cas).unwrap_or(custom.failed_cas);
     }
 
     /// Stores the header of a file. The headers of all files must be equal.

@@ -199,7 +199,7 @@ impl Recorded for KeyValue {
             }
             match operation.argument {
                 _ if has_failed(operation) => Ok(None),
-                Value::Text(_) => {
+                Value::Text(_) if history.names.large_number(operation.argument).is_none() => {
                     let text = numbers.of(operation.argument);
                     added.insert(text);
                     Ok(Some(Call::Append { key, text }))

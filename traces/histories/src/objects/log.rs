@@ -106,6 +106,9 @@ impl Recorded for Log {
                 (Function::Append, Value::Int(index)) => {
                     Action::Append(numbers.of(operation.argument), Some(index))
                 }
+                (Function::Append, _) if history.names.large_number(result).is_some() => {
+                    return Err("the offset of an append must be below 2^63".to_owned());
+                }
                 (Function::Append, _) => Action::Append(numbers.of(operation.argument), None),
                 (_, Value::Nil) => {
                     Action::Read(has_found_nothing(history, operation).then(Vec::new))

@@ -15,7 +15,7 @@ use super::protocol_events;
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
-use crate::function_names::is_get_and_set;
+use crate::function_names::{is_get_and_set, is_set_if_absent};
 use crate::history::ignored::Side;
 use crate::history_builder::arguments_and_results::{
     has_no_argument, interpret_result, is_error, needs_argument, returns_observation, store_refusal,
@@ -242,6 +242,7 @@ fn operation(
         Scalar::Nothing => return Err(Problem::Missing("process").at(line)),
         Scalar::Int(number) => Value::Int(*number),
         Scalar::Text(name) => Value::Text(builder.names().intern(name)),
+        Scalar::Large(number) => builder.names().unsigned(*number),
         other => return Err(other.wrong("process", "a number or a text", line)),
     };
     let process = builder.names().intern_process(process);
@@ -251,11 +252,8 @@ fn operation(
         false => builder.function(fields.f.text("f", line)?, line)?,
     };
     let key = fields.key.value("key", builder.names(), line)?;
-    if needs_argument(function) && fields.value.is_none() {
-        return Err(Problem::Missing("value").at(line));
-    }
-    let argument = fields.value.as_ref().filter(|_| !is_transaction);
-    let argument = value("value", argument, builder.names(), line)?;
+    let argument =
+        if is_transaction { Value::Nil } else { argument(function, fields, line, builder)? };
     let (from, at) = times(fields, is_transaction, line, builder)?;
     let (mut operation, kind) =
         (call(process, function, argument, from, line), fields.kind.text("type", line)?);
@@ -294,6 +292,21 @@ fn operation(
         operation.version = NonZeroU64::new(fields.version.natural("version", line)?);
     }
     Ok(operation)
+}
+
+#[inline(always)]
+fn argument(
+    function: Function,
+    fields: &Fields<'_>,
+    line: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<Value, ProblemAtLine> {
+    let is_if_absent = is_set_if_absent(function, fields.f.text("f", line)?);
+    if (needs_argument(function) || is_if_absent) && fields.value.is_none() {
+        return Err(Problem::Missing("value").at(line));
+    }
+    let value = value("value", fields.value.as_ref(), builder.names(), line)?;
+    Ok(if is_if_absent { builder.if_absent(value) } else { value })
 }
 
 /// Returns the field `error`, if it tells of one. A code or an object counts as it is written.
@@ -397,6 +410,13 @@ fn store_result(
         _ => value("result", fields.result.as_ref(), builder.names(), line)?,
     };
     answer(operation, fields, line)?;
+    if is_set_if_absent(function, name) && fields.result.is_some() {
+        operation.result = match operation.outcome {
+            Outcome::Ok { .. } => builder.was_absent(operation.result, line)?,
+            // This 0 is no value that the key had.
+            _ => Value::Nil,
+        };
+    }
     if fields.result.is_some() && builder.returns_previous(function, name) {
         operation.result = builder.names().intern_previous(operation.result);
     } else if function == Function::Write && is_get_and_set(name) {

@@ -5,6 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::request::{Fate, Request};
 use crate::error::Problem;
+use crate::function_names::is_set_if_absent;
 use crate::history_builder::HistoryBuilder;
 use crate::{Doubt, Error, Function, Value};
 
@@ -20,6 +21,8 @@ pub(super) struct Meaning {
     pub function: Function,
     /// Whether the answer is the previous value of the key.
     pub returns_previous: bool,
+    /// Whether this is a `setnx`.
+    pub expects_absence: bool,
 }
 
 /// Facts that hold for all operations of a recording.
@@ -51,6 +54,7 @@ impl Habits {
         let is_given = |value: &Value| *value != Value::Nil;
         let zero = match values.find(is_given).or_else(|| results.find(is_given)) {
             Some(Value::Int(_)) => Value::Int(0),
+            Some(large) if builder.names().large_number(large).is_some() => Value::Int(0),
             Some(Value::Bool(_)) => Value::Bool(false),
             Some(Value::List(_)) => Value::Nil,
             _ => Value::Text(builder.names().intern("")),
@@ -99,7 +103,9 @@ impl Habits {
                     .function(name, request.line)
                     .map_err(|at| request.error(at.problem, builder))?;
                 let returns_previous = builder.returns_previous(function, name);
-                self.meanings.insert(request.kind, Meaning { function, returns_previous });
+                let expects_absence = is_set_if_absent(function, name);
+                self.meanings
+                    .insert(request.kind, Meaning { function, returns_previous, expects_absence });
             }
         }
         Ok(())
@@ -183,7 +189,11 @@ impl Habits {
             Some(Function::Append) if request.expected != Value::Nil => {
                 "can have an expected value, so it may not be an append"
             }
-            Some(Function::Append) if !has_value || !matches!(request.value, Value::Text(_)) => {
+            Some(Function::Append)
+                if !has_value
+                    || !matches!(request.value, Value::Text(_))
+                    || builder.history.names.large_number(request.value).is_some() =>
+            {
                 "has no text, so it may not be an append"
             }
             Some(_) => return None,
@@ -271,7 +281,8 @@ impl Habits {
 
     /// Returns the value that a compare-and-set expects. A zero value that nobody writes stands for a missing key.
     pub fn expected(&self, request: &Request) -> Value {
-        let is_absent = self.is_zero(request.expected) && !self.writes_zero;
+        let is_absent = self.is_zero(request.expected) && !self.writes_zero
+            || self.meaning(request).is_some_and(|meaning| meaning.expects_absence);
         if is_absent { self.absent() } else { self.or_zero(request.expected) }
     }
 
