@@ -2,6 +2,8 @@
 //!
 //! [`HistoryView`] cannot get fields for the last two, because programs construct that type.
 
+use std::collections::BTreeMap;
+use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
 use checker::linearize::Limits;
@@ -36,6 +38,9 @@ pub struct HistoryPage {
     pub states: Vec<StatesView>,
     #[serde(flatten)]
     survey: SurveyView,
+    /// For the `id` of each operation that shares its line, its position in its file.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    items: BTreeMap<usize, NonZeroU32>,
 }
 
 impl HistoryPage {
@@ -65,11 +70,12 @@ impl HistoryPage {
         let named: Vec<u32> = survey.operations().chain(last_of_core).chain(explained).collect();
         let mut view = view_around(history, object, &decision.judgement, words, &named);
         view.core = view.core.map(|core| core.with_reason(decision.reason.as_ref()));
-        HistoryPage::surveyed(view, explanation, survey)
+        HistoryPage::surveyed(history, view, explanation, survey)
     }
 
     /// Completes a page. A broken guarantee becomes its verdict, unless the level is broken, too.
     pub(crate) fn surveyed(
+        history: &History,
         mut view: HistoryView,
         explanation: Option<Explanation>,
         survey: SurveyView,
@@ -79,7 +85,9 @@ impl HistoryPage {
         {
             (view.verdict, view.level, view.reason) = ("broken", guarantee, None);
         }
-        HistoryPage { view, explanation, states: Vec::new(), survey }
+        let ids = view.operations.iter().map(|operation| operation.id);
+        let items = ids.filter_map(|id| Some((id, history.annotations.item(id)?))).collect();
+        HistoryPage { view, explanation, states: Vec::new(), survey, items }
     }
 
     /// Returns a copy that contains only the operations that contradict each other.
@@ -90,6 +98,8 @@ impl HistoryPage {
             explanation: self.explanation.clone(),
             states: Vec::new(),
             survey: self.survey.clone(),
+            // The columns have them.
+            items: BTreeMap::new(),
         }
     }
 

@@ -137,7 +137,12 @@ impl Recording {
             });
         }
         let nodes = names.nodes.iter().map(|node| self.history.names.text(*node));
-        let about = json!({ "count": all.len(), "nodes": nodes.collect::<Vec<_>>() }).to_string();
+        let mut about = json!({ "count": all.len(), "nodes": nodes.collect::<Vec<_>>() });
+        let items = (0..all.len()).map(|id| self.history.annotations.item(id).map(u32::from));
+        if items.clone().any(|item| item.is_some()) {
+            about["items"] = items.collect();
+        }
+        let about = about.to_string();
         // Pads the description with blanks, so that the first column begins at a multiple of eight
         // bytes. JavaScript reads arrays of 8-byte numbers only from such positions.
         let about = format!("{about:width$}", width = (about.len() + 8).next_multiple_of(8) - 4);

@@ -51,7 +51,7 @@ impl HistoryPage {
         let survey = SurveyView::of(history, guarantees);
         let named: Vec<u32> = survey.operations().chain(core.last().copied()).collect();
         let view = view_of(history, judged, words, &timeline, &named);
-        HistoryPage::surveyed(view, explanation, survey)
+        HistoryPage::surveyed(history, view, explanation, survey)
     }
 }
 

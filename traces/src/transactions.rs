@@ -85,7 +85,8 @@ impl History {
     }
 
     fn error_at(&self, place: usize, problem: Problem) -> Error {
-        problem.at(self.operations[place].line).in_file(self.file_of(place).unwrap_or_default())
+        let problem = problem.at(self.operations[place].line).in_item(self.annotations.item(place));
+        problem.in_file(self.file_of(place).unwrap_or_default())
     }
 
     /// Returns the steps for an operation on one key. `has_lists` allows appends, which can otherwise be to texts.

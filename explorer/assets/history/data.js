@@ -78,7 +78,7 @@ export class HistoryData {
     const made = {
       place, id: this.id[place], process: this.process[place], key: key < 0 ? NO_KEY : this.keys[key], node: node < 0 ? null : this.nodes[node],
       line: this.line[place], order: order < 0 ? null : order, outcome: OUTCOMES[this.outcome[place]], call: this.call[place],
-      return: end === Infinity ? null : end, label: null, function: null, recorded: null, core: false,
+      return: end === Infinity ? null : end, label: null, function: null, recorded: null, core: false, item: this.items?.[this.id[place]] ?? null,
     };
     this.made.set(place, made);
     return made;
@@ -345,14 +345,14 @@ export function firstIn(list, isSo) {
 }
 
 // Converts the operations in the JSON to columns.
-function columnsOf({ operations, keys }) {
+function columnsOf({ operations, keys, items }) {
   const sorted = [...operations].sort((one, other) => one.call - other.call || one.id - other.id);
   const numbers = new Map((keys ?? []).map(({ key }, index) => [key, index]));
   const nodes = [...new Set(sorted.map(({ node }) => node))].filter((node) => node !== null && node !== undefined);
   const column = (Kind, of) => Kind.from(sorted, of);
   const isPending = (one) => one.outcome === 'pending' || one.return === null;
   return {
-    count: sorted.length, nodes,
+    count: sorted.length, nodes, items,
     call: column(Float64Array, (one) => one.call), end: column(Float64Array, (one) => (isPending(one) ? Infinity : one.return)),
     id: column(Uint32Array, (one) => one.id), process: column(Uint32Array, (one) => one.process),
     key: column(Int32Array, ({ key }) => (key === null || key === undefined ? -1 : numbers.get(key) ?? -1)),

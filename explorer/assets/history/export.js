@@ -80,7 +80,7 @@ function reasonOf(history, outcome) {
   const key = history.core[0]?.key ?? NO_KEY;
   const lines = outcome ? outcomeLines(outcome) : [historyTitle(history), ''];
   if (key !== NO_KEY) lines.push(`On key ${key}:`);
-  const line = (one) => `  ${history.letters.get(one.id)}  ${history.told(one)} (process ${history.data.processes[one.process].name}, line ${one.line})`;
+  const line = (one) => `  ${history.letters.get(one.id)}  ${history.told(one)} (process ${history.data.processes[one.process].name}, line ${one.line}${one.item ? `, item ${one.item}` : ''})`;
   if (history.explanation) lines.push(history.explanation.sentence, '');
   if (history.isFolded) lines.push(...history.groups.map(({ letter, summary, operations }) => (summary ? `  ${letter}  ${summary}` : line(operations[0]))));
   else history.core.forEach((one) => lines.push(line(one)));

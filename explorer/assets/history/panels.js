@@ -9,6 +9,8 @@ import { count, label, moment, plural } from '../common/text.js';
 // Number of operations that a list shows at first. These are the last ones, because a contradiction is at the end.
 const LISTED_LAST = 20;
 
+const lineOf = ({ line, item }) => (item ? `${count(line)}, item ${count(item)}` : count(line));
+
 /** Shows the operations that the reason names. Operations that play one role in it are folded into one row. */
 export function CorePanel({ history, view, select, toCore: go }) {
   const { core } = history.data;
@@ -59,7 +61,7 @@ function OperationList({ history, operations, view, select }) {
 function OperationRow({ history, operation, view, select }) {
   return html`<li class=${classes(operation === view.selected && 'now', operation === history.unordered && !history.hasTransactions && 'unordered')}>
     <button type="button" class="plain" onClick=${() => select(operation)}><b>${history.letters.get(operation.id)}</b><span class="event">${label(history.inBrief(operation), history.hasTransactions ? 4000 : 200)}</span>
-    <span class="quiet">${label(history.data.processes[operation.process]?.name ?? '', 40)}${operation.line ? `, line ${count(operation.line)}` : ''}</span></button></li>`;
+    <span class="quiet">${label(history.data.processes[operation.process]?.name ?? '', 40)}${operation.line ? `, line ${lineOf(operation)}` : ''}</span></button></li>`;
 }
 
 /** Shows the selected operation. `children` stand below its description. */
@@ -70,7 +72,7 @@ export function OperationPanel({ history, operation, children }) {
   const rows = [
     ['process', history.data.processes[operation.process]?.name], ['key', operation.key], ['function', history.evidence(operation) ? null : operation.function],
     ['called', moment(operation.call, unit, span)], ['returned', operation.return === null ? 'never' : moment(operation.return, unit, span)],
-    ['outcome', operation.outcome], ['node', operation.node], ['line', operation.line ? count(operation.line) : null],
+    ['outcome', operation.outcome], ['node', operation.node], ['line', operation.line ? lineOf(operation) : null],
     ['place in order', operation.order === null || operation.order === undefined ? null : count(operation.order + 1)],
   ].filter(([, value]) => value !== null && value !== undefined && value !== '');
   return html`<section class=${classes('panel', operation.core && 'violation')} aria-labelledby="operation-title">

@@ -99,8 +99,9 @@ pub(super) fn judged(
             Problem::Malformed("no object has all functions that this recording calls".to_owned())
         }
         Refusal::Misused(_, misuse) => {
-            let operation = misuse.operation.and_then(|place| history.operations.get(place));
-            let place = operation.map(|operation| format!("{name}:{}: ", operation.line));
+            let operation = misuse.operation.filter(|place| *place < history.operations.len());
+            let place =
+                operation.map(|operation| format!("{name}:{}: ", history.line_of(operation)));
             Problem::Malformed(format!("{}{}", place.unwrap_or_default(), misuse.problem))
         }
     })?;

@@ -89,7 +89,7 @@ fn known_objects(objects: &[&dyn Judge]) -> String {
 /// objects that would allow all operations.
 fn misuse_failure(context: &Context, history: &History, object: &str, misuse: &Misuse) -> Failure {
     let place = misuse.operation.and_then(|place| {
-        let line = history.operations.get(place)?.line;
+        let line = history.operations.get(place).map(|_| history.line_of(place))?;
         Some(format!("{}:{line}: ", history.file_of(place)?))
     });
     let message = format!("{}{}", place.unwrap_or_default(), misuse.problem);

@@ -85,6 +85,7 @@ fn operations_json(history: &History, places: &[u32]) -> serde_json::Value {
             "return": (operation.outcome != Outcome::Pending).then(|| operation.end()),
             "line": operation.line,
             "file": history.file_of(place as usize).filter(|_| operation.line > 0),
+            "item": history.annotations.item(place as usize),
             "error": error,
         })
     };
@@ -97,6 +98,7 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         json!({
             "file": history.file_of(place as usize),
             "line": of(place).line,
+            "item": history.annotations.item(place as usize),
             "return_line": history.annotations.return_line(place as usize).unwrap_or(of(place).line),
         })
     };
@@ -104,6 +106,7 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         json!({
             "text": row.summary.clone().unwrap_or_else(|| describe(history, of(row.operations[0]))),
             "lines": Vec::from_iter(row.operations.iter().map(|&place| of(place).line)),
+            "items": items(history, &row.operations),
         })
     };
     json!({
@@ -114,6 +117,12 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         "first_unexplained": reason.and_then(|reason| reason.first_unexplained).map(first),
         "rows": reason.map(|reason| Vec::from_iter(reason.rows.iter().map(row))),
     })
+}
+
+/// Returns the positions of operations in their files, if any of them shares its line.
+fn items(history: &History, places: &[u32]) -> Option<Vec<Option<u32>>> {
+    let items = places.iter().map(|&place| history.annotations.item(place as usize).map(u32::from));
+    items.clone().any(|item| item.is_some()).then(|| items.collect())
 }
 
 /// Content of the file of `--witness`: an order of the operations for each key. Operations are given by their
@@ -129,6 +138,8 @@ struct OrderJson {
     key: serde_json::Value,
     operations: Vec<u32>,
     lines: Vec<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    items: Option<Vec<Option<u32>>>,
 }
 
 pub(crate) fn witness(history: &History, orders: &[Vec<u32>]) -> Witness {
@@ -139,6 +150,7 @@ pub(crate) fn witness(history: &History, orders: &[Vec<u32>]) -> Witness {
             key: value(history, key.map_or(Value::Nil, |key| history.names.key(key))),
             operations: order.clone(),
             lines: order.iter().map(|&place| of(place).line).collect(),
+            items: items(history, order),
         }
     };
     Witness { schema: SCHEMA, orders: orders.iter().map(order).collect() }

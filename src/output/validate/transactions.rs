@@ -402,7 +402,7 @@ fn titled(finding: &Finding) -> String {
 fn file_and_line(history: &History, place: u32) -> String {
     match history.file_of(place as usize).map(Path::new).and_then(Path::file_name) {
         Some(name) if !has_several_files(history) => {
-            format!(", {}:{}", name.display(), history.operations[place as usize].line)
+            format!(", {}:{}", name.display(), history.line_of(place as usize))
         }
         _ => recorded_place(history, place),
     }

@@ -31,6 +31,7 @@ pub(super) fn finding(history: &History, finding: &Finding) -> Value {
             "return": (operation.outcome != Outcome::Pending).then(|| operation.end()),
             "file": history.file_of(place as usize),
             "line": operation.line,
+            "item": history.annotations.item(place as usize),
             "return_line": history.annotations.return_line(place as usize).unwrap_or(operation.line),
         })
     };

@@ -130,9 +130,9 @@ fn whereabouts(history: &History, place: u32, has_key: bool) -> String {
 
 /// Returns the line on which an operation is recorded, with the name of its file if there are several.
 pub(super) fn recorded_place(history: &History, place: u32) -> String {
-    let line = history.operations[place as usize].line;
+    let line = history.line_of(place as usize);
     match history.file_of(place as usize) {
-        _ if line == 0 => String::new(),
+        _ if history.operations[place as usize].line == 0 => String::new(),
         Some(file) if has_several_files(history) => format!(", {file}:{line}"),
         _ => format!(", line {line}"),
     }

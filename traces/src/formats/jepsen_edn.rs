@@ -10,6 +10,7 @@ use crate::history_builder::HistoryBuilder;
 use crate::history_builder::ignored_values::Written;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::edn::{Raw, Scanner, Stop};
+use crate::syntax::item_counter::ItemCounter;
 
 /// Reads all maps of a file, and adds the calls, returns and faults in them to the history.
 pub(crate) fn read(
@@ -20,9 +21,10 @@ pub(crate) fn read(
     header(input, builder)?;
     // Closing bracket of the current vector or list, and the line in which it was opened.
     let mut within: Option<(u8, u32)> = None;
+    let mut items = ItemCounter::default();
     loop {
         let mut scanner = Scanner::new(input.window(), input.line(), input.is_at_end());
-        let step = step(&mut scanner, &mut within, events, builder);
+        let step = step(&mut scanner, &mut within, &mut items, events, builder);
         let (at, line) = (scanner.at(), scanner.line());
         match step {
             Ok(Step::Read) => {}
@@ -88,6 +90,7 @@ enum Step {
 fn step(
     scanner: &mut Scanner<'_>,
     within: &mut Option<(u8, u32)>,
+    items: &mut ItemCounter,
     events: &mut Events,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<Step, Stop> {
@@ -98,7 +101,8 @@ fn step(
         Some(b'{') => {
             let mut unknown = Vec::new();
             let event = event(scanner, &mut unknown)?;
-            events.add(&event, builder)?;
+            let rest = if scanner.line() == line { scanner.unscanned() } else { &[] };
+            builder.in_item(items.next(line, rest), |builder| events.add(&event, builder))?;
             builder.ignore_fields(Within::Jepsen, event.side(), &mut unknown, line);
         }
         // Jepsen writes `#jepsen.history.Op{…}`. The tag is not needed, because the map shows what it is.

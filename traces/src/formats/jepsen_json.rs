@@ -29,17 +29,27 @@ pub(crate) fn read(
 ) -> Result<(), ProblemAtLine> {
     let mut objects = Objects::default();
     while let Some(place) = objects.next(input)? {
-        let line = input.line();
-        let text = std::str::from_utf8(place.of(input));
-        let text = text.map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-        let fields: Fields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
-        let event = fields.event(line)?;
-        events.add(&event, builder)?;
-        builder.ignore_members(Within::Jepsen, text, event.side(), &fields.others);
-        let mut unknown = fields.others.0.into_iter().map(|(name, _)| name).collect();
-        builder.unknown_fields(Within::Jepsen, &mut unknown, line);
+        builder
+            .in_item(place.item, |builder| add(place.of(input), input.line(), events, builder))?;
         place.consume(input);
     }
+    Ok(())
+}
+
+fn add(
+    bytes: &[u8],
+    line: u32,
+    events: &mut Events,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<(), ProblemAtLine> {
+    let text = std::str::from_utf8(bytes);
+    let text = text.map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
+    let fields: Fields = serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
+    let event = fields.event(line)?;
+    events.add(&event, builder)?;
+    builder.ignore_members(Within::Jepsen, text, event.side(), &fields.others);
+    let mut unknown = fields.others.0.into_iter().map(|(name, _)| name).collect();
+    builder.unknown_fields(Within::Jepsen, &mut unknown, line);
     Ok(())
 }
 

@@ -2,6 +2,7 @@
 //! why no verdict is possible, the lines of returns, and the steps of transactions.
 
 use std::fmt;
+use std::num::NonZeroU32;
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
@@ -20,6 +21,8 @@ pub struct Annotations {
     pub doubt: Option<Doubt>,
     /// For each operation, the line of its return, or 0. Empty if calls and returns share their lines.
     return_lines: Vec<u32>,
+    /// See [`Annotations::item`]. Empty if each operation has a line of its own.
+    pub(crate) items: Vec<Option<NonZeroU32>>,
     /// For each position in the order of calls and returns, the field `time` of its line, if it has a valid one. Empty
     /// unless [`Dialect::keeps_times`](crate::Dialect::keeps_times) is set. No verdict depends on these times.
     pub times: Vec<Option<u64>>,
@@ -47,6 +50,20 @@ impl Annotations {
         self.return_lines.get(operation).copied().filter(|line| *line > 0)
     }
 
+    /// Returns the position of an operation's call among the objects of its file, from 1, if it shares its line.
+    #[must_use]
+    pub fn item(&self, operation: usize) -> Option<NonZeroU32> {
+        *self.items.get(operation)?
+    }
+
+    #[inline]
+    pub(crate) fn set_item(&mut self, operation: usize, item: Option<NonZeroU32>) {
+        if item.is_some() {
+            self.items.resize(self.items.len().max(operation + 1), None);
+            self.items[operation] = item;
+        }
+    }
+
     pub(crate) fn set_return_line(&mut self, operation: usize, line: u32) {
         if self.return_lines.len() <= operation {
             self.return_lines.resize(operation + 1, 0);
@@ -61,6 +78,10 @@ impl Annotations {
             notices: self.notices.clone(),
             doubt: self.doubt.clone(),
             return_lines: lines.copied().collect(),
+            items: places
+                .iter()
+                .map_while(|&place| self.items.get(place as usize).copied())
+                .collect(),
             steps: self.steps.of_part(),
             has_no_clock: self.has_no_clock,
             is_plume: self.is_plume,

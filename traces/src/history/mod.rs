@@ -56,6 +56,17 @@ impl History {
         Some(&self.files.get(after.checked_sub(1)?)?.name)
     }
 
+    /// Returns the line of an operation's call for people: `7`, or `1, item 7` if it shares its line.
+    ///
+    /// # Panics
+    /// The history has no operation with this index.
+    #[must_use]
+    pub fn line_of(&self, operation: usize) -> String {
+        let line = self.operations[operation].line;
+        let item = self.annotations.item(operation);
+        item.map_or_else(|| line.to_string(), |item| format!("{line}, item {item}"))
+    }
+
     /// Returns a history with only the operations at the indices `places`, and without protocol events. All
     /// other fields are kept.
     #[must_use]

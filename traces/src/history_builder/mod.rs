@@ -12,6 +12,7 @@ pub(crate) mod unjudged_fields;
 pub(crate) mod unread_fields;
 
 use std::collections::BTreeMap;
+use std::num::NonZeroU32;
 
 use self::lint::{Ids, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
@@ -36,6 +37,8 @@ pub(crate) struct HistoryBuilder<'a> {
     pub header_values: HeaderValues,
     /// The initial value that the content of the files suggests, instead of the default of their format.
     pub usual_initial: Option<Value>,
+    /// Position of the object that is being read, if it shares its line.
+    pub item: Option<NonZeroU32>,
     pub step_parser: StepParser,
     pub revisions: Revisions,
     /// For the number of a watch, its index in `revisions`.
@@ -84,6 +87,7 @@ impl<'a> HistoryBuilder<'a> {
             dialect,
             header_values: HeaderValues::default(),
             usual_initial: None,
+            item: None,
             step_parser: StepParser::default(),
             revisions: Revisions::default(),
             watch_places: BTreeMap::new(),
@@ -107,6 +111,19 @@ impl<'a> HistoryBuilder<'a> {
     pub fn begin_file(&mut self, name: &str) {
         let first_operation = self.history.operations.len();
         self.history.files.push(Span { name: name.to_owned(), first_operation });
+    }
+
+    /// Reads one object, and gives its position to its operation or its problem.
+    #[inline(always)]
+    pub fn in_item<T>(
+        &mut self,
+        item: Option<NonZeroU32>,
+        read: impl FnOnce(&mut Self) -> Result<T, ProblemAtLine>,
+    ) -> Result<T, ProblemAtLine> {
+        self.item = item;
+        let result = read(self);
+        self.item = None;
+        result.map_err(|problem| problem.in_item(item))
     }
 
     pub fn names(&mut self) -> &mut Names {
@@ -223,6 +240,7 @@ impl<'a> HistoryBuilder<'a> {
     /// later.
     pub fn operation(&mut self, operation: Operation) -> Result<usize, ProblemAtLine> {
         self.check_arguments(&operation)?;
+        self.history.annotations.set_item(self.history.operations.len(), self.item);
         self.history.operations.push(operation);
         Ok(self.history.operations.len() - 1)
     }
@@ -249,7 +267,7 @@ impl<'a> HistoryBuilder<'a> {
     /// call becomes a pending operation.
     pub fn unanswered_call(&mut self, call: Operation) -> Result<(), ProblemAtLine> {
         self.check_arguments(&call)?;
-        self.calls.add(self.history.files.len().saturating_sub(1), call);
+        self.calls.add(self.history.files.len().saturating_sub(1), self.item, call);
         Ok(())
     }
 

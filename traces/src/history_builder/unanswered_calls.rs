@@ -1,6 +1,8 @@
 //! Calls that a recorder wrote before their answers were known. If the recorder is killed, these calls stay
 //! in its files. Without them, a read may return a value that no operation in the history has written.
 
+use std::num::NonZeroU32;
+
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
@@ -19,9 +21,10 @@ fn identity(operation: &Operation) -> Identity {
 /// Calls have preliminary indices from this one on, which no operation reaches.
 const FIRST_INDEX: usize = 1 << 31;
 
-/// Calls that a recorder wrote before their answers were known, each with the index of its file and its own.
+/// Calls that a recorder wrote before their answers were known, each with the index of its file, its own, and
+/// its item.
 #[derive(Debug, Default)]
-pub(crate) struct UnansweredCalls(Vec<(usize, usize, Operation)>);
+pub(crate) struct UnansweredCalls(Vec<(usize, usize, Option<NonZeroU32>, Operation)>);
 
 impl UnansweredCalls {
     pub fn next_index(&self) -> usize {
@@ -32,8 +35,8 @@ impl UnansweredCalls {
         self.0.iter_mut().map(|(.., call)| call)
     }
 
-    pub fn add(&mut self, file: usize, call: Operation) {
-        self.0.push((file, self.next_index(), call));
+    pub fn add(&mut self, file: usize, item: Option<NonZeroU32>, call: Operation) {
+        self.0.push((file, self.next_index(), item, call));
     }
 
     /// Adds the calls without an answer to the history as pending operations, in the order of the lines.
@@ -48,6 +51,7 @@ impl UnansweredCalls {
             return false;
         }
         let operations = std::mem::take(&mut history.operations);
+        let items = std::mem::take(&mut history.annotations.items);
         let mut places = vec![0; operations.len()];
         let mut places_of_calls = FxHashMap::default();
         let mut calls = self.0.iter().peekable();
@@ -57,14 +61,16 @@ impl UnansweredCalls {
         let mut begin = 0;
         for (file, (span, end)) in history.files.iter_mut().zip(ends).enumerate() {
             span.first_operation = history.operations.len();
-            let mut all = Vec::from_iter((begin..end).zip(&operations[begin..end]));
+            let answered = |old: usize| (old, items.get(old).copied().flatten(), &operations[old]);
+            let mut all = Vec::from_iter((begin..end).map(answered));
             let of_file = std::iter::from_fn(|| calls.next_if(|(other, ..)| *other == file));
-            all.extend(of_file.map(|(_, old, call)| (*old, call)));
-            all.sort_cold_by_key(|(_, operation)| operation.line);
-            for (old, operation) in all {
+            all.extend(of_file.map(|(_, old, item, call)| (*old, *item, call)));
+            all.sort_cold_by_key(|(.., operation)| operation.line);
+            for (old, item, operation) in all {
                 let place =
                     places.get_mut(old).unwrap_or_else(|| places_of_calls.entry(old).or_default());
                 *place = history.operations.len();
+                history.annotations.set_item(*place, item);
                 history.operations.push(*operation);
             }
             begin = end;

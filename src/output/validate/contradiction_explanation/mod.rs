@@ -303,7 +303,8 @@ fn writers(history: &History, core: &[u32], operations: &[&Operation], value: Va
     let is_initial = history.conventions.initial == value;
     let own = own.iter().map(String::as_str).collect::<Vec<_>>();
     let lines = |others: &[(usize, &Operation)]| {
-        let lines: Vec<_> = others.iter().take(3).map(|(_, other)| recorded_line(other)).collect();
+        let lines: Vec<_> =
+            others.iter().take(3).map(|(place, _)| recorded_line(history, *place)).collect();
         let more = if others.len() > 3 { ", …" } else { "" };
         format!("{}{more}", lines.join(", "))
     };
@@ -316,7 +317,7 @@ fn writers(history: &History, core: &[u32], operations: &[&Operation], value: Va
         (true, true, true) if let Some(failed) = failed_write(history, key, value) => format!(
             "{shown} is written only by the operation on {}, which is recorded as `fail`: it \
              certainly took no effect. An operation that timed out has to be recorded as `info`.",
-            recorded_line(failed)
+            recorded_line(history, failed)
         ),
         (true, true, true) => {
             let similar_value = similar_value(history, key, &shown);
@@ -367,9 +368,8 @@ fn replacers(history: &History, operations: &[&Operation], value: Value) -> Vec<
 }
 
 /// Finds a write of this value that is recorded as failed.
-fn failed_write(history: &History, key: Option<Key>, value: Value) -> Option<&Operation> {
-    let mut operations = history.operations.iter();
-    operations.find(|operation| {
+fn failed_write(history: &History, key: Option<Key>, value: Value) -> Option<usize> {
+    history.operations.iter().position(|operation| {
         let is_write = match operation.function {
             Function::Write => operation.argument == value,
             Function::Cas => {
@@ -383,11 +383,11 @@ fn failed_write(history: &History, key: Option<Key>, value: Value) -> Option<&Op
 
 /// Returns the line on which an operation is recorded. An operation without a line is the assumed write of an
 /// initial value, which took effect before the recording began.
-fn recorded_line(operation: &Operation) -> String {
-    if operation.line == 0 {
+fn recorded_line(history: &History, place: usize) -> String {
+    if history.operations[place].line == 0 {
         "before the recording began".to_owned()
     } else {
-        format!("line {}", operation.line)
+        format!("line {}", history.line_of(place))
     }
 }
 

@@ -77,7 +77,7 @@ fn members<'a>(contradiction: &Contradiction<'a>, value: Value) -> Option<Vec<Me
         let shown = history.names.show(value);
         let name = match writer.line {
             0 => format!("the write of {shown}"),
-            line => format!("the write of {shown} (line {line})"),
+            _ => format!("the write of {shown} (line {})", history.line_of(place)),
         };
         members.push(Member { operation: writer, name, is_of_core: false });
     }

@@ -120,7 +120,7 @@ impl<'a> Words<'a> {
     /// Returns the line with the call of a transaction, and its file if the history has several.
     pub fn line(self, place: u32) -> String {
         let place = place as usize;
-        let line = self.0.operations[place].line;
+        let line = self.0.line_of(place);
         match self.0.file_of(place) {
             Some(file) if self.0.files.len() > 1 => format!("{file}:{line}"),
             _ => format!("line {line}"),

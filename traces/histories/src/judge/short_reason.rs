@@ -277,8 +277,9 @@ impl Narrator<'_> {
     fn cut(&self, last: u32) -> String {
         let key = self.of(last).key.map(|key| self.history.names.key(key));
         let on_key = key.map_or(String::new(), |key| format!(" of key {}", self.show(key)));
-        let is_by_line =
-            self.history.clock == traces::Clock::Order && self.history.files.len() == 1;
+        let is_by_line = self.history.clock == traces::Clock::Order
+            && self.history.files.len() == 1
+            && self.history.annotations.item(last as usize).is_none();
         match self.history.annotations.return_line(last as usize).filter(|_| is_by_line) {
             Some(line) => format!(
                 "Up to line {} there is an order{on_key}; with line {line} there is none",
@@ -353,10 +354,11 @@ impl Narrator<'_> {
     }
 
     fn line(&self, place: u32) -> String {
+        let line = self.history.line_of(place as usize);
         match (self.of(place).line, self.history.file_of(place as usize)) {
             (0, _) => "before the recording".to_owned(),
-            (line, Some(file)) if self.history.files.len() > 1 => format!("{file}:{line}"),
-            (line, _) => format!("line {line}"),
+            (_, Some(file)) if self.history.files.len() > 1 => format!("{file}:{line}"),
+            _ => format!("line {line}"),
         }
     }
 

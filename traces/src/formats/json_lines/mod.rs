@@ -43,7 +43,8 @@ pub(crate) fn read(
     let mut is_first = true;
     let mut objects = Objects::default();
     while let Some(place) = objects.next(input)? {
-        add(place.of(input), input.line(), is_first, builder)?;
+        builder
+            .in_item(place.item, |builder| add(place.of(input), input.line(), is_first, builder))?;
         is_first = false;
         place.consume(input);
         let text = objects.whole_lines(input);

@@ -199,8 +199,9 @@ impl Habits {
             Some(_) => return None,
         };
         let kind = number(request).map_or(request.kind, Value::Int);
+        let item = request.item.map(|item| format!(", item {item},")).unwrap_or_default();
         Some(format!(
-            "the operation {} in line {} {why}; {OPTION}",
+            "the operation {} in line {}{item} {why}; {OPTION}",
             builder.history.names.show(kind),
             request.line
         ))

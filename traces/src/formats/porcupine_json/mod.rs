@@ -38,7 +38,9 @@ impl Requests {
         while let Some(place) = objects.next(input)? {
             builder.current = Some(self.0.len() as u32);
             let was_in_seconds = builder.is_in_seconds;
-            let request = Request::parse(place.of(input), input.line(), builder)?;
+            let request = builder.in_item(place.item, |builder| {
+                Request::parse(place.of(input), input.line(), builder)
+            })?;
             if builder.is_in_seconds != was_in_seconds {
                 let earlier =
                     self.0.iter_mut().flat_map(|one| one.end.iter_mut().chain([&mut one.call]));
@@ -63,6 +65,7 @@ impl Requests {
         let habits = Habits::of(&requests, builder)?;
         for request in &requests {
             builder.begin_operation(false);
+            builder.item = request.item;
             let added = operation(request, &habits, builder)
                 .and_then(|operation| builder.timed_operation(operation));
             added.map_err(|at| request.error(at.problem, builder))?;

@@ -1,6 +1,8 @@
 //! Parses one of Porcupine's operations. The names of the fields in `Input` and `Output` differ between users, so
 //! each field is known by several names, in capital or small letters.
 
+use std::num::NonZeroU32;
+
 use base::sort::SharedSort;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -23,6 +25,7 @@ pub(super) struct Request {
     /// Index of the file.
     pub file: usize,
     pub line: u32,
+    pub item: Option<NonZeroU32>,
     pub process: u32,
     pub call: u64,
     /// Time of the return, or `None` if there was none.
@@ -122,7 +125,8 @@ impl Request {
         };
         let file = builder.history.files.len().saturating_sub(1);
         let process = builder.names().intern_process(client);
-        let mut request = Request { file, line, process, call, end, ..Request::default() };
+        let mut request =
+            Request { file, line, item: builder.item, process, call, end, ..Request::default() };
         builder.unknown_fields(Within::Porcupine, &mut fields.others.set_in_go().collect(), line);
         builder.ignore_members(Within::Porcupine, text, Side::Either, &fields.others);
         request.read_input(fields.input.get(), builder)?;
@@ -134,7 +138,7 @@ impl Request {
 
     /// Returns an error at the place of this request.
     pub fn error(&self, problem: Problem, builder: &HistoryBuilder<'_>) -> Error {
-        problem.at(self.line).in_file(&builder.history.files[self.file].name)
+        problem.at(self.line).in_item(self.item).in_file(&builder.history.files[self.file].name)
     }
 
     /// Returns the value that the request writes, if it calls `function`. In Porcupine's model of etcd, this is

@@ -170,6 +170,11 @@ impl<'a> Scanner<'a> {
         self.at
     }
 
+    /// Returns the text that was not scanned yet.
+    pub fn unscanned(&self) -> &'a [u8] {
+        &self.bytes[self.at..]
+    }
+
     pub fn line(&self) -> u32 {
         self.line
     }
