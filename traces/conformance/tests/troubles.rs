@@ -33,6 +33,8 @@ fn logs_with_an_alarm_do_not_conform() {
     for (name, expected, place) in [
         ("excerpts/01-etcd-diverged", &["diverged", "corrupt"][..], "e1.log:8"),
         ("excerpts/01-zookeeper-diverged", &["diverged"], "z1.log:7"),
+        ("excerpts/lost-entries-tikv", &["lost-entries"], "s3.log:14"),
+        ("excerpts/lost-entries-kraft", &["lost-entries"], "s3.log:4"),
         ("troubles/etcd-diverged", &["diverged", "corrupt"], "n3.log"),
         ("troubles/etcd-diverged-at-start", &["diverged"], "n1.log"),
         ("zookeeper-lost-writes/n1/log.gz", &["dead-log-writer", "diverged"], "n1/log"),
@@ -86,6 +88,39 @@ fn each_alarm_counts_in_a_log_alone_and_in_a_file_of_its_own() {
             }
         }
     }
+}
+
+#[test]
+fn a_panic_about_lost_entries_is_an_alarm_in_each_dialect() {
+    let tikv = "[2027/01/02 09:00:00.000 +00:00] [FATAL] [lib.rs:1] ";
+    let java = "java.lang.IllegalStateException: ";
+    for (name, head, message) in [
+        ("etcd-3.1", "panic: ", "after(4) is out of range [committed(9)]"),
+        ("etcd-3.1", "panic: ", "a1 state.commit 4 is out of range [9, 12]"),
+        ("etcd-3.1", "panic: ", "missing log entry [last: 4, append at: 9]"),
+        ("etcd-3.1", "panic: ", "failed to recover v3 backend from snapshot"),
+        ("consul", "panic: ", "log not found"),
+        ("tikv", tikv, "hs.commit 9 is out of range [1, 4]"),
+        ("tikv", tikv, "entry 4 conflict with committed entry 9, raft_id: 13, region_id: 10"),
+        ("tikv", tikv, "log at recorded commit index [6] 9 doesn't exist, may lose data"),
+        ("kraft-4.0", java, "Non-monotonic update of high watermark from 9 to 4"),
+        ("kraft-4.0", java, "epoch 4 which is inconsistent with current leader OptionalInt[1]"),
+        ("zookeeper-faults", "09:00:00 ERROR ", "Committing zxid 0x4 but next pending txn 0x9"),
+    ] {
+        let alone = format!("{head}{message}\n");
+        let within = texts(&data("operations").join(name)).remove(0) + &alone;
+        for log in [within, alone] {
+            let reports = try_judge(protocol(name), &[log]).expect(message);
+            assert_eq!(reports.iter().flat_map(alarms).count(), 1, "{message}");
+        }
+    }
+}
+
+#[test]
+fn an_alarm_ends_its_server_and_causes_nothing_earlier() {
+    let panic = zap("panic", "16:30.000", "missing log entry [last: 4, append at: 9]");
+    assert_eq!(first_reign(with_last_words(&panic)).ended, Some(LeaderDown));
+    assert!(first_reign(report("excerpts/lost-entries-kraft")).evidence.is_empty());
 }
 
 #[test]

@@ -114,14 +114,18 @@ pub(super) fn of_election<'a>(
 }
 
 impl Search {
-    fn counts(&self, server: Id, trouble: &Trouble) -> bool {
+    fn counts(&self, server: Id, time: Time, trouble: &Trouble) -> bool {
         let is_suspect = Some(server) == self.suspect;
         match trouble.weight {
             Weight::Symptom => false,
             Weight::Warning => is_suspect && self.lacks_peers,
             Weight::Error => is_suspect,
             _ if trouble.problem == Some(Problem::SIGNAL) => self.lacks_peers && !is_suspect,
-            Weight::Cause | Weight::Fatal | Weight::Alarm => true,
+            Weight::Cause => true,
+            // The later end of a bystander is a consequence at most.
+            Weight::Fatal | Weight::Alarm => {
+                is_suspect || self.lacks_peers || time < self.event + AT_ONCE
+            }
         }
     }
 
@@ -131,7 +135,7 @@ impl Search {
         for &server in timeline.cluster.logs.keys().filter(|_| timeline.has_times) {
             let troubles =
                 timeline.cluster.troubles(server, self.from, self.until).take(MOST_LINES);
-            let grave = troubles.filter(|(_, trouble)| self.counts(server, trouble));
+            let grave = troubles.filter(|(time, trouble)| self.counts(server, *time, trouble));
             found.extend(grave.map(|(time, trouble)| Cited {
                 server,
                 time,

@@ -14,6 +14,8 @@ pub(crate) type Troubles = Arc<[Trouble]>;
 pub(crate) struct Trouble {
     pub problem: Option<&'static Problem>,
     pub weight: Weight,
+    /// Whether the process ends, as it also does at some alarms.
+    pub is_fatal: bool,
     /// The message, shortened for a quotation.
     pub text: String,
     /// Equal for messages that differ only in numbers and IDs.
@@ -88,6 +90,13 @@ impl Problem {
     pub(crate) const SIGNAL: &Problem =
         &Problem { weight: Weight::Fatal, ..cause("signal", "a signal to stop") };
 
+    pub(crate) const LOST_ENTRIES: &Problem = &Problem::alarm(
+        "lost-entries",
+        "that entries are missing from a log",
+        "This server or its leader lacks entries that it should have. Look for a disk that was replaced, restored or \
+         not synced, and keep a copy of every data directory before you repair one.",
+    );
+
     pub(crate) const fn alarm(
         name: &'static str,
         words: &'static str,
@@ -104,7 +113,7 @@ const fn cause(name: &'static str, words: &'static str) -> Problem {
 impl Trouble {
     /// Returns whether a running server ends here. A taken port may only have ended a second process.
     pub(crate) fn ends_server(&self) -> bool {
-        self.weight == Weight::Fatal && self.problem != Some(Problem::TAKEN_PORT)
+        self.is_fatal && self.problem != Some(Problem::TAKEN_PORT)
     }
 
     /// Returns whether one of the two lines would tell the reader nothing new.

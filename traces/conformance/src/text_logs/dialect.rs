@@ -66,10 +66,17 @@ impl Dialect {
         })
     }
 
+    pub(crate) fn has_alarm(&self, text: &str) -> bool {
+        let mut alarms =
+            self.complaints.iter().filter(|(_, problem)| problem.weight == Weight::Alarm);
+        alarms.any(|(words, _)| text.contains(words[0]))
+            && text.lines().any(|line| self.is_alarm(line))
+    }
+
     /// A history may have the same words in the error of an operation, but has no time of day.
     fn is_alarm(&self, line: &str) -> bool {
         troubles::complaint(self.complaints, line).is_some_and(|one| one.weight == Weight::Alarm)
-            && timestamps::of_line(line, line.len()).is_some()
+            && (timestamps::of_line(line, line.len()).is_some() || troubles::is_crash(line))
     }
 
     /// Puts what the first sentence of a line shows into `said`, and returns the position of the sentence.

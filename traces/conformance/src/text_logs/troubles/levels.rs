@@ -74,6 +74,11 @@ pub(super) fn in_text(line: &str) -> Option<(Level, &str)> {
     None
 }
 
+/// Returns whether a runtime has written the line, which then has no time.
+pub(crate) fn is_crash(line: &str) -> bool {
+    !line.contains('{') && matches!(of(line), Level::Fatal | Level::Exception)
+}
+
 pub(crate) fn is_in_stack_trace(line: &str) -> bool {
     let is_frame = || {
         [".java:", ".scala:", " Method)", " Source)", "... "]

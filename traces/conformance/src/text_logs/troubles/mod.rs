@@ -12,7 +12,7 @@ use crate::lines::trouble::{Owner, Problem, Trouble, Weight};
 pub(super) use floods::Floods;
 pub(super) use keeping::Kept;
 use levels::Level;
-pub(super) use levels::is_in_stack_trace;
+pub(super) use levels::{is_crash, is_in_stack_trace};
 pub(super) use quoting::position_of_message;
 pub(super) use reporting::by_cluster;
 
@@ -53,6 +53,7 @@ pub(super) fn parse(complaints: &[Complaint], line: &str) -> Option<Trouble> {
     Some(Trouble {
         problem,
         weight,
+        is_fatal: weight == Weight::Fatal || level == Level::Fatal,
         fingerprint: quoting::fingerprint(&text),
         text,
         owner: Owner::Host,

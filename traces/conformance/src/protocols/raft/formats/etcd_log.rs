@@ -81,7 +81,8 @@ const DIVERGENCE: &Problem =
     &Problem::alarm("diverged", "that the data of the members differ", ADVICE);
 const CORRUPT: &Problem = &Problem::alarm("corrupt", "the alarm CORRUPT", ADVICE);
 
-/// The alarms are those of `etcdserver/corrupt.go` and `apply.go`, in the words of zap and of the older logger.
+/// The alarms are those of `etcdserver/corrupt.go` and `apply.go`, in the words of zap and of the older logger, and
+/// the panics about lost entries that, unlike those in `RULES`, do not show which invariant is broken.
 const COMPLAINTS: &[Complaint] = &[
     (&["hash", "found different hash values from remote peer"], DIVERGENCE),
     (&["hash", "'s hash ", " != "], DIVERGENCE),
@@ -98,6 +99,13 @@ const COMPLAINTS: &[Complaint] = &[
     (&["CORRUPT", "alarm disarmed"], CORRUPT),
     (&["CORRUPT", "due to an alarm"], CORRUPT),
     (&["upt cluster", "etcdserver: corrupt cluster"], CORRUPT),
+    (&["panic", "after(", ") is out of range [committed("], Problem::LOST_ENTRIES),
+    (&["panic", ") is out of range [prevApplied("], Problem::LOST_ENTRIES),
+    (&["panic", "entries[", ") is unavailable from storage"], Problem::LOST_ENTRIES),
+    (&["panic", "missing log entry [last: "], Problem::LOST_ENTRIES),
+    (&["panic", "failed to recover v3 backend from snapshot"], Problem::LOST_ENTRIES),
+    (&["panic", "recovering backend from snapshot error"], Problem::LOST_ENTRIES),
+    (&["state.commit ", " is out of range ["], Problem::LOST_ENTRIES),
     (&["signal; shutting down"], Problem::SIGNAL),
     (&["signal, shutting", "osutil"], Problem::SIGNAL),
     (&["signal to exit"], Problem::SIGNAL),

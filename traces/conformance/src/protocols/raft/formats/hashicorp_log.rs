@@ -118,6 +118,9 @@ const CHECKSUM: &Problem = &Problem::alarm(
 /// Other signals only reload the configuration. JSON has their numbers.
 const COMPLAINTS: &[Complaint] = &[
     (&["verification checksum FAILED"], CHECKSUM),
+    // Without a panic, "log not found" only makes a leader send a snapshot.
+    (&["panic", "panic: log not found"], Problem::LOST_ENTRIES),
+    (&["any existing snapshots", "failed to load any"], Problem::LOST_ENTRIES),
     (&["Caught", "signal", "terminated"], Problem::SIGNAL),
     (&["Caught", "signal", "interrupt"], Problem::SIGNAL),
     (&["Caught", "\"signal\":15}"], Problem::SIGNAL),

@@ -62,7 +62,22 @@ const RULES: &[Rule] = &[
     }),
 ];
 
+const DISPUTED_LEADER: &Problem = &Problem::alarm(
+    "disputed-leader",
+    "that a peer names another leader",
+    "An epoch may have two leaders, or a node has lost its state. Compare the files `quorum-state` of all controllers.",
+);
+
+/// The alarms are those of `KafkaRaftClient`, `KafkaMetadataLog`, `FollowerState` and `LeaderState`.
 const COMPLAINTS: &[Complaint] = &[
+    (&["which is ", "truncat", "which is below the current high watermark"], Problem::LOST_ENTRIES),
+    (
+        &["-monotonic update of ", "Non-monotonic update of high watermark from "],
+        Problem::LOST_ENTRIES,
+    ),
+    (&["-monotonic update of ", "of local end offset"], Problem::LOST_ENTRIES),
+    (&["Inconsistent snapshot state"], Problem::LOST_ENTRIES),
+    (&["which is ", "which is inconsistent with current leader"], DISPUTED_LEADER),
     (&["Terminating process due to signal"], Problem::SIGNAL),
     (&["Encountered fatal fault"], Problem::EXIT),
     (&["Exiting Kafka due to fatal exception"], Problem::EXIT),
@@ -75,6 +90,7 @@ pub(super) fn recognises(_: &[u8], text: &str) -> bool {
         .iter()
         .any(|mark| text.contains(mark))
         || text.contains(MARKS[2]) && DIALECT.has_sentence(text)
+        || DIALECT.has_alarm(text)
 }
 
 /// Takes the ID nearest to the message, because half a line of another node may stand before it.

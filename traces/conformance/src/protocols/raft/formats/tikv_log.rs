@@ -76,8 +76,19 @@ const DIVERGENCE: &Problem = &Problem::alarm(
     "The consistency check has failed; the message names the region and the peer.",
 );
 
+/// Entries are missed by `raft_log.rs` and `raft.rs` of raft-rs, and by TiKV's `validate_states`.
 const COMPLAINTS: &[Complaint] = &[
     (&[" not correct, want ", " hash at "], DIVERGENCE),
+    (&["out of range [", "to_commit "], Problem::LOST_ENTRIES),
+    (&["out of range [", "hs.commit "], Problem::LOST_ENTRIES),
+    (&["out of range [", "after ", "[committed "], Problem::LOST_ENTRIES),
+    (&["out of range [", "[prev_applied("], Problem::LOST_ENTRIES),
+    (&["committed entry ", " conflict with ", "region"], Problem::LOST_ENTRIES),
+    (&["committed entry ", " conflict with ", "raft_id"], Problem::LOST_ENTRIES),
+    (&["committed entry ", "last committed entry at ", " is missing"], Problem::LOST_ENTRIES),
+    (&["] is unavailable from storage"], Problem::LOST_ENTRIES),
+    (&["recorded commit index", "may lose data"], Problem::LOST_ENTRIES),
+    (&["recorded commit index", ") > last index"], Problem::LOST_ENTRIES),
     (&[", stopping server...", "receive signal "], Problem::SIGNAL),
     (&["' panicked '"], Problem::EXIT),
     (&["->AlreadyFull"], Problem::FULL_DISK),
@@ -93,6 +104,7 @@ pub(super) fn recognises(_: &[u8], text: &str) -> bool {
     text.contains("Welcome to TiKV")
         || text.lines().any(is_about_region)
         || MARKS.iter().any(|mark| text.contains(mark)) && DIALECT.has_sentence(text)
+        || DIALECT.has_alarm(text)
 }
 
 /// A line that has lost its region is left out, because peers of different regions may lead the same term.

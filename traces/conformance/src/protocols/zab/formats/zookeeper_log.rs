@@ -82,10 +82,13 @@ const DEAD_WRITER: &Problem = &Problem::alarm(
      transaction logs (version-2) of all servers.",
 );
 
-/// The alarms are those of `DataTree`, `ZooKeeperCriticalThread` and `ZooKeeperServerListenerImpl`.
+/// The alarms are those of `DataTree`, `FollowerZooKeeperServer`, `FileTxnSnapLog`, `ZooKeeperCriticalThread` and
+/// `ZooKeeperServerListenerImpl`.
 const COMPLAINTS: &[Complaint] = &[
     (&["Digests are not matching"], DIGEST),
     (&["First digest mismatch on txn"], DIGEST),
+    (&["Committing zxid ", " but next pending txn "], Problem::LOST_ENTRIES),
+    (&["No snapshot found, but there are log entries. Something is broken"], Problem::LOST_ENTRIES),
     (&["Severe unrecoverable error", "from thread : SyncThread"], DEAD_WRITER),
     (&["Thread SyncThread", " exits, error code"], DEAD_WRITER),
     (&["Severe unrecoverable error", ", exiting"], Problem::EXIT),
