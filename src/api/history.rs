@@ -14,7 +14,7 @@
 
 #[doc(inline)]
 pub use traces::{
-    Dialect, Error as ReadError, Fault, Format, Function, Header, History, Key, Names, Operation,
-    Options as ReadOptions, Outcome, Source, Value, Warning, read, read_with, write_jepsen_edn,
-    write_json_lines,
+    Dialect, Error as ReadError, Fault, FieldMeaning, Format, Function, Header, History, Key,
+    Names, Operation, Options as ReadOptions, Outcome, OutcomeMeaning, Source, Value, Warning,
+    read, read_with, write_jepsen_edn, write_json_lines,
 };

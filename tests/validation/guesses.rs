@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use crate::common::shell::shell;
 use crate::common::{quorate, run};
 
 fn cases() -> PathBuf {
@@ -45,9 +44,10 @@ fn the_doubt_reaches_every_report() {
     let folder = tempfile::tempdir().unwrap();
     std::fs::copy(cases().join("04-namespace.json"), folder.path().join("h.json")).unwrap();
     for level in ["linearizable", "strict-serializable"] {
-        let reports = "--report page.html --junit junit.xml --format json > report.json";
-        shell(&format!("quorate validate h.json --level {level} {reports}"), folder.path());
-        for file in ["page.html", "junit.xml", "report.json"] {
+        let reports = "--report page.html --junit junit.xml --format json";
+        let (_, json) = validate(folder.path(), &format!("h.json --level {level} {reports}"));
+        assert!(json.contains("\"ambiguous\"") && json.contains("--field Namespace=key"), "{json}");
+        for file in ["page.html", "junit.xml"] {
             let text = std::fs::read_to_string(folder.path().join(file)).unwrap();
             assert!(text.contains("--field Namespace=key"), "{level}, {file}");
         }
@@ -146,6 +146,10 @@ fn harmless_fields_change_nothing_and_a_hidden_key_accuses_nobody() {
                 fields["cost"] = json!(random.u8(1..100));
                 fields["ticket"] = json!(format!("t{index}"));
                 fields["host"] = json!(["a", "b"][random.usize(..2)]);
+                if access.is_write {
+                    let own = accesses[..=index].iter().filter(|one| one.process == access.process);
+                    fields["seq"] = json!(own.count());
+                }
                 fields["build"] = json!("v1");
                 written(format, index * 10, access, fields) + "\n"
             };
@@ -163,6 +167,30 @@ fn harmless_fields_change_nothing_and_a_hidden_key_accuses_nobody() {
         for (code, text) in [check(half, ""), check(whole, "")] {
             assert_eq!(code == 1, is_faulty, "seed {seed}: {text}");
             assert!(code == 0 || text.contains("--field space=key"), "seed {seed}: {text}");
+        }
+    }
+}
+
+#[test]
+fn damaged_cases_cause_no_panic_with_or_without_meanings() {
+    let mut stated = traces::Dialect::default();
+    let fields = ["db=key", "table=key", "Namespace=key", "value=base64", "result=old-count"];
+    stated.fields.extend(fields.map(|field| field.parse().unwrap()));
+    stated
+        .outcomes
+        .extend(["Status:0=ok", "e=absent", "Code:503=fail"].map(|one| one.parse().unwrap()));
+    for file in std::fs::read_dir(cases()).unwrap() {
+        let whole = std::fs::read_to_string(file.unwrap().path()).unwrap();
+        let mut random = fastrand::Rng::with_seed(1);
+        for dialect in [&stated, &traces::Dialect::default()].repeat(20) {
+            let mut parts =
+                Vec::from_iter(whole.split_inclusive(['\n', ' ', ','][random.usize(..3)]));
+            let damaged = random.usize(..parts.len());
+            parts[damaged] = if random.bool() { "" } else { parts[random.usize(..parts.len())] };
+            let sources = [traces::Source::bytes("h", parts.concat())];
+            if let Ok(mut history) = traces::read_with(sources, &Default::default(), dialect) {
+                let _ = quorate::linearizability::check(&mut history, &Default::default());
+            }
         }
     }
 }

@@ -503,11 +503,12 @@ fn value(raw: Option<Raw<'_>>, builder: &mut HistoryBuilder<'_>) -> Result<Value
 fn own_value(
     function: Function,
     raw: Option<Raw<'_>>,
+    event: &Event<'_>,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<Value, ProblemAtLine> {
     match raw {
         Some(map) if is_of_lock(function) && map.bytes.starts_with(b"{") => {
-            Ok(lock_answer(function, map.bytes, map.line, builder))
+            Ok(lock_answer(function, map.bytes, event.side(), map.line, builder))
         }
         _ => value(raw, builder),
     }
@@ -548,7 +549,7 @@ fn split(
         builder.unused_field("key", "because the first call has none", event.line);
     }
     let (key, inner) = match keyed {
-        Keyed::Not => return Ok((None, own_value(function, event.value, builder)?)),
+        Keyed::Not => return Ok((None, own_value(function, event.value, event, builder)?)),
         Keyed::Field => {
             let key = event.key.filter(|key| !key.is_nil());
             (key.ok_or_else(|| Problem::Missing("key").at(event.line))?, event.value)
@@ -568,7 +569,7 @@ fn split(
         }
     };
     let key = key.value(builder.names())?;
-    Ok((builder.key(key), own_value(function, inner, builder)?))
+    Ok((builder.key(key), own_value(function, inner, event, builder)?))
 }
 
 /// Returns the parts of a compare-and-set that is written as `[key expected new]`.

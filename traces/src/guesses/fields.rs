@@ -16,6 +16,9 @@ const MOST_STATUSES: usize = 8;
 /// Number of operations from which a field that never repeats counts as an id.
 const FEWEST_IDS: usize = 3;
 
+/// Number up to which processes must count for a field to be their sequence number.
+const FEWEST_COUNTED: u64 = 8;
+
 pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
     let history = judged.history;
     let mut all = Vec::new();
@@ -31,7 +34,12 @@ pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
         {
             continue;
         }
-        all.extend(if judged.holds { usage.against_pass() } else { usage.against_violation() });
+        match (field.is_status, judged.holds) {
+            (true, true) => {}
+            (true, false) => all.extend(usage.status()),
+            (false, true) => all.extend(usage.against_pass()),
+            (false, false) => all.extend(usage.against_violation()),
+        }
         previous = Some(usage);
     }
     all
@@ -92,11 +100,31 @@ impl<'a> Usage<'a> {
             && self.carriers().all(|(place, _, value)| value == call.values[place])
     }
 
-    /// Whether each operation has a value of its own.
     fn is_id(&self) -> bool {
+        self.field.side != Side::Result && (self.is_sequence_number() || self.is_unique())
+    }
+
+    /// Whether each process counts its own requests: all of them, or those that have the field.
+    fn is_sequence_number(&self) -> bool {
+        let mut counts = FxHashMap::<u32, (u64, u64)>::default();
+        let mut all = self.history.operations.iter().zip(&self.values);
+        let is_counted = all.all(|(one, value)| {
+            let (requests, last) = counts.entry(one.process).or_default();
+            *requests += 1;
+            let before = *last;
+            *last = if is_set(value) { value.parse().unwrap_or(0) } else { before };
+            !is_set(value)
+                || *last == before + 1
+                || (*requests - 1..=*requests).contains(last) && *last > before
+        });
+        // A single process could as well be following a version.
+        is_counted && counts.values().filter(|(_, last)| *last >= FEWEST_COUNTED).count() > 1
+    }
+
+    /// Whether each operation has a value of its own.
+    fn is_unique(&self) -> bool {
         let mut seen = FxHashSet::default();
-        self.field.side != Side::Result
-            && self.acknowledged().all(|(.., value)| !value.is_empty() && seen.insert(value))
+        self.acknowledged().all(|(.., value)| !value.is_empty() && seen.insert(value))
             && seen.len() >= FEWEST_IDS
             && (seen.len() > MOST_STATUSES || !seen.into_iter().any(is_about_transport))
     }
@@ -161,7 +189,7 @@ impl<'a> Usage<'a> {
         let unknown = option("outcome", &format!("{name}:{example}"), "unknown");
         let shown = Vec::from_iter(values.iter().copied().take(MOST_STATUSES)).join("`, `");
         let reading = format!("`{name}` tells of failures (`{shown}`)");
-        let advice = self.advice(&format!("give {unknown} (or =fail, =absent)"));
+        let advice = self.advice(&format!("give {unknown} (or =fail, =absent, =ok)"));
         Some(Guess::new(places[0], reading, advice).tried_by_ending(places, End::Unknown))
     }
 

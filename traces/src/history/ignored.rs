@@ -45,6 +45,8 @@ pub(crate) struct Field {
     pub side: Side,
     /// Whether the name shows that the field cannot matter. It then keeps no values.
     pub is_harmless: bool,
+    /// Whether the user has said what some values mean for the outcome. Only the others are kept.
+    pub is_status: bool,
     pub values: Column,
 }
 

@@ -7,8 +7,8 @@ use base::spelling::{is_same, letters};
 
 use super::HistoryBuilder;
 use super::unread_fields::Within;
-use crate::history::ignored::{Column, Field, Side};
-use crate::meanings::{OutcomeMeaning, Role, decode, drop_results, extend_keys, set_end};
+use crate::history::ignored::{Column, Field, Side, UNSTATED};
+use crate::meanings::{End, OutcomeMeaning, Role, decode, drop_results, extend_keys, set_end};
 use crate::syntax::json_members::{Members, written};
 use crate::syntax::json_scalar::Scalar;
 
@@ -88,7 +88,13 @@ impl HistoryBuilder<'_> {
         if known.is_none() && count < MOST_FIELDS {
             let is_harmless = is_measure_or_id(name) && !self.is_explained(name);
             let values = Column::default();
-            self.ignored.fields.push(Field { name: name.to_owned(), side, is_harmless, values });
+            self.ignored.fields.push(Field {
+                name: name.to_owned(),
+                side,
+                is_harmless,
+                is_status: false,
+                values,
+            });
         }
         let field = self.ignored.fields.get_mut(known.unwrap_or(count));
         if let Some(field) = field.filter(|field| !field.is_harmless) {
@@ -110,8 +116,11 @@ impl HistoryBuilder<'_> {
 
     /// Whether the user has said what a field means.
     pub fn is_explained(&self, name: &str) -> bool {
+        self.has_role(name) || self.dialect.outcomes.iter().any(|one| one.value_of(name).is_some())
+    }
+
+    fn has_role(&self, name: &str) -> bool {
         self.dialect.fields.iter().any(|one| is_same(&one.name, name))
-            || self.dialect.outcomes.iter().any(|one| one.value_of(name).is_some())
     }
 
     /// Applies the user's meanings once, after the last operation. What has none stays in the history as ignored.
@@ -127,7 +136,7 @@ impl HistoryBuilder<'_> {
         }
         self.apply_roles();
         let mut ignored = std::mem::take(&mut self.ignored);
-        ignored.fields.retain(|field| !field.is_harmless && !self.is_explained(&field.name));
+        ignored.fields.retain(|field| !field.is_harmless && !self.has_role(&field.name));
         ignored.are_puts_explained = self.put_returns().is_some();
         self.history.annotations.ignored = Arc::new(ignored);
     }
@@ -139,12 +148,20 @@ impl HistoryBuilder<'_> {
         for (place, error) in self.ignored.errors.cells() {
             ends[place] = OutcomeMeaning::of_error(meanings, error);
         }
+        let errors = self.ignored.errors.by_operation(count);
         for meaning in meanings {
-            for field in &self.ignored.fields {
+            for field in &mut self.ignored.fields {
                 let Some(value) = meaning.value_of(&field.name) else { continue };
+                let mut is_explained = vec![false; count];
                 for (place, _) in field.values.cells().filter(|(_, text)| *text == value) {
-                    ends[place].get_or_insert(meaning.end);
+                    is_explained[place] = true;
+                    // A status that was left at 0 does not outweigh a timeout.
+                    if meaning.end != End::Ok || errors[place] == UNSTATED {
+                        ends[place].get_or_insert(meaning.end);
+                    }
                 }
+                field.is_status = true;
+                field.values.rearrange(|place| (!is_explained[place]).then_some(place));
             }
         }
         self.ignored.errors.rearrange(|place| ends[place].is_none().then_some(place));

@@ -22,6 +22,7 @@ pub(crate) fn is_of_lock(function: Function) -> bool {
 pub(crate) fn lock_answer(
     function: Function,
     map: &[u8],
+    side: Side,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Value {
@@ -36,7 +37,10 @@ pub(crate) fn lock_answer(
     let is_about_call = |name| SUCCESS.contains(&name) || own.contains(&name);
     let is_refused = words.windows(2).any(|pair| pair[1] == "false" && is_about_call(pair[0]));
     if !words.iter().all(|word| is_about_call(word) || matches!(*word, "true" | "false")) {
-        builder.ignore("result", Side::Result, &text);
+        match side {
+            Side::Call => builder.ignore("value", side, &text),
+            _ => builder.ignore("result", Side::Result, &text),
+        }
     }
     if is_refused { Value::Bool(false) } else { Value::Nil }
 }

@@ -406,7 +406,7 @@ fn store_result(
     operation.result = match fields.result {
         Some(Scalar::Other(OBJECT)) if is_of_lock(function) => {
             let answer = Spelled::<Answer>::parse(text).map_err(|e| syntax(&e, line))?;
-            lock_answer(function, answer.result.get().as_bytes(), line, builder)
+            lock_answer(function, answer.result.get().as_bytes(), Side::Answer, line, builder)
         }
         _ => value("result", fields.result.as_ref(), builder.names(), line)?,
     };

@@ -63,6 +63,17 @@ impl Requests {
             return Err(first.error(mixed, builder));
         }
         let habits = Habits::of(&requests, builder)?;
+        // A put may have no answer by design, but a get has one.
+        if requests.iter().all(|request| request.is_output_object != Some(false))
+            && requests.iter().any(|request| request.is_output_object.is_some())
+        {
+            let is_get = |one: &Request| {
+                habits.meaning(one).is_some_and(|its| its.function == Function::Read)
+            };
+            let missing =
+                requests.iter_mut().filter(|one| one.is_output_object.is_none() && is_get(one));
+            missing.for_each(|get| get.set_error("null", builder));
+        }
         for request in &requests {
             builder.begin_operation(false);
             builder.item = request.item;
