@@ -20,7 +20,7 @@ use crate::syntax::json_scalar::{Scalar, syntax};
 
 /// Whether the text begins with an event.
 pub(crate) fn is_event(text: &[u8]) -> bool {
-    let first = serde_json::Deserializer::from_slice(text).into_iter().next();
+    let first = serde_json::Deserializer::from_slice(text).into_iter::<Members<'_>>().next();
     let Some(Ok(Members(fields))) = first else { return false };
     let has = |name| fields.iter().any(|(known, _)| spelling::is_same(known, name));
     ["Kind", "Value", "Id"].into_iter().all(has)
