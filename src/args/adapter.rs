@@ -32,6 +32,22 @@ pub(crate) struct KitArg {
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("kit", |arg| arg.hide(true)))]
+pub(crate) struct ModelArgs {
+    /// Time that your model has for each answer, including the first one
+    #[arg(long, value_name = "TIME", default_value = "10s", value_parser = humantime::parse_duration)]
+    pub(crate) answer_time: Duration,
+    #[command(flatten)]
+    pub(crate) kit: KitArg,
+    /// Set by the kits: a temporary directory that reports leave out of paths
+    #[arg(long, hide = true, value_name = "DIR", requires = "command")]
+    pub(crate) hide_folder: Option<PathBuf>,
+    /// Your own model, in place of a built-in object: a program, with its arguments, that answers lines of JSON
+    #[arg(last = true, value_name = "MODEL")]
+    pub(crate) command: Vec<OsString>,
+}
+
+#[derive(Debug, Args)]
 pub(crate) struct SkipArg {
     /// Switch an invariant off, to see the violations behind it; can be repeated
     #[arg(id = "skip", long = "skip", value_name = "INVARIANT")]

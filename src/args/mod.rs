@@ -279,7 +279,7 @@ pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read
     /// as parts of one recording. A directory or a tar archive can contain one recording, as `record` writes it, or
     /// several at any depth, such as Jepsen's `store`, which are checked separately
-    #[arg(required = true, value_name = "FILE")]
+    #[arg(required_unless_present = "command", value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
     /// Check each file as a recording of its own
     #[arg(long, conflicts_with = "protocol")]
@@ -294,6 +294,8 @@ pub(crate) struct ValidateArgs {
     /// Print text for people, or JSON for programs [default: human]
     #[arg(long, value_name = "FORMAT", value_parser = output_or_recorded_formats())]
     pub(crate) format: Vec<String>,
+    #[command(flatten)]
+    pub(crate) model: adapter::ModelArgs,
 }
 
 // The options of every command that checks a recording.

@@ -21,6 +21,8 @@ mod read;
 mod read_options;
 mod syntax;
 mod transactions;
+#[doc(hidden)]
+pub mod verbatim;
 mod write;
 
 pub use bytes::text_decoding::Source;

@@ -17,6 +17,11 @@ use crate::{Clock, Dialect, Error, Format, History, Options};
 /// Maximum number of bytes at the beginning of a file that are examined to recognise its format.
 const ENOUGH: usize = 64 << 10;
 
+pub(crate) const PROSE: &str = "left out: text outside of the code blocks of Markdown";
+
+pub(crate) const EVENTS_STAND_ALONE: &str = "Porcupine's events have no times, so they cannot be joined with another \
+                                             file; check each file alone";
+
 /// Reads one history from several sources. A call in one source may return in the next one, and all sources
 /// must have the same format.
 ///
@@ -96,9 +101,7 @@ fn read_one(
     }
     open.has_positions_as_times |= input.has_positions_as_times;
     if open.has_positions_as_times && builder.history.files.len() > 1 {
-        let text = "Porcupine's events have no times, so they cannot be joined with another file; \
-                    check each file alone";
-        return Err(Problem::syntax(text).at(0));
+        return Err(Problem::syntax(EVENTS_STAND_ALONE).at(0));
     }
     let is_plume = builder.dialect.is_plume || !is_asked && plume::is_step(input.window());
     let name = if is_plume { Some(Format::PLUME) } else { found.map(Format::name) };
@@ -135,14 +138,14 @@ fn read_one(
         Format::EtcdReport => etcd::read(&mut input, &mut open.report, builder)?,
     }
     if let Some(line) = first_prose.get() {
-        builder.notice("left out: text outside of the code blocks of Markdown", line);
+        builder.notice(PROSE, line);
     }
     Ok(Some(format))
 }
 
 /// Removes the fences of Markdown and the quotes of a spreadsheet program, if the text has them. Converts a table to
 /// JSON lines, and Porcupine's events to its operations. Returns the result with its format.
-fn unwrapped(
+pub(crate) fn unwrapped(
     mut input: Input,
     first_prose: &FirstProse,
 ) -> Result<(Input, Option<Format>), ProblemAtLine> {
@@ -249,7 +252,7 @@ fn recognise(bytes: &[u8]) -> Option<(Format, bool)> {
     recognise_edn(bytes).or_else(log)
 }
 
-fn is_json(text: &[u8]) -> bool {
+pub(crate) fn is_json(text: &[u8]) -> bool {
     jepsen_json::is_json(text) && !matches!(recognise_edn(text), Some((_, true)))
 }
 

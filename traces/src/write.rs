@@ -13,6 +13,7 @@ use crate::formats::json_lines::SCHEMA;
 use crate::formats::protocol_events;
 use crate::function_names::GET_AND_SET;
 use crate::history_builder::arguments_and_results::returns_observation;
+use crate::verbatim::FAILED;
 use crate::{
     Clock, Conventions, FailedCas, Fault, History, Names, NilRead, Operation, Outcome, Step,
     StepKind, Value,
@@ -165,6 +166,17 @@ fn json_operation(operation: &Operation, history: &History, line: &mut String) {
     let names = &history.names;
     let show = |value| json_value(value, names);
     let _ = write!(line, "{{\"process\":{}", show(names.process(operation.process)));
+    let (kind, end) = match operation.outcome {
+        Outcome::Ok { at } => ("ok", Some(at)),
+        Outcome::Failed { at } => ("fail", Some(at)),
+        Outcome::Pending => ("info", None),
+    };
+    let end = end.map_or("null".to_owned(), |end| end.to_string());
+    if history.is_verbatim() {
+        let fields = history.verbatim(operation.argument).trim_end_matches(FAILED);
+        let _ = writeln!(line, r#",{fields},"type":"{kind}","invoke":{},"return":{end}}}"#, operation.call);
+        return;
+    }
     if let Some(key) = operation.key {
         let _ = write!(line, ",\"key\":{}", show(names.key(key)));
     }
@@ -176,12 +188,6 @@ fn json_operation(operation: &Operation, history: &History, line: &mut String) {
         }
         None => line.push_str(&show(operation.argument).to_string()),
     }
-    let (kind, end) = match operation.outcome {
-        Outcome::Ok { at } => ("ok", Some(at)),
-        Outcome::Failed { at } => ("fail", Some(at)),
-        Outcome::Pending => ("info", None),
-    };
-    let end = end.map_or("null".to_owned(), |end| end.to_string());
     let error = names.refusal(operation.result);
     let result = names.previous(operation.result).unwrap_or(operation.result);
     let result = if error.is_some() { Value::Nil } else { result };

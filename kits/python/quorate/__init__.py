@@ -24,15 +24,22 @@
 
 This test fails: S1 passes the token on, restarts, and holds it again. Quorate starts the test again in other processes
 to run the servers, so the test must do the same each time, up to its call of `check` or `simulate`.
+
+`validate` checks a recorded `History` against a model of your own.
 """
 
+from ._history import UNKNOWN, History, Operation
 from ._options import Options, States
 from ._runner import Inconclusive, SetupError, Violation, check, serve, simulate
 from ._server import AsyncServer, Server
+from ._validation import serve_model, validate
 
 __all__ = [
+    "UNKNOWN",
     "AsyncServer",
+    "History",
     "Inconclusive",
+    "Operation",
     "Options",
     "Server",
     "SetupError",
@@ -40,7 +47,9 @@ __all__ = [
     "Violation",
     "check",
     "serve",
+    "serve_model",
     "simulate",
+    "validate",
 ]
 
 # Tracebacks name an exception with its module.

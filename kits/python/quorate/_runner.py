@@ -35,7 +35,7 @@ hashed by their address; `id`; a clock in C; and a generator of random numbers t
 
 
 class Violation(AssertionError):
-    """The servers violate a property. The text has the counterexample."""
+    """The servers or a history violate a property. The text has the counterexample."""
 
 
 class Inconclusive(AssertionError):
@@ -115,10 +115,14 @@ def run(verb: str, server: type[BaseServer], options: Options, words: list[str])
     else:
         code, report = run_program(caller, folder, [verb, *(word for option in chosen for word in option)])
     caller.outcomes.append((code, report))
+    return conclude(code, report)
+
+
+def conclude(code: int, report: str) -> str:
     if code != 0:
         raise {1: Violation, 3: Inconclusive}.get(code, SetupError)(report)
     print(report)
-    return str(report)
+    return report
 
 
 def run_program(caller: _caller.Caller, folder: Path, words: list[str]) -> tuple[int, str]:

@@ -5,6 +5,7 @@ mod named_paths;
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use explorer::{Config, Opened, Page, Recording, Server, Subject};
@@ -46,7 +47,7 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
         let message = "--protocol, --report, --junit, --witness and several files need a recording";
         return Err(Failure::new(Kind::Usage, message).hint("the page has a menu for exports"));
     }
-    if args.adapter.command.is_empty() {
+    if is_recording || args.adapter.command.is_empty() {
         if !args.skip.invariants.is_empty() || args.adapter.transcript.is_some() {
             return Err(Failure::new(
                 Kind::Usage,
@@ -54,7 +55,8 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
             ));
         }
         if is_recording {
-            let (validated, told) = recording(context, args)?;
+            let model = validate::OwnModel::start(&args.adapter.command, args.adapter.answer_time)?;
+            let (validated, told) = recording(context, args, model.clone())?;
             let served = serve(context, args, listener, (Opened::Nothing, Some(validated)))?;
             // A server has no verdict, but a file that could not be read or written is still an error.
             return Ok(if told == Exit::Failed { told } else { served });
@@ -166,7 +168,7 @@ fn listener(port: Option<u16>) -> Result<TcpListener, Failure> {
 type Validated = (Page, Option<Recording>);
 
 fn is_recording(context: &Context, args: &ExploreArgs) -> bool {
-    let Some(what) = args.what.first().filter(|_| args.adapter.command.is_empty()) else {
+    let Some(what) = args.what.first() else {
         return false;
     };
     let is_file = what == "-" || Path::new(what).exists() && !file_kinds::is_saved(Path::new(what));
@@ -243,13 +245,14 @@ fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
     Ok(Opened::Trace(Box::new(trace)))
 }
 
-fn recording(context: &Context, args: &ExploreArgs) -> Result<(Validated, Exit), Failure> {
+fn recording(context: &Context, args: &ExploreArgs, model: Option<Arc<validate::OwnModel>>) -> Result<(Validated, Exit), Failure> {
     no_protocol(args, "the command names a file")?;
     let mut judging = args.judging.clone();
     judging.explain_time.get_or_insert(EXPLAIN_TIME);
     let mut plan =
         validate::Plan::new(context, &judging, args.what.iter().map(PathBuf::from).collect())?;
     (plan.object, plan.is_served) = (args.object.clone(), true);
+plan.model = model;
     let mut teller = plan.teller()?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     let validation = validate::validate(&plan)?;

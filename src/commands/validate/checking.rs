@@ -11,7 +11,7 @@ use traces::guesses::{self, Guesses};
 use traces::{FailedCas, Format, Function, History, Outcome};
 
 use super::plan::Plan;
-use super::{judging, reasoning, transactions};
+use super::{judging, own_model, reasoning, transactions};
 use crate::output::validate::{Judged, Operations, Recording, Survey, Transactions};
 use crate::runtime::error::{Failure, Kind};
 
@@ -31,7 +31,11 @@ pub(super) fn check(
     let survey = |history: &History, object: &str| {
         Survey::of(history, object, &plan.since(began).with_grace().stop())
     };
-    let (survey, judged): (_, Box<dyn Judged>) = match judge_firmly(plan, history)? {
+    let view = match &plan.model {
+        Some(model) => View::Operations(Box::new(own_model::judge(model, plan, history)?)),
+        None => judge_firmly(plan, history)?,
+    };
+    let (survey, judged): (_, Box<dyn Judged>) = match view {
         View::Transactions(mut judged) => {
             if judged.result() == Verdict::Unknown(Undecided::WrongOrder) {
                 return Err(wrong_order("it does not explain the transactions"));
@@ -47,6 +51,7 @@ pub(super) fn check(
             let took = began.elapsed();
             let survey = survey(&judged.history, judged.object.name());
             reasoning::explain(plan, &mut judged, took, is_in_full);
+plan.model.iter().try_for_each(|model| model.check())?;
             (survey, judged)
         }
     };

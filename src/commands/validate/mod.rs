@@ -9,9 +9,11 @@ mod independence;
 mod initial_values;
 mod judging;
 mod other_conventions;
+mod own_model;
 mod plan;
 mod reading;
 mod reasoning;
+mod running_model;
 mod servers;
 mod transactions;
 #[cfg(feature = "explore")]
@@ -24,6 +26,7 @@ use checker::linearize::Reason;
 use explorer::Page;
 use traces::directory::RecordingFiles;
 
+use super::kit;
 use super::telling::Teller;
 use crate::args::{Format, ValidateArgs};
 use crate::files::ResultFile;
@@ -34,9 +37,15 @@ use crate::runtime::{interrupt, waiting};
 use crate::{files, output};
 pub(crate) use plan::Plan;
 use reading::Read;
+pub(crate) use running_model::OwnModel;
 
 pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failure> {
-    let mut plan = Plan::new(context, &args.judging, args.files.clone())?;
+    // `validate -- FILE` protects a name that begins with a dash, and has no model.
+    let (paths, command) = match &args.files[..] {
+        [] => (args.model.command.iter().map(Into::into).collect(), &[][..]),
+        files => (files.to_vec(), &args.model.command[..]),
+    };
+    let mut plan = Plan::new(context, &args.judging, paths)?;
     (plan.object, plan.is_separate) = (args.object.clone(), args.separately);
     if args.format.iter().any(|format| format == "json") {
         plan.format = Format::Json;
@@ -46,10 +55,21 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
     plan.reading.format = plan.reading.format.or(format);
     let mut teller = plan.teller()?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
+    args.model.kit.folder.as_deref().map(kit::clear).transpose()?;
+    plan.hidden_folder = args.model.hide_folder.clone().unwrap_or_default();
+    plan.model = OwnModel::start(command, args.model.answer_time)?;
     let validation = validate(&plan)?;
     write_witness(&plan, &validation, &mut teller);
-    let (outcome, json) = validation.report();
-    let exit = teller.tell(outcome, &json, || Ok(page(&plan, &validation, true)));
+    let (mut outcome, json) = validation.report();
+    let page = || {
+        let page = page(&plan, &validation, true);
+        plan.model.iter().try_for_each(|model| model.check()).map(|()| page)
+    };
+    if let Some(folder) = args.model.kit.folder.as_ref().filter(|_| outcome.exit() == Exit::Violated) {
+        teller.wrote(Some(page().and_then(|page| kit::write_page(folder, page, &outcome))));
+        outcome.details.extend(kit::page(folder).map(|page| output::next_steps::page(&page)));
+    }
+    let exit = teller.tell(outcome, &json, page);
     let has_unread_logs = plan.protocol.is_none() && plan.paths.iter().all(|path| path.is_dir());
     if exit == Exit::Violated && has_unread_logs {
         finding::advice(&plan.paths).inspect(|advice| output::note(advice));
@@ -60,6 +80,7 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
 /// Checks all that a plan names. Fails only if nothing has a verdict.
 pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
     let began = Instant::now();
+    if plan.model.is_some() { own_model::refuse_other_options(plan)?; }
     let (found, logs) = finding::find(plan).map_err(|failure| finding::advised(plan, failure))?;
     let mut all = Validation::default();
     all.left_out.extend(found.skipped.iter().map(|one| LeftOut::new(&one.name, &one.reason)));
@@ -70,6 +91,7 @@ pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
     for files in &found.recordings {
         match add_history(plan, files, is_in_full, &mut all) {
             Ok(failure) => unknown = unknown.or(failure),
+            Err(failure) if plan.model.iter().any(|model| model.check().is_err()) => return Err(failure),
             Err(failure) if files.parts().is_empty() || logs.is_some() => all.errors.push(failure),
             Err(failure) => {
                 let hints = failure.hint.as_deref().into_iter().chain([independence::ADVICE]);

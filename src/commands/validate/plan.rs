@@ -12,6 +12,7 @@ use models::isolation::{self, Assumption};
 use models::judge::JudgeOptions;
 use traces::{Clock, Dialect, FailedCas, Keys, NilRead, PutReturns};
 
+use super::running_model::OwnModel;
 use crate::args::{
     ClockArg, FailedCasArg, Format, JudgingArgs, KeysArg, NilReadArg, PutReturnsArg,
 };
@@ -49,6 +50,7 @@ pub(crate) struct Plan<'a> {
     pub(super) dialect: Dialect,
     /// Name of the object, if the user has chosen one.
     pub(crate) object: Option<String>,
+    pub(crate) model: Option<Arc<OwnModel>>,
     pub(super) level: Level,
     /// The isolation level, if the user has asked for one.
     pub(super) isolation: Option<isolation::Level>,
@@ -101,6 +103,7 @@ impl<'a> Plan<'a> {
             reading: reading_options(context, args),
             dialect,
             object: None,
+model: None,
             level: args.level.as_deref().and_then(Level::named).unwrap_or(Level::Linearizable),
             isolation,
             assumptions: Assumption::ALL.iter().copied().filter(is_named).collect(),

@@ -49,12 +49,13 @@ fn within_limits(
         }
     };
     let (files, options, mut dialect) = (files.clone(), plan.reading.clone(), plan.dialect.clone());
+    let is_verbatim = plan.model.is_some();
     let work = move || {
         dialect.counter = files.counter();
         let sources = files.open()?.into_iter().map(|source| source.watched(go_on.clone()));
         // Lets go of an unpacked archive, which a thread that is left behind would never delete.
         drop(files);
-        traces::read_with(sources, &options, &dialect)
+match is_verbatim { true => traces::verbatim::read(sources), false => traces::read_with(sources, &options, &dialect) }
     };
     let stop = || plan.stops_reading(began).map(|reason| *stopped.get_or_init(|| reason));
     let history = progress::reading(&read, || waiting::until(stop, work))?;
@@ -72,7 +73,10 @@ pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Fail
     match history {
         Err(error) if matches!(error.problem, Problem::UnknownFormat { .. }) => {
             let is_named_as_recording = is_named_as_recording(&error.file);
-            let failure = unreadable(error).hint("name the format with --input-format");
+            let failure = unreadable(error).hint(match plan.model {
+                Some(_) => "for a model, each line needs `process`, `type`, `invoke`, `return`, `input` and `output`",
+                None => "name the format with --input-format",
+            });
             if is_named_as_recording { Err(failure) } else { Ok(Read::NotARecording(failure)) }
         }
         Err(error)

@@ -8,7 +8,7 @@ use models::judge::{Answer, Weaker};
 
 use super::other_conventions::Retrial;
 use super::plan::Plan;
-use super::{initial_values, other_conventions};
+use super::{initial_values, other_conventions, own_model};
 use crate::output::validate::contradiction_explanation::describe;
 use crate::output::validate::{Operations, Undone};
 use crate::progress;
@@ -20,7 +20,10 @@ pub(super) fn explain(
     took: Duration,
     shows_weaker: bool,
 ) {
-    progress::during("explaining the verdict", || add_reasons(plan, judged, took, shows_weaker));
+    progress::during("explaining the verdict", || match plan.model {
+        Some(_) => own_model::explain(plan, judged, took),
+        None => add_reasons(plan, judged, took, shows_weaker),
+    });
     let Operations { decision, remarks, .. } = judged;
     let is_large =
         matches!(&decision.judgement.answer, Answer::NotLinearizable(core) if !core.is_minimal);

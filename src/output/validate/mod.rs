@@ -28,7 +28,7 @@ pub(crate) use recording::Recording;
 #[cfg(feature = "record")]
 pub(crate) use remarks::mostly_refused;
 pub(crate) use remarks::{NilReads, OtherConventions, Remarks, Undone};
-pub(crate) use section::Section;
+pub(crate) use section::{Section, why_stopped};
 pub(crate) use server_logs::ServerLogs;
 pub(crate) use server_logs_page::page;
 pub(crate) use survey::Survey;

@@ -11,6 +11,8 @@ use crate::output::formatting::{and, counted, thousands};
 /// Facts about a verdict that were found after it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Remarks {
+    /// The states of a user's model, up to the first operation that does not fit.
+    pub(crate) states: Option<models::judge::KeyStates>,
     /// Number of keys for which `--any-initial` has assumed another initial value than the usual one of the
     /// object.
     pub(crate) first_values: usize,

@@ -45,7 +45,7 @@ pub(super) fn check(class: &str, file: &str, verdict: Option<Exit>) -> Check {
     Check { kind, names_subject: true, ..Check::new(SUITE, class, file, verdict) }
 }
 
-pub(super) fn why_stopped(reason: Reason) -> String {
+pub(crate) fn why_stopped(reason: Reason) -> String {
     match reason {
         Reason::Interrupt => "judging was interrupted".to_owned(),
         limit => format!("the {} limit was reached", limit.name()),

@@ -70,6 +70,10 @@ impl Judged for Operations {
             thousands(history.pending() as u64),
             counted(judgement.keys.unwrap_or(1) as u64, "key"),
         );
+        let (object, format) = match history.is_verbatim() {
+            true => (self.object.summary().to_owned(), String::new()),
+            false => (object, format),
+        };
         fact("object", &object) + &fact("format", &format) + &fact("operations", &operations)
     }
 
@@ -118,6 +122,7 @@ impl Judged for Operations {
                     Some(reason) => violation::short_reason(history, reason),
                     None => violation::contradiction(history, core),
                 };
+text.extend(remarks.states.iter().filter_map(|states| violation::last_steps(history, states)));
                 if let Some(option) = remarks.better_initial {
                     let advice = format!(
                         "If keys had another initial value than {}, judge the recording with {option}: \

@@ -1,7 +1,7 @@
 //! Shows a violation as text: the operations with bars for their times, and the reason.
 
 use checker::linearize::Core;
-use models::judge::{Row, ShortReason};
+use models::judge::{KeyStates, Row, ShortReason};
 use traces::{History, Operation};
 
 use super::contradiction_explanation::{MOST_EXPLAINED, describe, explain, label};
@@ -73,15 +73,13 @@ pub(super) fn broken_level(history: &History, places: &[u32]) -> String {
 pub(super) fn contradiction(history: &History, core: &Core) -> String {
     let operations: Vec<&Operation> =
         core.operations.iter().map(|&place| &history.operations[place as usize]).collect();
+    let proviso = match history.is_verbatim() {
+        true => "even if the others took effect later or never",
+        false => "whatever the other operations returned",
+    };
     let mut text = match operations.len() {
-        1 => format!(
-            "\n{BOLD}This operation is impossible, whatever the other operations \
-             returned:{BOLD:#}\n"
-        ),
-        many => format!(
-            "\n{BOLD}These {many} operations cannot be ordered, whatever the other operations \
-             returned:{BOLD:#}\n"
-        ),
+        1 => format!("\n{BOLD}This operation is impossible, {proviso}:{BOLD:#}\n"),
+        many => format!("\n{BOLD}These {many} operations cannot be ordered, {proviso}:{BOLD:#}\n"),
     };
     let is_of_one_key = operations.iter().all(|operation| operation.key == operations[0].key);
     if let Some(key) = operations.first().and_then(|o| o.key).filter(|_| is_of_one_key) {
@@ -94,6 +92,23 @@ pub(super) fn contradiction(history: &History, core: &Core) -> String {
         text += &paragraph("  ", &sentence, width());
     }
     text
+}
+
+/// Shows the last changes of a model's state before the first operation that does not fit.
+pub(super) fn last_steps(history: &History, found: &KeyStates) -> Option<String> {
+    const MOST_SHOWN: usize = 4;
+    let refused = found.unexplained?;
+    let operation = |word: &str, place: u32| {
+        let text = describe(history, &history.operations[place as usize]);
+        format!("  {word:8} {text} {DIM}({}){DIM:#}\n", whereabouts(history, place, false))
+    };
+    let state = |index: u32| format!("  state    {}\n", found.states[index as usize]);
+    let changes = Vec::from_iter(found.changes.iter().filter(|one| one.before != one.after));
+    let shown = &changes[changes.len().saturating_sub(MOST_SHOWN)..];
+    let mut text = format!("\n{BOLD}One order of the operations gets this far:{BOLD:#}\n\n");
+    text += &state(shown.first().map_or(0, |first| first.before));
+    text.extend(shown.iter().flat_map(|one| [operation("step", one.operation), state(one.after)]));
+    Some(text + &operation("refused", refused))
 }
 
 /// Returns a line for each operation, with a bar that shows its call and its return.

@@ -8,6 +8,9 @@ use traces::{Clock, Format, Options, Problem, Source, read, write_jepsen_edn, wr
 pub fn history(bytes: &[u8], format: Option<Format>) {
     // The first byte decides with which options the other bytes are read.
     let (choice, bytes) = bytes.split_first().map_or((0, bytes), |(first, rest)| (*first, rest));
+    if let Ok(history) = traces::verbatim::read([Source::bytes("file", bytes)]) {
+        assert!(history.operations.iter().all(|one| history.description(one).is_some()));
+    }
     let clock = (choice & 1 == 1).then_some(Clock::Nanoseconds);
     let options = Options { format, clock, ..Options::default() };
     let history = match read([Source::bytes("file", bytes)], &options) {

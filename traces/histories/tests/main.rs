@@ -20,4 +20,5 @@ mod linearizability;
 mod metamorphic;
 mod object_states;
 mod old_rust_names;
+mod own_models;
 mod previous_values_and_versions;

@@ -19,12 +19,28 @@ pub(crate) fn read(
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
     header(input, builder)?;
+    let mut items = ItemCounter::default();
+    each_map(input, |scanner| {
+        let line = scanner.line();
+            let mut unknown = Vec::new();
+            let event = event(scanner, &mut unknown)?;
+            let rest = if scanner.line() == line { scanner.unscanned() } else { &[] };
+            builder.in_item(items.next(line, rest), |builder| events.add(&event, builder))?;
+            builder.ignore_fields(Within::Jepsen, event.side(), &mut unknown, line);
+Ok(())
+    })
+}
+
+/// Calls `read_map` at each map of a file, and again with more text after [`Stop::More`].
+pub(crate) fn each_map(
+    input: &mut Input,
+    mut read_map: impl FnMut(&mut Scanner<'_>) -> Result<(), Stop>,
+) -> Result<(), ProblemAtLine> {
     // Closing bracket of the current vector or list, and the line in which it was opened.
     let mut within: Option<(u8, u32)> = None;
-    let mut items = ItemCounter::default();
     loop {
         let mut scanner = Scanner::new(input.window(), input.line(), input.is_at_end());
-        let step = step(&mut scanner, &mut within, &mut items, events, builder);
+        let step = step(&mut scanner, &mut within, &mut read_map);
         let (at, line) = (scanner.at(), scanner.line());
         match step {
             Ok(Step::Read) => {}
@@ -90,21 +106,13 @@ enum Step {
 fn step(
     scanner: &mut Scanner<'_>,
     within: &mut Option<(u8, u32)>,
-    items: &mut ItemCounter,
-    events: &mut Events,
-    builder: &mut HistoryBuilder<'_>,
+read_map: &mut impl FnMut(&mut Scanner<'_>) -> Result<(), Stop>,
 ) -> Result<Step, Stop> {
     scanner.skip_blank()?;
     let line = scanner.line();
     match scanner.peek() {
         None => return Ok(Step::End),
-        Some(b'{') => {
-            let mut unknown = Vec::new();
-            let event = event(scanner, &mut unknown)?;
-            let rest = if scanner.line() == line { scanner.unscanned() } else { &[] };
-            builder.in_item(items.next(line, rest), |builder| events.add(&event, builder))?;
-            builder.ignore_fields(Within::Jepsen, event.side(), &mut unknown, line);
-        }
+        Some(b'{') => read_map(scanner)?,
         // Jepsen writes `#jepsen.history.Op{…}`. The tag is not needed, because the map shows what it is.
         Some(b'#') => scanner.tag()?,
         Some(open @ (b'[' | b'(')) if within.is_none() => {

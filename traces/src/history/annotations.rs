@@ -35,6 +35,9 @@ pub struct Annotations {
     pub until: Option<u64>,
     /// Whether times only order the operations of each process, and say nothing about different processes.
     pub has_no_clock: bool,
+    /// What a user's model calls the operation with each argument. `None` unless the history was read for one.
+    #[doc(hidden)]
+    pub descriptions: Option<Arc<FxHashMap<crate::Value, String>>>,
     pub(crate) is_plume: bool,
     pub(crate) ignored: Arc<Ignored>,
     /// Number of keys that no operation has any more, because a field has become part of all keys.
@@ -84,6 +87,7 @@ impl Annotations {
                 .collect(),
             steps: self.steps.of_part(),
             has_no_clock: self.has_no_clock,
+descriptions: self.descriptions.clone(),
             is_plume: self.is_plume,
             ..Annotations::default()
         }

@@ -95,7 +95,7 @@ pub(crate) fn rescale<'a>(
     Ok(())
 }
 
-fn from_seconds(time: Time, line: u32) -> Result<u64, ProblemAtLine> {
+pub(crate) fn from_seconds(time: Time, line: u32) -> Result<u64, ProblemAtLine> {
     time.seconds_to_nanoseconds().ok_or_else(|| {
         let text = format!(
             "a time has a fraction, so all times are seconds, but {} seconds are too many; write all \

@@ -4,7 +4,7 @@
 const SECOND: u64 = 1_000_000_000;
 
 /// Whole times from this one on stand for "never" in any unit. Most tools write the largest `int64`.
-const NEVER: u64 = 1 << 62;
+pub(crate) const NEVER: u64 = 1 << 62;
 
 /// A time as it is written. All times of a history are seconds if one has a fraction, and otherwise nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -44,7 +44,8 @@ pub fn is_out_of_patience() -> bool {
 
 /// A running process. Dropping it ends the process and its children.
 pub struct LineProcess {
-    child: Child,
+    /// `None` for a process that this one has not started.
+    child: Option<Child>,
     pipes: Pipes,
     /// Output that was not yet returned as a line.
     unread: Vec<u8>,
@@ -96,16 +97,31 @@ impl LineProcess {
         let mut child = command.spawn()?;
         let (input, output) =
             child.stdin.take().zip(child.stdout.take()).expect("both streams are piped");
-        Ok(LineProcess {
+        Ok(LineProcess::new(Some(child), Pipes::new(input, output)?, grace))
+    }
+
+    /// Talks to the parent process, which holds the other end of a socket.
+    ///
+    /// # Errors
+    /// The socket cannot be used.
+    #[cfg(unix)]
+    pub fn of_parent(socket: std::os::fd::BorrowedFd<'_>) -> io::Result<LineProcess> {
+        let copy = || socket.try_clone_to_owned();
+        std::os::unix::net::UnixStream::from(copy()?).peer_addr()?;
+        Ok(LineProcess::new(None, Pipes::new(copy()?.into(), copy()?.into())?, Duration::ZERO))
+    }
+
+    fn new(child: Option<Child>, pipes: Pipes, grace: Duration) -> LineProcess {
+        LineProcess {
             child,
-            pipes: Pipes::new(input, output)?,
+            pipes,
             unread: Vec::new(),
             is_output_open: true,
             last_words: None,
             is_waiting: false,
             was_asked: false,
             grace,
-        })
+        }
     }
 
     /// Starts a program whose standard error is passed on unless `is_quiet`, and [quoted](Self::describe_end).
@@ -118,8 +134,8 @@ impl LineProcess {
         grace: Duration,
     ) -> io::Result<LineProcess> {
         let mut process = LineProcess::start(words, Stdio::piped(), grace)?;
-        process.last_words =
-            process.child.stderr.take().map(|stream| LastWords::of(stream, is_quiet));
+let stderr = process.child.as_mut().and_then(|child| child.stderr.take());
+process.last_words = stderr.map(|stream| LastWords::of(stream, is_quiet));
         Ok(process)
     }
 
@@ -162,7 +178,8 @@ impl LineProcess {
                 self.is_waiting = false;
                 return Ok(line);
             }
-            if matches!(self.child.try_wait(), Ok(Some(status)) if !status.success()) {
+            let status = self.child.as_mut().and_then(|child| child.try_wait().ok()?);
+if status.is_some_and(|status| !status.success()) {
                 failed_at.get_or_insert_with(Instant::now);
             }
             let is_late = began.elapsed() >= patience;
@@ -224,6 +241,16 @@ impl LineProcess {
         }
     }
 
+    /// Returns the resident memory of the process, or 0 on other systems than Linux.
+    pub fn resident_bytes(&self) -> u64 {
+        let field = |process: &str, name: &str| {
+            let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
+            status.split_once(name)?.1.split_whitespace().next()?.parse::<u64>().ok()
+        };
+        let id = self.child.as_ref().map(|child| child.id().into()).or_else(|| field("self", "PPid:"));
+        id.and_then(|id| field(&id.to_string(), "VmRSS:")).unwrap_or(0) << 10
+    }
+
     /// Waits for the end of the process; `None` if it still runs after its time of grace.
     pub fn wait_briefly(&mut self) -> Option<ExitStatus> {
         self.wait_unless(|| false)
@@ -232,7 +259,7 @@ impl LineProcess {
     fn wait_unless(&mut self, is_over: fn() -> bool) -> Option<ExitStatus> {
         let began = Instant::now();
         loop {
-            let status = self.child.try_wait().ok()?;
+            let status = self.child.as_mut()?.try_wait().ok()?;
             if status.is_some() || began.elapsed() >= self.grace || is_over() {
                 return status;
             }
@@ -247,13 +274,14 @@ impl Drop for LineProcess {
         if !self.is_waiting {
             self.wait_unless(is_out_of_patience);
         }
+let Some(child) = &mut self.child else { return };
         #[cfg(unix)]
         let _ = nix::sys::signal::killpg(
-            nix::unistd::Pid::from_raw(self.child.id().cast_signed()),
+            nix::unistd::Pid::from_raw(child.id().cast_signed()),
             nix::sys::signal::Signal::SIGKILL,
         );
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        let _ = child.kill();
+        let _ = child.wait();
         self.last_words.iter().for_each(|words| words.wait(LOOK_EVERY));
     }
 }

@@ -9,6 +9,8 @@ mod explain;
 mod first_violation;
 mod initial_values;
 mod object_states;
+#[doc(hidden)]
+pub mod own_model;
 mod restore_ignored_operations;
 mod short_reason;
 mod translate;

@@ -173,7 +173,7 @@ impl StateWords<'_> {
     }
 }
 
-fn without_middle(text: String) -> String {
+pub(super) fn without_middle(text: String) -> String {
     let begin = text.char_indices().nth(CHARACTERS_AT_ENDS);
     match (begin, text.char_indices().nth_back(CHARACTERS_AT_ENDS)) {
         (Some((begin, _)), Some((end, _))) if begin < end => {

@@ -284,6 +284,10 @@ fn judge_by_time(
     attention.all_parts.store(parts.len() as u64, Relaxed);
     attention.operations.store(0, Relaxed);
     attention.parts.store(0, Relaxed);
+    let count = |part: &[u32]| {
+        attention.operations.fetch_add(part.len() as u64, Relaxed);
+        attention.parts.fetch_add(1, Relaxed);
+    };
     let judge = |(place, part): (usize, &Vec<u32>)| {
         let mut budget = budget.of_turn(0, place);
         if budget.is_decided() || budget.exhausted().is_some() || budget.check_limits().is_err() {
@@ -293,11 +297,19 @@ fn judge_by_time(
         if let Outcome::Violation(_) = outcome {
             budget.decide();
         }
-        attention.operations.fetch_add(part.len() as u64, Relaxed);
-        attention.parts.fetch_add(1, Relaxed);
-        Some(Judged { outcome, engine, turn: budget.turn() })
+count(part);
+Some(Judged { outcome, engine, turn: budget.turn() })
     };
     let judged: Vec<Option<Judged>> = match &parts[..] {
+        parts if let Some(remote) = object.remote() => {
+            let mut judged = Vec::from_iter(parts.iter().map(|_| None));
+            let mut tell = |part: usize, outcome| {
+                count(&parts[part]);
+                judged[part] = Some(Judged { outcome, engine: Engine::DepthFirst, turn: 0 });
+            };
+            depth_first::in_batches::search(object, remote, history, parts, budget, &mut tell);
+            judged
+        }
         // Judges a single part on this thread, because starting others takes longer than judging most parts.
         [part] => vec![judge((0, part))],
         parts => parts.par_iter().enumerate().with_max_len(1).map(judge).collect(),

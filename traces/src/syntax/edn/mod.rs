@@ -5,6 +5,7 @@
 //! gigabyte, so Quorate has its own parser. The parser is small, because it only skips the forms that
 //! histories do not need.
 
+mod as_json;
 mod plain_forms;
 
 use std::borrow::Cow;

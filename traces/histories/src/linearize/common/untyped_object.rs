@@ -5,11 +5,13 @@
 
 use std::hash::{BuildHasher, Hash};
 use std::sync::OnceLock;
+use std::task::Poll;
 
 use hashbrown::HashTable;
 use prefetch_index::prefetch_index;
 use rustc_hash::FxBuildHasher;
 
+use crate::linearize::common::budget::{Budget, Reason};
 use crate::linearize::common::history::Entry;
 use crate::linearize::common::object::{Access, Discipline, Edit, Growth, Object, Transfer};
 
@@ -17,19 +19,22 @@ use crate::linearize::common::object::{Access, Discipline, Edit, Growth, Object,
 /// name in [`Object`].
 pub(crate) trait Untyped: Sync {
     /// Prefetches an operation into the CPU cache.
-    fn prefetch(&self, operation: u32);
+    fn prefetch(&self, _operation: u32) {}
+
+    /// Returns the object if it runs in another process.
+    fn remote(&self) -> Option<&dyn Remote> { None }
 
     fn key(&self, operation: u32) -> Option<u32>;
-    fn is_read_only(&self, operation: u32) -> bool;
-    fn replaces(&self, operation: u32) -> bool;
-    fn foresees(&self) -> bool;
-    fn initial_value(&self) -> Option<u32>;
-    fn access(&self, operation: u32) -> Option<Access>;
-    fn discipline(&self) -> Option<Discipline>;
-    fn transfer(&self, operation: u32) -> Option<Transfer>;
-    fn growth(&self, operation: u32) -> Option<Growth<'_>>;
-    fn initial_words(&self) -> Option<&[u32]>;
-    fn edit(&self, operation: u32) -> Option<Edit<'_>>;
+    fn is_read_only(&self, _operation: u32) -> bool { false }
+    fn replaces(&self, _operation: u32) -> bool { false }
+    fn foresees(&self) -> bool { false }
+    fn initial_value(&self) -> Option<u32> { None }
+    fn access(&self, _operation: u32) -> Option<Access> { None }
+    fn discipline(&self) -> Option<Discipline> { None }
+    fn transfer(&self, _operation: u32) -> Option<Transfer> { None }
+    fn growth(&self, _operation: u32) -> Option<Growth<'_>> { None }
+    fn initial_words(&self) -> Option<&[u32]> { None }
+    fn edit(&self, _operation: u32) -> Option<Edit<'_>> { None }
 
     /// Whether an operation changes nothing and tells nothing about the object, so that no engine needs it.
     fn is_silent(&self, operation: u32) -> bool {
@@ -52,6 +57,22 @@ pub(crate) trait Untyped: Sync {
 
     /// Creates the object in its initial state, to apply operations to it one after the other.
     fn run(&self) -> Box<dyn Run + '_>;
+}
+
+/// A step of a [`Remote`] object, by the numbers of a state and an operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(crate) struct Question {
+    pub state: u32,
+    pub operation: u32,
+}
+
+/// An object in another process. Its equal operations have the same number, and all searches share its states.
+pub(crate) trait Remote {
+    /// Like [`States::step`], if this step was asked for.
+    fn known(&self, question: Question) -> Poll<Option<u32>>;
+
+    /// Waits until these steps are known.
+    fn ask(&self, questions: &[Question], budget: &Budget<'_>) -> Result<(), Reason>;
 }
 
 /// A table of states with numbers. Equal states have the same number.

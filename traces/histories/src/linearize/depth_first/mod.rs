@@ -22,9 +22,11 @@
 //!   replaces the state.
 //! - Among equal pending operations, the search takes the one that was called first.
 
+pub(super) mod in_batches;
 pub(super) mod step_cache;
 
 use std::hash::{BuildHasher, Hasher};
+use std::task::Poll;
 
 use base::sort::SharedSort;
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -50,7 +52,24 @@ pub(super) fn search(
     members: &[u32],
     budget: &mut Allowance<'_>,
 ) -> Outcome {
-    Search::new(object, history, members).run(budget)
+    let next = |search: &mut Search<'_>, at: Position| Poll::Ready(search.next(at.state, at.first, at.tried));
+    match Search::new(object, history, members).advance(budget, next) {
+        Poll::Ready(outcome) => outcome,
+        Poll::Pending => unreachable!("an object in this process knows every step"),
+    }
+}
+
+/// The operation to take next, the state after it, and whether it is a read.
+type Choice = (u32, u32, bool);
+
+/// The point that a search has reached; see [`Search::next`].
+#[derive(Clone, Copy, Default)]
+struct Position {
+    state: u32,
+    first: u32,
+    /// The operation that was tried last in this configuration. Operations are tried in the order in which
+    /// they return.
+    tried: Option<u32>,
 }
 
 /// An operation that the search has put into the order, with everything needed to remove it again.
@@ -102,6 +121,8 @@ struct Search<'a> {
     saved: Vec<u64>,
     stack: Vec<Taken>,
     known: ConfigurationSet,
+    /// Where the search goes on after a pause.
+    paused: Position,
 }
 
 impl<'a> Search<'a> {
@@ -143,30 +164,38 @@ impl<'a> Search<'a> {
             saved: Vec::new(),
             stack: Vec::new(),
             known: ConfigurationSet::new(words + 1),
+ paused: Position::default(),
         }
     }
 
-    fn run(mut self, budget: &mut Allowance<'_>) -> Outcome {
-        let (mut state, mut first) = (0, 0);
-        // The operation that was tried last in this configuration. Operations are tried in the order in which
-        // they return.
-        let mut tried = None;
+    /// Searches until there is an outcome, or `next` pauses it.
+    fn advance(
+        &mut self,
+        budget: &mut Allowance<'_>,
+        mut next: impl FnMut(&mut Self, Position) -> Poll<Option<Choice>>,
+    ) -> Poll<Outcome> {
+        let Position { mut state, mut first, mut tried } = self.paused;
         let mut steps = 0;
-        loop {
+        Poll::Ready(loop {
             steps += 1;
             if steps % STEPS_BETWEEN_CHECKS == 0 {
                 if let Err(reason) = budget.spend(STEPS_BETWEEN_CHECKS) {
-                    return Outcome::Unknown(reason);
+                    break Outcome::Unknown(reason);
                 }
                 if self.steps.is_full() {
-                    return Outcome::Unknown(Reason::Memory);
+                    break Outcome::Unknown(Reason::Memory);
                 }
             }
             self.farthest = self.farthest.max(first);
             if first as usize >= self.complete {
-                return Outcome::Linearizable(self.order());
+                break Outcome::Linearizable(self.order());
             }
-            match self.next(state, first, tried) {
+            let at = Position { state, first, tried };
+            let Poll::Ready(choice) = next(self, at) else {
+                self.paused = at;
+                return Poll::Pending;
+            };
+            match choice {
                 Some((operation, after, forced)) => {
                     let before = Taken { operation, state, first, forced };
                     first = self.take(before, first);
@@ -179,21 +208,21 @@ impl<'a> Search<'a> {
                         (state, first, tried) = self.back().expect("something was taken");
                     }
                     if self.known.is_full() {
-                        return Outcome::Unknown(Reason::Memory);
+                        break Outcome::Unknown(Reason::Memory);
                     }
                 }
                 None => match self.back() {
                     Some(before) => (state, first, tried) = before,
-                    None => return Outcome::Violation(self.unexplained()),
+                    None => break Outcome::Violation(self.unexplained()),
                 },
             }
-        }
+        })
     }
 
     /// Returns the operation to take next, the state after it, and whether it is a read. `state` is the present
     /// state, `first` the index in `by_end` of the first operation that is not in the order yet, and `tried`
     /// the operation that was already tried last at this point. Returns `None` if nothing is left to try.
-    fn next(&mut self, state: u32, first: u32, tried: Option<u32>) -> Option<(u32, u32, bool)> {
+    fn next(&mut self, state: u32, first: u32, tried: Option<u32>) -> Option<Choice> {
         let deadline = self.end[self.by_end[first as usize] as usize];
         // The possible operation that returns first among those not tried yet: the time of its return, its
         // index, and the state after it.

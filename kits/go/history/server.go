@@ -1,0 +1,155 @@
+//go:build go1.22
+
+package history
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+)
+
+// Answers wait no longer than this for those behind them, so that the program knows which step hangs.
+const longestDelay = 20 * time.Millisecond
+
+const changedState = "a state has changed, to %s. Step must copy a map or a slice before it changes it, also before append"
+
+// A server answers the requests of the program, in which numbers stand for states and calls.
+type server struct {
+	model   Model
+	hasKeys bool
+	calls   []call
+	// The fingerprints of the input and the output of each call.
+	prints [][2]fingerprint
+	states *states
+}
+
+func newServer(model Model, calls []call, hasKeys bool) *server {
+	return &server{model, hasKeys, calls, make([][2]fingerprint, len(calls)), newStates(model.Equal)}
+}
+
+func (s *server) serve(socket io.ReadWriteCloser) {
+	defer socket.Close()
+	requests := bufio.NewReaderSize(socket, 1<<16)
+	answers := bufio.NewWriter(socket)
+	var mutex sync.Mutex
+	flush := func() {
+		mutex.Lock()
+		defer mutex.Unlock()
+		_ = answers.Flush() // If the program has ended, the next read fails.
+	}
+	defer flush()
+	timer := time.AfterFunc(longestDelay, flush)
+	defer timer.Stop()
+	var answer []byte
+	for {
+		if requests.Buffered() == 0 {
+			flush()
+		}
+		request, err := requests.ReadSlice('\n')
+		if err != nil {
+			return
+		}
+		answer = append(s.answer(request, append(answer[:0], '{')), "}\n"...)
+		mutex.Lock()
+		if answers.Buffered() == 0 && requests.Buffered() > 0 {
+			timer.Reset(longestDelay)
+		}
+		_, _ = answers.Write(answer)
+		mutex.Unlock()
+	}
+}
+
+// answer appends the fields of the answer to a request.
+func (s *server) answer(request, to []byte) (answer []byte) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			_, stack, _ := strings.Cut(string(debug.Stack()), "/panic.go:")
+			_, stack, _ = strings.Cut(stack, "\n")
+			stack, _, _ = strings.Cut(stack, "quorate/history.(*")
+			answer = withText(to, `"error":`, fmt.Sprintf("panic: %v\n%s", cause, stack))
+		}
+	}()
+	switch {
+	case bytes.HasPrefix(request, []byte(`{"do":"step"`)):
+		return s.step(request, to)
+	case bytes.HasPrefix(request, []byte(`{"do":"operation"`)):
+		return s.introduce(number(request, `"input":`), to)
+	case bytes.HasPrefix(request, []byte(`{"do":"describe"`)):
+		return withText(to, `"text":`, s.describe(s.states.all[number(request, `"state":`)].value))
+	case bytes.HasPrefix(request, []byte(`{"do":"begin"`)):
+		return withNumber(to, `"pending":true,"state":`, s.states.number(s.model.Init()))
+	}
+	return to
+}
+
+func (s *server) introduce(index int, to []byte) []byte {
+	call := s.calls[index]
+	var text string
+	switch {
+	case call.isPending && call.output == nil:
+		text = fmt.Sprintf("%+v", call.input)
+	case s.model.DescribeOperation == nil:
+		text = fmt.Sprintf("%+v -> %+v", call.input, call.output)
+	default:
+		text = s.model.DescribeOperation(call.input, call.output)
+	}
+	s.prints[index] = [2]fingerprint{fingerprintOf(call.input), fingerprintOf(call.output)}
+	if to = withText(to, `"text":`, text); s.hasKeys {
+		return withNumber(to, `,"key":`, call.partition)
+	}
+	return to
+}
+
+func (s *server) step(request, to []byte) []byte {
+	before := s.states.all[number(request, `"state":`)]
+	index := number(request, `"input":`)
+	call, prints := s.calls[index], s.prints[index]
+	isAllowed, next := s.model.Step(before.value, call.input, call.output)
+	switch earlier := number(request, `"earlier":`); {
+	case before.hasChanged(before.value):
+		return withText(to, `"error":`, fmt.Sprintf(changedState, s.describe(before.value)))
+	case prints[0].hasChanged(call.input) || prints[1].hasChanged(call.output):
+		return withText(to, `"error":`, "the input or the output has changed. Step must copy what it changes")
+	case !isAllowed:
+		return append(to, `"ok":false`...)
+	case earlier >= 0 && s.states.isAgain(earlier, next):
+		return withNumber(to, `"ok":true,"state":`, earlier)
+	}
+	return withNumber(to, `"ok":true,"state":`, s.states.number(next))
+}
+
+func (s *server) describe(state any) string {
+	if s.model.DescribeState == nil {
+		return fmt.Sprintf("%+v", state)
+	}
+	return s.model.DescribeState(state)
+}
+
+// number returns the number behind a name in a request, or -1. encoding/json would take longer than most steps.
+func number(request []byte, name string) (value int) {
+	_, digits, exists := bytes.Cut(request, []byte(name))
+	if !exists {
+		return -1
+	}
+	for ; '0' <= digits[0] && digits[0] <= '9'; digits = digits[1:] {
+		value = 10*value + int(digits[0]-'0')
+	}
+	return value
+}
+
+func withNumber(to []byte, name string, value int) []byte {
+	return strconv.AppendInt(append(to, name...), int64(value), 10)
+}
+
+func withText(to []byte, name, text string) []byte {
+	const longest = 10_000
+	quoted, _ := json.Marshal(text[:min(len(text), longest)])
+	return append(append(to, name...), quoted...)
+}

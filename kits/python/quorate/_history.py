@@ -1,0 +1,76 @@
+"""Records the operations of threads and tasks."""
+
+import asyncio
+import contextlib
+import copy
+import threading
+import time
+from collections.abc import Hashable, Iterator
+from dataclasses import dataclass
+from typing import Any, NoReturn
+
+
+class Unknown:
+    """Refuses every use, because a model that took it for a wrong answer would accuse a correct system."""
+
+    def refuse(self, *_: object) -> NoReturn:
+        raise TypeError("this operation is pending, so test `output is quorate.UNKNOWN` before you use its output")
+
+    __eq__ = __ne__ = __lt__ = __le__ = __gt__ = __ge__ = __bool__ = __getitem__ = __iter__ = __hash__ = refuse
+
+    def __repr__(self) -> str:
+        return "UNKNOWN"
+
+    def __reduce__(self) -> str:
+        return "UNKNOWN"
+
+
+UNKNOWN: Any = Unknown()
+"""The output of a pending operation, which may take effect at any time after its call, or never."""
+
+
+@dataclass(eq=False)
+class Operation:
+    """A call and its return, in nanoseconds or positions. It is pending if `returned` is `None`."""
+
+    client: Hashable
+    input: Any
+    output: Any
+    called: int
+    returned: int | None
+
+
+class History(list[Operation]):
+    """A list of operations that threads and tasks can share."""
+
+    @contextlib.contextmanager
+    def call(self, input: Any, client: Hashable = None) -> Iterator[Operation]:
+        """Records the block as one operation, whose `output` it sets. An exception leaves the operation pending.
+
+        with history.call(("get", key)) as call:
+            call.output = store.get(key)
+        """
+        operation = Operation(current_client() if client is None else client, snapshot(input), None, now(), None)
+        self.append(operation)
+        yield operation
+        returned = now()
+        operation.output = snapshot(operation.output)
+        operation.returned = returned
+
+
+now = time.perf_counter_ns
+
+
+def current_client() -> str:
+    with contextlib.suppress(RuntimeError):
+        if task := asyncio.current_task():
+            return task.get_name()
+    return threading.current_thread().name
+
+
+def snapshot(value: Any) -> Any:
+    """Copies a value that the system may change later, unless it is compared by its identity or cannot be copied."""
+    with contextlib.suppress(Exception):
+        if (copied := copy.deepcopy(value)) == value:
+            return copied
+    return value

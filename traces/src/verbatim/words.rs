@@ -1,0 +1,66 @@
+//! Gives the operations of a verbatim history back, to a model and to people.
+
+use super::record::Record;
+use crate::{History, Names, Operation, Outcome, Value};
+
+#[doc(hidden)]
+impl History {
+    /// Whether the history was read for a user's model.
+    #[must_use]
+    pub fn is_verbatim(&self) -> bool {
+        self.annotations.descriptions.is_some()
+    }
+
+    /// Returns the JSON fields `input`, `output` and `failed` that an argument has, without braces.
+    #[must_use]
+    pub fn verbatim(&self, argument: Value) -> &str {
+        if let Value::Text(text) = argument { self.names.text(text) } else { "" }
+    }
+
+    /// Describes an operation of a verbatim history, in its model's words if there are any.
+    #[must_use]
+    pub fn description(&self, operation: &Operation) -> Option<String> {
+        let own = self.annotations.descriptions.as_ref()?.get(&operation.argument).cloned();
+        let text = own.or_else(|| {
+            let object = format!("{{{}}}", self.verbatim(operation.argument));
+            let record = Record::parse(&object).ok()?;
+            let parts = [record.find("input"), record.get("output")].into_iter().flatten().map(brief);
+            Some(Vec::from_iter(parts.filter(|part| !part.is_empty())).join(" → "))
+        })?;
+        Some(match operation.outcome {
+            Outcome::Ok { .. } => text,
+            Outcome::Failed { .. } => text + ", failed",
+            Outcome::Pending => text + ", pending",
+        })
+    }
+
+    /// Counts an operation about which the user has to know `message`.
+    pub fn notice(&mut self, place: usize, message: &str) {
+        let file = self.file_of(place).unwrap_or_default().to_owned();
+        self.annotations.notice(message, &file, self.operations[place].line);
+    }
+}
+
+/// Shortens `{"process":1,"f":"put","value":2,"ttl":3}` to `put 2 ttl=3`.
+fn brief(json: &str) -> String {
+    let Ok(record) = Record::parse(json) else { return json.to_owned() };
+    let words = record.0.iter().filter_map(|(name, value)| match (&**name, value.get()) {
+        ("process" | "f", _) => None,
+        ("value", "null") if record.get("f").is_some() => None,
+        ("value" | "result", value) => Some(value.to_owned()),
+        (name, value) => Some(format!("{name}={value}")),
+    });
+    Vec::from_iter(record.word("f").map(str::to_owned).into_iter().chain(words)).join(" ")
+}
+
+/// Returns the name of a process or a key, which may be any JSON value. Different values have different names.
+pub fn name(json: &str, names: &mut Names) -> Value {
+    if let Ok(number) = json.parse() {
+        return Value::Int(number);
+    }
+    if let Ok(text) = serde_json::from_str::<String>(json) {
+        return Value::Text(names.intern(&text));
+    }
+    let text = Value::Text(names.intern(json));
+    Value::List(names.intern_list(&[text]))
+}
