@@ -48,11 +48,15 @@ pub(super) fn write(
     create(folder).map_err(unwritable)?;
     let explained = instance.explained(saved);
     files::write_json(&folder.join(COUNTEREXAMPLE), ResultFile::Counterexample, &explained)?;
-write_page(folder, html_report::counterexample(registry, Some(saved))?, outcome)?;
+    write_page(folder, html_report::counterexample(registry, Some(saved))?, outcome)?;
     fs::write(folder.join(REQUESTS), requests.join("\n") + "\n").map_err(unwritable)
 }
 
-pub(super) fn write_page(folder: &Path, mut page: explorer::Page, outcome: &Outcome) -> Result<(), Failure> {
+pub(super) fn write_page(
+    folder: &Path,
+    mut page: explorer::Page,
+    outcome: &Outcome,
+) -> Result<(), Failure> {
     create(folder).map_err(|error| files::unwritable(folder, error))?;
     page.outcome = outcome.json();
     files::write_text(&folder.join(PAGE), ResultFile::Page, &explorer::report_on_page(&page)?)

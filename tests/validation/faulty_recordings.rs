@@ -35,7 +35,8 @@ const FAULTY: &[&str] = &[
 ];
 
 /// Options that leave the verdict as it is. Every run also has `--format`.
-const NEUTRAL: &[&str] = &["--explain-time 1ns --answer-time 1min", "--report page.html --junit junit.xml"];
+const NEUTRAL: &[&str] =
+    &["--explain-time 1ns --answer-time 1min", "--report page.html --junit junit.xml"];
 
 /// Options that ask for as much or more. Where they do not fit a recording, they are an error.
 const NO_WEAKER: &[&str] = &[

@@ -174,7 +174,11 @@ fn json_operation(operation: &Operation, history: &History, line: &mut String) {
     let end = end.map_or("null".to_owned(), |end| end.to_string());
     if history.is_verbatim() {
         let fields = history.verbatim(operation.argument).trim_end_matches(FAILED);
-        let _ = writeln!(line, r#",{fields},"type":"{kind}","invoke":{},"return":{end}}}"#, operation.call);
+        let _ = writeln!(
+            line,
+            r#",{fields},"type":"{kind}","invoke":{},"return":{end}}}"#,
+            operation.call
+        );
         return;
     }
     if let Some(key) = operation.key {

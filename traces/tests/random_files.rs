@@ -101,7 +101,9 @@ fn cases(most: u32) -> ProptestConfig {
 
 /// Reads a file. If that fails, checks that the error names an existing line.
 fn try_read(bytes: &[u8], options: &Options) -> Result<History, Error> {
-    if *options == Options::default() && let Ok(history) = traces::verbatim::read([Source::bytes("f", bytes)]) {
+    if *options == Options::default()
+        && let Ok(history) = traces::verbatim::read([Source::bytes("f", bytes)])
+    {
         assert!(history.operations.iter().all(|one| history.description(one).is_some()));
     }
     let read = read([Source::bytes("f", bytes)], options);

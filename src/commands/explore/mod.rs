@@ -245,14 +245,18 @@ fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
     Ok(Opened::Trace(Box::new(trace)))
 }
 
-fn recording(context: &Context, args: &ExploreArgs, model: Option<Arc<validate::OwnModel>>) -> Result<(Validated, Exit), Failure> {
+fn recording(
+    context: &Context,
+    args: &ExploreArgs,
+    model: Option<Arc<validate::OwnModel>>,
+) -> Result<(Validated, Exit), Failure> {
     no_protocol(args, "the command names a file")?;
     let mut judging = args.judging.clone();
     judging.explain_time.get_or_insert(EXPLAIN_TIME);
     let mut plan =
         validate::Plan::new(context, &judging, args.what.iter().map(PathBuf::from).collect())?;
     (plan.object, plan.is_served) = (args.object.clone(), true);
-plan.model = model;
+    plan.model = model;
     let mut teller = plan.teller()?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     let validation = validate::validate(&plan)?;

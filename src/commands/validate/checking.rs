@@ -51,7 +51,7 @@ pub(super) fn check(
             let took = began.elapsed();
             let survey = survey(&judged.history, judged.object.name());
             reasoning::explain(plan, &mut judged, took, is_in_full);
-plan.model.iter().try_for_each(|model| model.check())?;
+            plan.model.iter().try_for_each(|model| model.check())?;
             (survey, judged)
         }
     };

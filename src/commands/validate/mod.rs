@@ -19,6 +19,8 @@ mod transactions;
 #[cfg(feature = "explore")]
 pub(crate) mod uploads;
 
+use std::ffi::OsString;
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
@@ -40,11 +42,7 @@ use reading::Read;
 pub(crate) use running_model::OwnModel;
 
 pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failure> {
-    // `validate -- FILE` protects a name that begins with a dash, and has no model.
-    let (paths, command) = match &args.files[..] {
-        [] => (args.model.command.iter().map(Into::into).collect(), &[][..]),
-        files => (files.to_vec(), &args.model.command[..]),
-    };
+    let (paths, command) = paths_and_model(args);
     let mut plan = Plan::new(context, &args.judging, paths)?;
     (plan.object, plan.is_separate) = (args.object.clone(), args.separately);
     if args.format.iter().any(|format| format == "json") {
@@ -65,7 +63,9 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
         let page = page(&plan, &validation, true);
         plan.model.iter().try_for_each(|model| model.check()).map(|()| page)
     };
-    if let Some(folder) = args.model.kit.folder.as_ref().filter(|_| outcome.exit() == Exit::Violated) {
+    if let Some(folder) =
+        args.model.kit.folder.as_ref().filter(|_| outcome.exit() == Exit::Violated)
+    {
         teller.wrote(Some(page().and_then(|page| kit::write_page(folder, page, &outcome))));
         outcome.details.extend(kit::page(folder).map(|page| output::next_steps::page(&page)));
     }
@@ -77,10 +77,24 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
     Ok(exit)
 }
 
+/// Tells a model from files that stand behind `--` because their names may begin with a dash.
+fn paths_and_model(args: &ValidateArgs) -> (Vec<PathBuf>, &[OsString]) {
+    let behind = Vec::from_iter(args.model.command.iter().map(PathBuf::from));
+    let has_recording =
+        |path: &PathBuf| path.is_dir() || path.is_file() && files::file_kinds::is_recording(path);
+    if args.files.is_empty() || args.judging.protocol.is_some() || behind.iter().all(has_recording)
+    {
+        return ([&args.files[..], &behind].concat(), &[]);
+    }
+    (args.files.clone(), &args.model.command)
+}
+
 /// Checks all that a plan names. Fails only if nothing has a verdict.
 pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
     let began = Instant::now();
-    if plan.model.is_some() { own_model::refuse_other_options(plan)?; }
+    if plan.model.is_some() {
+        own_model::refuse_other_options(plan)?;
+    }
     let (found, logs) = finding::find(plan).map_err(|failure| finding::advised(plan, failure))?;
     let mut all = Validation::default();
     all.left_out.extend(found.skipped.iter().map(|one| LeftOut::new(&one.name, &one.reason)));
@@ -91,7 +105,9 @@ pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
     for files in &found.recordings {
         match add_history(plan, files, is_in_full, &mut all) {
             Ok(failure) => unknown = unknown.or(failure),
-            Err(failure) if plan.model.iter().any(|model| model.check().is_err()) => return Err(failure),
+            Err(failure) if plan.model.iter().any(|model| model.check().is_err()) => {
+                return Err(failure);
+            }
             Err(failure) if files.parts().is_empty() || logs.is_some() => all.errors.push(failure),
             Err(failure) => {
                 let hints = failure.hint.as_deref().into_iter().chain([independence::ADVICE]);

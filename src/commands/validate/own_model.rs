@@ -14,19 +14,23 @@ use crate::output::validate::{Operations, Remarks};
 use crate::progress;
 use crate::runtime::error::{Failure, Kind};
 
-    pub(super) fn judge(model: &OwnModel, plan: &Plan<'_>, mut history: History) -> Result<Operations, Failure> {
-        let (began, recorded) = (Instant::now(), history.operations.len());
-        let limits = plan.limits(recorded, plan.time_limit);
-let judge = model.judge_of(&mut history, &plan.options(&limits, Duration::ZERO))?;
-        let name = history.file_of(0).unwrap_or_default().to_owned();
-        let limits = plan.limits(recorded, plan.since(began).time_limit);
-        let options = plan.options(&limits, Duration::ZERO);
-        let decide = || decide_as(&[judge], Some(judge.name()), &mut history, &options);
-        let (object, decision) = progress::judging(&name, &plan.attention, decide)
-            .map_err(|refusal| Failure::new(Kind::Internal, refusal.to_string()))?;
-        model.check()?;
-        Ok(Operations { history, recorded, object, decision, remarks: Remarks::default() })
-    }
+pub(super) fn judge(
+    model: &OwnModel,
+    plan: &Plan<'_>,
+    mut history: History,
+) -> Result<Operations, Failure> {
+    let (began, recorded) = (Instant::now(), history.operations.len());
+    let limits = plan.limits(recorded, plan.time_limit);
+    let judge = model.judge_of(&mut history, &plan.options(&limits, Duration::ZERO))?;
+    let name = history.file_of(0).unwrap_or_default().to_owned();
+    let limits = plan.limits(recorded, plan.since(began).time_limit);
+    let options = plan.options(&limits, Duration::ZERO);
+    let decide = || decide_as(&[judge], Some(judge.name()), &mut history, &options);
+    let (object, decision) = progress::judging(&name, &plan.attention, decide)
+        .map_err(|refusal| Failure::new(Kind::Internal, refusal.to_string()))?;
+    model.check()?;
+    Ok(Operations { history, recorded, object, decision, remarks: Remarks::default() })
+}
 
 /// Finds the states before a violation, and then its core. The verdict `took` this long.
 pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration) {
@@ -49,14 +53,25 @@ pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration) 
 /// Refuses the options that say what operations mean, which would have no effect.
 pub(super) fn refuse_other_options(plan: &Plan<'_>) -> Result<(), Failure> {
     let JudgingArgs { time, explain_time, memory, level, witness, reports, .. } = plan.args.clone();
-    let allowed = JudgingArgs { time, explain_time, memory, level, witness, reports, ..JudgingArgs::default() };
+    let allowed = JudgingArgs {
+        time,
+        explain_time,
+        memory,
+        level,
+        witness,
+        reports,
+        ..JudgingArgs::default()
+    };
     if allowed != *plan.args || plan.object.is_some() || plan.reading.format.is_some() {
         let message = "a model alone says what operations mean, so the options for objects, formats, conventions \
                        and logs cannot be used with it";
         return Err(Failure::new(Kind::Usage, message));
     }
     if plan.isolation.is_some() || !matches!(plan.level, Level::Linearizable | Level::Sequential) {
-        return Err(Failure::new(Kind::Usage, "with a model, --level is linearizable or sequential"));
+        return Err(Failure::new(
+            Kind::Usage,
+            "with a model, --level is linearizable or sequential",
+        ));
     }
     Ok(())
 }

@@ -103,7 +103,7 @@ impl<'a> Plan<'a> {
             reading: reading_options(context, args),
             dialect,
             object: None,
-model: None,
+            model: None,
             level: args.level.as_deref().and_then(Level::named).unwrap_or(Level::Linearizable),
             isolation,
             assumptions: Assumption::ALL.iter().copied().filter(is_named).collect(),

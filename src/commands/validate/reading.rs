@@ -55,7 +55,10 @@ fn within_limits(
         let sources = files.open()?.into_iter().map(|source| source.watched(go_on.clone()));
         // Lets go of an unpacked archive, which a thread that is left behind would never delete.
         drop(files);
-match is_verbatim { true => traces::verbatim::read(sources), false => traces::read_with(sources, &options, &dialect) }
+        match is_verbatim {
+            true => traces::verbatim::read(sources),
+            false => traces::read_with(sources, &options, &dialect),
+        }
     };
     let stop = || plan.stops_reading(began).map(|reason| *stopped.get_or_init(|| reason));
     let history = progress::reading(&read, || waiting::until(stop, work))?;

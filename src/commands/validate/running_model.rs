@@ -32,7 +32,8 @@ impl OwnModel {
     ) -> Result<Option<Arc<OwnModel>>, Failure> {
         let Some(program) = command.first() else { return Ok(None) };
         let is_of_kit = program == "-";
-        let process = if is_of_kit { of_kit() } else { LineProcess::start_quoted(command, false, GRACE) };
+        let process =
+            if is_of_kit { of_kit() } else { LineProcess::start_quoted(command, false, GRACE) };
         let process = process.map_err(|error| {
             let message = format!("the model `{}` cannot be started: {error}", program.display());
             Failure::new(Kind::Model, message)
@@ -50,10 +51,14 @@ impl OwnModel {
         Err(Failure { hint, ..Failure::new(Kind::Model, &failure.message) })
     }
 
-    pub(super) fn judge_of(&self, history: &mut History, options: &JudgeOptions<'_>) -> Result<&'static ModelJudge, Failure> {
+    pub(super) fn judge_of(
+        &self,
+        history: &mut History,
+        options: &JudgeOptions<'_>,
+    ) -> Result<&'static ModelJudge, Failure> {
         let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
         last.inspect(|judge| judge.forget());
-let judge = ModelJudge::new(&self.model, history, options);
+        let judge = ModelJudge::new(&self.model, history, options);
         self.check()?;
         match judge {
             // Reports and the explorer hold their judge for ever.
@@ -61,7 +66,10 @@ let judge = ModelJudge::new(&self.model, history, options);
             Err(Unfit::Refused(message)) => Err(Failure::new(Kind::Model, message)),
             Err(Unfit::Stopped(reason)) => {
                 let name = history.file_of(0).unwrap_or_default();
-                Err(Failure::new(Kind::Stopped, format!("{name}: unknown, {}", why_stopped(reason))))
+                Err(Failure::new(
+                    Kind::Stopped,
+                    format!("{name}: unknown, {}", why_stopped(reason)),
+                ))
             }
         }
     }
@@ -79,4 +87,3 @@ fn of_kit() -> io::Result<LineProcess> {
     #[cfg(not(unix))]
     Err(io::ErrorKind::Unsupported.into())
 }
-

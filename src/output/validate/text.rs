@@ -122,7 +122,12 @@ impl Judged for Operations {
                     Some(reason) => violation::short_reason(history, reason),
                     None => violation::contradiction(history, core),
                 };
-text.extend(remarks.states.iter().filter_map(|states| violation::last_steps(history, states)));
+                text.extend(
+                    remarks
+                        .states
+                        .iter()
+                        .filter_map(|states| violation::last_steps(history, states)),
+                );
                 if let Some(option) = remarks.better_initial {
                     let advice = format!(
                         "If keys had another initial value than {}, judge the recording with {option}: \

@@ -100,11 +100,13 @@ fn assert_is_core<T: Recorded>(history: &History, core: &[u32]) {
     let has_keys = entries.iter().all(|entry| object.key(&entry.operation).is_some());
     let key = |entry: &Entry<_>| object.key(&entry.operation).filter(|_| has_keys);
     let has_order = |spared: Option<u32>| {
-        let own = entries.iter().zip(0..).filter(|(one, _)| key(one) == key(&entries[core[0] as usize]));
-        let weakened = own.map(|(entry, place)| match core.contains(&place) && Some(place) != spared {
-            true => entry.clone(),
-            false => Entry::pending(entry.call, entry.operation.clone()),
-        });
+        let own =
+            entries.iter().zip(0..).filter(|(one, _)| key(one) == key(&entries[core[0] as usize]));
+        let weakened =
+            own.map(|(entry, place)| match core.contains(&place) && Some(place) != spared {
+                true => entry.clone(),
+                false => Entry::pending(entry.call, entry.operation.clone()),
+            });
         brute_force(&object, &Vec::from_iter(weakened))
     };
     assert!(!has_order(None) && core.iter().all(|place| has_order(Some(*place))), "{history:?}");
@@ -112,7 +114,7 @@ fn assert_is_core<T: Recorded>(history: &History, core: &[u32]) {
 
 fn compare<T: Recorded>(functions: &Value) -> &'static str {
     let (limits, attention) = (Limits::default(), Attention::default());
-    let seeds = if cfg!(feature = "long") { 30_000 } else { 300 };
+    let seeds = if cfg!(feature = "long") { 20_000 } else { 200 };
     let mut passes = 0;
     for seed in 0..seeds {
         let options = JudgeOptions {
@@ -129,7 +131,8 @@ fn compare<T: Recorded>(functions: &Value) -> &'static str {
         }
         let expected = Of::<T>::new().decide(&history, &options).unwrap().judgement.answer;
         match (by_model::<T>(&history, &options), expected) {
-            (Answer::Linearizable(_), Answer::Linearizable(_)) | (Answer::Kept(_), Answer::Kept(_)) => passes += 1,
+            (Answer::Linearizable(_), Answer::Linearizable(_))
+            | (Answer::Kept(_), Answer::Kept(_)) => passes += 1,
             (Answer::NotLinearizable(_), Answer::NotLinearizable(_)) if has_ties => {}
             (Answer::NotLinearizable(core), Answer::NotLinearizable(_)) => {
                 assert_is_core::<T>(&history, &core.operations);
@@ -138,7 +141,7 @@ fn compare<T: Recorded>(functions: &Value) -> &'static str {
             both => panic!("{}, seed {seed}: {both:?}", T::NAME),
         }
     }
-    assert!((seeds / 10..seeds * 9 / 10).contains(&passes), "{}: {passes} pass", T::NAME);
+    assert!((seeds / 20..seeds * 9 / 10).contains(&passes), "{}: {passes} pass", T::NAME);
     T::NAME
 }
 

@@ -22,12 +22,12 @@ pub(crate) fn read(
     let mut items = ItemCounter::default();
     each_map(input, |scanner| {
         let line = scanner.line();
-            let mut unknown = Vec::new();
-            let event = event(scanner, &mut unknown)?;
-            let rest = if scanner.line() == line { scanner.unscanned() } else { &[] };
-            builder.in_item(items.next(line, rest), |builder| events.add(&event, builder))?;
-            builder.ignore_fields(Within::Jepsen, event.side(), &mut unknown, line);
-Ok(())
+        let mut unknown = Vec::new();
+        let event = event(scanner, &mut unknown)?;
+        let rest = if scanner.line() == line { scanner.unscanned() } else { &[] };
+        builder.in_item(items.next(line, rest), |builder| events.add(&event, builder))?;
+        builder.ignore_fields(Within::Jepsen, event.side(), &mut unknown, line);
+        Ok(())
     })
 }
 
@@ -106,7 +106,7 @@ enum Step {
 fn step(
     scanner: &mut Scanner<'_>,
     within: &mut Option<(u8, u32)>,
-read_map: &mut impl FnMut(&mut Scanner<'_>) -> Result<(), Stop>,
+    read_map: &mut impl FnMut(&mut Scanner<'_>) -> Result<(), Stop>,
 ) -> Result<Step, Stop> {
     scanner.skip_blank()?;
     let line = scanner.line();

@@ -87,7 +87,7 @@ impl Annotations {
                 .collect(),
             steps: self.steps.of_part(),
             has_no_clock: self.has_no_clock,
-descriptions: self.descriptions.clone(),
+            descriptions: self.descriptions.clone(),
             is_plume: self.is_plume,
             ..Annotations::default()
         }

@@ -80,7 +80,7 @@ impl Calls {
             self.add_fault(record, begin);
             return Ok(());
         }
-let call = self.call(record, process, &input(record)?, begin);
+        let call = self.call(record, process, &input(record)?, begin);
         if is_timed { self.add_timed(record, call) } else { self.add_event(record, call) }
     }
 
@@ -110,7 +110,9 @@ let call = self.call(record, process, &input(record)?, begin);
         let end = if has_end { record.time("return")? } else { call.begin };
         call.answer(fate, end, &output(record, &["process", "f", "key", "input", "value"]));
         match self.known.entry((call.process, call.begin.whole, call.begin.billionths)) {
-            Entry::Occupied(other) if (self.all[*other.get()].fate == Fate::Open) != (fate == Fate::Open) => {
+            Entry::Occupied(other)
+                if (self.all[*other.get()].fate == Fate::Open) != (fate == Fate::Open) =>
+            {
                 let other = &mut self.all[other.remove()];
                 if fate != Fate::Open {
                     *other = Call { line: other.line, item: other.item, ..call };
@@ -139,7 +141,12 @@ let call = self.call(record, process, &input(record)?, begin);
             (_, Some(open)) if open.function != call.function => {
                 let [found, expected] =
                     [&call, &*open].map(|one| short(one.function.name(&self.history.names)));
-                return Err(Problem::OtherReturn { what: "function", found, expected, line: open.line });
+                return Err(Problem::OtherReturn {
+                    what: "function",
+                    found,
+                    expected,
+                    line: open.line,
+                });
             }
             (fate, Some(open)) => {
                 open.answer(fate, call.begin, &output(record, &["process", "f", "key", "input"]));
@@ -210,7 +217,9 @@ let call = self.call(record, process, &input(record)?, begin);
         match std::mem::replace(&mut self.history.format, format) {
             earlier if earlier == format || self.all.is_empty() => Ok(()),
             Format::JsonLines if format == Format::JepsenEdn => Err(Problem::Missing("invoke")),
-            earlier => Err(Problem::MixedFormats { found: format.name(), expected: earlier.name() }),
+            earlier => {
+                Err(Problem::MixedFormats { found: format.name(), expected: earlier.name() })
+            }
         }
     }
 
@@ -253,6 +262,8 @@ fn fate(record: &Record<'_>) -> Result<Fate, Problem> {
         "info" => Ok(Fate::Unknown),
         "ok" => Ok(Fate::Ok),
         "fail" => Ok(Fate::Failed),
-        other => Err(Problem::UnknownType { name: short(other), known: "invoke, ok, fail and info" }),
+        other => {
+            Err(Problem::UnknownType { name: short(other), known: "invoke, ok, fail and info" })
+        }
     }
 }

@@ -81,7 +81,8 @@ fn read_json(input: &mut Input, calls: &mut Calls) -> Result<(), ProblemAtLine> 
     let mut objects = Objects::default();
     while let Some(place) = objects.next(input)? {
         let line = input.line();
-        let text = str::from_utf8(place.of(input)).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
+        let text =
+            str::from_utf8(place.of(input)).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
         add(calls, text, line, place.item)?;
         place.consume(input);
     }
@@ -127,7 +128,12 @@ fn json_of(event: &Event<'_>) -> String {
     object + "}"
 }
 
-fn add(calls: &mut Calls, json: &str, line: u32, item: Option<NonZeroU32>) -> Result<(), ProblemAtLine> {
+fn add(
+    calls: &mut Calls,
+    json: &str,
+    line: u32,
+    item: Option<NonZeroU32>,
+) -> Result<(), ProblemAtLine> {
     (calls.line, calls.item) = (line, item);
     let record = Record::parse(json).map_err(|error| syntax(&error, line).in_item(item))?;
     calls.add(&record).map_err(|problem| problem.at(line).in_item(item))
@@ -137,7 +143,8 @@ fn add(calls: &mut Calls, json: &str, line: u32, item: Option<NonZeroU32>) -> Re
 fn finish(calls: Calls, history: &mut History) -> Result<(), ProblemAtLine> {
     let times = || calls.all.iter().flat_map(|call| [call.begin, call.end]);
     let is_in_seconds = times().any(Time::has_fraction);
-    let time = |time: Time, line| if is_in_seconds { from_seconds(time, line) } else { Ok(time.whole) };
+    let time =
+        |time: Time, line| if is_in_seconds { from_seconds(time, line) } else { Ok(time.whole) };
     // A return at "never" is as good as one after all others, which the page can draw.
     let last = times().map(|time| time.whole).filter(|time| *time < NEVER).max().unwrap_or(0);
     history.operations.reserve(calls.all.len());
@@ -145,7 +152,9 @@ fn finish(calls: Calls, history: &mut History) -> Result<(), ProblemAtLine> {
         let begin = time(one.begin, one.line)?;
         let at = time(one.end.min(Time::from(last + 1)), one.line)?;
         if at < begin {
-            return Err(Problem::ReturnBeforeCall { call: begin, at }.at(one.line).in_item(one.item));
+            return Err(Problem::ReturnBeforeCall { call: begin, at }
+                .at(one.line)
+                .in_item(one.item));
         }
         let outcome = match one.fate {
             Fate::Open | Fate::Unknown => Outcome::Pending,

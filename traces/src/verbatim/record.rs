@@ -41,7 +41,8 @@ impl<'a> Record<'a> {
     pub fn without(&self, lists: [&[&str]; 2]) -> String {
         let is_kept = |own: &str| !lists.into_iter().flatten().any(|name| is_same(own, name));
         let kept = self.0.iter().filter(|(name, _)| is_kept(name));
-        let kept = kept.map(|(name, value)| format!("{}:{value}", serde_json::Value::from(&**name)));
+        let kept =
+            kept.map(|(name, value)| format!("{}:{value}", serde_json::Value::from(&**name)));
         format!("{{{}}}", Vec::from_iter(kept).join(","))
     }
 

@@ -24,7 +24,8 @@ impl History {
         let text = own.or_else(|| {
             let object = format!("{{{}}}", self.verbatim(operation.argument));
             let record = Record::parse(&object).ok()?;
-            let parts = [record.find("input"), record.get("output")].into_iter().flatten().map(brief);
+            let parts =
+                [record.find("input"), record.get("output")].into_iter().flatten().map(brief);
             Some(Vec::from_iter(parts.filter(|part| !part.is_empty())).join(" → "))
         })?;
         Some(match operation.outcome {

@@ -19,8 +19,8 @@ pub(crate) fn label(index: usize) -> String {
 /// Describes an operation and its result in a few words, such as `read = 3`.
 pub(crate) fn describe(history: &History, operation: &Operation) -> String {
     if let Some(text) = history.description(operation) {
- return shortened(text.replace('\n', " "));
-}
+        return shortened(text.replace('\n', " "));
+    }
     if history.steps(operation).is_some() {
         return models::isolation::describe(history, operation);
     }

@@ -134,8 +134,8 @@ impl LineProcess {
         grace: Duration,
     ) -> io::Result<LineProcess> {
         let mut process = LineProcess::start(words, Stdio::piped(), grace)?;
-let stderr = process.child.as_mut().and_then(|child| child.stderr.take());
-process.last_words = stderr.map(|stream| LastWords::of(stream, is_quiet));
+        let stderr = process.child.as_mut().and_then(|child| child.stderr.take());
+        process.last_words = stderr.map(|stream| LastWords::of(stream, is_quiet));
         Ok(process)
     }
 
@@ -179,7 +179,7 @@ process.last_words = stderr.map(|stream| LastWords::of(stream, is_quiet));
                 return Ok(line);
             }
             let status = self.child.as_mut().and_then(|child| child.try_wait().ok()?);
-if status.is_some_and(|status| !status.success()) {
+            if status.is_some_and(|status| !status.success()) {
                 failed_at.get_or_insert_with(Instant::now);
             }
             let is_late = began.elapsed() >= patience;
@@ -247,7 +247,8 @@ if status.is_some_and(|status| !status.success()) {
             let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
             status.split_once(name)?.1.split_whitespace().next()?.parse::<u64>().ok()
         };
-        let id = self.child.as_ref().map(|child| child.id().into()).or_else(|| field("self", "PPid:"));
+        let id =
+            self.child.as_ref().map(|child| child.id().into()).or_else(|| field("self", "PPid:"));
         id.and_then(|id| field(&id.to_string(), "VmRSS:")).unwrap_or(0) << 10
     }
 
@@ -274,7 +275,7 @@ impl Drop for LineProcess {
         if !self.is_waiting {
             self.wait_unless(is_out_of_patience);
         }
-let Some(child) = &mut self.child else { return };
+        let Some(child) = &mut self.child else { return };
         #[cfg(unix)]
         let _ = nix::sys::signal::killpg(
             nix::unistd::Pid::from_raw(child.id().cast_signed()),

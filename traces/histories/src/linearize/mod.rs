@@ -297,8 +297,8 @@ fn judge_by_time(
         if let Outcome::Violation(_) = outcome {
             budget.decide();
         }
-count(part);
-Some(Judged { outcome, engine, turn: budget.turn() })
+        count(part);
+        Some(Judged { outcome, engine, turn: budget.turn() })
     };
     let judged: Vec<Option<Judged>> = match &parts[..] {
         parts if let Some(remote) = object.remote() => {

@@ -94,7 +94,9 @@ impl Conversation {
         let broken = |what| Unanswered::Broken(index, what);
         let line = self.process.receive(self.answer_time, &|| budget.check_limits().is_err());
         let line = line.map_err(|why| match why {
-            NoAnswer::Stopped => Unanswered::Stopped(budget.exhausted().unwrap_or(Reason::Interrupt)),
+            NoAnswer::Stopped => {
+                Unanswered::Stopped(budget.exhausted().unwrap_or(Reason::Interrupt))
+            }
             NoAnswer::Ended => broken(self.process.describe_end()),
             NoAnswer::Silent => {
                 broken(format!("gave no answer within {:?} (--answer-time)", self.answer_time))

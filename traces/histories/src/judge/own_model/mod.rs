@@ -66,7 +66,12 @@ impl ModelJudge {
         Object { model, operations, steps, history, budget, stopped: OnceLock::new() }
     }
 
-    fn numbered<R>(&self, object: &Object<'_>, level: Level, work: impl FnOnce(&Numbered<'_>) -> R) -> R {
+    fn numbered<R>(
+        &self,
+        object: &Object<'_>,
+        level: Level,
+        work: impl FnOnce(&Numbered<'_>) -> R,
+    ) -> R {
         let history = object.history;
         let judged = history.operations.iter().zip(0..).filter_map(|(one, place)| {
             let operation = *self.operations.numbers.get(&one.argument)?;
@@ -134,7 +139,8 @@ impl Judge for ModelJudge {
         let limits = Limits { time: Some(options.core_time), ..options.limits.clone() };
         let object = self.object(history, Budget::new(&limits, Some(&options.attention.interrupt)));
         let find = |all: &Numbered<'_>| all.core(contradiction, options.core_time, options);
-        Some(self.numbered(&object, Level::Linearizable, find)).filter(|_| object.stopped.get().is_none())
+        Some(self.numbered(&object, Level::Linearizable, find))
+            .filter(|_| object.stopped.get().is_none())
     }
 
     fn states(&self, history: &History, orders: &[Vec<u32>]) -> Option<KeyStates> {
@@ -148,7 +154,11 @@ impl Judge for ModelJudge {
             if next != states[before] {
                 states.push(next);
             }
-            changes.push(StateChange { operation, before: before as u32, after: states.len() as u32 - 1 });
+            changes.push(StateChange {
+                operation,
+                before: before as u32,
+                after: states.len() as u32 - 1,
+            });
         }
         Some(KeyStates { states: object.describe(&states).ok()?, changes, unexplained: None })
     }

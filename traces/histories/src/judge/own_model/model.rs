@@ -114,5 +114,9 @@ pub(super) fn budget<'a>(options: &JudgeOptions<'a>) -> Budget<'a> {
 pub(super) fn subject(history: &History, place: usize) -> String {
     let operation = &history.operations[place];
     let text = excerpt(&history.description(operation).unwrap_or_default());
-    format!("`{text}` (line {} of {})", history.line_of(place), history.file_of(place).unwrap_or_default())
+    format!(
+        "`{text}` (line {} of {})",
+        history.line_of(place),
+        history.file_of(place).unwrap_or_default()
+    )
 }

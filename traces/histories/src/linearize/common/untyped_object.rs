@@ -22,19 +22,41 @@ pub(crate) trait Untyped: Sync {
     fn prefetch(&self, _operation: u32) {}
 
     /// Returns the object if it runs in another process.
-    fn remote(&self) -> Option<&dyn Remote> { None }
+    fn remote(&self) -> Option<&dyn Remote> {
+        None
+    }
 
     fn key(&self, operation: u32) -> Option<u32>;
-    fn is_read_only(&self, _operation: u32) -> bool { false }
-    fn replaces(&self, _operation: u32) -> bool { false }
-    fn foresees(&self) -> bool { false }
-    fn initial_value(&self) -> Option<u32> { None }
-    fn access(&self, _operation: u32) -> Option<Access> { None }
-    fn discipline(&self) -> Option<Discipline> { None }
-    fn transfer(&self, _operation: u32) -> Option<Transfer> { None }
-    fn growth(&self, _operation: u32) -> Option<Growth<'_>> { None }
-    fn initial_words(&self) -> Option<&[u32]> { None }
-    fn edit(&self, _operation: u32) -> Option<Edit<'_>> { None }
+    fn is_read_only(&self, _operation: u32) -> bool {
+        false
+    }
+    fn replaces(&self, _operation: u32) -> bool {
+        false
+    }
+    fn foresees(&self) -> bool {
+        false
+    }
+    fn initial_value(&self) -> Option<u32> {
+        None
+    }
+    fn access(&self, _operation: u32) -> Option<Access> {
+        None
+    }
+    fn discipline(&self) -> Option<Discipline> {
+        None
+    }
+    fn transfer(&self, _operation: u32) -> Option<Transfer> {
+        None
+    }
+    fn growth(&self, _operation: u32) -> Option<Growth<'_>> {
+        None
+    }
+    fn initial_words(&self) -> Option<&[u32]> {
+        None
+    }
+    fn edit(&self, _operation: u32) -> Option<Edit<'_>> {
+        None
+    }
 
     /// Whether an operation changes nothing and tells nothing about the object, so that no engine needs it.
     fn is_silent(&self, operation: u32) -> bool {

@@ -112,10 +112,14 @@ impl Chooser<'_> {
             }
             let directly = before_pending.map_or(Poll::Ready(None), |last| step(last.state));
             match (next, directly) {
-                (Poll::Pending, _) | (_, Poll::Pending) => _ = first_unknown.get_or_insert(candidate),
+                (Poll::Pending, _) | (_, Poll::Pending) => {
+                    _ = first_unknown.get_or_insert(candidate)
+                }
                 _ if next == directly => {}
                 _ if first_unknown.is_some() => break,
-                (Poll::Ready(next), _) => return Poll::Ready(next.map(|next| (candidate, next, false))),
+                (Poll::Ready(next), _) => {
+                    return Poll::Ready(next.map(|next| (candidate, next, false)));
+                }
             }
         }
         if first_unknown.is_some() { Poll::Pending } else { Poll::Ready(None) }

@@ -52,7 +52,9 @@ pub(super) fn search(
     members: &[u32],
     budget: &mut Allowance<'_>,
 ) -> Outcome {
-    let next = |search: &mut Search<'_>, at: Position| Poll::Ready(search.next(at.state, at.first, at.tried));
+    let next = |search: &mut Search<'_>, at: Position| {
+        Poll::Ready(search.next(at.state, at.first, at.tried))
+    };
     match Search::new(object, history, members).advance(budget, next) {
         Poll::Ready(outcome) => outcome,
         Poll::Pending => unreachable!("an object in this process knows every step"),
@@ -164,7 +166,7 @@ impl<'a> Search<'a> {
             saved: Vec::new(),
             stack: Vec::new(),
             known: ConfigurationSet::new(words + 1),
- paused: Position::default(),
+            paused: Position::default(),
         }
     }
 
