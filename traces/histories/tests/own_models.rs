@@ -88,6 +88,8 @@ fn random_history(functions: &Value, has_ties: bool, random: &mut Rng) -> Histor
         });
         if index > 0 && random.u8(..3) == 0 {
             (line["type"], line["process"]) = ("info".into(), (10 + index).into());
+        } else if random.u8(..4) == 0 {
+            (line["return"], line["process"]) = (1000.into(), (10 + index).into());
         }
         line
     });

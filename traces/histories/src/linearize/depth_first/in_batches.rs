@@ -11,6 +11,7 @@ use std::task::Poll;
 
 use rustc_hash::FxHashSet;
 
+use super::late_returns::Relaxed;
 use super::{Choice, NONE, Position, Search};
 use crate::linearize::common::budget::{Budget, Reason};
 use crate::linearize::common::history::{Entry, PENDING};
@@ -34,19 +35,22 @@ pub(in crate::linearize) fn search(
     budget: &Budget<'_>,
     tell: &mut dyn FnMut(usize, Outcome),
 ) {
-    let mut waiting = parts.iter().map(|members| Search::new(object, history, members)).enumerate();
+let mut relaxed = Relaxed::new(history, parts);
+let mut waiting = 0..parts.len();
     let mut running = Vec::new();
     let mut chooser =
         Chooser { remote, wanted: Vec::new(), candidates: Vec::new(), seen: FxHashSet::default() };
     loop {
-        running.extend(waiting.by_ref().take(MOST_SEARCHES - running.len()));
+        let starting = waiting.by_ref().take(MOST_SEARCHES - running.len());
+running.extend(starting.map(|part| (part, Search::new(object, &relaxed.history, &parts[part]))));
         let mut index = 0;
         while let Some((part, search)) = running.get_mut(index) {
             match chooser.take_turn(search, budget) {
                 Poll::Pending => index += 1,
-                Poll::Ready(order @ Outcome::Linearizable(_)) => {
-                    tell(running.swap_remove(index).0, order);
-                }
+Poll::Ready(Outcome::Linearizable(order)) => match relaxed.complete(object, &parts[*part], order) {
+Some(order) => tell(running.swap_remove(index).0, Outcome::Linearizable(order)),
+None => *search = Search::new(object, &relaxed.history, &parts[*part]),
+},
                 Poll::Ready(last) => return tell(*part, last),
             }
         }
@@ -54,7 +58,7 @@ pub(in crate::linearize) fn search(
             Some((part, _)) if let Err(reason) = chooser.ask(budget) => {
                 return tell(*part, Outcome::Unknown(reason));
             }
-            None if waiting.len() == 0 => return,
+            None if waiting.is_empty() => return,
             _ => {}
         }
     }

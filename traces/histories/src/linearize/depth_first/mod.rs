@@ -23,6 +23,7 @@
 //! - Among equal pending operations, the search takes the one that was called first.
 
 pub(super) mod in_batches;
+mod late_returns;
 pub(super) mod step_cache;
 
 use std::hash::{BuildHasher, Hasher};
