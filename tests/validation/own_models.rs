@@ -117,7 +117,7 @@ fn nothing_is_passed_over_in_silence() {
     ] {
         assert_refused(&THREE.replace(old, new), "", "", words);
     }
-    assert_eq!(validate(&THREE.replace("ok", "info"), "", "").0, 3);
+    assert_eq!(validate(&THREE.replace(r#""ok""#, r#""info""#), "", "").0, 3);
 }
 
 #[test]

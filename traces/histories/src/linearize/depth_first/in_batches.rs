@@ -35,22 +35,28 @@ pub(in crate::linearize) fn search(
     budget: &Budget<'_>,
     tell: &mut dyn FnMut(usize, Outcome),
 ) {
-let mut relaxed = Relaxed::new(history, parts);
-let mut waiting = 0..parts.len();
+    let mut relaxed = Relaxed::new(history, parts);
+    let mut waiting = 0..parts.len();
     let mut running = Vec::new();
     let mut chooser =
         Chooser { remote, wanted: Vec::new(), candidates: Vec::new(), seen: FxHashSet::default() };
     loop {
         let starting = waiting.by_ref().take(MOST_SEARCHES - running.len());
-running.extend(starting.map(|part| (part, Search::new(object, &relaxed.history, &parts[part]))));
+        running.extend(
+            starting.map(|part| (part, Search::new(object, &relaxed.history, &parts[part]))),
+        );
         let mut index = 0;
         while let Some((part, search)) = running.get_mut(index) {
             match chooser.take_turn(search, budget) {
                 Poll::Pending => index += 1,
-Poll::Ready(Outcome::Linearizable(order)) => match relaxed.complete(object, &parts[*part], order) {
-Some(order) => tell(running.swap_remove(index).0, Outcome::Linearizable(order)),
-None => *search = Search::new(object, &relaxed.history, &parts[*part]),
-},
+                Poll::Ready(Outcome::Linearizable(order)) => {
+                    match relaxed.complete(object, &parts[*part], order) {
+                        Some(order) => {
+                            tell(running.swap_remove(index).0, Outcome::Linearizable(order))
+                        }
+                        None => *search = Search::new(object, &relaxed.history, &parts[*part]),
+                    }
+                }
                 Poll::Ready(last) => return tell(*part, last),
             }
         }

@@ -19,7 +19,8 @@ impl<'a> Relaxed<'a> {
     pub fn new(recorded: &'a [Entry<u32>], parts: &[Vec<u32>]) -> Relaxed<'a> {
         let mut history = recorded.to_vec();
         for members in parts {
-            let mut calls = Vec::from_iter(members.iter().map(|&place| recorded[place as usize].call));
+            let mut calls =
+                Vec::from_iter(members.iter().map(|&place| recorded[place as usize].call));
             calls.sort_unstable();
             let Some(&[recent, .., last]) = calls.last_chunk::<LAST_CALLS>() else { continue };
             for &place in members {
@@ -33,12 +34,18 @@ impl<'a> Relaxed<'a> {
     }
 
     /// Appends the operations that an order lacks. Those that do not fit get their returns back, for another search.
-    pub fn complete(&mut self, object: &dyn Untyped, members: &[u32], mut order: Vec<u32>) -> Option<Vec<u32>> {
+    pub fn complete(
+        &mut self,
+        object: &dyn Untyped,
+        members: &[u32],
+        mut order: Vec<u32>,
+    ) -> Option<Vec<u32>> {
         if order.len() == members.len() {
             return Some(order);
         }
         let mut states = object.states();
-        let mut step = |state, place: u32| states.step(state, self.recorded[place as usize].operation);
+        let mut step =
+            |state, place: u32| states.step(state, self.recorded[place as usize].operation);
         let mut state = order.iter().try_fold(0, |state, &place| step(state, place))?;
         let taken = FxHashSet::from_iter(order.iter().copied());
         let mut all_fit = true;
