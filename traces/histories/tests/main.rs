@@ -5,6 +5,7 @@ mod appended_texts_and_logs;
 mod collections;
 mod common;
 mod consistency_levels;
+mod counters;
 mod differences;
 mod first_violations;
 mod generated_histories;

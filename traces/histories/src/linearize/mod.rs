@@ -11,6 +11,7 @@
 //!   ([`Engine::Versions`]);
 //! - queues and stacks into which every element is put once: sorting ([`Engine::Queue`], [`Engine::Stack`]);
 //! - sets that only grow: sorting ([`Engine::Growing`]);
+//! - counters: a search of their own, which reports count as [`Engine::DepthFirst`];
 //! - any registers: a frontier of configurations ([`Engine::Frontier`]);
 //! - any [`Object`]: a depth-first search ([`Engine::DepthFirst`]).
 //!
@@ -20,6 +21,7 @@
 
 mod collections;
 pub(crate) mod common;
+mod counter;
 mod depth_first;
 mod levels;
 mod minimal_core;
@@ -402,6 +404,9 @@ fn judge(
     }
     if let Some(decided) = by_sorting(object, history, members, budget) {
         return decided;
+    }
+    if let Some(outcome) = counter::decide(object, history, members, budget) {
+        return (outcome, Engine::DepthFirst);
     }
     if let Err(reason) = budget.check_before(0..members.len()) {
         return (Outcome::Unknown(reason), Engine::DepthFirst);

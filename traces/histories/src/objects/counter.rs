@@ -46,6 +46,14 @@ impl Object for Counter {
         Some(call.key)
     }
 
+    fn initial_count(&self) -> Option<i64> {
+        Some(self.initial)
+    }
+
+    fn addition(&self, call: &Call) -> Option<(i64, Option<i64>)> {
+        Some((call.add, call.result))
+    }
+
     fn without_result(&self, call: &Call) -> Option<Call> {
         (!call.is_read).then_some(Call { result: None, ..*call })
     }

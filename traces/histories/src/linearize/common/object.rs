@@ -114,6 +114,18 @@ pub trait Object: Sync {
     fn growth<'a>(&self, _operation: &'a Self::Operation) -> Option<Growth<'a>> {
         None
     }
+
+    /// The count that every key has at first. Only for the built-in counter.
+    #[doc(hidden)]
+    fn initial_count(&self) -> Option<i64> {
+        None
+    }
+
+    /// The number that the operation adds to a counter, and the count afterwards if the operation returned it.
+    #[doc(hidden)]
+    fn addition(&self, _operation: &Self::Operation) -> Option<(i64, Option<i64>)> {
+        None
+    }
 }
 
 /// The order in which elements are taken out.

@@ -31,6 +31,14 @@ pub(crate) trait Untyped: Sync {
     fn initial_words(&self) -> Option<&[u32]>;
     fn edit(&self, operation: u32) -> Option<Edit<'_>>;
 
+    fn initial_count(&self) -> Option<i64> {
+        None
+    }
+
+    fn addition(&self, _operation: u32) -> Option<(i64, Option<i64>)> {
+        None
+    }
+
     /// Whether an operation changes nothing and tells nothing about the object, so that no engine needs it.
     fn is_silent(&self, operation: u32) -> bool {
         self.access(operation) == Some(Access::Nothing)
@@ -210,6 +218,14 @@ impl<T: Object> Untyped for Typed<'_, T> {
 
     fn growth(&self, operation: u32) -> Option<Growth<'_>> {
         self.object.growth(self.operation(operation))
+    }
+
+    fn initial_count(&self) -> Option<i64> {
+        self.object.initial_count()
+    }
+
+    fn addition(&self, operation: u32) -> Option<(i64, Option<i64>)> {
+        self.object.addition(self.operation(operation))
     }
 
     fn initial_words(&self) -> Option<&[u32]> {
