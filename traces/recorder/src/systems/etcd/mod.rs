@@ -225,6 +225,7 @@ impl Server for Members {
             cluster.push(format!("{}=http://127.0.0.1:{advertised}", Plan::node_name(owner)));
         }
         let cluster = cluster.join(",");
+        let help = printed(PROGRAM, &["--help"]).unwrap_or_default();
         let member = |(node, [client, peer, advertised]): (usize, &[u16; 3])| {
             let endpoint = format!("127.0.0.1:{client}");
             let data = live::process::Node::data(&layout.directories[node]);
@@ -254,7 +255,10 @@ impl Server for Members {
                 // seconds. Without this check, a member that has lost its data can return sooner.
                 "--strict-reconfig-check=false",
             ];
-            let settings = layout.settings.iter().map(|(name, value)| format!("--{name}={value}"));
+            let settings = layout
+                .settings
+                .iter()
+                .map(|(name, value)| format!("{}={value}", flag(name, &help)));
             Member {
                 command: command.into_iter().map(str::to_owned).chain(settings).collect(),
                 endpoint,
@@ -336,6 +340,16 @@ impl Server for Members {
     }
 }
 
+/// Spells a flag as the installed etcd does. Version 3.6 has dropped the prefix `experimental-` from many flags, and
+/// 3.7 refuses it.
+fn flag(name: &str, help: &str) -> String {
+    let stem = name.trim_start_matches("experimental-");
+    let is_listed =
+        |flag: &String| help.lines().any(|line| line.split_whitespace().next() == Some(flag));
+    let spellings = [format!("--{stem}"), format!("--experimental-{stem}")];
+    spellings.into_iter().find(is_listed).unwrap_or_else(|| format!("--{name}"))
+}
+
 /// Finds the node that sent a request, from the port of its address in the header `X-PeerURLs`.
 fn who_dials(bytes: &[u8], advertised: &[u16]) -> Option<usize> {
     let text = String::from_utf8_lossy(bytes).to_ascii_lowercase();
@@ -347,6 +361,18 @@ fn who_dials(bytes: &[u8], advertised: &[u16]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_flag_is_spelled_as_the_installed_version_lists_it() {
+        let old = "  --experimental-batch 1000\n    Use --batch soon.\n  --batch-size 1\n";
+        let new = "  --batch 1000\n";
+        for name in ["batch", "experimental-batch"] {
+            assert_eq!(flag(name, old), "--experimental-batch");
+            assert_eq!(flag(name, &[old, new].concat()), "--batch");
+            assert_eq!(flag(name, new), "--batch");
+            assert_eq!(flag(name, ""), format!("--{name}"));
+        }
+    }
 
     #[test]
     fn the_connecting_member_is_identified_by_its_request() {
