@@ -21,7 +21,8 @@ export function leadersOnAxis(accounts, logsClock, history) {
 }
 
 function hasWholeSeconds({ leaders }) {
-  return leaders.length > 0 && leaders.every(({ from }) => from.time?.endsWith('.000'));
+  return leaders.some((period) => period.most_seconds > period.seconds)
+    || (leaders.length > 0 && leaders.every(({ from }) => from.time?.endsWith('.000')));
 }
 
 function placedAccount(account, logsClock, history) {

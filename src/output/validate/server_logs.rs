@@ -204,10 +204,11 @@ impl ServerLogs {
         let mut text =
             alarms.strip_prefix('\n').map(|alarms| format!("{alarms}\n")).unwrap_or_default();
         text += &fact("format", report.format);
-        text += &fact(
-            "logs",
-            &format!("{}{of}; {explained} explained", counted(report.lines, report.unit)),
-        );
+        let logs = match report.lines {
+            0 => format!("no {} was checked", report.unit),
+            lines => format!("{}{of}; {explained} explained", counted(lines, report.unit)),
+        };
+        text += &fact("logs", &logs);
         if report.skipped > 0 {
             let others = counted(report.skipped, &format!("other {}", report.unit));
             text += &fact("skipped", &format!("{others}, about nothing that the model has"));

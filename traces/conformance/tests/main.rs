@@ -21,4 +21,5 @@ mod stops;
 mod subsets;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod tikv_cluster;
+mod times;
 mod troubles;

@@ -191,13 +191,13 @@ fn the_nearest_unknown_error_is_quoted_without_passwords() {
 #[test]
 fn stops_and_panics_end_a_reign() {
     for (line, words) in [
-        (zap("info", "16:30", "Got signal to exit"), "for 88 s, and was stopped"),
+        (zap("info", "16:30", "Got signal to exit"), "for 88 to 89 s, and was stopped"),
         (
             "2026-03-09 08:16:30 N | pkg/osutil: received terminated signal, shutting down..."
                 .to_owned(),
-            "for 88 s, and was stopped",
+            "for 88 to 89 s, and was stopped",
         ),
-        (zap("info", "16:30", "closing etcd server"), "for 88 s, and was stopped"),
+        (zap("info", "16:30", "closing etcd server"), "for 88 to 89 s, and was stopped"),
         ("panic: runtime error: index out of range".to_owned(), "for at most 89 s, and went down"),
     ] {
         let sentence = first_reign(with_last_words(&line)).sentence;

@@ -3,7 +3,7 @@
 use base::pace::Pace;
 use base::sort::SharedSort;
 
-use crate::input::timestamps::{SECOND, Time};
+use crate::input::timestamps::{SECOND, Slack, Time};
 use crate::lines::observation::{Kind, Observation};
 use crate::lines::observed_cluster::Cluster;
 
@@ -43,7 +43,10 @@ pub(super) fn set_times(cluster: &mut Cluster, has_times: bool, pace: &Pace<'_>)
     }
     ranked.sort_cold_by_key(|(rank, _)| *rank);
     // A whole second would look like the time of a coarse clock.
-    (1..).zip(ranked).for_each(|(position, (_, line))| line.time = position * TICK + 1);
+    for (position, (_, line)) in (1..).zip(ranked) {
+        line.time = position * TICK + 1;
+        line.slack = Slack::NONE;
+    }
 }
 
 fn phase_of(line: &Observation, has_leader: bool) -> Phase {

@@ -2,7 +2,7 @@
 
 use super::reigns::Reign;
 use super::timeline::{DETECTION, Timeline};
-use crate::input::timestamps::{SECOND, Time, latest};
+use crate::input::timestamps::{SECOND, Time};
 use crate::lines::observation::{Kind, Observation};
 
 /// A server that misses the leader this shortly before the next one wins has missed it for good.
@@ -73,7 +73,7 @@ fn seekers<'a>(reign: &Reign<'_>, lines: &[&'a Observation]) -> Vec<Seeker<'a>> 
 
 /// Returns whether a line shows a follower without this leader, and is not still about the leader before.
 fn misses(line: &Observation, reign: &Reign<'_>) -> bool {
-    let is_at_election = reign.begin.leader().is_some() && line.time <= latest(reign.begin.time);
+    let is_at_election = reign.begin.leader().is_some() && line.time <= reign.begin.latest();
     let is_old = line.term.is_some()
         && (line.term < reign.term || line.term == reign.term && is_at_election);
     (line.kind == Kind::LosesLeader || line.is_candidacy())

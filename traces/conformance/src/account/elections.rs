@@ -11,7 +11,7 @@ use super::Outcome;
 use super::campaigns::{Campaign, own};
 use super::timeline::{AT_ONCE, DETECTION};
 use crate::cluster::log_tree::Term;
-use crate::input::timestamps::{SECOND, Time, latest};
+use crate::input::timestamps::{SECOND, Time};
 use crate::lines::glossary::Id;
 use crate::lines::observation::{Answer, Kind, Observation};
 use crate::lines::observed_cluster::Cluster;
@@ -91,7 +91,7 @@ fn add_answer<'a>(
     cluster: &Cluster,
 ) {
     let new = Campaign::new(candidate, line, None);
-    let next = campaigns.partition_point(|campaign| campaign.begin.time <= latest(line.time));
+    let next = campaigns.partition_point(|campaign| campaign.begin.time <= line.latest());
     let by_term = || around(next, campaigns).find(|at| campaigns[*at].term == new.term);
     let by_time = next.checked_sub(1).filter(|at| {
         let last = &campaigns[*at];

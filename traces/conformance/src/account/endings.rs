@@ -7,7 +7,7 @@ use super::desertion::{self, Desertion};
 use super::peers::Peers;
 use super::reigns::Reign;
 use super::timeline::{AT_ONCE, DETECTION, Timeline};
-use crate::input::timestamps::{SECOND, Time, latest};
+use crate::input::timestamps::{SECOND, Slack, Time};
 use crate::lines::observation::{Kind, Observation, Role};
 use crate::lines::spool::Place;
 use crate::lines::trouble::Trouble;
@@ -22,12 +22,20 @@ const SHORTEST_TIMEOUT: Time = SECOND / 10;
 #[derive(Clone, Copy)]
 pub(super) struct Point {
     pub time: Time,
+    pub slack: Slack,
     pub place: Place,
+}
+
+impl Point {
+    /// `time` is that of the trouble on the common clock.
+    pub(super) fn of_trouble(time: Time, trouble: &Trouble) -> Point {
+        Point { time, slack: trouble.slack, place: trouble.place }
+    }
 }
 
 impl From<&Observation> for Point {
     fn from(line: &Observation) -> Point {
-        Point { time: line.time, place: line.place }
+        Point { time: line.time, slack: line.slack, place: line.place }
     }
 }
 
@@ -93,7 +101,7 @@ struct Inquest<'t, 'a> {
 
 impl<'t, 'a> Inquest<'t, 'a> {
     fn new(timeline: &'t Timeline<'a>, reign: &'t Reign<'a>, next: Option<&'t Reign<'a>>) -> Self {
-        let until = next.map_or(timeline.last().time + DETECTION, |next| latest(next.begin.time));
+        let until = next.map_or(timeline.last().time + DETECTION, |next| next.begin.latest());
         let falls_silent = reign.after.is_none_or(Observation::is_start);
         let last_word = reign.own.iter().rfind(|line| !line.is_preamble()).filter(|_| falls_silent);
         let steps_down =
@@ -119,11 +127,11 @@ impl<'t, 'a> Inquest<'t, 'a> {
         );
         let death = self.death(missed.map(|missed| missed.line.time));
         let (cause, clue) = self.cause(death.is_some());
-        let point = |(time, trouble): (Time, &Trouble)| Point { time, place: trouble.place };
-        let dated_death = death.filter(|(_, trouble)| trouble.has_own_time).map(point);
+        let point = |(time, trouble): (Time, &Trouble)| Point::of_trouble(time, trouble);
+        let dated_death = death.filter(|(_, trouble)| trouble.has_own_time()).map(point);
         let own = self.resignation.map(Point::from).or(dated_death);
         let (at, dating) = match (own, self.upper_bound(cause, missed, own.is_none())) {
-            (Some(own), bound) if bound.is_none_or(|line| own.time <= latest(line.time)) => {
+            (Some(own), bound) if bound.is_none_or(|line| own.time <= line.latest()) => {
                 (own, self.dating(own.time, cause))
             }
             (_, Some(line)) => (line.into(), Dating::AtLatest),

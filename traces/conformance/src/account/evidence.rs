@@ -10,7 +10,7 @@ use super::motives::Motive;
 use super::reigns::Reign;
 use super::timeline::{AT_ONCE, DETECTION, Timeline};
 use super::{Cause, Outcome};
-use crate::input::timestamps::{SECOND, Time, latest};
+use crate::input::timestamps::{SECOND, Time};
 use crate::lines::glossary::Id;
 use crate::lines::observation::{Kind, Observation};
 use crate::lines::trouble::{Problem, Trouble, Weight};
@@ -98,9 +98,9 @@ pub(super) fn of_election<'a>(
         },
         event: if has_failed { end } else { begin },
         until: match has_failed {
-            true if campaign.has_ended => latest(end),
+            true if campaign.has_ended => campaign.end.latest(),
             true => end + DETECTION,
-            false => latest(begin),
+            false => campaign.begin.latest(),
         },
         suspect: Some(campaign.winner.filter(|_| has_failed).unwrap_or(campaign.candidate))
             .filter(|_| lacks_peers || is_unexplained),
@@ -124,7 +124,7 @@ impl Search {
             Weight::Cause => true,
             // The later end of a bystander is a consequence at most.
             Weight::Fatal | Weight::Alarm => {
-                is_suspect || self.lacks_peers || time < self.event + AT_ONCE
+                is_suspect || self.lacks_peers || time <= self.event + AT_ONCE / 2
             }
         }
     }
@@ -184,8 +184,11 @@ pub(super) fn lost_peers<'a>(
     };
     let time = campaign.begin.time;
     let mut found = Vec::<&Observation>::new();
-    for line in
-        timeline.between(since.max(time - JUST_BEFORE), latest(time)).iter().rev().take(MOST_LINES)
+    for line in timeline
+        .between(since.max(time - JUST_BEFORE), campaign.begin.latest())
+        .iter()
+        .rev()
+        .take(MOST_LINES)
     {
         if line.kind == Kind::LosesPeer
             && matters(line)

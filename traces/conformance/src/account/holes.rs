@@ -85,7 +85,7 @@ pub(super) fn forget_doubtful_terms(cluster: &mut Cluster) {
     for lines in cluster.logs.values_mut() {
         let mut candidacy = None;
         for line in lines {
-            let limit = if line.time % SECOND == 0 { SECOND } else { QUICK_WIN };
+            let limit = if line.has_whole_seconds() { SECOND } else { QUICK_WIN };
             if line.is_claim()
                 && line.is_guessed
                 && candidacy.is_some_and(|time| line.time - time > limit)

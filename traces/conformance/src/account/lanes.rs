@@ -61,8 +61,8 @@ pub(super) fn roles(
 fn death(timeline: &Timeline<'_>, last: &Observation, until: Time) -> Option<Point> {
     let mut troubles = timeline.cluster.troubles(last.author, last.time, until);
     let (time, trouble) =
-        troubles.find(|(_, one)| timeline.has_times && one.ends_server() && one.has_own_time)?;
-    Some(Point { time, place: trouble.place })
+        troubles.find(|(_, one)| timeline.has_times && one.ends_server() && one.has_own_time())?;
+    Some(Point::of_trouble(time, trouble))
 }
 
 /// Returns the name of a role in JSON.

@@ -13,6 +13,7 @@ mod endings;
 mod evidence;
 mod holes;
 mod lanes;
+mod lengths;
 mod motives;
 mod networks;
 mod peers;
@@ -80,6 +81,10 @@ pub struct Period {
     pub until: Option<Moment>,
     /// The length, if the period has ended.
     pub seconds: Option<f64>,
+    /// The least length that the times of the two lines allow, which may have only whole seconds.
+    pub least_seconds: Option<f64>,
+    /// The greatest such length; `None` also if the last line has no time.
+    pub most_seconds: Option<f64>,
     /// Without a leader: whether the lines show that nobody led. With one: whether `from` and `until` are the ends of
     /// its reign, and not only the times at which somebody noticed them.
     pub is_certain: bool,

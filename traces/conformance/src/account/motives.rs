@@ -4,7 +4,7 @@ use super::campaigns::Campaign;
 use super::endings::{End, Tenure};
 use super::timeline::{AT_ONCE, DETECTION, Timeline};
 use super::{Cause, Outcome};
-use crate::input::timestamps::{SECOND, Time, latest};
+use crate::input::timestamps::{SECOND, Time};
 use crate::lines::glossary::Id;
 use crate::lines::observation::{Kind, Observation};
 
@@ -52,7 +52,8 @@ pub(super) fn of<'a>(
 /// Returns the last known reign before a campaign.
 fn former<'t, 'a>(campaign: &Campaign<'_>, tenures: &'t [Tenure<'a>]) -> Option<&'t Tenure<'a>> {
     let time = campaign.begin.time;
-    let earlier = &tenures[..tenures.partition_point(|one| one.reign.begin.time <= latest(time))];
+    let earlier =
+        &tenures[..tenures.partition_point(|one| one.reign.begin.time <= campaign.begin.latest())];
     earlier.iter().rfind(|Tenure { reign, .. }| match (reign.term, campaign.term) {
         (Some(old), Some(new)) => old < new,
         _ => reign.begin.time < time || reign.begin.leader().is_none(),
@@ -85,8 +86,10 @@ fn leads_to(end: &End<'_>, campaign: &Campaign<'_>) -> bool {
             end.clue.is_some_and(|order| (time - order.time).abs() <= HANDOVER)
         }
         Cause::Transfer => campaign.outcome == Outcome::Won && !campaign.has_timed_out,
-        Cause::LeaderDown => end.at.time <= latest(time) + AT_ONCE,
-        Cause::LostQuorum | Cause::Removed | Cause::Storage => end.at.time <= latest(time),
+        Cause::LeaderDown => end.at.time <= campaign.begin.latest() + AT_ONCE,
+        Cause::LostQuorum | Cause::Removed | Cause::Storage => {
+            end.at.time <= campaign.begin.latest()
+        }
         Cause::Deposed => end.at.time + MESSAGE_DELAY < time,
         _ => false,
     }

@@ -6,10 +6,11 @@ use base::sort::SharedSort;
 use super::campaigns::Campaign;
 use super::endings::{Dating, Point, Tenure};
 use super::evidence::Cited;
+use super::lengths::Length;
 use super::peers::Peers;
 use super::timeline::Timeline;
 use super::vacancies::{Office, Span};
-use super::words::{Words, duration};
+use super::words::Words;
 use super::{Account, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange};
 use super::{
     clock, elections, endings, evidence, holes, lanes, motives, networks, reigns, vacancies,
@@ -80,9 +81,11 @@ impl<'a> Teller<'a> {
         let last = Point::from(self.timeline.last());
         let end =
             spans.last().map(|span| span.from).filter(|from| from.time > last.time).unwrap_or(last);
-        let total = |is_it: fn(Office<'_>) -> bool| -> Time {
+        let total = |is_it: fn(Office<'_>) -> bool| {
             let chosen = spans.iter().filter(|span| is_it(span.office));
-            chosen.map(|span| span.until.unwrap_or(end).time - span.from.time).sum()
+            chosen
+                .map(|span| Length::between(span.from, span.until.unwrap_or(end)))
+                .fold(Length::ZERO, Length::plus)
         };
         let leaderless = total(|office| office.is_vacant());
         let unknown = total(|office| matches!(office, Office::Unknown));
@@ -100,8 +103,8 @@ impl<'a> Teller<'a> {
                 (true, false) => "as-written",
             },
             end: self.moment(end),
-            leaderless_seconds: self.seconds(leaderless),
-            unknown_seconds: self.seconds(unknown),
+            leaderless_seconds: self.seconds(leaderless.nominal),
+            unknown_seconds: self.seconds(unknown.nominal),
             omitted: (spans.len() - leaders.len() + rows.len() - elections.len()) as u64,
             leaders,
             elections,
@@ -111,7 +114,7 @@ impl<'a> Teller<'a> {
     }
 
     fn moment(&self, point: impl Into<Point>) -> Moment {
-        let Point { time, place } = point.into();
+        let Point { time, place, .. } = point.into();
         Moment {
             time: self.timeline.has_times.then(|| timestamps::text(time)),
             offset: (time - self.timeline.lines[0].time) as f64 / SECOND as f64,
@@ -131,25 +134,24 @@ impl<'a> Teller<'a> {
         servers.0.iter().map(|server| self.id(*server)).collect()
     }
 
-    fn summary(&self, elections: usize, end: Point, leaderless: Time, unknown: Time) -> String {
+    fn summary(&self, elections: usize, end: Point, leaderless: Length, unknown: Length) -> String {
         let counted = |count: usize, noun| match count {
             0 => format!("no known {noun}"),
             1 => format!("1 {noun}"),
             _ => format!("{count} {noun}s"),
         };
-        let length = self.words.lasting("in", end.time - self.timeline.lines[0].time);
+        let length = self.words.lasting("in", Length::between(self.timeline.lines[0], end));
         let mut text = format!(
             "{} and {}{length}",
             counted(self.tenures.len(), "leader"),
             counted(elections, "election")
         );
         text[..1].make_ascii_uppercase();
-        if self.timeline.has_times && leaderless > 0 {
-            text += &format!("; {} without a leader", duration(leaderless));
+        if self.timeline.has_times && leaderless.nominal > 0 {
+            text += &format!("; {leaderless} without a leader");
         }
-        if self.timeline.has_times && unknown > 0 {
-            text +=
-                &format!("; for {}, the lines do not show whether anybody led", duration(unknown));
+        if self.timeline.has_times && unknown.nominal > 0 {
+            text += &format!("; for {unknown}, the lines do not show whether anybody led");
         }
         let logs = &self.timeline.cluster.logs;
         if self.timeline.mentioned.iter().filter(|id| !logs.contains_key(id)).count() >= logs.len()
@@ -160,14 +162,16 @@ impl<'a> Teller<'a> {
     }
 
     fn period(&self, span: &Span<'a>) -> Period {
-        let length = span.until.map(|until| until.time - span.from.time);
+        let length = span.until.map(|until| Length::between(span.from, until));
 
         let gap = Period {
             server: None,
             term: None,
             from: self.moment(span.from),
             until: span.until.map(|until| self.moment(until)),
-            seconds: length.and_then(|length| self.seconds(length)),
+            seconds: length.and_then(|length| self.seconds(length.nominal)),
+            least_seconds: length.and_then(|length| self.seconds(length.least)),
+            most_seconds: length.and_then(|length| self.seconds(length.most?)),
             is_certain: span.office.is_vacant(),
             ended: None,
             sentence: self.words.gap(span.office, length),
@@ -228,7 +232,7 @@ impl<'a> Teller<'a> {
     fn quote(&self, Cited { server, time, trouble, is_certain }: Cited<'_>) -> Clue {
         let sentence = trouble.sentence(&self.words.name(server));
         Clue {
-            moment: self.moment(Point { time, place: trouble.place }),
+            moment: self.moment(Point::of_trouble(time, trouble)),
             is_warning: !is_certain,
             problem: trouble.problem.map(|problem| problem.name),
             sentence: if is_certain { sentence } else { format!("possible cause: {sentence}") },

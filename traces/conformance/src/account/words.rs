@@ -2,13 +2,13 @@
 
 use super::campaigns::Campaign;
 use super::endings::{Dating, End, Tenure};
+use super::lengths::Length;
 use super::motives::Motive;
 use super::networks::Star;
 use super::peers::Peers;
 use super::vacancies::Office;
 use super::{Cause, Outcome};
 use crate::cluster::log_tree::Term;
-use crate::input::timestamps::{SECOND, Time};
 use crate::lines::glossary::Id;
 use crate::lines::observation::{Answer, Kind, Observation};
 use crate::lines::observed_cluster::{Cluster, Labels};
@@ -20,18 +20,6 @@ pub(super) struct Words<'a> {
     unit: &'static str,
     has_times: bool,
     may_lack_lines: bool,
-}
-
-pub(super) fn duration(time: Time) -> String {
-    match time.max(0) as f64 / SECOND as f64 {
-        0.0 => "a moment".to_owned(),
-        seconds @ ..0.9995 => format!("{:.0} ms", (seconds * 1000.0).max(1.0)),
-        seconds @ ..10.0 => format!("{seconds:.1} s"),
-        seconds @ ..120.0 => format!("{seconds:.0} s"),
-        seconds @ ..7200.0 => format!("{:.0} minutes", seconds / 60.0),
-        seconds @ ..172_800.0 => format!("{:.0} hours", seconds / 3600.0),
-        seconds => format!("{:.0} days", seconds / 86_400.0),
-    }
 }
 
 impl<'a> Words<'a> {
@@ -57,8 +45,8 @@ impl<'a> Words<'a> {
     }
 
     /// Returns a duration after some words, if the lines have times.
-    pub(super) fn lasting(&self, words: &str, time: Time) -> String {
-        if self.has_times { format!(" {words} {}", duration(time)) } else { String::new() }
+    pub(super) fn lasting(&self, words: &str, length: Length) -> String {
+        if self.has_times { format!(" {words} {length}") } else { String::new() }
     }
 
     /// Returns some words with a list of servers, if there are any.
@@ -66,7 +54,7 @@ impl<'a> Words<'a> {
         if servers.0.is_empty() { String::new() } else { format!("{words} {}", self.list(servers)) }
     }
 
-    pub(super) fn gap(&self, office: Office<'_>, length: Option<Time>) -> String {
+    pub(super) fn gap(&self, office: Office<'_>, length: Option<Length>) -> String {
         let length =
             length.map_or(" until the logs end".to_owned(), |length| self.lasting("for", length));
         match office {
@@ -94,14 +82,16 @@ impl<'a> Words<'a> {
                     "; no line shows until when"
                 };
         };
-        let length = end.at.time - begin.time;
+        let length = Length::between(begin, end.at);
         let how = self.ending(end);
-        let later = if length > 0 { self.lasting("after", length) } else { String::new() };
+        let later = if length.nominal > 0 { self.lasting("after", length) } else { String::new() };
         match end.dating {
             Dating::Exact if begin.is_claim() => head + &self.lasting("for", length) + &how,
-            Dating::AtLatest if begin.is_claim() && length == 0 => head + " briefly" + &how,
+            Dating::AtLatest if begin.is_claim() && length.most == Some(0) => {
+                head + " briefly" + &how
+            }
             Dating::AtLatest if begin.is_claim() => {
-                head + &self.lasting("for at most", length) + &how
+                head + &self.lasting("for", Length { least: 0, ..length }) + &how
             }
             Dating::Exact | Dating::AtLatest if how.is_empty() => {
                 format!("{head}, and lost its office")
@@ -183,7 +173,7 @@ impl<'a> Words<'a> {
                 let first = if why.is_empty() { "" } else { ", the first" };
                 format!(
                     "began {count} {kind}s{}{first}",
-                    self.lasting("in", campaign.end.time - campaign.begin.time)
+                    self.lasting("in", Length::between(campaign.begin, campaign.end))
                 )
             }
         };
@@ -197,7 +187,7 @@ impl<'a> Words<'a> {
             if winner == campaign.candidate { String::new() } else { self.name(winner) + " " };
         let votes = self.clause(" with", &campaign.granted);
         let wait = match campaign.is_joint() {
-            true => self.lasting("for", campaign.end.time - campaign.begin.time),
+            true => self.lasting("for", Length::between(campaign.begin, campaign.end)),
             false => String::new(),
         };
         let main = match campaign.outcome {

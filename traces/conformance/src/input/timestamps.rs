@@ -19,9 +19,44 @@ const MONTHS: [&[u8]; 12] = [
 #[derive(Clone, Copy)]
 pub(crate) struct Stamp {
     pub time: Time,
+    pub slack: Slack,
     pub has_zone: bool,
     /// Position of the byte after it.
     pub end: usize,
+}
+
+/// How much later than its time a line may have been written.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Slack(u32);
+
+impl Slack {
+    pub(crate) const NONE: Slack = Slack(0);
+    /// For a line that has only the time of an earlier one.
+    pub(crate) const UNKNOWN: Slack = Slack(u32::MAX);
+    const WHOLE_SECOND: Slack = Slack(SECOND as u32);
+
+    pub(crate) fn known(self) -> Option<Time> {
+        (self != Slack::UNKNOWN).then_some(self.0.into())
+    }
+
+    /// Returns whether the line has whole seconds.
+    pub(crate) fn is_coarse(self) -> bool {
+        self != Slack::NONE && self != Slack::UNKNOWN
+    }
+
+    /// Returns the slack of a line with whole seconds that is no earlier than `time`.
+    pub(crate) fn rest_of_second(time: Time) -> Slack {
+        Slack((SECOND - time.rem_euclid(SECOND)) as u32)
+    }
+
+    /// `rest` is the text after the seconds.
+    fn before(rest: &[u8]) -> Slack {
+        if matches!(rest, [b'.' | b',', b'0'..=b'9', ..]) {
+            Slack::NONE
+        } else {
+            Slack::WHOLE_SECOND
+        }
+    }
 }
 
 fn number(text: &[u8]) -> Option<u32> {
@@ -42,6 +77,7 @@ fn stamp(text: &[u8], start: usize) -> Option<Stamp> {
     if seconds > 86_400 || matches!(before.last(), Some(b':' | b'0'..=b'9')) {
         return None;
     }
+    let slack = Slack::before(rest);
     let (fraction, rest) = fraction(rest);
     let zone = match *rest.strip_prefix(b" ").unwrap_or(rest) {
         [b'Z', b'a'..=b'z', ..] => None,
@@ -56,7 +92,7 @@ fn stamp(text: &[u8], start: usize) -> Option<Stamp> {
     };
     let day = date(before).map_or(180, |date| Time::from(date.to_epoch_days()));
     let time = day * DAY + (Time::from(seconds) - 60 * zone.unwrap_or(0)) * SECOND + fraction;
-    Some(Stamp { time, has_zone: zone.is_some(), end: text.len() - rest.len() })
+    Some(Stamp { time, slack, has_zone: zone.is_some(), end: text.len() - rest.len() })
 }
 
 fn fraction(text: &[u8]) -> (Time, &[u8]) {
@@ -90,25 +126,28 @@ fn date(text: &[u8]) -> Option<NaiveDate> {
 /// and is the same in every copy of the line.
 pub(crate) fn of_line(text: &str, position: usize) -> Option<Stamp> {
     let (before, after) = text.split_at(position);
+    let in_json = |stamp: &Stamp| since_1970(before[stamp.end..].split_once('{')?.1);
     stamps(before)
         .last()
+        .map(|stamp| in_json(&stamp).unwrap_or(stamp))
         .or_else(|| since_1970(text))
         .or_else(|| stamps(after).find(|stamp| stamp.time > 365 * DAY))
 }
 
 fn since_1970(text: &str) -> Option<Stamp> {
-    let keys = ["\"ts\":", "\"__REALTIME_TIMESTAMP\":", "\"timeMillis\":", "\"timestamp\":"];
-    let rest = keys.iter().find_map(|key| text.split_once(key))?.1.trim_start_matches([' ', '"']);
+    // The keys of servers come first. A collector may have escaped their quotes.
+    let keys = ["\"ts", "\"timeMillis", "\"__REALTIME_TIMESTAMP", "\"timestamp"];
+    let value = |key| {
+        text.split(key).skip(1).find_map(|rest| rest.trim_start_matches('\\').strip_prefix("\":"))
+    };
+    let rest = keys.into_iter().find_map(value)?.trim_start_matches([' ', '"']);
     let length = rest.bytes().take_while(u8::is_ascii_digit).count();
     let unit =
         [(10, SECOND), (13, 1000), (16, 1)].into_iter().find(|(digits, _)| *digits == length)?.1;
     let time = rest[..length].parse::<Time>().ok()? * unit + fraction(&rest.as_bytes()[length..]).0;
-    Some(Stamp { time, has_zone: true, end: 0 })
-}
-
-/// Returns the latest time at which another server may have logged what came before a line with this time.
-pub(crate) fn latest(time: Time) -> Time {
-    time + if time % SECOND == 0 { SECOND - 1 } else { SECOND / 100 }
+    let slack =
+        if unit == SECOND { Slack::before(&rest.as_bytes()[length..]) } else { Slack::NONE };
+    Some(Stamp { time, slack, has_zone: true, end: 0 })
 }
 
 pub(crate) fn has_year(time: Time) -> bool {
@@ -162,6 +201,8 @@ mod tests {
             r#"{"ts":1772614801.25,"msg":"!"}"#,
             "2026-03-04 09:00:01,250 [Peer/fe80:0:0:0:10:20:30:40:2181] - !",
             "Mar  4 10:00:02 host server[7]: name2026/03/04 09:00:01.25 INFO: !",
+            r#"2026-03-05T00:00:00Z stderr F {"ts":1772614801.25,"msg":"!"}"#,
+            r#"{"time":"2026-03-05T00:00:00Z","log":"{\"ts\":1772614801.25,\"msg\":\"!\"}"}"#,
             "I260304 09:00:01.250000 12 !",
         ] {
             assert_eq!(text(time(line)), "2026-03-04 09:00:01.250", "{line}");

@@ -1,7 +1,7 @@
 //! What a server says about elections, in the same terms for all protocols and products.
 
 use crate::cluster::log_tree::{Index, Term};
-use crate::input::timestamps::Time;
+use crate::input::timestamps::{SECOND, Slack, Time};
 use crate::lines::glossary::Id;
 use crate::lines::spool::Place;
 
@@ -22,6 +22,7 @@ pub struct Observation {
     pub(crate) place: Place,
     /// 0 in a log without times.
     pub(crate) time: Time,
+    pub(crate) slack: Slack,
     /// Whether the line itself names its author.
     pub(crate) is_signed: bool,
     /// Whether its meaning depends on other lines, so that a gap could falsify it.
@@ -149,6 +150,7 @@ impl Kind {
             term: None,
             place,
             time: 0,
+            slack: Slack::NONE,
             is_signed: false,
             is_guessed: false,
         }
@@ -180,6 +182,26 @@ impl Observation {
 
     pub(crate) fn in_term(self, term: impl Into<Option<Term>>) -> Observation {
         Observation { term: term.into(), ..self }
+    }
+
+    /// Moves a line with whole seconds up to the time of an earlier line in the same second.
+    pub(crate) fn follow(&mut self, earlier: Time) {
+        if earlier > self.time && earlier / SECOND == self.time / SECOND && self.has_whole_seconds()
+        {
+            self.time = earlier;
+            self.slack = Slack::rest_of_second(earlier);
+        }
+    }
+
+    /// An export may pad whole seconds with zeros.
+    pub(crate) fn has_whole_seconds(&self) -> bool {
+        self.slack.is_coarse() || self.time % SECOND == 0
+    }
+
+    /// Returns the latest time at which another server may have logged what came before this line.
+    pub(crate) fn latest(&self) -> Time {
+        let rest = if self.has_whole_seconds() { SECOND - 1 - self.time % SECOND } else { 0 };
+        self.time + rest.max(SECOND / 100)
     }
 
     pub(crate) fn is_candidacy(&self) -> bool {

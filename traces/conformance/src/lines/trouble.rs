@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::input::timestamps::Time;
+use crate::input::timestamps::{Slack, Time};
 use crate::lines::glossary::Id;
 use crate::lines::spool::Place;
 
@@ -24,8 +24,7 @@ pub(crate) struct Trouble {
     pub group: Option<Id>,
     pub place: Place,
     pub time: Time,
-    /// False if the time is that of another line, as for a panic.
-    pub has_own_time: bool,
+    pub slack: Slack,
 }
 
 /// The writer of a line.
@@ -111,6 +110,11 @@ const fn cause(name: &'static str, words: &'static str) -> Problem {
 }
 
 impl Trouble {
+    /// Returns false if the time is that of another line, as for a panic.
+    pub(crate) fn has_own_time(&self) -> bool {
+        self.slack != Slack::UNKNOWN
+    }
+
     /// Returns whether a running server ends here. A taken port may only have ended a second process.
     pub(crate) fn ends_server(&self) -> bool {
         self.is_fatal && self.problem != Some(Problem::TAKEN_PORT)

@@ -1,11 +1,12 @@
 //! Describes a system by the tables of its sentences, and reads a line with them.
 
+use std::cell::Cell;
 use std::sync::OnceLock;
 
 use base::pace::Pace;
 
 use super::troubles::{self, Complaint};
-use super::{Marks, Sentence, key_order};
+use super::{Marks, Sentence, wrappers};
 use crate::input::timestamps;
 use crate::lines::glossary::{Glossary, Id};
 use crate::lines::observation::{Kind, NOBODY, Observation};
@@ -61,7 +62,7 @@ impl Dialect {
         let glossary = &mut Glossary::default();
         text.lines().filter(|line| self.searcher().find(line.as_bytes(), 0).is_some()).any(|line| {
             let mut said = Vec::new();
-            self.parse(&key_order::ordered(line), glossary, &mut said);
+            self.parse(&wrappers::ordered(line), glossary, &mut said, &Cell::default());
             said.iter().any(|seen| seen.kind != Kind::Stops) || self.is_alarm(line)
         })
     }
@@ -85,6 +86,7 @@ impl Dialect {
         line: &str,
         glossary: &mut Glossary,
         said: &mut Vec<Observation>,
+        is_torn: &Cell<bool>,
     ) -> Option<usize> {
         let mut start = 0;
         loop {
@@ -92,7 +94,7 @@ impl Dialect {
             let (rule, at) = self.searcher().find(line.as_bytes(), start)?;
             start = at.start + 1;
             let (before, after) = (&line[..at.start], &line[at.end..]);
-            let sentence = &mut Sentence { line, before, after, glossary, implied: said };
+            let sentence = &mut Sentence { line, before, after, glossary, implied: said, is_torn };
             let Some(seen) = self.rules.get(rule).and_then(|(_, read)| read(sentence)) else {
                 continue;
             };
@@ -112,6 +114,7 @@ impl Dialect {
             after: "",
             glossary,
             implied: &mut Vec::new(),
+            is_torn: &Cell::default(),
         })
     }
 }

@@ -10,9 +10,9 @@ use super::sources::{Log, Origin};
 use crate::error::Error;
 use crate::input::files::File;
 use crate::input::rotation;
-use crate::input::timestamps::{self, SECOND, Time};
+use crate::input::timestamps::{self, SECOND, Slack, Time};
 use crate::lines::glossary::{Glossary, Id};
-use crate::lines::observation::{Kind, Observation};
+use crate::lines::observation::Observation;
 use crate::lines::trouble::{Owner, Trouble, Troubles};
 
 /// The lines of one server in one file, oldest first.
@@ -154,7 +154,7 @@ fn owner_amid(signed: &[&Observation], trouble: &Trouble) -> Owner {
 }
 
 /// Puts the oldest line first, and completes times and names. `dated` is a time with a year from any log.
-fn settle(lines: &mut Vec<Observation>, dated: Option<Time>, glossary: &Glossary, pace: &Pace<'_>) {
+fn settle(lines: &mut [Observation], dated: Option<Time>, glossary: &Glossary, pace: &Pace<'_>) {
     let trend = |key: fn(&Observation) -> Option<i64>| -> i64 {
         let keys = || pace.over(&*lines).filter_map(key);
         keys().zip(keys().skip(1)).map(|(one, next)| (next - one).signum()).sum()
@@ -162,25 +162,29 @@ fn settle(lines: &mut Vec<Observation>, dated: Option<Time>, glossary: &Glossary
     let trends = [
         trend(|line| (line.time != 0).then_some(line.time / SECOND)),
         trend(|line| line.term.map(|term| term as i64)),
-        trend(|line| Some(line.time).filter(|time| time % SECOND != 0)),
+        trend(|line| (!line.has_whole_seconds()).then_some(line.time)),
     ];
     if trends < [0; 3] {
         lines.reverse();
         // What one line implies stays before it.
         lines.chunk_by_mut(|one, next| one.place == next.place).for_each(<[_]>::reverse);
+        // The lines above, from which these have their fractions, were later ones.
+        for line in lines.iter_mut().filter(|line| line.slack.is_coarse()) {
+            line.time -= line.time % SECOND;
+            line.slack = Slack::rest_of_second(line.time);
+        }
     }
     let first = lines.iter().map(|line| line.time).find(|time| *time != 0).unwrap_or(0);
     let mut latest = timestamps::near(first, dated.unwrap_or(0));
-    // The leader in a line that has lost its time could be of any run.
-    lines.retain(|line| first == 0 || line.time != 0 || line.kind != Kind::Follows);
     for line in pace.over(lines) {
-        // Some servers write whole seconds in some lines, and fractions in others.
-        let time = timestamps::near(line.time, latest);
-        if time != 0 && time != latest - latest % SECOND {
-            latest = time;
+        if line.time != 0 {
+            line.time = timestamps::near(line.time, latest);
+            line.follow(latest);
+            latest = line.time;
+        } else if latest != 0 {
+            // A line that has lost its time could be of any run.
+            *line = Observation { time: latest, slack: Slack::UNKNOWN, is_guessed: true, ..*line };
         }
-        line.time = latest;
-        line.is_guessed |= time == 0 && latest != 0;
         let usual = |name| glossary.usual(name);
         (line.author, line.peer) = (usual(line.author), line.peer.map(usual));
     }

@@ -7,6 +7,7 @@
 
 mod authors;
 mod clusters;
+mod columns;
 mod contradictions;
 mod dialect;
 mod eras;
@@ -49,6 +50,7 @@ impl Dialect {
         let hosts = hosts::sort(read.logs, &mut read.glossary, files, pace)?;
         let names: Vec<_> = files.iter().map(|file| file.name.clone()).collect();
         let (mut skipped, mut notes) = (read.lines, hosts.notes);
+        notes.append(&mut read.notes);
         let mut gaps = read.gaps;
         logs.is_complete &= !files.iter().any(|file| file.cut.is_found());
         logs.files.clone_from(&names);

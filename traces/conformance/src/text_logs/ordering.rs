@@ -41,8 +41,10 @@ pub(super) fn merge(
     // A line with whole seconds may follow a line with a fraction in the file before.
     for index in 1..stretches.len() {
         let end = stretches[index - 1].last().map_or(0, |line| line.time);
-        let coarse = stretches[index].iter_mut().take_while(|line| line.time == end - end % SECOND);
-        coarse.for_each(|line| line.time = end);
+        let coarse = stretches[index]
+            .iter_mut()
+            .take_while(|line| line.has_whole_seconds() && line.time / SECOND == end / SECOND);
+        coarse.for_each(|line| line.follow(end));
     }
     let mut by_time = pace.collect(stretches.iter().flatten())?;
     by_time.sort_by_key(|line| line.time);

@@ -1,5 +1,7 @@
 //! Takes words and numbers out of a line.
 
+use std::cell::Cell;
+
 use crate::input::timestamps::stamps;
 use crate::lines::glossary::{Glossary, Id};
 use crate::lines::observation::Observation;
@@ -13,6 +15,8 @@ pub(crate) struct Sentence<'a> {
     pub glossary: &'a mut Glossary,
     /// What the line shows besides its main statement, and what happened before that.
     pub implied: &'a mut Vec<Observation>,
+    /// Set if a rule has asked whether the line may be torn, and it may.
+    pub(super) is_torn: &'a Cell<bool>,
 }
 
 impl<'a> Sentence<'a> {
@@ -43,13 +47,17 @@ impl<'a> Sentence<'a> {
 
     /// Returns whether the line may end within a number, or has a further line glued to it, as after a crash.
     pub(crate) fn may_be_torn(&self) -> bool {
-        self.line.ends_with(|c: char| c.is_ascii_digit()) || self.is_glued()
+        self.is_torn.set(self.line.ends_with(|c: char| c.is_ascii_digit()) || self.is_glued());
+        self.is_torn.get()
     }
 
     pub(crate) fn is_glued(&self) -> bool {
         // The fields that a collector puts after the message may have times of their own.
-        let message = self.after.split("\",\"").next().unwrap_or_default();
-        stamps(message).next().is_some()
+        let ends_message = |text: &str| text.contains("\",\"") || text.contains("\" ");
+        self.is_torn.set(
+            stamps(self.after).next().is_some_and(|stamp| !ends_message(&self.after[..stamp.end])),
+        );
+        self.is_torn.get()
     }
 
     /// Returns the server whose number stands after some words.

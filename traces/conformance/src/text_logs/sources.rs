@@ -1,15 +1,16 @@
 //! Reads the sentences and the troubles in files.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use super::dialect::GAP;
 use super::scanning::Marked;
 use super::troubles::{self, Floods, Kept};
-use super::{Dialect, key_order, wrappers};
+use super::{Dialect, wrappers};
 use crate::error::Error;
 use crate::input::files::File;
-use crate::input::timestamps::{self, SECOND, Time};
+use crate::input::timestamps::{self, SECOND, Slack, Stamp, Time};
 use crate::lines::glossary::{Glossary, Id};
 use crate::lines::observation::{Kind, Observation};
 use crate::lines::spool::Place;
@@ -22,6 +23,12 @@ const WARNINGS: usize = 64;
 /// Number of lines, such as those of a stack trace, across which a line without a time takes that of another.
 const FARTHEST_TIME: usize = 100;
 
+/// Number of lines across which a line with whole seconds takes the fraction of another.
+const FARTHEST_FRACTION: u32 = 8;
+
+/// A collector whose time differs more from the server's does not show when a line was written.
+const LONGEST_DELAY: Time = 2 * SECOND;
+
 /// The number of a file, and the prefix by which a collector names a host in it.
 pub(super) type Origin = (u32, Option<Id>);
 
@@ -32,6 +39,8 @@ pub(super) struct Read {
     pub lines: u64,
     /// Notes about lines that a collector has dropped.
     pub gaps: Vec<String>,
+    /// Notes about sentences that were left out.
+    pub notes: Vec<String>,
 }
 
 /// The lines of one origin.
@@ -43,6 +52,10 @@ pub(super) struct Log {
     program: Option<String>,
     /// The latest time in these lines.
     time: Time,
+    /// The line of the latest sentence.
+    line: u32,
+    /// Whether a collector has put a misleading time before the first sentence.
+    is_restamped: bool,
 }
 
 /// The sentences of one origin about one consensus group.
@@ -63,6 +76,7 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
             said: Vec::new(),
             floods: Floods::default(),
             gap: None,
+            torn: None,
         };
         let lines = dialect.searcher().scan(file, stop, &mut |line| {
             reader.take(line);
@@ -71,6 +85,10 @@ pub(super) fn read(dialect: &Dialect, files: &[&File], stop: Stop<'_>) -> Result
         reader.end_floods();
         let gap =
             reader.gap.map(|line| format!("{}:{line}: journald has dropped lines", file.name));
+        let torn = reader.torn.map(|line| {
+            format!("{}:{line}: a line about elections seems to be cut or joined with another; such lines were left out", file.name)
+        });
+        read.notes.extend(torn);
         read.gaps.extend(gap);
         read.lines += u64::from(lines);
         file.cut.lies_after(lines);
@@ -88,6 +106,8 @@ struct Reader<'a> {
     floods: Floods,
     /// The first line that admits a gap.
     gap: Option<u32>,
+    /// The first sentence that was left out because it may be torn.
+    torn: Option<u32>,
 }
 
 impl Reader<'_> {
@@ -99,8 +119,9 @@ impl Reader<'_> {
                 return;
             }
         }
-        let text = &*key_order::ordered(whole_words(line.text));
-        let position = self.dialect.parse(text, &mut self.read.glossary, &mut self.said);
+        let text = &*wrappers::ordered(whole_words(line.text));
+        let is_torn = Cell::new(false);
+        let position = self.dialect.parse(text, &mut self.read.glossary, &mut self.said, &is_torn);
         if self.floods.is_full() || self.said.iter().any(|seen| seen.kind.role().is_some()) {
             self.end_floods();
         }
@@ -111,6 +132,8 @@ impl Reader<'_> {
                 position,
                 Place { file: self.file, line: line.number },
             );
+        } else if is_torn.get() {
+            self.torn.get_or_insert(line.number);
         } else if GAP.iter().all(|words| text.contains(words)) {
             self.gap.get_or_insert(line.number);
         }
@@ -125,7 +148,7 @@ impl Reader<'_> {
 
     fn end_floods(&mut self) {
         for flood in self.floods.take() {
-            let text = &*key_order::ordered(&flood.text);
+            let text = &*wrappers::ordered(&flood.text);
             self.take_trouble(
                 Marked { number: flood.number, text, ..Marked::default() },
                 flood.is_sentence,
@@ -182,15 +205,27 @@ impl Read {
         }
         if log.groups.is_empty() && said[0].kind != Kind::Stops {
             log.program = wrappers::program(text).map(str::to_owned);
+            log.is_restamped = stamp.zip(timestamps::stamps(&text[..position]).next()).is_some_and(
+                |(own, first)| {
+                    (timestamps::near(first.time, own.time)
+                        - timestamps::near(own.time, first.time))
+                    .abs()
+                        > LONGEST_DELAY
+                },
+            );
         }
         // A leader may give this reason in an exception, below the line with the time.
         let above = || (said[0].kind == Kind::LosesQuorum).then(|| time_nearby(line, None))?;
-        let time = stamp.map(|stamp| stamp.time).or_else(above).map_or(0, |time| log.advance(time));
+        let unread = line.number.saturating_sub(log.line).saturating_sub(1);
+        let stamp = stamp.map(|stamp| refined(stamp, line, unread).unwrap_or(stamp)).or_else(above);
+        let (time, slack) =
+            stamp.map_or((0, Slack::NONE), |stamp| (log.advance(stamp.time), stamp.slack));
+        log.line = line.number;
         for seen in said {
             if seen.kind.role().is_some() {
                 log.troubles.note_change_of_roles();
             }
-            log.groups.entry(group).or_default().add(Observation { place, time, ..*seen });
+            log.groups.entry(group).or_default().add(Observation { place, time, slack, ..*seen });
         }
     }
 
@@ -209,36 +244,62 @@ impl Read {
             None if trouble.weight >= Weight::Cause => Owner::Unknown,
             None => return,
         };
-        let own_time = time_of(text);
-        let time = own_time.or_else(|| time_nearby(line, trouble.problem)).unwrap_or(log.time);
+        let is_first = |stamp: &Stamp| {
+            timestamps::stamps(text).next().is_some_and(|first| first.end == stamp.end)
+        };
+        let own_time = time_of(text).filter(|stamp| !(log.is_restamped && is_first(stamp)));
+        let time = own_time
+            .or_else(|| time_nearby(line, trouble.problem))
+            .map_or(log.time, |stamp| stamp.time);
         let time = log.advance(time);
         log.troubles.add(Trouble {
             owner,
             group,
             time,
-            has_own_time: own_time.is_some(),
+            slack: own_time.map_or(Slack::UNKNOWN, |stamp| stamp.slack),
             ..trouble
         });
     }
 }
 
+/// Gives a time with whole seconds the fraction of one of the `unread` lines above it, since it is no earlier.
+fn refined(stamp: Stamp, line: Marked<'_>, unread: u32) -> Option<Stamp> {
+    if !stamp.slack.is_coarse() {
+        return None;
+    }
+    let lines = line.above.rsplit(|byte| *byte == b'\n').skip(1);
+    for text in lines.take(unread.min(FARTHEST_FRACTION) as usize) {
+        let text = str::from_utf8(text).ok()?;
+        let is_in_second = |other: &Stamp| (0..SECOND).contains(&(other.time - stamp.time));
+        if timestamps::stamps(text).filter(is_in_second).last()?.slack.is_coarse() {
+            continue;
+        }
+        let text = &*wrappers::ordered(text);
+        let Stamp { time, .. } = time_of(text).filter(is_in_second)?;
+        if wrappers::origin(text, text.len()).0 == wrappers::origin(line.text, line.text.len()).0 {
+            return Some(Stamp { time, slack: Slack::rest_of_second(time), ..stamp });
+        }
+    }
+    None
+}
+
 /// Ignores the times within a message, such as the expiry of a certificate. In a stack trace, only a collector has
 /// written times, perhaps of another zone.
-fn time_of(text: &str) -> Option<Time> {
+fn time_of(text: &str) -> Option<Stamp> {
     if troubles::is_in_stack_trace(text) {
         return None;
     }
     let head = &text[..troubles::position_of_message(text)];
-    timestamps::of_line(head, head.len()).map(|stamp| stamp.time)
+    timestamps::of_line(head, head.len())
 }
 
 /// A signal begins what the next lines tell. A panic or an exception ends what the lines before it tell.
-fn time_nearby(line: Marked<'_>, problem: Option<&Problem>) -> Option<Time> {
+fn time_nearby(line: Marked<'_>, problem: Option<&Problem>) -> Option<Stamp> {
     let is_break = |byte: &u8| *byte == b'\n';
     let below = line.below.split(is_break).take_while(|_| problem == Some(Problem::SIGNAL));
     let mut lines =
         below.take(FARTHEST_TIME).chain(line.above.rsplit(is_break).take(FARTHEST_TIME));
-    lines.find_map(|line| time_of(&key_order::ordered(str::from_utf8(line).ok()?)))
+    lines.find_map(|line| time_of(&wrappers::ordered(str::from_utf8(line).ok()?)))
 }
 
 impl Log {

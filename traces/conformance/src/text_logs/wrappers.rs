@@ -1,9 +1,10 @@
 //! What collectors of logs and processes with many consensus groups put around a sentence.
 
+use std::borrow::Cow;
 use std::sync::LazyLock;
 
-use super::Marks;
 use super::sentence::value;
+use super::{Marks, columns, key_order};
 use crate::input::{rotation, timestamps};
 
 /// Fields that name a consensus group, with or without `id` at their end.
@@ -17,6 +18,14 @@ const REGION_TAG: &str = "[region ";
 
 static KEYS: LazyLock<Marks> =
     LazyLock::new(|| Marks::new(&[&GROUPS[..], &HOSTS, &[REGION_TAG]].concat()));
+
+/// Puts the columns or the keys of a line into the order that the rules expect.
+pub(super) fn ordered(line: &str) -> Cow<'_, str> {
+    match columns::message_last(line) {
+        Some(row) => key_order::ordered(&row).into_owned().into(),
+        None => key_order::ordered(line),
+    }
+}
 
 /// Returns the host and the group of a line whose sentence begins at `position`.
 pub(super) fn origin(text: &str, position: usize) -> (Option<&str>, Option<String>) {
@@ -62,15 +71,14 @@ fn prefix(text: &str) -> Option<&str> {
     if text.starts_with('{') {
         return None;
     }
-    let (first, rest) = text.split_once(' ')?;
-    let rest = rest.trim_ascii_start();
-    if first.starts_with("[pod/") || rest.starts_with("| ") && !first.contains(':') {
-        return Some(first.trim_matches(['[', ']']));
+    if let Some(label) = label(text) {
+        return Some(label);
     }
-    if let Some((file, _)) = first.split_once(':').filter(|(file, _)| file.contains(".log")) {
-        return Some(rotation::family(file));
-    }
+    let (first, _) = text.split_once(' ')?;
     let stamp = timestamps::stamps(text).next()?;
+    if let Some(label) = label_after_time(&text[stamp.end..]) {
+        return Some(label);
+    }
     let columns = text.split(',').take(3).map(|column| column.trim_matches('"'));
     let mut words = text[stamp.end..].split(' ').skip(1);
     let of_syslog = words.next().filter(|_| {
@@ -79,8 +87,31 @@ fn prefix(text: &str) -> Option<&str> {
     of_syslog.or_else(|| [first].into_iter().chain(columns).find(|word| is_host(word)))
 }
 
+/// Returns the name in a prefix of Compose, `kubectl --prefix` or `grep`.
+fn label(text: &str) -> Option<&str> {
+    let (first, rest) = text.split_once(' ')?;
+    if first.starts_with("[pod/")
+        || rest.trim_ascii_start().starts_with("| ") && !first.contains(':')
+    {
+        return Some(first.trim_matches(['[', ']']));
+    }
+    first
+        .split_once(':')
+        .filter(|(file, _)| file.contains(".log"))
+        .map(|(file, _)| rotation::family(file))
+}
+
+/// A CI job puts its own time before such a prefix. After a server's time, the same form is a level or a thread.
+fn label_after_time(text: &str) -> Option<&str> {
+    let (zone, rest) = text.split_once([' ', '\t'])?;
+    let name = label(rest).filter(|name| name.starts_with(|c: char| c.is_ascii_lowercase()))?;
+    let is_of_collector = timestamps::stamps(rest).next().is_some()
+        || zone.starts_with('Z') && name.split(['/', '_']).any(is_host);
+    is_of_collector.then_some(name)
+}
+
 /// The digit or hyphen tells a host from a level, or from the name of a logger.
-fn is_host(word: &str) -> bool {
+pub(super) fn is_host(word: &str) -> bool {
     word.starts_with(|c: char| c.is_ascii_lowercase())
         && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.'))
         && word.bytes().any(|byte| matches!(byte, b'0'..=b'9' | b'-'))

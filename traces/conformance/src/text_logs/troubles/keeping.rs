@@ -52,8 +52,8 @@ impl Kept {
 
 /// Java writes an exception below its message. A panic has nothing to do with the line above it.
 fn is_continued(head: &Trouble, next: &Trouble) -> bool {
-    head.has_own_time
-        && !next.has_own_time
+    head.has_own_time()
+        && !next.has_own_time()
         && next.weight < Weight::Fatal
         && next.place.line.checked_sub(1) == Some(head.place.line)
 }

@@ -7,6 +7,7 @@ mod phrases;
 mod quoting;
 mod reporting;
 
+use crate::input::timestamps::Slack;
 use crate::lines::spool::Place;
 use crate::lines::trouble::{Owner, Problem, Trouble, Weight};
 pub(super) use floods::Floods;
@@ -60,6 +61,6 @@ pub(super) fn parse(complaints: &[Complaint], line: &str) -> Option<Trouble> {
         group: None,
         place: Place::default(),
         time: 0,
-        has_own_time: false,
+        slack: Slack::UNKNOWN,
     })
 }

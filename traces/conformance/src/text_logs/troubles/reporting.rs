@@ -94,7 +94,7 @@ impl<'a> Reported<'a> {
             let time = trouble.time + server.map_or(0, |server| cluster.shift(server));
             Quote {
                 at: Location::of(trouble.place, files),
-                time: trouble.has_own_time.then(|| timestamps::text(time)),
+                time: trouble.has_own_time().then(|| timestamps::text(time)),
                 server: server.map(|server| cluster.glossary.name(server).to_owned()),
                 problem: trouble.problem.map(|problem| problem.name),
                 meaning: trouble

@@ -3,7 +3,7 @@
 
 use base::pace::Pace;
 
-use crate::input::timestamps::{SECOND, stamps};
+use crate::input::timestamps::{SECOND, Slack, stamps};
 use crate::lines::glossary::Id;
 use crate::lines::observation::{Answer, End, Kind, Observation};
 use crate::lines::trouble::Problem;
@@ -278,7 +278,8 @@ fn remove_false_leaders(lines: &mut Vec<Observation>) {
                     news.map(|(.., by_leader)| by_leader)
                         .or((deposition == Some(line.place)).then_some(false))
                 };
-                line.is_guessed = by_leader.is_none() && line.peer != Some(line.author);
+                line.is_guessed = line.slack == Slack::UNKNOWN
+                    || by_leader.is_none() && line.peer != Some(line.author);
                 false_leader = line.peer.filter(|_| by_leader == Some(false));
                 return false_leader.is_none();
             }
