@@ -17,7 +17,10 @@ pub(super) fn value(history: &History, value: Value) -> serde_json::Value {
         Value::Nil => serde_json::Value::Null,
         Value::Bool(known) => known.into(),
         Value::Int(number) => number.into(),
-        Value::Text(text) => history.names.text(text).into(),
+        Value::Text(text) => history
+            .names
+            .large_number(value)
+            .map_or_else(|| history.names.text(text).into(), Into::into),
         Value::List(list) => {
             history.names.list(list).iter().map(|&element| self::value(history, element)).collect()
         }
@@ -82,6 +85,7 @@ fn operations_json(history: &History, places: &[u32]) -> serde_json::Value {
             "return": (operation.outcome != Outcome::Pending).then(|| operation.end()),
             "line": operation.line,
             "file": history.file_of(place as usize).filter(|_| operation.line > 0),
+            "item": history.annotations.item(place as usize),
             "error": error,
         })
     };
@@ -94,6 +98,7 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         json!({
             "file": history.file_of(place as usize),
             "line": of(place).line,
+            "item": history.annotations.item(place as usize),
             "return_line": history.annotations.return_line(place as usize).unwrap_or(of(place).line),
         })
     };
@@ -101,6 +106,7 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         json!({
             "text": row.summary.clone().unwrap_or_else(|| describe(history, of(row.operations[0]))),
             "lines": Vec::from_iter(row.operations.iter().map(|&place| of(place).line)),
+            "items": items(history, &row.operations),
         })
     };
     json!({
@@ -111,6 +117,12 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         "first_unexplained": reason.and_then(|reason| reason.first_unexplained).map(first),
         "rows": reason.map(|reason| Vec::from_iter(reason.rows.iter().map(row))),
     })
+}
+
+/// Returns the positions of operations in their files, if any of them shares its line.
+fn items(history: &History, places: &[u32]) -> Option<Vec<Option<u32>>> {
+    let items = places.iter().map(|&place| history.annotations.item(place as usize).map(u32::from));
+    items.clone().any(|item| item.is_some()).then(|| items.collect())
 }
 
 /// Content of the file of `--witness`: an order of the operations for each key. Operations are given by their
@@ -126,6 +138,8 @@ struct OrderJson {
     key: serde_json::Value,
     operations: Vec<u32>,
     lines: Vec<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    items: Option<Vec<Option<u32>>>,
 }
 
 pub(crate) fn witness(history: &History, orders: &[Vec<u32>]) -> Witness {
@@ -136,6 +150,7 @@ pub(crate) fn witness(history: &History, orders: &[Vec<u32>]) -> Witness {
             key: value(history, key.map_or(Value::Nil, |key| history.names.key(key))),
             operations: order.clone(),
             lines: order.iter().map(|&place| of(place).line).collect(),
+            items: items(history, order),
         }
     };
     Witness { schema: SCHEMA, orders: orders.iter().map(order).collect() }

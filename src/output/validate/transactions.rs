@@ -77,7 +77,7 @@ impl Judged for Transactions {
             thousands(self.failed() as u64),
             thousands(history.pending() as u64),
             seen.unwrap_or_default(),
-            counted(history.names.keys() as u64, "key"),
+            counted(history.keys() as u64, "key"),
         );
         let mut text = fact("object", &format!("transactions on {kinds}"))
             + &fact("format", history.format_name());
@@ -141,7 +141,7 @@ impl Judged for Transactions {
         json!({
             "object": OBJECT,
             "operations": history.operations.len(),
-            "keys": history.names.keys(),
+            "keys": history.keys(),
             "engine": ENGINE,
             "workload": self.workload(),
             "level": self.options.level.name(),
@@ -402,7 +402,7 @@ fn titled(finding: &Finding) -> String {
 fn file_and_line(history: &History, place: u32) -> String {
     match history.file_of(place as usize).map(Path::new).and_then(Path::file_name) {
         Some(name) if !has_several_files(history) => {
-            format!(", {}:{}", name.display(), history.operations[place as usize].line)
+            format!(", {}:{}", name.display(), history.line_of(place as usize))
         }
         _ => recorded_place(history, place),
     }

@@ -4,6 +4,7 @@
 
 pub(crate) mod annotations;
 pub(crate) mod fault_periods;
+pub(crate) mod ignored;
 pub(crate) mod interned_values;
 pub mod revisions;
 pub(crate) mod steps;
@@ -55,6 +56,17 @@ impl History {
         Some(&self.files.get(after.checked_sub(1)?)?.name)
     }
 
+    /// Returns the line of an operation's call for people: `7`, or `1, item 7` if it shares its line.
+    ///
+    /// # Panics
+    /// The history has no operation with this index.
+    #[must_use]
+    pub fn line_of(&self, operation: usize) -> String {
+        let line = self.operations[operation].line;
+        let item = self.annotations.item(operation);
+        item.map_or_else(|| line.to_string(), |item| format!("{line}, item {item}"))
+    }
+
     /// Returns a history with only the operations at the indices `places`, and without protocol events. All
     /// other fields are kept.
     #[must_use]
@@ -98,6 +110,13 @@ impl History {
         }
     }
 
+    /// Returns the number of keys that are in use.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keys(&self) -> usize {
+        self.names.keys().saturating_sub(self.annotations.replaced_keys)
+    }
+
     /// Returns the number of operations with an unknown outcome.
     #[must_use]
     pub fn pending(&self) -> usize {
@@ -134,6 +153,19 @@ pub struct Operation {
 }
 
 impl Operation {
+    pub(crate) fn is_ok(&self) -> bool {
+        matches!(self.outcome, Outcome::Ok { .. })
+    }
+
+    /// Returns the value that a write or a compare-and-set stores if it succeeds.
+    pub(crate) fn written(&self, names: &Names) -> Option<Value> {
+        match self.function {
+            Function::Write => Some(self.argument),
+            Function::Cas => names.pair(self.argument).map(|(_, new)| new),
+            _ => None,
+        }
+    }
+
     /// Returns the time of the return, or `u64::MAX` for a pending operation.
     #[must_use]
     pub fn end(&self) -> u64 {
@@ -248,6 +280,12 @@ impl Function {
         ("lock", Function::Acquire),
         ("unlock", Function::Release),
     ];
+
+    /// Whether the function is called for its result.
+    pub(crate) fn observes(self) -> bool {
+        use Function::{Contains, DeleteMin, Dequeue, Drain, Pop, Read};
+        matches!(self, Read | Contains | Dequeue | Pop | DeleteMin | Drain)
+    }
 
     /// Returns the function with this name, if it is one of [`Function::NAMES`].
     #[must_use]

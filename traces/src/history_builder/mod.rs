@@ -2,18 +2,23 @@
 //! file format.
 
 pub(crate) mod arguments_and_results;
+pub(crate) mod ignored_values;
 pub(crate) mod lint;
 pub(crate) mod lock_answers;
+mod set_if_absent;
+pub(crate) mod time_unit;
 pub(crate) mod unanswered_calls;
 pub(crate) mod unjudged_fields;
 pub(crate) mod unread_fields;
 
 use std::collections::BTreeMap;
+use std::num::NonZeroU32;
 
 use self::lint::{Ids, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::function_names::{FunctionNames, is_get_and_set, is_transaction};
+use crate::history::ignored::Ignored;
 use crate::revisions::{Counter, Origin, Revisions};
 use crate::syntax::edn::Scanner;
 use crate::syntax::json_scalar::Scalar;
@@ -32,13 +37,23 @@ pub(crate) struct HistoryBuilder<'a> {
     pub header_values: HeaderValues,
     /// The initial value that the content of the files suggests, instead of the default of their format.
     pub usual_initial: Option<Value>,
+    /// Position of the object that is being read, if it shares its line.
+    pub item: Option<NonZeroU32>,
     pub step_parser: StepParser,
     pub revisions: Revisions,
     /// For the number of a watch, its index in `revisions`.
     pub watch_places: BTreeMap<u64, usize>,
+    pub ignored: Ignored,
+    /// Index of the operation whose fields are being read. `None` in other lines.
+    pub current: Option<u32>,
+    are_meanings_applied: bool,
     /// The first line without times, and the number of such operations.
     untimed: Option<(u32, u64)>,
     has_times: bool,
+    /// Number of times that a `setnx` has answered no.
+    keys_found_present: usize,
+    /// Whether a time had a fraction.
+    pub is_in_seconds: bool,
     /// The unknown fields that were named, each with the index of its notice.
     unknown_names: Vec<(String, usize)>,
     functions: FunctionNames,
@@ -72,11 +87,17 @@ impl<'a> HistoryBuilder<'a> {
             dialect,
             header_values: HeaderValues::default(),
             usual_initial: None,
+            item: None,
             step_parser: StepParser::default(),
             revisions: Revisions::default(),
             watch_places: BTreeMap::new(),
+            ignored: Ignored::default(),
+            current: None,
+            are_meanings_applied: false,
             untimed: None,
             has_times: false,
+            keys_found_present: 0,
+            is_in_seconds: false,
             unknown_names: Vec::new(),
             functions,
             ids: Ids::default(),
@@ -90,6 +111,19 @@ impl<'a> HistoryBuilder<'a> {
     pub fn begin_file(&mut self, name: &str) {
         let first_operation = self.history.operations.len();
         self.history.files.push(Span { name: name.to_owned(), first_operation });
+    }
+
+    /// Reads one object, and gives its position to its operation or its problem.
+    #[inline(always)]
+    pub fn in_item<T>(
+        &mut self,
+        item: Option<NonZeroU32>,
+        read: impl FnOnce(&mut Self) -> Result<T, ProblemAtLine>,
+    ) -> Result<T, ProblemAtLine> {
+        self.item = item;
+        let result = read(self);
+        self.item = None;
+        result.map_err(|problem| problem.in_item(item))
     }
 
     pub fn names(&mut self) -> &mut Names {
@@ -206,6 +240,7 @@ impl<'a> HistoryBuilder<'a> {
     /// later.
     pub fn operation(&mut self, operation: Operation) -> Result<usize, ProblemAtLine> {
         self.check_arguments(&operation)?;
+        self.history.annotations.set_item(self.history.operations.len(), self.item);
         self.history.operations.push(operation);
         Ok(self.history.operations.len() - 1)
     }
@@ -222,11 +257,17 @@ impl<'a> HistoryBuilder<'a> {
         Ok(number)
     }
 
+    /// Says that the next fields belong to the next operation, or if `is_call` to the next unanswered call.
+    pub fn begin_operation(&mut self, is_call: bool) {
+        let next = if is_call { self.calls.next_index() } else { self.history.operations.len() };
+        self.current = Some(next as u32);
+    }
+
     /// Adds a call that was written before its answer was known. If no other line contains the answer, the
     /// call becomes a pending operation.
     pub fn unanswered_call(&mut self, call: Operation) -> Result<(), ProblemAtLine> {
         self.check_arguments(&call)?;
-        self.calls.add(self.history.files.len().saturating_sub(1), call);
+        self.calls.add(self.history.files.len().saturating_sub(1), self.item, call);
         Ok(())
     }
 
@@ -254,7 +295,7 @@ impl<'a> HistoryBuilder<'a> {
         self.revisions.counter = self.counter().unwrap_or_default();
         self.history.annotations.revisions = std::mem::take(&mut self.revisions).into();
         self.resolve_conventions(format);
-        if std::mem::take(&mut self.calls).add_to(&mut self.history) {
+        if std::mem::take(&mut self.calls).add_to(&mut self.history, &mut self.ignored) {
             self.sequences = Sequences::default();
             for (number, operation) in self.history.operations.iter().enumerate() {
                 self.sequences.add(number, operation);
@@ -279,8 +320,8 @@ impl<'a> HistoryBuilder<'a> {
             warnings.insert(kind, Warning { kind, file, line, count });
         }
         self.history.warnings = warnings.into_values().collect();
-        let are_writes_explained = self.put_returns().is_some();
-        unjudged_fields::add_notices(&mut self.history, are_writes_explained);
+        self.apply_meanings();
+        unjudged_fields::add_notices(&mut self.history);
         self.history
     }
 
@@ -298,14 +339,14 @@ impl<'a> HistoryBuilder<'a> {
             custom.initial
         };
         let options = self.options;
+        let failed_cas = self.header_values.failed_cas.or(self.evident_failed_cas());
         let conventions = &mut self.history.conventions;
         let known = asked.or(self.header_values.initial);
         self.history.is_initial_assumed = known.is_none();
         conventions.initial = known.or(self.usual_initial).unwrap_or(usual);
         conventions.nil_read =
             options.nil_read.or(self.header_values.nil_read).unwrap_or(custom.nil_read);
-        conventions.failed_cas =
-            options.failed_cas.or(self.header_values.failed_cas).unwrap_or(custom.failed_cas);
+        conventions.failed_cas = options.failed_cas.or(failed_cas).unwrap_or(custom.failed_cas);
     }
 
     /// Stores the header of a file. The headers of all files must be equal.

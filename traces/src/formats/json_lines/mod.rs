@@ -6,7 +6,6 @@ pub(super) mod header;
 mod revisions;
 mod watches;
 
-use std::borrow::Cow;
 use std::num::NonZeroU64;
 
 use base::spelling::{self, Spelled};
@@ -16,15 +15,17 @@ use super::protocol_events;
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine, short};
-use crate::function_names::is_get_and_set;
+use crate::function_names::{is_get_and_set, is_set_if_absent};
+use crate::history::ignored::Side;
 use crate::history_builder::arguments_and_results::{
     has_no_argument, interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
-use crate::history_builder::lock_answers::{OF_LOCK, is_of_lock, lock_answer};
+use crate::history_builder::ignored_values::Written;
+use crate::history_builder::lock_answers::{is_of_lock, lock_answer};
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
-use crate::syntax::json_scalar::{OBJECT, Scalar, is_given, is_there, syntax};
+use crate::syntax::json_scalar::{OBJECT, Scalar, exact_time, is_given, is_there, syntax};
 use crate::syntax::step_parser::{PlainStep, StepContext, Steps, find_json_steps};
 use crate::{Function, Keys, Names, Operation, Outcome, Value};
 
@@ -42,7 +43,8 @@ pub(crate) fn read(
     let mut is_first = true;
     let mut objects = Objects::default();
     while let Some(place) = objects.next(input)? {
-        add(place.of(input), input.line(), is_first, builder)?;
+        builder
+            .in_item(place.item, |builder| add(place.of(input), input.line(), is_first, builder))?;
         is_first = false;
         place.consume(input);
         let text = objects.whole_lines(input);
@@ -96,11 +98,11 @@ fn add(
         return Err(Problem::syntax("a line must be a JSON object, which begins with `{`").at(line));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-    let mut read = Spelled::<Fields<'_>>::default();
-    if fast_parser::operation(text, &mut read.fields, &mut read.unknown).is_none() {
-        read = Spelled::parse(text).map_err(|error| syntax(&error, line))?;
+    let (mut fields, mut unknown) = Default::default();
+    if fast_parser::operation(text, &mut fields, &mut unknown).is_none() {
+        let read = Spelled::<Fields<'_>>::parse(text).map_err(|error| syntax(&error, line))?;
+        (fields, unknown) = (read.fields, builder.with_values(text, read.unknown));
     }
-    let Spelled { fields, mut unknown } = read;
     if fields.process.is_nothing() && fields.is_header {
         if !is_first {
             return Err(Problem::Header("a header must be the first line of its file").at(line));
@@ -127,14 +129,16 @@ fn add(
 fn add_operation(
     text: &str,
     fields: &Fields<'_>,
-    unknown: &mut Vec<Cow<'_, str>>,
+    unknown: &mut Vec<Written<'_>>,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<(), ProblemAtLine> {
+    builder.learn_unit(&fields.end, line)?;
     if let Scalar::Text(process) = &fields.process
         && process == NEMESIS
     {
-        builder.unknown_fields(Within::Fault, unknown, line);
+        builder.current = None;
+        builder.ignore_fields(Within::Fault, Side::Either, unknown, line);
         return fault(text, fields, line, builder);
     }
     // A known function without a time is a mistake, because the operation may have taken effect.
@@ -147,6 +151,7 @@ fn add_operation(
         builder.notice(INFO_WITHOUT_CALL, line);
         return Ok(());
     }
+    builder.begin_operation(fields.is_call());
     let operation = operation(text, fields, line, builder)?;
     if builder.counter().is_some() {
         revisions::add_answer(
@@ -157,7 +162,7 @@ fn add_operation(
     } else if !fields.revision.is_nothing() {
         builder.unused_field("revision", "because the header lacks `versions`", line);
     }
-    builder.unknown_fields(Within::Operation, unknown, line);
+    builder.ignore_fields(Within::Operation, Side::Either, unknown, line);
     if fields.is_call() {
         return builder.unanswered_call(operation);
     }
@@ -185,9 +190,9 @@ struct Fields<'a> {
     kind: Scalar<'a>,
     #[serde(borrow, deserialize_with = "is_there")]
     result: Option<Scalar<'a>>,
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "exact_time")]
     invoke: Scalar<'a>,
-    #[serde(borrow, rename = "return")]
+    #[serde(borrow, rename = "return", deserialize_with = "exact_time")]
     end: Scalar<'a>,
     #[serde(borrow)]
     id: Scalar<'a>,
@@ -238,6 +243,7 @@ fn operation(
         Scalar::Nothing => return Err(Problem::Missing("process").at(line)),
         Scalar::Int(number) => Value::Int(*number),
         Scalar::Text(name) => Value::Text(builder.names().intern(name)),
+        Scalar::Large(number) => builder.names().unsigned(*number),
         other => return Err(other.wrong("process", "a number or a text", line)),
     };
     let process = builder.names().intern_process(process);
@@ -247,11 +253,8 @@ fn operation(
         false => builder.function(fields.f.text("f", line)?, line)?,
     };
     let key = fields.key.value("key", builder.names(), line)?;
-    if needs_argument(function) && fields.value.is_none() {
-        return Err(Problem::Missing("value").at(line));
-    }
-    let argument = fields.value.as_ref().filter(|_| !is_transaction);
-    let argument = value("value", argument, builder.names(), line)?;
+    let argument =
+        if is_transaction { Value::Nil } else { argument(function, fields, line, builder)? };
     let (from, at) = times(fields, is_transaction, line, builder)?;
     let (mut operation, kind) =
         (call(process, function, argument, from, line), fields.kind.text("type", line)?);
@@ -270,8 +273,8 @@ fn operation(
     }
     operation.node = fields.node.optional_text("node", builder.names(), line)?;
     let error = if fields.error.is_zero() { None } else { error(text, fields, line)? };
-    if error.is_some() && matches!(kind, "ok" | CALL) {
-        builder.unused_field("error", "unless the type is `fail` or `info`", line);
+    if let Some(error) = error {
+        builder.keep_error(error, matches!(kind, "ok" | CALL), line);
     }
     if is_transaction {
         parse_steps(fields, StepContext { group: key, is_answered: kind == "ok" }, line, builder)?;
@@ -290,6 +293,21 @@ fn operation(
         operation.version = NonZeroU64::new(fields.version.natural("version", line)?);
     }
     Ok(operation)
+}
+
+#[inline(always)]
+fn argument(
+    function: Function,
+    fields: &Fields<'_>,
+    line: u32,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<Value, ProblemAtLine> {
+    let is_if_absent = is_set_if_absent(function, fields.f.text("f", line)?);
+    if (needs_argument(function) || is_if_absent) && fields.value.is_none() {
+        return Err(Problem::Missing("value").at(line));
+    }
+    let value = value("value", fields.value.as_ref(), builder.names(), line)?;
+    Ok(if is_if_absent { builder.if_absent(value) } else { value })
 }
 
 /// Returns the field `error`, if it tells of one. A code or an object counts as it is written.
@@ -348,11 +366,11 @@ fn times(
             return Ok(builder.positions(line));
         }
         (true, false) => return Err(Problem::Missing("invoke").at(line)),
-        _ => fields.invoke.moment("invoke", line)?,
+        _ => builder.time(&fields.invoke, "invoke", line)?,
     };
     builder.check_times(true, line)?;
     match fields.kind.text("type", line)? {
-        _ if is_returned => Ok((from, fields.end.moment("return", line)?)),
+        _ if is_returned => Ok((from, builder.time(&fields.end, "return", line)?)),
         "ok" | "fail" => Err(Problem::Missing("return").at(line)),
         _ => Ok((from, u64::MAX)),
     }
@@ -388,12 +406,18 @@ fn store_result(
     operation.result = match fields.result {
         Some(Scalar::Other(OBJECT)) if is_of_lock(function) => {
             let answer = Spelled::<Answer>::parse(text).map_err(|e| syntax(&e, line))?;
-            builder.notice(OF_LOCK, line);
-            lock_answer(function, answer.result.get().as_bytes())
+            lock_answer(function, answer.result.get().as_bytes(), line, builder)
         }
         _ => value("result", fields.result.as_ref(), builder.names(), line)?,
     };
     answer(operation, fields, line)?;
+    if is_set_if_absent(function, name) && fields.result.is_some() {
+        operation.result = match operation.outcome {
+            Outcome::Ok { .. } => builder.was_absent(operation.result, line)?,
+            // This 0 is no value that the key had.
+            _ => Value::Nil,
+        };
+    }
     if fields.result.is_some() && builder.returns_previous(function, name) {
         operation.result = builder.names().intern_previous(operation.result);
     } else if function == Function::Write && is_get_and_set(name) {
@@ -454,10 +478,10 @@ fn fault(
     if fields.invoke.is_nothing() {
         return Err(Problem::Missing("invoke").at(line));
     }
-    let at = fields.invoke.moment("invoke", line)?;
+    let at = builder.time(&fields.invoke, "invoke", line)?;
     let until = match fields.end {
         Scalar::Nothing => None,
-        ref end => Some(end.moment("return", line)?),
+        ref end => Some(builder.time(end, "return", line)?),
     };
     if let Some(end) = until.filter(|end| *end < at) {
         return Err(Problem::ReturnBeforeCall { call: at, at: end }.at(line));

@@ -5,6 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::request::{Fate, Request};
 use crate::error::Problem;
+use crate::function_names::is_set_if_absent;
 use crate::history_builder::HistoryBuilder;
 use crate::{Doubt, Error, Function, Value};
 
@@ -20,6 +21,8 @@ pub(super) struct Meaning {
     pub function: Function,
     /// Whether the answer is the previous value of the key.
     pub returns_previous: bool,
+    /// Whether this is a `setnx`.
+    pub expects_absence: bool,
 }
 
 /// Facts that hold for all operations of a recording.
@@ -51,6 +54,7 @@ impl Habits {
         let is_given = |value: &Value| *value != Value::Nil;
         let zero = match values.find(is_given).or_else(|| results.find(is_given)) {
             Some(Value::Int(_)) => Value::Int(0),
+            Some(large) if builder.names().large_number(large).is_some() => Value::Int(0),
             Some(Value::Bool(_)) => Value::Bool(false),
             Some(Value::List(_)) => Value::Nil,
             _ => Value::Text(builder.names().intern("")),
@@ -69,6 +73,7 @@ impl Habits {
             requests.iter().find_map(|request| habits.ambiguity(request, numbered, builder));
         habits.doubt = doubt
             .or_else(|| habits.ambiguity_of_all(requests, numbered))
+            .or_else(|| habits.has_other_versions(requests).then(|| OTHER_VERSIONS.to_owned()))
             .map(|message| Doubt { name: "ambiguous", message });
         Ok(habits)
     }
@@ -98,7 +103,9 @@ impl Habits {
                     .function(name, request.line)
                     .map_err(|at| request.error(at.problem, builder))?;
                 let returns_previous = builder.returns_previous(function, name);
-                self.meanings.insert(request.kind, Meaning { function, returns_previous });
+                let expects_absence = is_set_if_absent(function, name);
+                self.meanings
+                    .insert(request.kind, Meaning { function, returns_previous, expects_absence });
             }
         }
         Ok(())
@@ -182,14 +189,19 @@ impl Habits {
             Some(Function::Append) if request.expected != Value::Nil => {
                 "can have an expected value, so it may not be an append"
             }
-            Some(Function::Append) if !has_value || !matches!(request.value, Value::Text(_)) => {
+            Some(Function::Append)
+                if !has_value
+                    || !matches!(request.value, Value::Text(_))
+                    || builder.history.names.large_number(request.value).is_some() =>
+            {
                 "has no text, so it may not be an append"
             }
             Some(_) => return None,
         };
         let kind = number(request).map_or(request.kind, Value::Int);
+        let item = request.item.map(|item| format!(", item {item},")).unwrap_or_default();
         Some(format!(
-            "the operation {} in line {} {why}; {OPTION}",
+            "the operation {} in line {}{item} {why}; {OPTION}",
             builder.history.names.show(kind),
             request.line
         ))
@@ -215,6 +227,25 @@ impl Habits {
             self.has_versions && found.peek().is_some() && found.all(|get| get.result_version == 0);
         lacks_versions
             .then(|| "puts have versions, but no get returns one in the field `Version`".to_owned())
+    }
+
+    /// Whether a put says that it has skipped versions, or else all gets do.
+    fn has_other_versions(&self, requests: &[Request]) -> bool {
+        if !self.has_versions {
+            return false;
+        }
+        let done = |function| {
+            let answered = self.calls(requests, function).filter(|one| one.fate == Fate::Answered);
+            answered.filter(move |one| !self.is_denied(one, function))
+        };
+        let next = |put: &Request| put.version.unwrap_or(0).saturating_add(1);
+        let versions = FxHashMap::from_iter(
+            done(Function::Write).map(|put| ((put.key, put.value), next(put))),
+        );
+        let skips =
+            |get: &Request| Some(get.result_version > *versions.get(&(get.key, get.result))?);
+        done(Function::Write).any(|put| put.result_version > next(put))
+            || done(Function::Read).filter_map(skips).min() == Some(true)
     }
 
     pub fn meaning(&self, request: &Request) -> Option<Meaning> {
@@ -251,7 +282,8 @@ impl Habits {
 
     /// Returns the value that a compare-and-set expects. A zero value that nobody writes stands for a missing key.
     pub fn expected(&self, request: &Request) -> Value {
-        let is_absent = self.is_zero(request.expected) && !self.writes_zero;
+        let is_absent = self.is_zero(request.expected) && !self.writes_zero
+            || self.meaning(request).is_some_and(|meaning| meaning.expects_absence);
         if is_absent { self.absent() } else { self.or_zero(request.expected) }
     }
 
@@ -293,6 +325,9 @@ impl Habits {
         }
     }
 }
+
+const OTHER_VERSIONS: &str = "versions do not grow by 1 with each put; check them with a model of your own \
+                              (`quorate validate FILE -- COMMAND`)";
 
 const OPTION: &str = "say what the numbers mean, as in --op-numbers 0=get,1=put,2=cas";
 
