@@ -35,9 +35,11 @@ impl Decision {
         };
         let search = ReasonSearch { object, history, options, began: Instant::now() };
         // The engines that search name only the operation at which they have stopped. From there, the first
-        // violation is quick to find and leads to better suspects. The other engines name a whole core.
+        // violation is quick to find and leads to better suspects. The other engines name a whole core, as
+        // does the search for counters.
         let searching = [Engine::Frontier, Engine::DepthFirst].map(Engine::name);
-        let was_searched = self.judgement.engines.iter().any(|name| searching.contains(name));
+        let was_searched = object.name() != "counter"
+            && self.judgement.engines.iter().any(|name| searching.contains(name));
         let mut first = None;
         if !was_searched {
             search.improve(core, contradiction, 0.9);
