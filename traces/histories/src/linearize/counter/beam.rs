@@ -31,9 +31,10 @@ impl Effort {
         self.0.saturating_mul(self.0)
     }
 
-    /// Number of layers that are searched again.
-    pub(super) fn reach(self) -> usize {
-        self.width().min(i32::MAX as usize)
+    /// Number of layers that are searched again. Without a chain, pending additions may have been wasted long ago.
+    pub(super) fn reach(self, counter: &Counter) -> usize {
+        let exponent = if counter.chain.is_empty() && !counter.pending.is_empty() { 4 } else { 2 };
+        self.0.saturating_pow(exponent).min(i32::MAX as usize)
     }
 }
 

@@ -40,7 +40,9 @@ fn search(counter: &Counter, pool: &Pool, budget: &Budget<'_>) -> Result<Outcome
     loop {
         match beam.advance(effort, budget)? {
             Progress::Done => return Ok(Outcome::Linearizable(beam.order())),
-            Progress::Going if beam.depth() > furthest + effort.reach() => effort = Effort::LEAST,
+            Progress::Going if beam.depth() > furthest + effort.reach(counter) => {
+                effort = Effort::LEAST
+            }
             Progress::Going => {}
             Progress::Stuck { is_certain } => {
                 furthest = beam.depth().max(furthest);
@@ -51,7 +53,7 @@ fn search(counter: &Counter, pool: &Pool, budget: &Budget<'_>) -> Result<Outcome
                     }
                 }
                 effort = effort.doubled();
-                beam.go_back(effort.reach());
+                beam.go_back(effort.reach(counter));
             }
         }
     }
@@ -65,7 +67,7 @@ fn refute_near(
     effort: Effort,
     budget: &Budget<'_>,
 ) -> Result<Option<Vec<u32>>, Reason> {
-    for reach in (2..=effort.reach().ilog2()).map(|exponent| 1 << exponent) {
+    for reach in (2..=effort.reach(counter).ilog2()).map(|exponent| 1 << exponent) {
         let stretch = counter.weakened_outside(middle.saturating_sub(reach)..middle + reach);
         let pool = Pool::divisible(&stretch.pending);
         if Beam::new(&stretch, &pool).refutes(effort, budget)? {

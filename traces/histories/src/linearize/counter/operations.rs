@@ -81,13 +81,10 @@ impl Counter {
         Counter::of(weakened.chain(self.pending.iter().copied()).collect())
     }
 
-    /// Returns two operations of the chain that pass the same count, or whose times contradict their counts.
+    /// Returns two operations of the chain whose times contradict their counts, or that pass the same count.
     pub(super) fn misordered(&self) -> Option<Vec<u32>> {
         let mut called_last = self.chain.first()?;
-        for (one, next) in self.chain.iter().zip(&self.chain[1..]) {
-            if next.found? < one.found? + one.amount {
-                return Some(vec![one.place, next.place]);
-            }
+        for next in &self.chain {
             if next.end < called_last.call {
                 return Some(vec![next.place, called_last.place]);
             }
@@ -95,7 +92,9 @@ impl Counter {
                 called_last = next;
             }
         }
-        None
+        let overlaps =
+            |pair: &&[Addition]| pair[1].found < pair[0].found.map(|found| found + pair[0].amount);
+        Some(self.chain.windows(2).find(overlaps)?.iter().map(|one| one.place).collect())
     }
 
     /// Returns an operation whose count is beyond what the additions before and during it allow. A chain needs no
