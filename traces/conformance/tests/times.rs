@@ -72,8 +72,9 @@ fn a_row_that_is_damaged_at_any_byte_accuses_nobody() {
 #[test]
 fn a_duration_is_no_more_exact_than_its_ends() {
     let account = judge("raft", &excerpt("whole-seconds")).account.unwrap();
-    assert!(account.summary.contains("1.2 to 1.6 s without a leader"), "{}", account.summary);
-    let outage = &account.leaders[1];
+    // The sum includes the first election.
+    assert!(account.summary.contains("1.2 to 2.4 s without a leader"), "{}", account.summary);
+    let outage = &account.leaders[2];
     assert_eq!(outage.sentence, "nobody led for 1.2 to 1.6 s");
     let bounds = [outage.least_seconds, outage.most_seconds];
     assert_eq!(bounds.map(|seconds| (seconds.unwrap() * 1000.0).round()), [1186.0, 1637.0]);

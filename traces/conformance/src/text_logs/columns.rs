@@ -11,7 +11,7 @@ const LONGEST_TIME: usize = 40;
 
 /// Returns the host, the other columns and then the message. `None` if the line is no row, or can be read as it is.
 pub(super) fn message_last(line: &str) -> Option<String> {
-    if line.starts_with('{') {
+    if line.starts_with('{') && line.ends_with('}') {
         return None;
     }
     [',', '\t', ';'].into_iter().find_map(|separator| {
@@ -43,6 +43,9 @@ fn split(line: &str, separator: char) -> Option<Vec<&str>> {
         let is_quoted = rest.starts_with('"');
         let length = if is_quoted {
             quoted_length(rest)?
+        } else if rest.starts_with('{') {
+            // A file that begins with JSON has lost its quotes already.
+            rest.rfind('}')? + 1
         } else {
             rest.find(separator).unwrap_or(rest.len())
         };
