@@ -6,6 +6,7 @@ mod first_sentences;
 mod guarantees;
 mod guesses;
 mod isolation;
+mod ordinary_files;
 mod recordings;
 mod recordings_of_other_tools;
 mod server_logs;

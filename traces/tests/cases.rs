@@ -13,10 +13,10 @@ fn told(history: &History) -> String {
     let mut text = format!("{}, initial value ", history.format_name());
     let _ = writeln!(text, "{}", names.show(history.conventions.initial));
     text.extend(history.annotations.has_no_clock.then_some("no clock\n"));
-    for operation in &history.operations {
+    for (place, operation) in history.operations.iter().enumerate() {
         let process = names.show(names.process(operation.process));
         let function = operation.function.name(names);
-        let _ = write!(text, "{}: {process} {function}", operation.line);
+        let _ = write!(text, "{}: {process} {function}", history.line_of(place));
         if let Some(key) = operation.key {
             let _ = write!(text, " of {}", names.show(names.key(key)));
         }

@@ -2,6 +2,7 @@
 //! file.
 
 mod cases;
+mod conversions;
 mod directories;
 mod etcd;
 mod external_recordings;

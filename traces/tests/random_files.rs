@@ -68,7 +68,7 @@ const JSON_STEPS: &str = r#"{"process":0,"f":"txn","value":[["append",1,2],["r",
 "#;
 
 const TABLE: &str = "sep=;\nprocess;f;value;result;type;invoke;return\n0;put;\"a\n\"\"b\";;ok;1;2\n;;\n\
-    1;cas;[1,2];FALSE;ok;3;4\n";
+    1;cas;[1,2];FALSE;ok;3;4,5\n";
 
 const EVENTS: &str = r#"[{"Kind":false,"Value":{"Op":"put","Value":"a"},"Id":0},{"Kind":false,"Value":{"Op":"get"},"Id":1},
 {"ClientId":0,"Kind":true,"Value":{"Value":"a"},"Id":1,"Node":2}]
