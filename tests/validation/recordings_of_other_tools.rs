@@ -241,7 +241,7 @@ fn a_long_reason_is_one_sentence_in_the_terminal_in_the_json_and_on_the_page() {
     ));
     assert_eq!(
         core["first_unexplained"],
-        json!({"file": "a.edn.gz", "line": 1998, "return_line": 2005})
+        json!({"file": "a.edn.gz", "line": 1998, "item": null, "return_line": 2005})
     );
     assert!(
         code == 1 && text.lines().count() <= 24 && unwrapped(&text).contains(sentence),

@@ -210,6 +210,13 @@ impl Habits {
     /// Describes why the meaning of the recording is uncertain, although no single request shows this.
     fn ambiguity_of_all(&self, requests: &[Request], is_usual: bool) -> Option<String> {
         let of = |function| self.calls(requests, function);
+        if self.writes_zero
+            && !self.knows_absence
+            && requests.iter().any(|one| self.expects_absence(one))
+        {
+            let text = "a setnx tells a missing key from the zero value, but no get does; add a field `Found` to `Output`";
+            return Some(text.to_owned());
+        }
         let has_numbers = is_usual && requests.iter().any(|one| matches!(one.kind, Value::Int(_)));
         let is_unused = |put: &Request| self.is_zero(put.written(Function::Write));
         let mut puts = of(Function::Write).peekable();
@@ -252,6 +259,10 @@ impl Habits {
         self.meanings.get(&request.kind).copied()
     }
 
+    pub fn expects_absence(&self, request: &Request) -> bool {
+        self.meaning(request).is_some_and(|meaning| meaning.expects_absence)
+    }
+
     /// Returns the requests that call `function`.
     fn calls<'a>(
         &'a self,
@@ -282,8 +293,8 @@ impl Habits {
 
     /// Returns the value that a compare-and-set expects. A zero value that nobody writes stands for a missing key.
     pub fn expected(&self, request: &Request) -> Value {
-        let is_absent = self.is_zero(request.expected) && !self.writes_zero
-            || self.meaning(request).is_some_and(|meaning| meaning.expects_absence);
+        let is_absent =
+            self.is_zero(request.expected) && !self.writes_zero || self.expects_absence(request);
         if is_absent { self.absent() } else { self.or_zero(request.expected) }
     }
 

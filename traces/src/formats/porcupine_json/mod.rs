@@ -63,6 +63,7 @@ impl Requests {
             return Err(first.error(mixed, builder));
         }
         let habits = Habits::of(&requests, builder)?;
+        read_counts_as_outcomes(&mut requests, &habits);
         // A put may have no answer by design, but a get has one.
         if requests.iter().all(|request| request.is_output_object != Some(false))
             && requests.iter().any(|request| request.is_output_object.is_some())
@@ -107,6 +108,20 @@ fn mark_missing_answers(requests: &mut [Request], builder: &HistoryBuilder<'_>) 
     for request in requests.iter_mut().filter(|request| request.is_output_object.is_none()) {
         if kinds.contains(&request.kind) {
             request.set_error("null", builder);
+        }
+    }
+}
+
+/// Redis answers a `setnx` with 1 or 0. Without any 1, a 0 is only what Go writes for an unused field.
+fn read_counts_as_outcomes(requests: &mut [Request], habits: &Habits) {
+    let has_count = |request: &Request| {
+        matches!(request.result, Value::Int(0..=1))
+            && request.ok.is_none()
+            && habits.expects_absence(request)
+    };
+    if requests.iter().any(|request| request.result == Value::Int(1) && has_count(request)) {
+        for request in requests.iter_mut().filter(|request| has_count(request)) {
+            request.result = Value::Bool(request.result == Value::Int(1));
         }
     }
 }

@@ -8,6 +8,9 @@ use crate::error::{Problem, ProblemAtLine, short};
 /// Number of digits that spreadsheets keep.
 const PRECISION: usize = 15;
 
+/// Number of digits of a date in seconds. They fill a cell, so that a spreadsheet saves no decimals.
+const DATE_DIGITS: usize = 10;
+
 const ROUNDED: &str = "seems to be rounded, as spreadsheets do with long numbers; use the original file, \
                        import its columns as text, or record JSON lines";
 const GROUPED: &str = "may have a separator of thousands; save the table without such separators";
@@ -20,6 +23,10 @@ pub(super) struct Suspicions {
     /// For `.` and `,`, the error about the first time such as `1.200`; `None` once the mark has begun decimals.
     grouped: BTreeMap<char, Option<ProblemAtLine>>,
     has_whole_time: bool,
+    last_time: String,
+    /// Number of times that repeat the date before them, less the number of all others.
+    repeat_surplus: i64,
+    first_repeat: Option<ProblemAtLine>,
 }
 
 impl Suspicions {
@@ -44,8 +51,16 @@ impl Suspicions {
         Ok(())
     }
 
-    /// Looks for times such as `900` and `1.200`, whose order depends on the meaning of the mark.
+    /// Looks for times such as `900` and `1.200`, whose order depends on the meaning of the mark, and for dates
+    /// that have lost their decimals.
     pub fn add_time(&mut self, cell: &str, delimiter: u8, line: u32) {
+        if cell == self.last_time && cell.len() == DATE_DIGITS && are_digits(cell) {
+            self.repeat_surplus += 1;
+            self.first_repeat.get_or_insert_with(|| refusal(cell, ROUNDED, line));
+        } else {
+            self.repeat_surplus -= 1;
+            cell.clone_into(&mut self.last_time);
+        }
         match cell.chars().find(|mark| ['.', ','].contains(mark)) {
             Some(mark) => {
                 let first = || Some(refusal(cell, GROUPED, line));
@@ -59,7 +74,8 @@ impl Suspicions {
     /// Returns the first suspicion that the whole table has not cleared.
     pub fn finish(self) -> Result<(), ProblemAtLine> {
         let grouped = self.grouped.into_values().filter(|_| self.has_whole_time);
-        self.rounded.into_values().chain(grouped).flatten().next().map_or(Ok(()), Err)
+        let repeated = self.first_repeat.filter(|_| self.repeat_surplus >= 0);
+        self.rounded.into_values().chain(grouped).flatten().next().or(repeated).map_or(Ok(()), Err)
     }
 }
 
