@@ -15,6 +15,7 @@ import (
 	"math"
 	"net/url"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -67,6 +68,9 @@ func Validate(t testing.TB, model, history any, arguments ...string) {
 
 // Check is like Validate, but returns only whether the history is linearizable.
 func Check(model, history any, arguments ...string) (bool, error) {
-	holds, _, err := run(model, history, append([]string{"--explain-time=0s"}, arguments...))
+	if !strings.Contains(strings.Join(arguments, " "), "--explain-time") {
+		arguments = append([]string{"--explain-time=0s"}, arguments...)
+	}
+	holds, _, err := run(model, history, arguments)
 	return holds, err
 }

@@ -98,7 +98,7 @@ func TestStatesAtNewAddressesOrInAnyOrder(t *testing.T) {
 	}}
 	expect(t, true, pointers, concurrent)
 	steps := 0
-	sorted := func(set any) []int { return slices.Sorted(slices.Values(set.([]int))) }
+	sorted := func(set any) []int { slices.Sort(set.([]int)); return set.([]int) }
 	sets := history.Model{
 		Init:  func() any { return []int{} },
 		Equal: func(one, other any) bool { return slices.Equal(sorted(one), sorted(other)) },
@@ -147,6 +147,15 @@ func TestAnAppendToASharedSliceIsNoticed(t *testing.T) {
 	}}
 	_, err := history.Check(log, []history.Operation{adds(1, nil, 0, 1), adds(2, nil, 0, 1)})
 	expectError(t, err, "also before append")
+}
+
+func TestADescriptionThatPanicsCostsNoVerdict(t *testing.T) {
+	model := counter
+	model.DescribeOperation = func(_, _ any) string { panic("no words") }
+	expect(t, true, model, []history.Operation{adds(1, 0, 0, 1)})
+	seven := 7
+	_, err := history.Check(model, []history.Operation{{Input: struct{ value *int }{&seven}}})
+	expectError(t, err, "{value:7} -> nil (its description panicked: no words)")
 }
 
 func TestALimitIsNoVerdict(t *testing.T) {

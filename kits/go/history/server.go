@@ -94,11 +94,11 @@ func (s *server) introduce(index int, to []byte) []byte {
 	var text string
 	switch {
 	case call.isPending && call.output == nil:
-		text = fmt.Sprintf("%+v", call.input)
+		text = plain(call.input)
 	case s.model.DescribeOperation == nil:
-		text = fmt.Sprintf("%+v -> %+v", call.input, call.output)
+		text = plain(call.input, call.output)
 	default:
-		text = s.model.DescribeOperation(call.input, call.output)
+		text = described(func() string { return s.model.DescribeOperation(call.input, call.output) }, call.input, call.output)
 	}
 	s.prints[index] = [2]fingerprint{fingerprintOf(call.input), fingerprintOf(call.output)}
 	if to = withText(to, `"text":`, text); s.hasKeys {
@@ -109,6 +109,10 @@ func (s *server) introduce(index int, to []byte) []byte {
 
 func (s *server) step(request, to []byte) []byte {
 	before := s.states.all[number(request, `"state":`)]
+	if before.canChange && s.model.Equal != nil {
+		// Equal and DescribeState may sort a set in place, as those of etcd do.
+		before.ordered = fingerprintOf(before.value).ordered
+	}
 	index := number(request, `"input":`)
 	call, prints := s.calls[index], s.prints[index]
 	isAllowed, next := s.model.Step(before.value, call.input, call.output)
@@ -127,9 +131,9 @@ func (s *server) step(request, to []byte) []byte {
 
 func (s *server) describe(state any) string {
 	if s.model.DescribeState == nil {
-		return fmt.Sprintf("%+v", state)
+		return plain(state)
 	}
-	return s.model.DescribeState(state)
+	return described(func() string { return s.model.DescribeState(state) }, state)
 }
 
 // number returns the number behind a name in a request, or -1. encoding/json would take longer than most steps.

@@ -14,7 +14,7 @@ class Unknown:
     """Refuses every use, because a model that took it for a wrong answer would accuse a correct system."""
 
     def refuse(self, *_: object) -> NoReturn:
-        raise TypeError("this operation is pending, so test `output is quorate.UNKNOWN` before you use its output")
+        raise TypeError("test for a pending operation first, by `output is quorate.UNKNOWN`, and not by `==` or `in`")
 
     __eq__ = __ne__ = __lt__ = __le__ = __gt__ = __ge__ = __bool__ = __getitem__ = __iter__ = __hash__ = refuse
 

@@ -2,6 +2,7 @@
 
 import json
 import traceback
+from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from typing import IO, Any
 
@@ -9,6 +10,7 @@ from ._frozen import frozen
 from ._history import UNKNOWN
 
 LONGEST_TEXT = 10_000
+MOST_ORDERS = 200
 Fields = dict[str, Any]
 
 
@@ -19,15 +21,25 @@ class ModelError(Exception):
 class Numbered:
     """Distinct values, each with what it was when it came."""
 
-    def __init__(self) -> None:
+    def __init__(self, dict_order: bool | None = True) -> None:
+        """With `None`, nobody has said whether the order of a dict matters, so it counts while that is cheap."""
+        self.dict_order = dict_order is not False
+        self.orders: Counter[int] | None = Counter() if dict_order is None else None
         self.values: list[tuple[Any, Hashable]] = []
         self.numbers: dict[Hashable, int] = {}
 
     def number(self, value: Any) -> int:
-        content = frozen(value)
+        content = frozen(value, self.dict_order)
         number = self.numbers.setdefault(content, len(self.values))
         if number == len(self.values):
             self.values.append((value, content))
+            if self.orders is not None and content is not value:
+                self.orders[alike := hash(frozen(value, dict_order=False))] += 1
+                if self.orders[alike] > MOST_ORDERS:
+                    raise ModelError(
+                        "many states differ only in the order of a dict, which makes the search slow. Give the model "
+                        "`dict_order = False` if no step depends on that order, and otherwise `dict_order = True`"
+                    )
         return number
 
 
@@ -38,7 +50,7 @@ class Answerer:
         if not hasattr(self.model, "initial") or not hasattr(self.model, "step"):
             raise TypeError("a model needs `initial` and `step(state, input, output)`")
         self.calls = calls
-        self.states = Numbered()
+        self.states = Numbered(getattr(self.model, "dict_order", None))
         self.keys: dict[Hashable, Any] = {}
 
     def answer_all(self, requests: Iterable[bytes], answers: IO[bytes]) -> None:
@@ -73,7 +85,7 @@ class Answerer:
         state, old_state = self.states.values[request["state"]]
         call, old_call = self.call(request)
         result = (self.model.failed(state, *call), state) if request.get("failed") else self.model.step(state, *call)
-        if frozen(state) != old_state:
+        if frozen(state, self.states.dict_order) != old_state:
             raise ModelError(f"`step` has changed its state, to {state!r}; it has to return a changed copy")
         if frozen(call) != old_call:
             raise ModelError("`step` has changed its input or its output; it has to copy them first")

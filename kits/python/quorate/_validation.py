@@ -16,7 +16,7 @@ from typing import Any
 from . import _caller
 from ._history import UNKNOWN, Operation
 from ._model import Answerer, Numbered
-from ._runner import conclude, program
+from ._runner import SetupError, conclude, program
 
 __tracebackhide__ = True
 
@@ -31,6 +31,7 @@ def validate(history: Iterable[Operation] | str | os.PathLike[str], model: Any, 
       output of a pending operation is `UNKNOWN`.
     - optionally `key(input)`: operations with different keys are independent, and each key has its own state.
     - optionally `describe(input, output)`: words for the report.
+    - optionally `dict_order`: False if no step depends on the order of a dict in the state, which is faster.
     - optionally `failed(state, input, output)`: whether an operation that a file records as `fail` can fail.
 
     `args` go to `quorate validate`, such as `["--time-limit", "30s"]`.
@@ -43,6 +44,8 @@ def validate(history: Iterable[Operation] | str | os.PathLike[str], model: Any, 
         calls = Numbered()
         path = Path(folder, "history")
         path.write_text("".join(line_of(operation, calls) for operation in list(history)))
+        if not calls.values:
+            raise SetupError("the history has no operations")
         return conclude(*run_program([str(path), "--hide-folder", folder, *words], Answerer(model, calls.values)))
 
 

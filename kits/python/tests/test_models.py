@@ -122,6 +122,30 @@ def test_a_model_that_forgets_pending_operations_accuses_nobody():
     assert "quorate.UNKNOWN" in report(quorate.SetupError, in_sequence((1, UNKNOWN), (1, 1)), Model)
 
 
+def test_a_violation_names_a_pending_operation_that_was_always_refused():
+    class Model(Counter):
+        def step(self, state, input, output):
+            return output is state, state + input
+
+    assert "history:1: the model refused" in report(quorate.Violation, in_sequence((1, UNKNOWN), (1, 1)), Model)
+
+
+def test_nobody_guesses_whether_the_order_of_a_dict_matters():
+    class Model:
+        initial = {}
+
+        def step(self, state, input, output):
+            return output in (None, list(state)), state | {input: 1}
+
+    def history(count, seen):
+        return [*(Operation(key, key, None, 0, 1) for key in range(count)), Operation(0, 0, seen, 2, 3)]
+
+    quorate.validate(history(3, [1, 2, 0]), Model)
+    assert "dict_order = False" in report(quorate.SetupError, history(8, "nothing"), Model)
+    Model.dict_order = False
+    assert "'nothing'" in report(quorate.Violation, history(8, "nothing"), Model)
+
+
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells the memory of another process")
 def test_the_memory_of_the_states_counts():
     class Model:

@@ -29,6 +29,9 @@ pub(super) fn judge(
     let (object, decision) = progress::judging(&name, &plan.attention, decide)
         .map_err(|refusal| Failure::new(Kind::Internal, refusal.to_string()))?;
     model.check()?;
+    if decision.judgement.answer.is_explained() == Some(false) && history.pending() > 0 {
+        judge.warn_of_refusals(&mut history);
+    }
     Ok(Operations { history, recorded, object, decision, remarks: Remarks::default() })
 }
 
@@ -46,7 +49,9 @@ pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration) 
     let places = Vec::from_iter(places.map(|(_, place)| place));
     let limits = plan.limits(history.operations.len(), Some(time));
     remarks.states = states_of_key(*object, history, &places, &plan.options(&limits, time));
-    let options = plan.options(&limits, time.saturating_sub(began.elapsed()));
+    let left =
+        if has_limit { time.saturating_sub(began.elapsed()) } else { usual + began.elapsed() };
+    let options = plan.options(&limits, left);
     decision.explain(*object, history, &options, describe);
 }
 
@@ -65,7 +70,8 @@ pub(super) fn refuse_other_options(plan: &Plan<'_>) -> Result<(), Failure> {
     if allowed != *plan.args || plan.object.is_some() || plan.reading.format.is_some() {
         let message = "a model alone says what operations mean, so the options for objects, formats, conventions \
                        and logs cannot be used with it";
-        return Err(Failure::new(Kind::Usage, message));
+        return Err(Failure::new(Kind::Usage, message)
+            .hint("a model allows --level, --separately, the limits and the reports"));
     }
     if plan.isolation.is_some() || !matches!(plan.level, Level::Linearizable | Level::Sequential) {
         return Err(Failure::new(

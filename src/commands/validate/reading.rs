@@ -88,6 +88,10 @@ pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Fail
         {
             Ok(Read::NotARecording(unreadable(error)))
         }
+        Err(error) if matches!(error.problem, Problem::UnknownFunction { nearest: None, .. }) => {
+            Err(unreadable(error)
+                .hint("or give a model of your own: quorate validate FILE -- MODEL"))
+        }
         Err(error) => Err(unreadable(error)),
         Ok(mut history) => match empty(&history) {
             Some(failure) if history.files.iter().any(|span| is_named_as_recording(&span.name)) => {

@@ -32,7 +32,8 @@ pub(super) fn explain(
     let is_late = |(_, weaker): &(Level, Weaker)| *weaker == Weaker::Unknown(Reason::Time);
     let undone = [
         (lacks_line, Undone::FirstViolation),
-        (is_large, Undone::MinimalCore),
+        // More time rarely helps a model, whose search grows exponentially once operations become pending.
+        (is_large && plan.model.is_none(), Undone::MinimalCore),
         (decision.judgement.weaker.iter().any(is_late), Undone::WeakerLevels),
     ];
     remarks.undone.extend(undone.into_iter().filter(|(is, _)| *is).map(|(_, undone)| undone));

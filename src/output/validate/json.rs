@@ -74,7 +74,7 @@ fn operations_json(history: &History, places: &[u32]) -> serde_json::Value {
         let (names, operation) = (&history.names, &history.operations[place as usize]);
         let error = names.refusal(operation.result);
         let result = names.previous(operation.result).unwrap_or(operation.result);
-        json!({
+        let mut fields = json!({
             "label": label(index),
             "process": value(history, names.process(operation.process)),
             "key": operation.key.map(|key| value(history, names.key(key))),
@@ -87,7 +87,15 @@ fn operations_json(history: &History, places: &[u32]) -> serde_json::Value {
             "file": history.file_of(place as usize).filter(|_| operation.line > 0),
             "item": history.annotations.item(place as usize),
             "error": error,
-        })
+        });
+        if let Some(text) = history.description(operation) {
+            let written = format!("{{{}}}", history.verbatim(operation.argument));
+            let mut written: serde_json::Value = written.parse().unwrap_or_default();
+            fields["value"] = written["input"].take();
+            fields["result"] = written["output"].take();
+            fields["text"] = text.into();
+        }
+        fields
     };
     places.iter().enumerate().map(operation).collect()
 }

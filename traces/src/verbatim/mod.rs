@@ -15,7 +15,7 @@ use crate::bytes::text_decoding::markdown_fences::FirstProse;
 use crate::bytes::text_decoding::{Input, Source};
 use crate::error::{NOT_UTF8, ProblemAtLine};
 use crate::event_fields::Event;
-use crate::formats::{jepsen_edn, jepsen_log};
+use crate::formats::{jepsen_edn, jepsen_log, table};
 use crate::history_builder::call;
 use crate::history_builder::time_unit::from_seconds;
 use crate::read::{EVENTS_STAND_ALONE, PROSE, is_json, unwrapped};
@@ -27,7 +27,7 @@ use crate::syntax::time::{NEVER, Time};
 use crate::{Clock, Error, Fault, Format, History, Operation, Outcome, Problem, Span, Value};
 
 pub(crate) use calls::FAILED;
-pub use words::name;
+pub use words::{in_one_line, name};
 
 /// Like [`crate::read`], without interpreting any operation.
 ///
@@ -54,7 +54,8 @@ fn read_one(source: Source, calls: &mut Calls) -> Result<(), ProblemAtLine> {
         _ if input.is_at_end() && input.window().trim_ascii().is_empty() => {}
         None => {
             let known = "json-lines, jepsen-edn, jepsen-log, porcupine-kv".to_owned();
-            return Err(Problem::UnknownFormat { known }.at(0));
+            let of_table = table::Header::find(input.window()).and_then(|header| header.refusal());
+            return Err(of_table.unwrap_or(Problem::UnknownFormat { known }).at(0));
         }
         Some(Format::JepsenLog) => read_log(&mut input, calls)?,
         Some(Format::JepsenEdn | Format::PorcupineKv) if !is_json(input.window()) => {

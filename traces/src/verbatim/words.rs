@@ -28,6 +28,7 @@ impl History {
                 [record.find("input"), record.get("output")].into_iter().flatten().map(brief);
             Some(Vec::from_iter(parts.filter(|part| !part.is_empty())).join(" → "))
         })?;
+        let text = in_one_line(&text);
         Some(match operation.outcome {
             Outcome::Ok { .. } => text,
             Outcome::Failed { .. } => text + ", failed",
@@ -39,6 +40,19 @@ impl History {
     pub fn notice(&mut self, place: usize, message: &str) {
         let file = self.file_of(place).unwrap_or_default().to_owned();
         self.annotations.notice(message, &file, self.operations[place].line);
+    }
+}
+
+/// Makes a model's words fit into a report.
+#[must_use]
+pub fn in_one_line(text: &str) -> String {
+    const MOST_AT_ENDS: usize = 150;
+    let text = text.replace('\n', " ");
+    match (text.char_indices().nth(MOST_AT_ENDS), text.char_indices().nth_back(MOST_AT_ENDS)) {
+        (Some((begin, _)), Some((end, _))) if begin < end => {
+            format!("{} … {}", &text[..begin], &text[end..])
+        }
+        _ => text,
     }
 }
 

@@ -3,7 +3,7 @@
 use rustc_hash::FxHashMap;
 use traces::{FailedCas, History, Outcome, Value};
 
-use super::model::{Declaration, Model, Requests, subject};
+use super::model::{Declaration, Model, Requests, subject, whereabouts};
 use crate::judge::has_failed;
 use crate::linearize::Reason;
 use crate::linearize::common::budget::Budget;
@@ -79,7 +79,7 @@ pub(super) fn introduce(
         write: &|index, line| {
             line.extend([r#"{"do":"operation","#, history.verbatim(all.arguments[index]), "}"]);
         },
-        subject: &|index| Some(subject(history, places[index])),
+        subject: &|index| Some(whereabouts(history, places[index])),
     };
     let mut names = history.names.clone();
     let (mut keys, mut descriptions) = (Vec::new(), FxHashMap::default());

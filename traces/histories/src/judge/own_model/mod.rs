@@ -10,7 +10,7 @@ mod object;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
-use traces::{Format, Function, History};
+use traces::{Format, Function, History, Outcome};
 
 use self::introduction::Operations;
 use self::object::{Object, Steps};
@@ -54,6 +54,19 @@ impl ModelJudge {
             steps: Mutex::new(Steps::new(&declared.initial)),
             initial: declared.initial,
         })
+    }
+
+    /// Warns of pending operations that no state has allowed. The model may take their missing output for a wrong one.
+    pub fn warn_of_refusals(&self, history: &mut History) {
+        let allowed = self.steps.lock().unwrap_or_else(PoisonError::into_inner).allowed();
+        for place in 0..history.operations.len() {
+            let one = &history.operations[place];
+            if one.outcome == Outcome::Pending
+                && allowed.get(&self.operations.numbers[&one.argument]) == Some(&false)
+            {
+                history.notice(place, "the model refused this pending operation in every state; does it expect an output?");
+            }
+        }
     }
 
     /// Frees the memory of the cached steps.

@@ -112,11 +112,10 @@ pub(super) fn budget<'a>(options: &JudgeOptions<'a>) -> Budget<'a> {
 
 /// Names an operation with its place.
 pub(super) fn subject(history: &History, place: usize) -> String {
-    let operation = &history.operations[place];
-    let text = excerpt(&history.description(operation).unwrap_or_default());
-    format!(
-        "`{text}` (line {} of {})",
-        history.line_of(place),
-        history.file_of(place).unwrap_or_default()
-    )
+    let text = history.description(&history.operations[place]).unwrap_or_default();
+    format!("`{text}` ({})", whereabouts(history, place))
+}
+
+pub(super) fn whereabouts(history: &History, place: usize) -> String {
+    format!("line {} of {}", history.line_of(place), history.file_of(place).unwrap_or_default())
 }

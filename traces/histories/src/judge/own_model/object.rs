@@ -9,7 +9,6 @@ use traces::History;
 use super::conversation::Reply;
 use super::introduction::Operations;
 use super::model::{Model, Requests, subject};
-use crate::judge::object_states::without_middle;
 use crate::linearize::Reason;
 use crate::linearize::common::budget::Budget;
 use crate::linearize::common::untyped_object::{Question, Remote, Run, States, Untyped};
@@ -32,6 +31,15 @@ impl Steps {
         let initial = Arc::<str>::from(initial);
         let numbers = FxHashMap::from_iter([(Arc::clone(&initial), 0)]);
         Steps { states: vec![initial], numbers, ..Steps::default() }
+    }
+
+    /// For each operation that was asked for, whether some state allows it.
+    pub fn allowed(&self) -> FxHashMap<u32, bool> {
+        let mut allowed = FxHashMap::default();
+        for (question, next) in &self.next {
+            *allowed.entry(question.operation).or_default() |= next.is_some();
+        }
+        allowed
     }
 }
 
@@ -91,7 +99,8 @@ impl Object<'_> {
         };
         let mut texts = Vec::new();
         self.model.ask(&requests, &self.budget, &mut |index, reply| {
-            texts.push(without_middle(reply.text.unwrap_or_else(|| state(index).to_owned())));
+            texts
+                .push(traces::verbatim::in_one_line(reply.text.as_deref().unwrap_or(state(index))));
             Ok(())
         })?;
         Ok(texts)

@@ -58,6 +58,14 @@ pub(crate) trait Untyped: Sync {
         None
     }
 
+    fn initial_count(&self) -> Option<i64> {
+        None
+    }
+
+    fn addition(&self, _operation: u32) -> Option<(i64, Option<i64>)> {
+        None
+    }
+
     /// Whether an operation changes nothing and tells nothing about the object, so that no engine needs it.
     fn is_silent(&self, operation: u32) -> bool {
         self.access(operation) == Some(Access::Nothing)
@@ -253,6 +261,14 @@ impl<T: Object> Untyped for Typed<'_, T> {
 
     fn growth(&self, operation: u32) -> Option<Growth<'_>> {
         self.object.growth(self.operation(operation))
+    }
+
+    fn initial_count(&self) -> Option<i64> {
+        self.object.initial_count()
+    }
+
+    fn addition(&self, operation: u32) -> Option<(i64, Option<i64>)> {
+        self.object.addition(self.operation(operation))
     }
 
     fn initial_words(&self) -> Option<&[u32]> {
