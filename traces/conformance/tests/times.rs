@@ -10,8 +10,8 @@ const COLLECTED: &str = "2028-05-06T07:08:09.123Z";
 const WRAPPERS: [fn(&str, &str) -> String; 6] = [
     |host, line| format!("e2e test\tShow logs\t{COLLECTED} {host}  | {line}"),
     |host, line| format!("[{COLLECTED}] [pod/{host}/main] {line}"),
-    |host, line| format!("{},{host},{COLLECTED}", quoted(line)),
-    |host, line| format!("{COLLECTED},{},{host}", quoted(line)),
+    |host, line| format!("{},{host},\"{COLLECTED}\"\r", quoted(line)),
+    |host, line| format!("{COLLECTED},{},{host}\r", quoted(line)),
     |host, line| format!("{host};{};2028-05-06 07:08:09", quoted(line)),
     |host, line| format!("{}\t{COLLECTED}\t{host}", line.replace('\t', " ")),
 ];

@@ -1,5 +1,7 @@
 //! Turns a row of an exported table (CSV or TSV) into a line with a prefix, whatever the order of its columns.
 
+use memchr::memchr;
+
 use super::wrappers::is_host;
 use crate::input::timestamps;
 
@@ -14,7 +16,7 @@ pub(super) fn message_last(line: &str) -> Option<String> {
     if line.starts_with('{') && line.ends_with('}') {
         return None;
     }
-    [',', '\t', ';'].into_iter().find_map(|separator| {
+    b",\t;".iter().find_map(|&separator| {
         let mut columns = split(line, separator)?;
         let (position, message) = columns
             .iter()
@@ -35,10 +37,11 @@ pub(super) fn message_last(line: &str) -> Option<String> {
 }
 
 /// Returns the columns with their quotes. Prose that merely contains the separator has words in several parts.
-fn split(line: &str, separator: char) -> Option<Vec<&str>> {
+fn split(line: &str, separator: u8) -> Option<Vec<&str>> {
+    memchr(separator, line.as_bytes())?;
     let mut columns = Vec::new();
     let mut has_prose = false;
-    let mut rest = Some(line).filter(|line| line.contains(separator))?;
+    let mut rest = line;
     loop {
         let is_quoted = rest.starts_with('"');
         let length = if is_quoted {
@@ -47,7 +50,7 @@ fn split(line: &str, separator: char) -> Option<Vec<&str>> {
             // A file that begins with JSON has lost its quotes already.
             rest.rfind('}')? + 1
         } else {
-            rest.find(separator).unwrap_or(rest.len())
+            memchr(separator, rest.as_bytes()).unwrap_or(rest.len())
         };
         let (column, after) = rest.split_at(length);
         let is_prose = !is_quoted && column.contains(' ') && !is_time(column);
@@ -59,7 +62,7 @@ fn split(line: &str, separator: char) -> Option<Vec<&str>> {
         if after.is_empty() {
             return Some(columns);
         }
-        rest = after.strip_prefix(separator).filter(|rest| !rest.starts_with(' '))?;
+        rest = after.strip_prefix(char::from(separator)).filter(|rest| !rest.starts_with(' '))?;
     }
 }
 

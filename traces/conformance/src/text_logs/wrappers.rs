@@ -21,7 +21,7 @@ static KEYS: LazyLock<Marks> =
 
 /// Puts the columns or the keys of a line into the order that the rules expect.
 pub(super) fn ordered(line: &str) -> Cow<'_, str> {
-    match columns::message_last(line) {
+    match columns::message_last(line.trim_ascii_end()) {
         Some(row) => key_order::ordered(&row).into_owned().into(),
         None => key_order::ordered(line),
     }

@@ -50,11 +50,14 @@ pub(super) fn parse(complaints: &[Complaint], line: &str) -> Option<Trouble> {
         Some(own) if own != Problem::EXIT => Some(own),
         _ => common.or((weight == Weight::Fatal).then_some(Problem::EXIT)),
     };
+    let exits = || complaints.chunks(1).any(|one| complaint(one, line) == Some(Problem::EXIT));
     let text = quoting::message(line);
     Some(Trouble {
         problem,
         weight,
-        is_fatal: weight == Weight::Fatal || level == Level::Fatal,
+        is_fatal: weight == Weight::Fatal
+            || level == Level::Fatal
+            || weight == Weight::Alarm && exits(),
         fingerprint: quoting::fingerprint(&text),
         text,
         owner: Owner::Host,
