@@ -1,5 +1,6 @@
 //! The command `validate`, on histories, transactions and the logs of servers.
 
+mod counters;
 mod external_recordings;
 mod faulty_recordings;
 mod first_sentences;
