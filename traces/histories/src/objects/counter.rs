@@ -74,7 +74,10 @@ impl Recorded for Counter {
         let number = |value: Value, absent: i64| match value {
             Value::Int(number) => Ok(number),
             Value::Nil => Ok(absent),
-            other => Err(format!("a counter holds integers, not {}", history.names.show(other))),
+            other => Err(format!(
+                "a counter holds integers below 2^63, not {}",
+                history.names.show(other)
+            )),
         };
         let initial = number(history.conventions.initial, 0)
             .map_err(|problem| Misuse { operation: None, problem })?;
