@@ -52,7 +52,7 @@ fn fields_of_a_history_are_read_in_any_spelling_or_named() {
     let misnamed = history.replace("Key", "row");
     assert_says(
         &format!("echo '{misnamed}' | quorate validate -"),
-        1,
+        3,
         "the field `row` is unknown",
     );
 }
