@@ -2,7 +2,7 @@
 
 use memchr::memchr;
 
-use super::wrappers::is_host;
+use super::sentence::is_host;
 use crate::input::timestamps;
 
 /// Later columns that look like a host are more likely IDs.

@@ -89,3 +89,10 @@ pub(super) fn value(text: &str) -> Option<&str> {
     let value = text.strip_prefix('=').or_else(of_json)?;
     Some(value.trim_start_matches('\\').strip_prefix('"').unwrap_or(value))
 }
+
+/// The digit or hyphen tells a host from a level, or from the name of a logger.
+pub(super) fn is_host(word: &str) -> bool {
+    word.starts_with(|c: char| c.is_ascii_lowercase())
+        && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.'))
+        && word.bytes().any(|byte| matches!(byte, b'0'..=b'9' | b'-'))
+}

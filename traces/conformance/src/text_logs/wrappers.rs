@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::sync::LazyLock;
 
-use super::sentence::value;
+use super::sentence::{is_host, value};
 use super::{Marks, columns, key_order};
 use crate::input::{rotation, timestamps};
 
@@ -108,11 +108,4 @@ fn label_after_time(text: &str) -> Option<&str> {
     let is_of_collector = timestamps::stamps(rest).next().is_some()
         || zone.starts_with('Z') && name.split(['/', '_']).any(is_host);
     is_of_collector.then_some(name)
-}
-
-/// The digit or hyphen tells a host from a level, or from the name of a logger.
-pub(super) fn is_host(word: &str) -> bool {
-    word.starts_with(|c: char| c.is_ascii_lowercase())
-        && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.'))
-        && word.bytes().any(|byte| matches!(byte, b'0'..=b'9' | b'-'))
 }
