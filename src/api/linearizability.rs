@@ -49,21 +49,9 @@ pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusa
         weaker_time: EXPLAIN_TIME,
         attention: &Attention::default(),
     };
-    let conventions = history.conventions;
-    let (object, judgement) = judge_as(OBJECTS, None, history, &options)?;
-    let holds = match judgement.answer {
-        Answer::Linearizable(_) => true,
-        Answer::NotLinearizable(_) => false,
-        _ => return Ok(judgement),
+    let judge = |history: &mut History| {
+        judge_as(OBJECTS, None, history, &options)
+            .map(|(object, judgement)| (object, judgement.into()))
     };
-    let retrial = |mut other| match models::judge::decide_as(OBJECTS, None, &mut other, &options) {
-        Ok((_, decision)) => decision.judgement.answer.is_explained(),
-        Err(_) => Some(false),
-    };
-    let judged = traces::guesses::Judged::new(history, conventions, Some(object.name()), holds);
-    let Some(doubt) = traces::guesses::Guesses::of(judged).doubt(&retrial) else {
-        return Ok(judgement);
-    };
-    history.annotations.doubt = Some(doubt);
-    Ok(Judgement { answer: Answer::Weakened, weaker: Vec::new(), ..judgement })
+    Ok(models::judge::firmly(OBJECTS, None, history, &options, judge)?.1.judgement)
 }

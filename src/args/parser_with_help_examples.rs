@@ -19,7 +19,9 @@ pub(crate) fn parse(
     suite: &Suite,
     typed: &[OsString],
 ) -> Result<Cli, clap::Error> {
-    Cli::from_arg_matches(&command(registry, systems, suite, typed).try_get_matches_from(typed)?)
+    // Only help and errors show the examples, which take longer to make than a small history takes to check.
+    let with_help = |_| command(registry, systems, suite, typed).try_get_matches_from(typed);
+    Cli::from_arg_matches(&Cli::command().try_get_matches_from(typed).or_else(with_help)?)
 }
 
 /// Returns the parser of the command line. Its help texts show the name by which the program was called, and

@@ -10,7 +10,7 @@ use axum::response::IntoResponse;
 use axum::routing::{get, post};
 use checker::linearize::{Attention, Level, Limits};
 use histories::isolation;
-use histories::judge::{JudgeOptions, Refusal, as_transactions, decide_as};
+use histories::judge::{JudgeOptions, Refusal, as_transactions, decide_as, firmly};
 use serde::{Deserialize, Serialize};
 
 use super::Shared;
@@ -90,7 +90,8 @@ pub(super) fn judged(
     {
         return Ok(judged_transactions(all, as_transactions(history).map_err(malformed)?));
     }
-    let judged = decide_as(objects, named, &mut history, &options);
+    let decide = |history: &mut _| decide_as(objects, named, history, &options);
+    let judged = firmly(objects, named, &mut history, &options, decide);
     let (object, mut decision) = judged.map_err(|refusal| match refusal {
         Refusal::Unknown(name) => {
             Problem::unknown("object", &name, objects.iter().map(|object| object.name()))

@@ -37,7 +37,7 @@ func newServer(model Model, calls []call, hasKeys bool) *server {
 func (s *server) serve(socket io.ReadWriteCloser) {
 	defer socket.Close()
 	requests := bufio.NewReaderSize(socket, 1<<16)
-	answers := bufio.NewWriter(socket)
+	answers := bufio.NewWriterSize(socket, 1<<10) // Small, so that the program reads while the model works.
 	var mutex sync.Mutex
 	flush := func() {
 		mutex.Lock()

@@ -60,7 +60,7 @@ impl<'a> Usage<'a> {
             None if self.field.side == Side::Call => {
                 self.key().map(|key| key.weighing(Weight::Convention))
             }
-            None => None,
+            None => self.first_if_version().map(|place| self.unchecked(place)),
         };
         guess.filter(|_| !self.is_id()).into_iter().collect()
     }
@@ -86,6 +86,22 @@ impl<'a> Usage<'a> {
     fn first_if_only(&self, is_of_kind: impl Fn(&Operation) -> bool) -> Option<usize> {
         let (first, ..) = self.carriers().next()?;
         self.carriers().all(|(_, one, _)| is_of_kind(one)).then_some(first)
+    }
+
+    /// Returns the first operation that has the field, if that changes with most writes, and most reads repeat
+    /// that of the write which they have seen.
+    fn first_if_version(&self) -> Option<usize> {
+        let (reads, writes): (Vec<_>, Vec<_>) =
+            self.carriers().partition(|(_, one, _)| observes(self.history, one));
+        let versions = FxHashSet::from_iter(writes.iter().map(|(_, one, value)| (one.key, *value)));
+        let written =
+            writes.iter().map(|(_, one, value)| (one.written(&self.history.names), *value));
+        let written = FxHashSet::from_iter(written);
+        let repeats =
+            reads.iter().filter(|(_, one, value)| written.contains(&(Some(one.result), *value)));
+        let keys = FxHashSet::from_iter(versions.iter().map(|(key, _)| key)).len();
+        let changes = 2 * (versions.len() - keys) > writes.len() - keys;
+        (changes && 2 * repeats.count() > reads.len()).then(|| writes[0].0)
     }
 
     /// Whether different functions all have one value. With a single function, it can be a condition or a result.

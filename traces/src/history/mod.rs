@@ -110,6 +110,13 @@ impl History {
         }
     }
 
+    /// Counts an operation about which the user has to know `message`.
+    #[doc(hidden)]
+    pub fn notice(&mut self, place: usize, message: &str) {
+        let file = self.file_of(place).unwrap_or_default().to_owned();
+        self.annotations.notice(message, &file, self.operations[place].line);
+    }
+
     /// Returns the number of keys that are in use.
     #[doc(hidden)]
     #[must_use]

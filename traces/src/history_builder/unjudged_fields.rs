@@ -27,7 +27,7 @@ pub(crate) fn add_notices(history: &mut History) {
             && operation.key.is_none();
         let of_result = unjudged_answer(operation, history);
         for message in may_name_lock.then_some(NAME_OF_LOCK).into_iter().chain(of_result) {
-            add_notice(history, message, place);
+            history.notice(place, message);
         }
     }
     let mut named = Vec::new();
@@ -42,13 +42,8 @@ pub(crate) fn add_notices(history: &mut History) {
             }
             _ => "an operation with a further error".to_owned(),
         };
-        add_notice(history, &format!("{subject} counts as pending"), place);
+        history.notice(place, &format!("{subject} counts as pending"));
     }
-}
-
-fn add_notice(history: &mut History, message: &str, place: usize) {
-    let file = history.file_of(place).unwrap_or_default().to_owned();
-    history.annotations.notice(message, &file, history.operations[place].line);
 }
 
 /// Returns the notice for an operation whose answer no built-in object judges.

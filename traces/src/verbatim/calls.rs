@@ -69,7 +69,7 @@ impl Calls {
         if let Some(name) = record.repeated_name() {
             return Err(Problem::syntax(format!("`{}` occurs twice", short(name))));
         }
-        if record.find("Input").is_some() && record.find("Call").is_some() {
+        if record.find("Call").is_some() && record.find("Input").is_some() {
             return self.of_porcupine(record);
         }
         let Some(process) = record.get("process") else { return self.without_process(record) };

@@ -19,7 +19,10 @@ impl<'a> Record<'a> {
 
     /// Returns a field in any spelling, even if it is null.
     pub fn find(&self, name: &str) -> Option<&'a str> {
-        self.0.iter().find(|(own, _)| is_same(own, name)).map(|(_, value)| value.get())
+        let exact = self.0.iter().find(|(own, _)| own == name);
+        exact
+            .or_else(|| self.0.iter().find(|(own, _)| is_same(own, name)))
+            .map(|(_, value)| value.get())
     }
 
     pub fn get(&self, name: &str) -> Option<&'a str> {

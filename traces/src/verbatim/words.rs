@@ -35,12 +35,6 @@ impl History {
             Outcome::Pending => text + ", pending",
         })
     }
-
-    /// Counts an operation about which the user has to know `message`.
-    pub fn notice(&mut self, place: usize, message: &str) {
-        let file = self.file_of(place).unwrap_or_default().to_owned();
-        self.annotations.notice(message, &file, self.operations[place].line);
-    }
 }
 
 /// Makes a model's words fit into a report.

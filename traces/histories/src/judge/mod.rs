@@ -6,6 +6,7 @@
 mod choose_object;
 mod differences;
 mod explain;
+mod firm_verdicts;
 mod first_violation;
 mod initial_values;
 mod object_states;
@@ -31,6 +32,8 @@ use crate::linearize::{
 };
 
 pub use choose_object::{Refusal, as_transactions, decide_as, fitting, judge_as};
+#[doc(hidden)]
+pub use firm_verdicts::firmly;
 pub use initial_values::FirstValues;
 pub use object_states::{KeyStates, StateChange, StateWords, states_of_key};
 use restore_ignored_operations::with_silent_operations;

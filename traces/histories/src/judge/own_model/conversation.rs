@@ -11,7 +11,7 @@ use crate::linearize::Reason;
 use crate::linearize::common::budget::Budget;
 
 /// Size from which no further request joins those that are sent together.
-const BATCH_BYTES: usize = 1 << 16;
+const BATCH_BYTES: usize = 1 << 15;
 
 /// The fields of all answers.
 #[derive(Default, Deserialize)]
@@ -66,10 +66,13 @@ impl Conversation {
             self.receive(None, budget, &mut |_| Ok(()))?;
         }
         let mut sent = 0;
+        // The next batch leaves when the answers to the last one begin, so that both processes have work.
+        let mut due = 0;
         let mut lines = String::new();
         for index in 0..count {
             budget.check_limits().map_err(Unanswered::Stopped)?;
-            if index == sent {
+            if index >= due && sent < count {
+                due = sent;
                 self.check_memory(budget).map_err(Unanswered::Stopped)?;
                 lines.clear();
                 while sent < count && lines.len() < BATCH_BYTES {

@@ -1,0 +1,37 @@
+//! Applies the rule of `traces::guesses` for callers that have only single operations and one set of options.
+
+use traces::History;
+use traces::guesses::{Guesses, Judged};
+
+use super::{Answer, Decision, Judge, JudgeOptions, Judgement, Refusal, decide_as};
+
+/// Takes the verdict of `decide`, which uses `objects` and `name`. If a guess can have decided it, the answer becomes
+/// [`Answer::Weakened`], and the history gets the doubt.
+///
+/// # Errors
+/// `decide` has refused the history.
+pub fn firmly(
+    objects: &[&'static dyn Judge],
+    name: Option<&str>,
+    history: &mut History,
+    options: &JudgeOptions<'_>,
+    decide: impl FnOnce(&mut History) -> Result<(&'static dyn Judge, Decision), Refusal>,
+) -> Result<(&'static dyn Judge, Decision), Refusal> {
+    let conventions = history.conventions;
+    let (object, decision) = decide(history)?;
+    let holds = match decision.judgement.answer {
+        Answer::Linearizable(_) => true,
+        Answer::NotLinearizable(_) => false,
+        _ => return Ok((object, decision)),
+    };
+    let retrial = |mut other| match decide_as(objects, name, &mut other, options) {
+        Ok((_, decision)) => decision.judgement.answer.is_explained(),
+        Err(_) => Some(false),
+    };
+    let mut judged = Judged::new(history, conventions, Some(object.name()), holds);
+    judged.is_object_named |= name.is_some();
+    let Some(doubt) = Guesses::of(judged).doubt(&retrial) else { return Ok((object, decision)) };
+    history.annotations.doubt = Some(doubt);
+    let unknown = Judgement { answer: Answer::Weakened, weaker: Vec::new(), ..decision.judgement };
+    Ok((object, unknown.into()))
+}
