@@ -13,7 +13,8 @@ export function HistoryVerdict({ history, result: { outcome, partsSwitch }, sele
   const omitted = history.handle ? 0 : data.omitted;
   const isOfStore = history.hasTransactions || history.breaksGuarantee;
   const reason = explanation && html`<span class="reason">${reasonWithLinks(history, select)}</span>`;
-  const headline = html`<h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, isOfStore)}${data.object && !isOfStore && html` as a ${label(data.object, 60)}`}${reason && html`. ${reason}`}</h1>`;
+  const object = data.object === 'model' ? ' by your model' : html` as a ${label(data.object ?? '', 60)}`;
+  const headline = html`<h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, isOfStore)}${data.object && !isOfStore && object}${reason && html`. ${reason}`}</h1>`;
   const own = { verdict: HISTORY_OUTCOMES[data.verdict] ?? 'inconclusive', check: outcome?.checks.find((check) => check.class === data.level), headline, reason };
   return html`<${VerdictHead} outcome=${outcome} own=${own} kind=${!partsSwitch && 'of-history'}>
     ${data.weaker?.length > 0 && !history.hasTransactions && html`<p class="statement">${weaker(data.weaker)}</p>`}

@@ -69,6 +69,10 @@ func prepare(model, history reflect.Value, path string) (_ *server, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if fieldsOf(history, "Call") == nil {
+		// Events have no times. This header comes last, so that the lines count the operations.
+		file = append(file, `{"schema":1,"clock":"order"}`...)
+	}
 	return newServer(own, calls, len(partitions) > 1), os.WriteFile(path, file, 0o600)
 }
 

@@ -113,3 +113,20 @@ fn a_report_has_the_reason_and_the_states_without_a_server() {
         assert_eq!(browser.js("document.querySelectorAll('h1 a').length").await, json!(2));
     });
 }
+
+#[test]
+fn the_server_asks_a_running_model_for_its_states() {
+    with_browser(async |browser| {
+        let lock = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/own_models/fenced_lock");
+        let explorer =
+            Explorer::start(&[&format!("{lock}.jsonl"), "--", "python3", &format!("{lock}.py")]);
+        browser.goto(&explorer.page("")).await;
+        browser.until("document.querySelector('g.bar.now.unordered') !== null").await;
+        assert!(browser.text("h1").await.contains("not linearizable by your model"));
+        browser.click(".states > button").await;
+        browser.until("document.querySelector('.states .misfit') !== null").await;
+        let cells = texts(browser, ".states tbody tr:last-child > *").await;
+        assert!(cells[0].contains(r#""fence": 7"#) && cells[1] == "acquire → 5", "{cells:?}");
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
