@@ -246,9 +246,12 @@ impl Habits {
             answered.filter(move |one| !self.is_denied(one, function))
         };
         let next = |put: &Request| put.version.unwrap_or(0).saturating_add(1);
-        let versions = FxHashMap::from_iter(
-            done(Function::Write).map(|put| ((put.key, put.value), next(put))),
-        );
+        // Several puts can write one value, and those without an answer may have done so.
+        let mut versions = FxHashMap::default();
+        for put in self.calls(requests, Function::Write).filter(|put| put.fate != Fate::Mismatch) {
+            let highest = versions.entry((put.key, put.value)).or_insert(0);
+            *highest = next(put).max(*highest);
+        }
         let skips =
             |get: &Request| Some(get.result_version > *versions.get(&(get.key, get.result))?);
         done(Function::Write).any(|put| put.result_version > next(put))
