@@ -30,12 +30,10 @@ pub(crate) fn describe(history: &History, operation: &Operation) -> String {
         && let Some((from, to)) = history.names.pair(operation.argument)
     {
         let refusal = history.names.refusal(operation.result);
-        let outcome = match (operation.outcome, operation.result) {
-            (Outcome::Failed { .. }, _) if let Some(error) = refusal => {
-                format!(", refused: {error}")
-            }
-            (Outcome::Failed { .. }, Value::Nil) => ", failed".to_owned(),
-            (Outcome::Failed { .. }, found) => format!(", failed: found {}", show(found)),
+        let outcome = match (is_failed(operation), refusal, operation.result) {
+            (true, Some(error), _) => format!(", refused: {error}"),
+            (true, None, Value::Nil) => ", failed".to_owned(),
+            (true, None, found) => format!(", failed: found {}", show(found)),
             _ => String::new(),
         };
         return format!("cas {} → {}{outcome}", show(from), show(to));
@@ -317,12 +315,14 @@ fn writers(history: &History, core: &[u32], operations: &[&Operation], value: Va
         (true, true, true) if is_initial => {
             format!("{shown} is the initial value, and nobody writes it.")
         }
-        (true, true, true) if let Some(failed) = failed_write(history, key, value) => format!(
-            "{shown} is written only by the operation on {}, which is recorded as `fail`: it \
-             certainly took no effect. An operation that timed out has to be recorded as `info`.",
-            recorded_line(history, failed)
-        ),
         (true, true, true) => {
+            if let Some(failed) = failed_write(history, key, value) {
+                return format!(
+                    "{shown} is written only by the operation on {}, which is recorded as `fail`: it \
+                     certainly took no effect. An operation that timed out has to be recorded as `info`.",
+                    recorded_line(history, failed)
+                );
+            }
             let similar_value = similar_value(history, key, &shown);
             let similar_value = similar_value.map_or(String::new(), |similar_value| {
                 format!(" The similar value {similar_value} has another type.")

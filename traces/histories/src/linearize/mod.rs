@@ -302,8 +302,8 @@ fn judge_by_time(
         count(part);
         Some(Judged { outcome, engine, turn: budget.turn() })
     };
-    let judged: Vec<Option<Judged>> = match &parts[..] {
-        parts if let Some(remote) = object.remote() => {
+    let judged: Vec<Option<Judged>> = match (&parts[..], object.remote()) {
+        (parts, Some(remote)) => {
             let mut judged = Vec::from_iter(parts.iter().map(|_| None));
             let mut tell = |part: usize, outcome| {
                 count(&parts[part]);
@@ -313,8 +313,8 @@ fn judge_by_time(
             judged
         }
         // Judges a single part on this thread, because starting others takes longer than judging most parts.
-        [part] => vec![judge((0, part))],
-        parts => parts.par_iter().enumerate().with_max_len(1).map(judge).collect(),
+        ([part], None) => vec![judge((0, part))],
+        (parts, None) => parts.par_iter().enumerate().with_max_len(1).map(judge).collect(),
     };
     let (verdict, engines) = conclude(&parts, judged, budget);
     Report { verdict, engines, parts: parts.len(), is_by_key, steps: 0, elapsed: Duration::ZERO }

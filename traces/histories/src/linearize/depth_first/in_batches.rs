@@ -40,7 +40,7 @@ pub(in crate::linearize) fn search(
     let mut running = Vec::new();
     let mut chooser =
         Chooser { remote, wanted: Vec::new(), candidates: Vec::new(), seen: FxHashSet::default() };
-    loop {
+    while !running.is_empty() || !waiting.is_empty() {
         let starting = waiting.by_ref().take(MOST_SEARCHES - running.len());
         running.extend(
             starting.map(|part| (part, Search::new(object, &relaxed.history, &parts[part]))),
@@ -60,12 +60,10 @@ pub(in crate::linearize) fn search(
                 Poll::Ready(last) => return tell(*part, last),
             }
         }
-        match running.first() {
-            Some((part, _)) if let Err(reason) = chooser.ask(budget) => {
-                return tell(*part, Outcome::Unknown(reason));
-            }
-            None if waiting.is_empty() => return,
-            _ => {}
+        if let Some((part, _)) = running.first()
+            && let Err(reason) = chooser.ask(budget)
+        {
+            return tell(*part, Outcome::Unknown(reason));
         }
     }
 }
