@@ -370,7 +370,8 @@ fn a_torn_line_about_a_leader_of_tikv_or_kraft_names_no_other() {
     };
     for (whole, torn) in [(tikv(2, 1), tikv(3, 12)), (kraft(2, 7), kraft(3, 71))] {
         for head in (1..torn.len()).map(|cut| &torn[..cut]) {
-            let reports = try_judge("raft", &[&whole, head, &format!("{head}{whole}")]).unwrap();
+            let reports =
+                try_judge("raft", &[whole.as_str(), head, &format!("{head}{whole}")]).unwrap();
             assert!(!format!("{reports:?}").contains("two leaders"), "{head}");
         }
     }

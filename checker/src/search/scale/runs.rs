@@ -210,9 +210,9 @@ impl Merge {
         }
         for same in contested {
             let firsts =
-                same.chunk_by(|one, other| process(one) == process(other)).map(|own| &own[0]);
-            let fewest = firsts.clone().min_by_key(|first| kept[process(first)].len());
-            for first in firsts.filter(|first| to_all || Some(*first) == fewest) {
+                || same.chunk_by(|one, other| process(one) == process(other)).map(|own| &own[0]);
+            let fewest = firsts().min_by_key(|first| kept[process(first)].len());
+            for first in firsts().filter(|first| to_all || Some(*first) == fewest) {
                 kept[process(first)].push(first[4]);
             }
         }
