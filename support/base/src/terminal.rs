@@ -1,4 +1,4 @@
-//! Makes text from files and adapters harmless for a terminal.
+//! Makes text from files and adapters harmless and short enough for a terminal.
 
 /// Replaces control characters by their escapes in JSON, so that a report in JSON keeps its meaning. Line breaks and
 /// tabs stay. The result has only characters that XML allows.
@@ -17,6 +17,17 @@ pub fn escaped(text: &str) -> String {
         }
     }
     safe
+}
+
+/// Shortens a long text to its `first` and its `last` characters.
+pub fn without_middle(text: &str, first: usize, last: usize) -> String {
+    let begin_of_last = text.char_indices().rev().take(last).last();
+    match (text.char_indices().nth(first), begin_of_last) {
+        (Some((from, _)), Some((to, _))) if from < to => {
+            format!("{} … {}", &text[..from], &text[to..])
+        }
+        _ => text.to_owned(),
+    }
 }
 
 #[cfg(test)]

@@ -56,13 +56,7 @@ pub(crate) fn describe(history: &History, operation: &Operation) -> String {
 
 /// Shortens a long value: keeps its beginning and its end, and replaces the rest by `…`.
 fn shortened(shown: String) -> String {
-    const BEGIN: usize = 70;
-    const END: usize = 25;
-    let Some((begin, _)) = shown.char_indices().nth(BEGIN) else { return shown };
-    match shown[begin..].char_indices().rev().nth(END) {
-        Some((end, _)) if end > 0 => format!("{} … {}", &shown[..begin], &shown[begin + end..]),
-        _ => shown,
-    }
+    base::terminal::without_middle(&shown, 70, 26)
 }
 
 fn is_failed(operation: &Operation) -> bool {

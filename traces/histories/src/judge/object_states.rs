@@ -174,11 +174,5 @@ impl StateWords<'_> {
 }
 
 fn without_middle(text: String) -> String {
-    let begin = text.char_indices().nth(CHARACTERS_AT_ENDS);
-    match (begin, text.char_indices().nth_back(CHARACTERS_AT_ENDS)) {
-        (Some((begin, _)), Some((end, _))) if begin < end => {
-            format!("{}…{}", &text[..begin], &text[end..])
-        }
-        _ => text,
-    }
+    base::terminal::without_middle(&text, CHARACTERS_AT_ENDS, CHARACTERS_AT_ENDS)
 }

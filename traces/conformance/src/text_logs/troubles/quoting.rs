@@ -24,7 +24,8 @@ pub(super) fn message(line: &str) -> String {
     for address in text.split([' ', '"', '=']).filter(|word| word.contains("://")) {
         passwords.add_from_address(address);
     }
-    shortened(&passwords.masked(&text).replace(char::is_control, " "))
+    let text = passwords.masked(&text).replace(char::is_control, " ");
+    base::terminal::without_middle(&text, KEPT, KEPT + 1)
 }
 
 /// Returns where the time and the prefixes of a line have ended. Keys of JSON must be ordered.
@@ -65,15 +66,6 @@ fn without_prefix(line: &str) -> &str {
     splits
         .find(|(head, _)| timestamps::stamps(head).next().is_some())
         .map_or(line, |(_, rest)| rest)
-}
-
-fn shortened(text: &str) -> String {
-    match (text.char_indices().nth(KEPT), text.char_indices().nth_back(KEPT)) {
-        (Some((head, _)), Some((tail, _))) if head < tail => {
-            format!("{} … {}", &text[..head], &text[tail..])
-        }
-        _ => text.to_owned(),
-    }
 }
 
 pub(super) fn fingerprint(text: &str) -> u64 {
