@@ -36,7 +36,12 @@ pub(crate) struct Dialect {
     pub unit: &'static str,
     /// The protocol's name for the invariant that a term has one leader.
     pub one_leader: &'static str,
-    pub searcher: OnceLock<Marks>,
+    pub searcher: OnceLock<Searchers>,
+}
+
+pub(crate) struct Searchers {
+    all: Marks,
+    complaints: Marks,
 }
 
 impl Dialect {
@@ -51,9 +56,20 @@ impl Dialect {
 
     /// Returns the search for all lines that matter.
     pub(super) fn searcher(&self) -> &Marks {
+        &self.searchers().all
+    }
+
+    /// Returns the complaints that can fit a line. For most lines, one search rules out all of them.
+    pub(super) fn complaints_for(&self, line: &str) -> &'static [Complaint] {
+        self.searchers().complaints.find(line.as_bytes(), 0).map_or(&[], |_| self.complaints)
+    }
+
+    fn searchers(&self) -> &Searchers {
         self.searcher.get_or_init(|| {
             let errors = troubles::MARKS.iter().chain(self.error_marks).copied();
-            Marks::new(&Vec::from_iter(self.marks().chain(errors).chain([GAP[0]])))
+            let all = Vec::from_iter(self.marks().chain(errors).chain([GAP[0]]));
+            let complaints = Vec::from_iter(self.complaints.iter().map(|(words, _)| words[0]));
+            Searchers { all: Marks::new(&all), complaints: Marks::new(&complaints) }
         })
     }
 

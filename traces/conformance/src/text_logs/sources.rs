@@ -157,7 +157,8 @@ impl Reader<'_> {
     }
 
     fn take_trouble(&mut self, line: Marked<'_>, is_sentence: bool) {
-        let Some(mut trouble) = troubles::parse(self.dialect.complaints, line.text) else { return };
+        let complaints = self.dialect.complaints_for(line.text);
+        let Some(mut trouble) = troubles::parse(complaints, line.text) else { return };
         if is_sentence && trouble.problem.is_none() && trouble.weight == Weight::Warning {
             // The account has the sentence already, but an exception may follow.
             trouble.weight = Weight::Symptom;
