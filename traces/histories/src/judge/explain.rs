@@ -35,10 +35,9 @@ impl Decision {
         };
         let search = ReasonSearch { object, history, options, began: Instant::now() };
         // The engines that search name only the operation at which they have stopped. From there, the first
-        // violation is quick to find and leads to better suspects. The other engines name a whole core, as
-        // does the search for counters.
+        // violation is quick to find and leads to better suspects. The other engines name a whole core.
         let searching = [Engine::Frontier, Engine::DepthFirst].map(Engine::name);
-        let was_searched = object.name() != "counter"
+        let was_searched = contradiction.suspects.len() <= 1
             && self.judgement.engines.iter().any(|name| searching.contains(name));
         let mut first = None;
         if !was_searched {
