@@ -3,11 +3,11 @@
 
 use std::ffi::OsString;
 
-use clap::{Command, CommandFactory, FromArgMatches};
+use clap::{Args, Command, CommandFactory, FromArgMatches};
 
 #[cfg(feature = "record")]
 use super::record;
-use super::{Cli, EXIT_CODES, front_page};
+use super::{Cli, EXIT_CODES, ValidateArgs, Verb, front_page};
 use crate::runtime::command_context::{Registry, Systems, program};
 use crate::runtime::missing_features;
 use crate::suite::Suite;
@@ -19,6 +19,13 @@ pub(crate) fn parse(
     suite: &Suite,
     typed: &[OsString],
 ) -> Result<Cli, clap::Error> {
+    // A kit starts `validate` for each history, and building the other verbs would take longer than the check.
+    if typed.get(1).is_some_and(|verb| verb == "validate")
+        && let parser = ValidateArgs::augment_args(Command::new("validate"))
+        && let Ok(matches) = parser.try_get_matches_from(&typed[1..])
+    {
+        return Ok(Cli { verb: Verb::Validate(ValidateArgs::from_arg_matches(&matches)?) });
+    }
     // Only help and errors show the examples, which take longer to make than a small history takes to check.
     let with_help = |_| command(registry, systems, suite, typed).try_get_matches_from(typed);
     Cli::from_arg_matches(&Cli::command().try_get_matches_from(typed).or_else(with_help)?)

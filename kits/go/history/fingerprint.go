@@ -22,6 +22,26 @@ func fingerprintOf(value any) fingerprint {
 	return new(walk).visit(reflect.ValueOf(value))
 }
 
+// guardOf returns a fingerprint that is only good for hasChanged, and is quick for a type that refers to nothing.
+func guardOf(value any) fingerprint {
+	if isFlat(reflect.ValueOf(value)) {
+		return fingerprint{}
+	}
+	return fingerprintOf(value)
+}
+
+func isFlat(value reflect.Value) bool {
+	if kind := value.Kind(); kind != reflect.Struct {
+		return kind <= reflect.Complex128 || kind == reflect.String
+	}
+	for index := range value.NumField() {
+		if !isFlat(value.Field(index)) {
+			return false
+		}
+	}
+	return true
+}
+
 func (f fingerprint) hasChanged(value any) bool {
 	return f.canChange && fingerprintOf(value) != f
 }

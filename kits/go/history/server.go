@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,16 +29,18 @@ type server struct {
 	// The fingerprints of the input and the output of each call.
 	prints [][2]fingerprint
 	states *states
+	// The state after the last step, from which a chain goes on; -1 if that step was refused.
+	last int
 }
 
 func newServer(model Model, calls []call, hasKeys bool) *server {
-	return &server{model, hasKeys, calls, make([][2]fingerprint, len(calls)), newStates(model.Equal)}
+	return &server{model, hasKeys, calls, make([][2]fingerprint, len(calls)), newStates(model.Equal), -1}
 }
 
 func (s *server) serve(socket io.ReadWriteCloser) {
 	defer socket.Close()
 	requests := bufio.NewReaderSize(socket, 1<<16)
-	answers := bufio.NewWriterSize(socket, 1<<10) // Small, so that the program reads while the model works.
+	answers := bufio.NewWriterSize(socket, 1<<13) // Small, so that the program reads while the model works.
 	var mutex sync.Mutex
 	flush := func() {
 		mutex.Lock()
@@ -45,7 +48,11 @@ func (s *server) serve(socket io.ReadWriteCloser) {
 		_ = answers.Flush() // If the program has ended, the next read fails.
 	}
 	defer flush()
-	timer := time.AfterFunc(longestDelay, flush)
+	var hasFired atomic.Bool // Setting the timer for each batch would wake a thread.
+	timer := time.AfterFunc(longestDelay, func() {
+		hasFired.Store(true)
+		flush()
+	})
 	defer timer.Stop()
 	var answer []byte
 	for {
@@ -58,7 +65,7 @@ func (s *server) serve(socket io.ReadWriteCloser) {
 		}
 		answer = append(s.answer(request, append(answer[:0], '{')), "}\n"...)
 		mutex.Lock()
-		if answers.Buffered() == 0 && requests.Buffered() > 0 {
+		if hasFired.Swap(false) {
 			timer.Reset(longestDelay)
 		}
 		_, _ = answers.Write(answer)
@@ -84,7 +91,7 @@ func (s *server) answer(request, to []byte) (answer []byte) {
 	case bytes.HasPrefix(request, []byte(`{"do":"describe"`)):
 		return withText(to, `"text":`, s.describe(s.states.all[number(request, `"state":`)].value))
 	case bytes.HasPrefix(request, []byte(`{"do":"begin"`)):
-		return withNumber(to, `"pending":true,"state":`, s.states.number(s.model.Init()))
+		return withNumber(to, `"pending":true,"chains":true,"state":`, s.states.number(s.model.Init()))
 	}
 	return to
 }
@@ -100,7 +107,7 @@ func (s *server) introduce(index int, to []byte) []byte {
 	default:
 		text = described(func() string { return s.model.DescribeOperation(call.input, call.output) }, call.input, call.output)
 	}
-	s.prints[index] = [2]fingerprint{fingerprintOf(call.input), fingerprintOf(call.output)}
+	s.prints[index] = [2]fingerprint{guardOf(call.input), guardOf(call.output)}
 	if to = withText(to, `"text":`, text); s.hasKeys {
 		return withNumber(to, `,"key":`, call.partition)
 	}
@@ -108,7 +115,14 @@ func (s *server) introduce(index int, to []byte) []byte {
 }
 
 func (s *server) step(request, to []byte) []byte {
-	before := s.states.all[number(request, `"state":`)]
+	from := number(request, `"state":`)
+	if from < 0 {
+		from = s.last
+	}
+	if s.last = -1; from < 0 {
+		return append(to, `"ok":false`...)
+	}
+	before := s.states.all[from]
 	if before.canChange && s.model.Equal != nil {
 		// Equal and DescribeState may sort a set in place, as those of etcd do.
 		before.ordered = fingerprintOf(before.value).ordered
@@ -124,9 +138,11 @@ func (s *server) step(request, to []byte) []byte {
 	case !isAllowed:
 		return append(to, `"ok":false`...)
 	case earlier >= 0 && s.states.isAgain(earlier, next):
-		return withNumber(to, `"ok":true,"state":`, earlier)
+		s.last = earlier
+	default:
+		s.last = s.states.number(next)
 	}
-	return withNumber(to, `"ok":true,"state":`, s.states.number(next))
+	return withNumber(to, `"ok":true,"state":`, s.last)
 }
 
 func (s *server) describe(state any) string {
@@ -154,6 +170,12 @@ func withNumber(to []byte, name string, value int) []byte {
 
 func withText(to []byte, name, text string) []byte {
 	const longest = 10_000
-	quoted, _ := json.Marshal(text[:min(len(text), longest)])
-	return append(append(to, name...), quoted...)
+	to, text = append(to, name...), text[:min(len(text), longest)]
+	for _, character := range []byte(text) {
+		if character < ' ' || character > '~' || character == '"' || character == '\\' {
+			quoted, _ := json.Marshal(text)
+			return append(to, quoted...)
+		}
+	}
+	return append(append(append(to, '"'), text...), '"')
 }

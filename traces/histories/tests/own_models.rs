@@ -25,20 +25,26 @@ use crate::common::brute_force;
 fn serve<T: Object>(object: &T, entries: &[Entry<T::Operation>], mut socket: &UnixStream) {
     let mut states = vec![object.initial()];
     let has_keys = entries.iter().all(|entry| object.key(&entry.operation).is_some());
+    let mut last = None;
     for line in BufReader::new(socket).lines() {
         let request: Value = serde_json::from_str(&line.unwrap()).unwrap();
         let number = |field: &str| request[field].as_u64().unwrap() as usize;
         let operation = || &entries[number("input")].operation;
         let answer = match request["do"].as_str().unwrap() {
-            "begin" => json!({"state": 0, "pending": true}),
+            "begin" => {
+                json!({"state": 0, "pending": true, "chains": entries.len().is_multiple_of(2)})
+            }
             "operation" => json!({"key": object.key(operation()).filter(|_| has_keys)}),
-            _ => match object.step(&states[number("state")], operation()) {
-                None => json!({"ok": false}),
-                Some(next) => {
-                    states.extend((!states.contains(&next)).then(|| next.clone()));
-                    json!({"ok": true, "state": states.iter().position(|state| *state == next)})
-                }
-            },
+            _ => {
+                let state = request.get("state").map(|_| number("state")).or(last);
+                last = state.and_then(|state| object.step(&states[state], operation())).and_then(
+                    |next| {
+                        states.extend((!states.contains(&next)).then(|| next.clone()));
+                        states.iter().position(|state| *state == next)
+                    },
+                );
+                json!({"ok": last.is_some(), "state": last})
+            }
         };
         socket.write_all(format!("{answer}\n").as_bytes()).unwrap();
     }
@@ -166,4 +172,58 @@ fn each_object_has_the_same_verdicts_as_a_model() {
         compare::<Log>(&json!([lists, ["append", [1, 2], []]])),
     ];
     assert!(histories::OBJECTS.iter().map(|object| object.name()).eq(compared));
+}
+
+/// Returns a long run of three clients on a register, each operation of which takes effect at its own time.
+fn long_history(is_damaged: bool, random: &mut Rng) -> History {
+    let (mut value, damaged) = (0, random.u64(100..200));
+    let spread = random.u64(4..15);
+    let lines = (0..200).map(|index| {
+        let is_write = random.bool() && index != damaged;
+        value = if is_write { index } else { value };
+        json!({
+            "process": index % 3, "type": "ok", "f": if is_write { "write" } else { "read" },
+            "value": if is_damaged && index == damaged { 0 } else { value },
+            "invoke": 20 + 10 * index - random.u64(..spread), "return": 21 + 10 * index + random.u64(..spread),
+        })
+    });
+    traces::read(source(lines), &Options::default()).unwrap()
+}
+
+#[test]
+fn long_chains_of_steps_change_no_verdict() {
+    let options = JudgeOptions {
+        level: Level::Linearizable,
+        limits: &Limits::default(),
+        core_time: Duration::ZERO,
+        weaker_time: Duration::ZERO,
+        attention: &Attention::default(),
+    };
+    for seed in 0..20 {
+        let is_damaged = seed % 2 == 0;
+        let answer =
+            by_model::<Register>(&long_history(is_damaged, &mut Rng::with_seed(seed)), &options);
+        assert_eq!(answer.is_explained(), Some(!is_damaged), "seed {seed}");
+    }
+}
+
+#[test]
+fn the_lines_of_the_kit_for_go_are_read_as_all_others_are() {
+    let numbers =
+        ["0", "1", "7", "7", "07", "-1", "1.5", "9223372036854775807", "99999999999999999999"];
+    let mut random = Rng::with_seed(1);
+    for _ in 0..2000 {
+        let [a, b, c, d, e] = [(); 5].map(|()| random.choice(numbers).unwrap());
+        let read = |blank: &str| {
+            let first = r#"{"ClientId":0,"Input":0,"Call":0,"Output":0,"Return":1}"#;
+            let second = format!(
+                r#"{{"ClientId":{a},"Input":{b},"Call":{c},"Output":{d},"Return":{e}{blank}}}"#
+            );
+            format!(
+                "{:?}",
+                traces::verbatim::read([Source::bytes("h", format!("{first}\n{second}\n"))])
+            )
+        };
+        assert_eq!(read(""), read(" "));
+    }
 }

@@ -10,6 +10,7 @@ use rustc_hash::FxHashMap;
 use super::ignored::Ignored;
 use super::revisions::Revisions;
 use super::steps::StepStore;
+use crate::verbatim::Descriptions;
 
 /// Facts about a recording that its reader has found. A history that was not read from files has none.
 #[derive(Debug, Clone, Default)]
@@ -35,9 +36,9 @@ pub struct Annotations {
     pub until: Option<u64>,
     /// Whether times only order the operations of each process, and say nothing about different processes.
     pub has_no_clock: bool,
-    /// What a user's model calls the operation with each argument. `None` unless the history was read for one.
+    /// What a user's model calls the operations. `None` unless the history was read for one.
     #[doc(hidden)]
-    pub descriptions: Option<Arc<FxHashMap<crate::Value, String>>>,
+    pub descriptions: Option<Arc<Descriptions>>,
     pub(crate) is_plume: bool,
     pub(crate) ignored: Arc<Ignored>,
     /// Number of keys that no operation has any more, because a field has become part of all keys.

@@ -32,6 +32,15 @@ impl Id {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Text(Id);
 
+impl Text {
+    /// Returns the position among the texts of its [`Names`], from 0.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn index(self) -> usize {
+        self.0.index()
+    }
+}
+
 /// Number of a list in [`Names`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct List(Id);

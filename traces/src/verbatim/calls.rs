@@ -84,6 +84,26 @@ impl Calls {
         if is_timed { self.add_timed(record, call) } else { self.add_event(record, call) }
     }
 
+    /// Adds an operation of the kit for Go, which has only numbers, in a fraction of the time of [`Calls::add`].
+    pub fn add_plain(&mut self, json: &str) -> Option<()> {
+        let mut rest = json;
+        let mut field = |name: &str| {
+            let value = rest.strip_prefix(name)?;
+            let digits;
+            (digits, rest) = value.split_at(value.bytes().take_while(u8::is_ascii_digit).count());
+            matches!(digits.as_bytes(), [b'0'] | [b'1'..=b'9', ..]).then_some(digits)
+        };
+        let (process, input) = (field(r#"{"ClientId":"#)?, field(r#","Input":"#)?);
+        let begin: u64 = field(r#","Call":"#)?.parse().ok()?;
+        let output = field(r#","Output":"#)?;
+        let end: u64 = field(r#","Return":"#)?.parse().ok()?;
+        (rest == "}" && begin <= end && self.history.format == Format::PorcupineKv).then(|| {
+            let mut call = self.call(&Record(Vec::new()), process, input, begin.into());
+            call.answer(Fate::Ok, end.into(), output);
+            self.all.push(call);
+        })
+    }
+
     fn of_porcupine(&mut self, record: &Record<'_>) -> Result<(), Problem> {
         self.set_format(Format::PorcupineKv)?;
         let process = record.get("ClientId").unwrap_or("0");

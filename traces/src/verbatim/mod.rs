@@ -27,7 +27,7 @@ use crate::syntax::time::{NEVER, Time};
 use crate::{Clock, Error, Fault, Format, History, Operation, Outcome, Problem, Span, Value};
 
 pub(crate) use calls::FAILED;
-pub use words::{in_one_line, name};
+pub use words::{Descriptions, in_one_line, name, number};
 
 /// Like [`crate::read`], without interpreting any operation.
 ///
@@ -136,6 +136,9 @@ fn add(
     item: Option<NonZeroU32>,
 ) -> Result<(), ProblemAtLine> {
     (calls.line, calls.item) = (line, item);
+    if calls.add_plain(json).is_some() {
+        return Ok(());
+    }
     let record = Record::parse(json).map_err(|error| syntax(&error, line).in_item(item))?;
     calls.add(&record).map_err(|problem| problem.at(line).in_item(item))
 }
@@ -162,7 +165,7 @@ fn finish(calls: Calls, history: &mut History) -> Result<(), ProblemAtLine> {
             Fate::Ok => Outcome::Ok { at },
             Fate::Failed => Outcome::Failed { at },
         };
-        if one.fields.contains(['\n', '\r']) {
+        if memchr::memchr2(b'\n', b'\r', one.fields.as_bytes()).is_some() {
             one.fields = one.fields.split(['\n', '\r']).map(str::trim).collect();
         }
         let argument = Value::Text(history.names.intern(&one.fields));

@@ -1,7 +1,35 @@
 //! Gives the operations of a verbatim history back, to a model and to people.
 
+use std::ops::Range;
+
 use super::record::Record;
 use crate::{History, Names, Operation, Outcome, Value};
+
+/// Returns a small number that operations share if they have the same input and output.
+#[must_use]
+pub fn number(operation: &Operation) -> u32 {
+    if let Value::Text(text) = operation.argument { text.index() as u32 } else { 0 }
+}
+
+/// A model's words for each [`number`], in one allocation.
+#[derive(Debug, Default)]
+pub struct Descriptions {
+    text: String,
+    ranges: Vec<Range<usize>>,
+}
+
+impl Descriptions {
+    /// Stores the words for a number.
+    pub fn set(&mut self, number: u32, words: &str) {
+        self.ranges.resize(self.ranges.len().max(number as usize + 1), 0..0);
+        self.ranges[number as usize] = self.text.len()..self.text.len() + words.len();
+        self.text.push_str(words);
+    }
+
+    fn get(&self, number: u32) -> Option<&str> {
+        self.text.get(self.ranges.get(number as usize)?.clone()).filter(|words| !words.is_empty())
+    }
+}
 
 #[doc(hidden)]
 impl History {
@@ -20,7 +48,7 @@ impl History {
     /// Describes an operation of a verbatim history, in its model's words if there are any.
     #[must_use]
     pub fn description(&self, operation: &Operation) -> Option<String> {
-        let own = self.annotations.descriptions.as_ref()?.get(&operation.argument).cloned();
+        let own = self.annotations.descriptions.as_ref()?.get(number(operation)).map(str::to_owned);
         let text = own.or_else(|| {
             let object = format!("{{{}}}", self.verbatim(operation.argument));
             let record = Record::parse(&object).ok()?;
@@ -41,13 +69,7 @@ impl History {
 #[must_use]
 pub fn in_one_line(text: &str) -> String {
     const MOST_AT_ENDS: usize = 150;
-    let text = text.replace('\n', " ");
-    match (text.char_indices().nth(MOST_AT_ENDS), text.char_indices().nth_back(MOST_AT_ENDS)) {
-        (Some((begin, _)), Some((end, _))) if begin < end => {
-            format!("{} … {}", &text[..begin], &text[end..])
-        }
-        _ => text,
-    }
+    base::terminal::without_middle(&text.replace('\n', " "), MOST_AT_ENDS, MOST_AT_ENDS)
 }
 
 /// Shortens `{"process":1,"f":"put","value":2,"ttl":3}` to `put 2 ttl=3`.

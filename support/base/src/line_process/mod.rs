@@ -47,8 +47,9 @@ pub struct LineProcess {
     /// `None` for a process that this one has not started.
     child: Option<Child>,
     pipes: Pipes,
-    /// Output that was not yet returned as a line.
-    unread: Vec<u8>,
+    /// The latest output, of which `taken` bytes were returned as lines.
+    output: Vec<u8>,
+    taken: usize,
     is_output_open: bool,
     last_words: Option<LastWords>,
     /// Whether the last question is still without an answer.
@@ -115,7 +116,8 @@ impl LineProcess {
         LineProcess {
             child,
             pipes,
-            unread: Vec::new(),
+            output: Vec::new(),
+            taken: 0,
             is_output_open: true,
             last_words: None,
             is_waiting: false,
@@ -203,24 +205,30 @@ impl LineProcess {
 
     fn next_line(&mut self, patience: Duration) -> Option<Line> {
         self.take_line().or_else(|| {
-            self.is_output_open = self.pipes.read(&mut self.unread, patience);
+            self.output.drain(..std::mem::take(&mut self.taken));
+            self.is_output_open = self.pipes.read(&mut self.output, patience);
             self.take_line()
         })
     }
 
     fn take_line(&mut self) -> Option<Line> {
+        let (text, is_cut) = self.arrived_line()?;
+        Some(Line { text: text.to_vec(), is_cut, rest: self.output[self.taken..].to_vec() })
+    }
+
+    /// Takes the next line if it came with the last one, and says whether it is cut. Neither waits nor copies.
+    pub fn arrived_line(&mut self) -> Option<(&[u8], bool)> {
         loop {
-            let length =
-                (&self.unread[..self.unread.len().min(MOST_BYTES)]).skip_until(b'\n').ok()?;
-            let (bytes, is_cut) = (&self.unread[..length], length == MOST_BYTES);
+            let unread = &self.output[self.taken..];
+            let length = (&unread[..unread.len().min(MOST_BYTES)]).skip_until(b'\n').ok()?;
+            let (bytes, is_cut) = (&unread[..length], length == MOST_BYTES);
             if *bytes.last()? != b'\n' && !is_cut && self.is_output_open {
                 return None;
             }
-            let text =
-                bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes).trim_ascii().to_vec();
-            self.unread.drain(..length);
+            self.taken += length;
+            let text = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes).trim_ascii();
             if !text.is_empty() {
-                return Some(Line { text, is_cut, rest: self.unread.clone() });
+                return Some((text, is_cut));
             }
         }
     }

@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use base::limits::LOOK_EVERY;
 use base::line_process::{LineProcess, NoAnswer, excerpt};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
@@ -12,6 +11,9 @@ use crate::linearize::common::budget::Budget;
 
 /// Size from which no further request joins those that are sent together.
 const BATCH_BYTES: usize = 1 << 15;
+
+/// Time between two looks at the memory of the model.
+const MEASURE_EVERY: Duration = Duration::from_millis(10);
 
 /// The fields of all answers.
 #[derive(Default, Deserialize)]
@@ -25,6 +27,25 @@ pub(super) struct Reply<'a> {
     pub text: Option<String>,
     pub pending: bool,
     pub failed: bool,
+    pub chains: bool,
+}
+
+impl<'a> Reply<'a> {
+    /// An error continues the words "the model".
+    fn parse(line: &'a [u8], is_cut: bool) -> Result<Reply<'a>, String> {
+        // Checks the encoding once, and not for each name and value.
+        match str::from_utf8(line)
+            .map_or_else(|_| serde_json::from_slice(line), serde_json::from_str)
+        {
+            _ if is_cut => Err("gave an answer of more than 1 MiB".to_owned()),
+            Ok(Reply { error: Some(error), .. }) => Err(format!("failed: {error}")),
+            Ok(reply) => Ok(reply),
+            Err(error) => {
+                let text = excerpt(&String::from_utf8_lossy(line));
+                Err(format!("printed `{text}`, which is no answer: {error}"))
+            }
+        }
+    }
 }
 
 fn even_if_null<'a, D: Deserializer<'a>>(value: D) -> Result<Option<&'a RawValue>, D::Error> {
@@ -70,9 +91,9 @@ impl Conversation {
         let mut due = 0;
         let mut lines = String::new();
         for index in 0..count {
-            budget.check_limits().map_err(Unanswered::Stopped)?;
             if index >= due && sent < count {
                 due = sent;
+                budget.check_limits().map_err(Unanswered::Stopped)?;
                 self.check_memory(budget).map_err(Unanswered::Stopped)?;
                 lines.clear();
                 while sent < count && lines.len() < BATCH_BYTES {
@@ -95,6 +116,11 @@ impl Conversation {
         read: &mut dyn FnMut(Reply<'_>) -> Result<(), String>,
     ) -> Result<(), Unanswered> {
         let broken = |what| Unanswered::Broken(index, what);
+        if let Some((text, is_cut)) = self.process.arrived_line() {
+            self.unwanted -= 1;
+            return Reply::parse(text, is_cut).and_then(read).map_err(broken);
+        }
+        budget.check_limits().map_err(Unanswered::Stopped)?;
         let line = self.process.receive(self.answer_time, &|| budget.check_limits().is_err());
         let line = line.map_err(|why| match why {
             NoAnswer::Stopped => {
@@ -106,21 +132,12 @@ impl Conversation {
             }
         })?;
         self.unwanted -= 1;
-        match serde_json::from_slice(&line.text) {
-            _ if line.is_cut => Err("gave an answer of more than 1 MiB".to_owned()),
-            Ok(Reply { error: Some(error), .. }) => Err(format!("failed: {error}")),
-            Ok(reply) => read(reply),
-            Err(error) => {
-                let text = excerpt(&String::from_utf8_lossy(&line.text));
-                Err(format!("printed `{text}`, which is no answer: {error}"))
-            }
-        }
-        .map_err(broken)
+        Reply::parse(&line.text, line.is_cut).and_then(read).map_err(broken)
     }
 
     /// Counts the memory of the model against the limit, because the kits keep the states there.
     fn check_memory(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
-        if self.measured.elapsed() < LOOK_EVERY {
+        if self.measured.elapsed() < MEASURE_EVERY {
             return Ok(());
         }
         self.measured = Instant::now();

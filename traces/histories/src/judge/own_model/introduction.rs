@@ -1,7 +1,7 @@
 //! Asks a model for the key and the description of each distinct operation of a history.
 
-use rustc_hash::FxHashMap;
-use traces::{FailedCas, History, Outcome, Value};
+use traces::verbatim::{self, Descriptions};
+use traces::{FailedCas, History, Key, Outcome, Value};
 
 use super::model::{Declaration, Model, Requests, subject, whereabouts};
 use crate::judge::has_failed;
@@ -23,14 +23,11 @@ impl From<Reason> for Unfit {
     }
 }
 
-/// The distinct operations that a model gets, by numbers.
-#[derive(Default)]
+/// The distinct operations that a model gets, by their [numbers](verbatim::number).
 pub(super) struct Operations {
-    /// The number for each argument, which has an operation's input and output.
-    pub numbers: FxHashMap<Value, u32>,
+    /// The argument of each, which has its input and output.
     pub arguments: Vec<Value>,
-    /// Empty if the model has no keys.
-    pub keys: Vec<u32>,
+    pub keys: Vec<Option<Key>>,
 }
 
 /// Refuses operations that the model would misread, because it has not said that it expects them.
@@ -62,34 +59,35 @@ pub(super) fn check_outcomes(history: &mut History, model: &Declaration) -> Resu
 pub(super) fn introduce(
     model: &Model,
     history: &mut History,
-    takes_failed: bool,
     budget: &Budget<'_>,
 ) -> Result<Operations, Unfit> {
-    let mut all = Operations::default();
+    let count = history.operations.iter().map(verbatim::number).max().unwrap_or(0) as usize + 1;
+    let (mut arguments, mut keys) = (vec![Value::Nil; count], vec![None; count]);
     let mut places = Vec::new();
-    for (place, operation) in history.operations.iter().enumerate() {
-        all.numbers.entry(operation.argument).or_insert_with(|| {
-            places.push(place);
-            all.arguments.push(operation.argument);
-            places.len() as u32 - 1
-        });
+    for (place, one) in history.operations.iter().enumerate() {
+        let known = &mut arguments[verbatim::number(one) as usize];
+        places.extend((std::mem::replace(known, one.argument) == Value::Nil).then_some(place));
     }
+    let operation = |index: usize| &history.operations[places[index]];
     let requests = Requests {
         count: places.len(),
         write: &|index, line| {
-            line.extend([r#"{"do":"operation","#, history.verbatim(all.arguments[index]), "}"]);
+            line.extend([
+                r#"{"do":"operation","#,
+                history.verbatim(operation(index).argument),
+                "}",
+            ]);
         },
         subject: &|index| Some(whereabouts(history, places[index])),
     };
     let mut names = history.names.clone();
-    let (mut keys, mut descriptions) = (Vec::new(), FxHashMap::default());
+    let (mut has_keys, mut descriptions) = (None, Descriptions::default());
     model.ask(&requests, budget, &mut |index, reply| {
-        keys.push(reply.key.map(|key| {
-            let name = traces::verbatim::name(key.get(), &mut names);
-            names.intern_key(name)
-        }));
-        descriptions.extend(reply.text.map(|text| (all.arguments[index], text)));
-        match keys[0].is_some() == keys[index].is_some() {
+        let number = verbatim::number(operation(index));
+        let name = reply.key.map(|key| verbatim::name(key.get(), &mut names));
+        keys[number as usize] = name.map(|name| names.intern_key(name));
+        descriptions.set(number, &reply.text.unwrap_or_default());
+        match *has_keys.get_or_insert(name.is_some()) == name.is_some() {
             true => Ok(()),
             false => Err("has a key for only some operations; give one for all or none".to_owned()),
         }
@@ -97,11 +95,7 @@ pub(super) fn introduce(
     history.names = names;
     history.annotations.descriptions = Some(descriptions.into());
     for operation in &mut history.operations {
-        operation.key = keys[all.numbers[&operation.argument] as usize];
+        operation.key = keys[verbatim::number(operation) as usize];
     }
-    for operation in history.operations.iter().filter(|one| !takes_failed && has_failed(one)) {
-        all.numbers.remove(&operation.argument);
-    }
-    all.keys.extend(keys.iter().flatten().map(|key| key.index() as u32));
-    Ok(all)
+    Ok(Operations { arguments, keys })
 }

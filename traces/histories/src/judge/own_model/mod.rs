@@ -6,17 +6,20 @@ mod conversation;
 mod introduction;
 mod model;
 mod object;
+mod steps;
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
-use traces::{Format, Function, History, Outcome};
+use traces::{Format, Function, History, Outcome, verbatim};
 
 use self::introduction::Operations;
-use self::object::{Object, Steps};
+use self::model::Declaration;
+use self::object::Object;
+use self::steps::Steps;
 use super::{
     Answer, Decision, Judge, JudgeOptions, Judgement, KeyStates, Misuse, Numbered, StateChange,
-    unjudged,
+    has_failed, unjudged,
 };
 use crate::linearize::common::budget::Budget;
 use crate::linearize::{Contradiction, Core, Entry, Level, Limits};
@@ -31,7 +34,7 @@ const DESCRIBING_TIME: Duration = Duration::from_secs(2);
 pub struct ModelJudge {
     model: Arc<Model>,
     operations: Operations,
-    initial: String,
+    declared: Declaration,
     steps: Mutex<Steps>,
 }
 
@@ -50,9 +53,9 @@ impl ModelJudge {
         introduction::check_outcomes(history, &declared)?;
         Ok(ModelJudge {
             model: Arc::clone(model),
-            operations: introduction::introduce(model, history, declared.takes_failed, &budget)?,
+            operations: introduction::introduce(model, history, &budget)?,
             steps: Mutex::new(Steps::new(&declared.initial)),
-            initial: declared.initial,
+            declared,
         })
     }
 
@@ -62,7 +65,7 @@ impl ModelJudge {
         for place in 0..history.operations.len() {
             let one = &history.operations[place];
             if one.outcome == Outcome::Pending
-                && allowed.get(&self.operations.numbers[&one.argument]) == Some(&false)
+                && allowed.get(&verbatim::number(one)) == Some(&false)
             {
                 history.notice(place, "the model refused this pending operation in every state; does it expect an output?");
             }
@@ -71,12 +74,21 @@ impl ModelJudge {
 
     /// Frees the memory of the cached steps.
     pub fn forget(&self) {
-        *self.steps.lock().unwrap_or_else(PoisonError::into_inner) = Steps::new(&self.initial);
+        *self.steps.lock().unwrap_or_else(PoisonError::into_inner) =
+            Steps::new(&self.declared.initial);
     }
 
     fn object<'a>(&'a self, history: &'a History, budget: Budget<'a>) -> Object<'a> {
         let ModelJudge { model, operations, steps, .. } = self;
-        Object { model, operations, steps, history, budget, stopped: OnceLock::new() }
+        Object {
+            model,
+            operations,
+            steps,
+            has_chains: self.declared.has_chains,
+            history,
+            budget,
+            stopped: OnceLock::new(),
+        }
     }
 
     fn numbered<R>(
@@ -86,9 +98,11 @@ impl ModelJudge {
         work: impl FnOnce(&Numbered<'_>) -> R,
     ) -> R {
         let history = object.history;
-        let judged = history.operations.iter().zip(0..).filter_map(|(one, place)| {
-            let operation = *self.operations.numbers.get(&one.argument)?;
-            Some((Entry { call: one.call, end: one.end(), operation, version: 0 }, place))
+        let all = history.operations.iter().zip(0..);
+        let judged = all.filter(|(one, _)| self.declared.takes_failed || !has_failed(one));
+        let judged = judged.map(|(one, place)| {
+            let operation = verbatim::number(one);
+            (Entry { call: one.call, end: one.end(), operation, version: 0 }, place)
         });
         let (entries, places): (_, Vec<u32>) = judged.unzip();
         let mut numbered = Numbered::new(object, entries, &places, history);
@@ -161,7 +175,7 @@ impl Judge for ModelJudge {
         let object = self.object(history, Budget::new(&limits, None));
         let (mut states, mut changes) = (vec![0], Vec::new());
         for &operation in orders.iter().flatten() {
-            let number = self.operations.numbers[&history.operations[operation as usize].argument];
+            let number = verbatim::number(&history.operations[operation as usize]);
             let before = states.len() - 1;
             let next = object.after(states[before], number)?;
             if next != states[before] {

@@ -34,6 +34,7 @@ pub(super) struct Declaration {
     pub initial: String,
     pub takes_pending: bool,
     pub takes_failed: bool,
+    pub has_chains: bool,
 }
 
 /// Requests that are asked together.
@@ -70,6 +71,7 @@ impl Model {
                 initial: reply.state.ok_or("gave no initial `state`")?.get().to_owned(),
                 takes_pending: reply.pending,
                 takes_failed: reply.failed,
+                has_chains: reply.chains,
             };
             Ok(())
         })?;

@@ -1,14 +1,15 @@
-//! A model as an object of the engines, which is asked for each step only once.
+//! A model as an object of the engines, with a cache of its steps.
 
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::cell::RefCell;
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::task::Poll;
 
-use rustc_hash::FxHashMap;
 use traces::History;
 
 use super::conversation::Reply;
 use super::introduction::Operations;
 use super::model::{Model, Requests, subject};
+use super::steps::Steps;
 use crate::linearize::Reason;
 use crate::linearize::common::budget::Budget;
 use crate::linearize::common::untyped_object::{Question, Remote, Run, States, Untyped};
@@ -16,38 +17,12 @@ use crate::linearize::common::untyped_object::{Question, Remote, Run, States, Un
 /// Number of steps that are asked again before a verdict counts. Of more steps, this is an even sample.
 const MOST_REPEATED: usize = 10_000;
 
-/// What a model has answered so far.
-#[derive(Default)]
-pub(super) struct Steps {
-    /// Each state as the model writes it. The first is the initial one.
-    states: Vec<Arc<str>>,
-    numbers: FxHashMap<Arc<str>, u32>,
-    next: FxHashMap<Question, Option<u32>>,
-    unrepeated: Vec<Question>,
-}
-
-impl Steps {
-    pub fn new(initial: &str) -> Steps {
-        let initial = Arc::<str>::from(initial);
-        let numbers = FxHashMap::from_iter([(Arc::clone(&initial), 0)]);
-        Steps { states: vec![initial], numbers, ..Steps::default() }
-    }
-
-    /// For each operation that was asked for, whether some state allows it.
-    pub fn allowed(&self) -> FxHashMap<u32, bool> {
-        let mut allowed = FxHashMap::default();
-        for (question, next) in &self.next {
-            *allowed.entry(question.operation).or_default() |= next.is_some();
-        }
-        allowed
-    }
-}
-
 /// A model for the time of one search.
 pub(super) struct Object<'a> {
     pub model: &'a Model,
     pub operations: &'a Operations,
     pub steps: &'a Mutex<Steps>,
+    pub has_chains: bool,
     pub history: &'a History,
     pub budget: Budget<'a>,
     /// Why a step has no answer. It has counted as impossible, so the result of the search is worthless.
@@ -62,19 +37,19 @@ impl Object<'_> {
             return next;
         }
         self.ask(&[question], &self.budget).map_err(|reason| self.stopped.set(reason)).ok()?;
-        self.steps().next[&question]
+        self.after(state, operation)
     }
 
     /// Asks for the latest steps again, in reverse, because a verdict is only as good as the cached answers.
     pub fn repeat(&self) -> Result<(), Reason> {
-        let Steps { states, next, unrepeated, .. } = &mut *self.steps();
-        let stride = unrepeated.len().div_ceil(MOST_REPEATED).max(1);
-        let questions = Vec::from_iter(unrepeated.drain(..).rev().step_by(stride));
-        let earlier = |index: usize| next[&questions[index]].map(|state| &*states[state as usize]);
+        let mut steps = self.steps();
+        let stride = steps.unrepeated.len().div_ceil(MOST_REPEATED).max(1);
+        let sample = Vec::from_iter(steps.unrepeated.drain(..).rev().step_by(stride));
+        let earlier = |index: usize| sample[index].1.map(|state| steps.state(state));
         let requests = Requests {
-            count: questions.len(),
-            write: &|index, line| self.write(states, questions[index], earlier(index), line),
-            subject: &|index| self.subject(questions[index]),
+            count: sample.len(),
+            write: &|index, line| self.write(&steps, sample[index].0, earlier(index), line),
+            subject: &|index| self.subject(sample[index].0),
         };
         let parsed = |state: &str| serde_json::from_str::<serde_json::Value>(state).ok();
         self.model.ask(&requests, &self.budget, &mut |index, reply| {
@@ -91,7 +66,7 @@ impl Object<'_> {
     /// Returns the model's words for states.
     pub fn describe(&self, wanted: &[u32]) -> Result<Vec<String>, Reason> {
         let steps = self.steps();
-        let state = |index: usize| &*steps.states[wanted[index] as usize];
+        let state = |index: usize| steps.state(wanted[index]);
         let requests = Requests {
             count: wanted.len(),
             write: &|index, line| line.extend([r#"{"do":"describe","state":"#, state(index), "}"]),
@@ -110,9 +85,13 @@ impl Object<'_> {
         self.steps.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn write(&self, states: &[Arc<str>], step: Question, earlier: Option<&str>, line: &mut String) {
+    fn write(&self, steps: &Steps, step: Question, earlier: Option<&str>, line: &mut String) {
         let operation = self.history.verbatim(self.operations.arguments[step.operation as usize]);
-        line.extend([r#"{"do":"step","state":"#, &states[step.state as usize], ",", operation]);
+        line.push_str(r#"{"do":"step","#);
+        if step.state != Question::CHAINED {
+            line.extend([r#""state":"#, steps.state(step.state), ","]);
+        }
+        line.push_str(operation);
         line.extend(earlier.into_iter().flat_map(|state| [r#","earlier":"#, state]));
         line.push('}');
     }
@@ -135,32 +114,32 @@ fn next_state<'a>(reply: &Reply<'a>) -> Result<Option<&'a str>, &'static str> {
 
 impl Remote for Object<'_> {
     fn known(&self, question: Question) -> Poll<Option<u32>> {
-        self.steps().next.get(&question).map_or(Poll::Pending, |next| Poll::Ready(*next))
+        self.steps().next(question)
+    }
+
+    fn has_chains(&self) -> bool {
+        self.has_chains
     }
 
     fn ask(&self, questions: &[Question], budget: &Budget<'_>) -> Result<(), Reason> {
-        let Steps { states, numbers, next, unrepeated } = &mut *self.steps();
+        let steps = RefCell::new(self.steps());
         let requests = Requests {
             count: questions.len(),
-            write: &|index, line| self.write(states, questions[index], None, line),
+            write: &|index, line| self.write(&steps.borrow(), questions[index], None, line),
             subject: &|index| self.subject(questions[index]),
         };
-        let mut new: Vec<Arc<str>> = Vec::new();
-        let result = self.model.ask(&requests, budget, &mut |index, reply| {
-            let number = next_state(&reply)?.map(|state| {
-                numbers.get(state).copied().unwrap_or_else(|| {
-                    let (state, number) = (Arc::from(state), numbers.len() as u32);
-                    numbers.insert(Arc::clone(&state), number);
-                    new.push(state);
-                    number
-                })
-            });
-            next.insert(questions[index], number);
-            unrepeated.push(questions[index]);
+        let mut last = None;
+        self.model.ask(&requests, budget, &mut |index, reply| {
+            let mut question = questions[index];
+            if question.state == Question::CHAINED {
+                let Some(state) = last else { return Ok(()) };
+                question.state = state;
+            }
+            let mut steps = steps.borrow_mut();
+            last = next_state(&reply)?.map(|state| steps.number(state));
+            steps.add(question, last);
             Ok(())
-        });
-        states.append(&mut new);
-        result
+        })
     }
 }
 
@@ -170,7 +149,7 @@ impl Untyped for Object<'_> {
     }
 
     fn key(&self, operation: u32) -> Option<u32> {
-        self.operations.keys.get(operation as usize).copied()
+        self.operations.keys[operation as usize].map(|key| key.index() as u32)
     }
 
     /// A model may need the result to find the next state. So the operation keeps it, and only becomes pending.
@@ -197,7 +176,7 @@ impl Untyped for Object<'_> {
 
 impl States for &Object<'_> {
     fn len(&self) -> usize {
-        self.steps().states.len()
+        self.steps().states()
     }
 
     fn step(&mut self, state: u32, operation: u32) -> Option<u32> {

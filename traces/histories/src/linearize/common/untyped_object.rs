@@ -90,16 +90,24 @@ pub(crate) trait Untyped: Sync {
 }
 
 /// A step of a [`Remote`] object, by the numbers of a state and an operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Question {
     pub state: u32,
     pub operation: u32,
+}
+
+impl Question {
+    /// The state after the question before. If that step is impossible, this question is dropped.
+    pub(crate) const CHAINED: u32 = u32::MAX;
 }
 
 /// An object in another process. Its equal operations have the same number, and all searches share its states.
 pub(crate) trait Remote {
     /// Like [`States::step`], if this step was asked for.
     fn known(&self, question: Question) -> Poll<Option<u32>>;
+
+    /// Whether questions may have the state [`Question::CHAINED`].
+    fn has_chains(&self) -> bool;
 
     /// Waits until these steps are known.
     fn ask(&self, questions: &[Question], budget: &Budget<'_>) -> Result<(), Reason>;

@@ -1,6 +1,8 @@
 //! The depth-first search for an object in another process, where waiting for a step costs more than the step.
 //!
 //! The searches of many parts run side by side. Each goes on until it needs an unknown step, and then all ask together.
+//! A search that gets on well also asks for a *chain*: the steps that it will try next if none of them is refused.
+//!
 //! Such an object says nothing about its operations, so three rules prune by the steps alone:
 //!
 //! - Of equal operations that can be taken, only the one that returns first is tried.
@@ -22,6 +24,8 @@ const MOST_SEARCHES: usize = 512;
 
 /// Number of steps that a search asks for at once, of which it may need only the first.
 const MOST_ASKED: usize = 16;
+
+const LONGEST_CHAIN: u32 = 64;
 
 /// Number of steps after which a search gives way, so that a hard part does not hide the violation in an easy one.
 const TURN: u32 = 1024;
@@ -79,28 +83,28 @@ struct Chooser<'a> {
 
 impl Chooser<'_> {
     fn take_turn(&mut self, search: &mut Search<'_>, budget: &Budget<'_>) -> Poll<Outcome> {
-        let mut steps = 0;
+        let (mut steps, before) = (0, search.farthest);
         search.advance(&mut budget.allowance(u64::MAX), |search, at| {
             steps += 1;
-            if steps > TURN { Poll::Pending } else { self.next(search, at) }
+            let ahead = (search.farthest - before).saturating_mul(2).min(LONGEST_CHAIN);
+            if steps > TURN { Poll::Pending } else { self.next(search, at, ahead) }
         })
     }
 
     fn ask(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
         budget.check_limits()?;
-        self.wanted.sort_unstable();
-        self.wanted.dedup();
         self.remote.ask(self.wanted.drain(..).as_slice(), budget)
     }
 
-    /// Like [`Search::next`], but has no result yet if it needs an unknown step.
-    fn next(&mut self, search: &Search<'_>, at: Position) -> Poll<Option<Choice>> {
+    /// Like [`Search::next`], but has no result yet if it needs an unknown step. It then asks `ahead` steps more.
+    fn next(&mut self, search: &Search<'_>, at: Position, ahead: u32) -> Poll<Option<Choice>> {
         self.find_candidates(search, at);
         let is_pending = |operation: u32| search.end[operation as usize] == PENDING;
         let before_pending = search.stack.last().filter(|last| is_pending(last.operation));
         let mut first_unknown = None;
-        let enough = self.wanted.len() + MOST_ASKED;
-        for &candidate in &self.candidates {
+        let enough = self.wanted.len() + MOST_ASKED + ahead as usize;
+        for index in 0..self.candidates.len() {
+            let candidate = self.candidates[index];
             // Pending operations are rarely needed while one that returns is left to try.
             if self.wanted.len() >= enough
                 || first_unknown.is_some_and(|first| is_pending(candidate) && !is_pending(first))
@@ -108,17 +112,16 @@ impl Chooser<'_> {
                 break;
             }
             let operation = search.operations[candidate as usize];
-            let mut step = |state| {
-                let answer = self.remote.known(Question { state, operation });
-                self.wanted.extend(answer.is_pending().then_some(Question { state, operation }));
-                answer
-            };
-            let next = step(at.state);
+            let next = self.step(at.state, operation);
+            if next.is_pending() && first_unknown.is_none() && self.remote.has_chains() {
+                self.wanted.extend(chain(search, at, candidate).take(ahead as usize));
+            }
             let is_idle = is_pending(candidate) && next == Poll::Ready(Some(at.state));
             if is_idle || next == Poll::Ready(None) {
                 continue;
             }
-            let directly = before_pending.map_or(Poll::Ready(None), |last| step(last.state));
+            let directly =
+                before_pending.map_or(Poll::Ready(None), |last| self.step(last.state, operation));
             match (next, directly) {
                 (Poll::Pending, _) | (_, Poll::Pending) => {
                     _ = first_unknown.get_or_insert(candidate)
@@ -131,6 +134,12 @@ impl Chooser<'_> {
             }
         }
         if first_unknown.is_some() { Poll::Pending } else { Poll::Ready(None) }
+    }
+
+    fn step(&mut self, state: u32, operation: u32) -> Poll<Option<u32>> {
+        let answer = self.remote.known(Question { state, operation });
+        self.wanted.extend(answer.is_pending().then_some(Question { state, operation }));
+        answer
     }
 
     /// Lists the operations that are left to try, in the order of their returns.
@@ -150,4 +159,14 @@ impl Chooser<'_> {
                 && Some(rank(operation)) > at.tried.map(rank)
         });
     }
+}
+
+/// Returns the operations after `candidate` in the order of their returns, which real time always allows.
+fn chain(search: &Search<'_>, at: Position, candidate: u32) -> impl Iterator<Item = Question> {
+    let later = search.by_end[at.first as usize..search.complete].iter();
+    let left = later.filter(move |&&one| one != candidate && !search.is_taken[one as usize]);
+    left.map(|&one| Question {
+        state: Question::CHAINED,
+        operation: search.operations[one as usize],
+    })
 }
