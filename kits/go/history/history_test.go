@@ -60,6 +60,20 @@ func TestTimesMeanWhatTheyDoInPorcupine(t *testing.T) {
 	}
 }
 
+func TestAChainEndsAtARefusedStep(t *testing.T) {
+	var operations []history.Operation
+	for count := range 100 {
+		end := 10*count + 1
+		if count%7 == 6 {
+			end += 15 // Returns after the next one, which is therefore tried too early.
+		}
+		operations = append(operations, adds(1, count, int64(10*count), int64(end)))
+	}
+	expect(t, true, counter, operations)
+	operations[80].Output = 79
+	expect(t, false, counter, operations)
+}
+
 func TestForeignTypesWithEvents(t *testing.T) {
 	type kind bool
 	type event struct {
@@ -85,6 +99,22 @@ func TestForeignTypesWithEvents(t *testing.T) {
 	expectError(t, err, "Id 1 has no call")
 	model.PartitionEvent = func(all []event) [][]event { return [][]event{all[:3], all[3:]} }
 	expect(t, true, &model, events)
+}
+
+func TestTypesOfEarlyPorcupine(t *testing.T) {
+	type event struct {
+		Kind  bool
+		Value any
+		Id    uint
+	}
+	type operation struct {
+		Input, Output any
+		Call, Return  int64
+	}
+	for output, holds := range map[int]bool{0: true, 1: false} {
+		expect(t, holds, counter, []event{{false, add{"x", 1}, 7}, {true, output, 7}})
+		expect(t, holds, counter, []operation{{add{"x", 1}, output, 0, 1}})
+	}
 }
 
 func TestStatesAtNewAddressesOrInAnyOrder(t *testing.T) {

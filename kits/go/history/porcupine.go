@@ -43,13 +43,13 @@ func modelOf(model reflect.Value) (Model, error) {
 
 // partitionsOf returns the operations of each independent part of a history.
 func partitionsOf(model, history reflect.Value) (all [][]Operation, err error) {
-	if fields := fieldsOf(history, "ClientId", "Input", "Call", "Output", "Return"); fields != nil {
+	if fields := fieldsOf(history, "Input", "Call", "Output", "Return"); fields != nil {
 		for _, part := range split(model.FieldByName("Partition"), history) {
 			all = append(all, operationsOf(part, fields))
 		}
 		return all, nil
 	}
-	fields := fieldsOf(history, "ClientId", "Kind", "Value", "Id")
+	fields := fieldsOf(history, "Kind", "Value", "Id")
 	if fields == nil {
 		return nil, errors.New("the history has to be a slice of operations or events")
 	}
@@ -82,6 +82,17 @@ func fieldsOf(slice reflect.Value, names ...string) (indexes [][]int) {
 	return indexes
 }
 
+// clientsOf returns the ClientId of each element of a slice. Early versions of Porcupine have none.
+func clientsOf(slice reflect.Value) []int {
+	all := make([]int, slice.Len())
+	if fields := fieldsOf(slice, "ClientId"); fields != nil {
+		for index := range all {
+			all[index] = int(slice.Index(index).FieldByIndex(fields[0]).Int())
+		}
+	}
+	return all
+}
+
 func split(partition, history reflect.Value) (parts []reflect.Value) {
 	if !partition.IsValid() || partition.IsNil() {
 		return []reflect.Value{history}
@@ -95,9 +106,9 @@ func split(partition, history reflect.Value) (parts []reflect.Value) {
 
 func operationsOf(slice reflect.Value, fields [][]int) []Operation {
 	all := make([]Operation, slice.Len())
-	for index := range all {
+	for index, client := range clientsOf(slice) {
 		field := func(number int) reflect.Value { return slice.Index(index).FieldByIndex(fields[number]) }
-		all[index] = Operation{int(field(0).Int()), field(1).Interface(), field(2).Int(), field(3).Interface(), field(4).Int()}
+		all[index] = Operation{client, field(0).Interface(), field(1).Int(), field(2).Interface(), field(3).Int()}
 	}
 	return all
 }
@@ -115,9 +126,10 @@ type event struct {
 
 func eventsOf(slice reflect.Value, fields [][]int) []event {
 	all := make([]event, slice.Len())
-	for index := range all {
+	for index, client := range clientsOf(slice) {
 		field := func(number int) reflect.Value { return slice.Index(index).FieldByIndex(fields[number]) }
-		all[index] = event{eventName{field(1).Bool(), field(3).Int()}, int(field(0).Int()), field(2).Interface()}
+		id := field(2).Convert(reflect.TypeFor[int64]()).Int()
+		all[index] = event{eventName{field(0).Bool(), id}, client, field(1).Interface()}
 	}
 	return all
 }
