@@ -409,6 +409,18 @@ const STALE: &str = r#"{"process":0,"f":"write","value":1,"invoke":0,"return":10
 "#;
 
 #[test]
+fn no_upload_is_accused_by_a_guess() {
+    let served = TestServer::new();
+    let cases = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/recordings/guesses");
+    for file in ["04-namespace.json", "two-tables.jsonl", "revisions-of-two-keys.jsonl"] {
+        let text = std::fs::read_to_string(format!("{cases}/{file}")).expect("a case");
+        let answer = served.client.post("/histories", text);
+        assert_eq!(answer.json()["verdict"], "unknown", "{file}");
+        assert!(answer.body.contains("is part of the key"), "{file}: {}", answer.body);
+    }
+}
+
+#[test]
 fn an_uploaded_recording_is_judged() {
     let served = TestServer::new();
     let answer = served.client.post("/histories?object=register", STALE);

@@ -2,9 +2,11 @@
 //! `guesses` tries the same changes, so that an option does what a report has promised.
 
 use std::str::FromStr;
+use std::sync::Arc;
 
 use base::spelling::is_same;
 use base64::prelude::{BASE64_STANDARD, Engine};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::history::ignored::Column;
 use crate::{Function, History, Key, Names, NilRead, Outcome, StepKind, Value};
@@ -105,12 +107,15 @@ impl OutcomeMeaning {
 /// Makes the values of a field a part of the keys.
 pub(crate) fn extend_keys(history: &mut History, values: &Column) {
     history.annotations.replaced_keys = history.names.keys();
+    let has_revisions = !history.annotations.revisions.answers.is_empty();
+    let mut parts = FxHashMap::default();
     for (place, text) in values.by_operation(history.operations.len()).into_iter().enumerate() {
         let part = match text.parse::<i64>() {
             Ok(number) if number.to_string() == text => Value::Int(number),
             _ => Value::Text(history.names.intern(text)),
         };
         let operation = history.operations[place];
+        parts.extend(has_revisions.then_some(((Some(operation.process), operation.call), part)));
         let Some(mut steps) = history.steps(&operation).map(<[_]>::to_vec) else {
             history.operations[place].key = Some(key_with(part, operation.key, &mut history.names));
             continue;
@@ -124,6 +129,17 @@ pub(crate) fn extend_keys(history: &mut History, values: &Column) {
         }
         history.operations[place] = history.transaction(operation, &steps);
     }
+    let revisions = Arc::make_mut(&mut history.annotations.revisions);
+    for answer in &mut revisions.answers {
+        let Some(&part) = parts.get(&(answer.origin.process, answer.origin.call)) else { continue };
+        for change in answer.changes.iter_mut().chain(&mut answer.found) {
+            let key = Some(change.key).filter(|key| history.names.key(*key) != Value::Nil);
+            change.key = key_with(part, key, &mut history.names);
+        }
+    }
+    if !std::mem::take(&mut revisions.watches).is_empty() {
+        revisions.unchecked.insert("watches, whose events lack the field that is part of the key");
+    }
 }
 
 fn key_with(part: Value, key: Option<Key>, names: &mut Names) -> Key {
@@ -131,8 +147,20 @@ fn key_with(part: Value, key: Option<Key>, names: &mut Names) -> Key {
     names.intern_key(whole)
 }
 
+/// Changes the outcomes of the operations with these indices. The revisions of those without success count no more.
+pub(crate) fn set_ends(history: &mut History, ends: impl Iterator<Item = (usize, End)>) {
+    let mut void = FxHashSet::default();
+    for (place, end) in ends {
+        set_end(history, place, end);
+        let one = &history.operations[place];
+        void.extend((end != End::Ok).then_some((Some(one.process), one.call)));
+    }
+    let answers = &mut Arc::make_mut(&mut history.annotations.revisions).answers;
+    answers.retain(|answer| !void.contains(&(answer.origin.process, answer.origin.call)));
+}
+
 /// Changes the outcome of an operation, unless it has never returned, or the outcome means nothing for it.
-pub(crate) fn set_end(history: &mut History, place: usize, end: End) {
+fn set_end(history: &mut History, place: usize, end: End) {
     let operation = history.operations[place];
     let Some(at) = history.waited_until(&operation) else { return };
     let was_ok = matches!(operation.outcome, Outcome::Ok { .. });

@@ -9,9 +9,10 @@ use axum::http::header;
 use axum::response::IntoResponse;
 use axum::routing::{get, post};
 use checker::linearize::{Attention, Level, Limits};
-use histories::isolation;
-use histories::judge::{JudgeOptions, Refusal, as_transactions, decide_as, firmly};
+use histories::judge::{JudgeOptions, Refusal, as_transactions, decide_as, firmly, is_explained};
+use histories::{guarantees, isolation};
 use serde::{Deserialize, Serialize};
+use traces::guesses::{Guesses, Judged};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread, parse_json};
@@ -88,8 +89,10 @@ pub(super) fn judged(
         || is_weakened
         || named.or(history.header.object.as_deref()) == Some(isolation::OBJECT)
     {
-        return Ok(judged_transactions(all, as_transactions(history).map_err(malformed)?));
+        return judged_transactions(all, history).map_err(malformed);
     }
+    let retrial = |other| is_explained(objects, named, other, &options);
+    guarantees::question(&mut history, &retrial, &|| false);
     let decide = |history: &mut _| decide_as(objects, named, history, &options);
     let judged = firmly(objects, named, &mut history, &options, decide);
     let (object, mut decision) = judged.map_err(|refusal| match refusal {
@@ -115,15 +118,35 @@ pub(super) fn judged(
     Ok(page)
 }
 
-fn judged_transactions(all: &Shared, history: traces::History) -> HistoryPage {
+fn judged_transactions(
+    all: &Shared,
+    mut as_read: traces::History,
+) -> Result<HistoryPage, traces::Error> {
+    let (level, words) = (isolation::Level::strongest_for(&as_read), all.config.words);
     let mut options = isolation::Options::default();
-    (options.level, options.limits) = (isolation::Level::strongest_for(&history), limits(all));
-    let report = isolation::judge(&history, &options, &Attention::default().interrupt);
-    let (level, words) = (options.level, all.config.words);
+    (options.level, options.limits) = (level, limits(all));
+    let judge = |history| {
+        let history = as_transactions(history)?;
+        let report = isolation::judge(&history, &options, &Attention::default().interrupt);
+        Ok((history, report))
+    };
+    let retrial = |other| {
+        judge(other).map_or(Some(false), |(_, report)| report.verdict(level).is_explained())
+    };
+    guarantees::question(&mut as_read, &retrial, &|| false);
+    let (mut history, mut report) = judge(as_read.clone())?;
+    let doubt = report.verdict(level).is_explained().and_then(|holds| {
+        let judged = Judged::new(&as_read, as_read.conventions, Some(isolation::OBJECT), holds);
+        Guesses::of(judged).doubt(&retrial)
+    });
+    if doubt.is_some() {
+        as_read.annotations.doubt = doubt;
+        (history, report) = judge(as_read)?;
+    }
     let mut page = HistoryPage::of_transactions(&history, &report, level, &words);
     page.view.handle =
         Some(all.recordings.store(Recording::of_transactions(history, &report, level, words)));
-    page
+    Ok(page)
 }
 
 fn limits(all: &Shared) -> Limits {

@@ -4,6 +4,7 @@
 use std::time::{Duration, Instant};
 
 use checker::linearize::Level;
+use models::guarantees;
 use models::isolation::{self, OBJECT, Undecided, Verdict};
 use models::judge::Answer;
 use traces::directory::RecordingFiles;
@@ -77,12 +78,7 @@ impl View {
     fn is_explained(&self) -> Option<bool> {
         match self {
             View::Operations(single) => single.decision.judgement.answer.is_explained(),
-            View::Transactions(whole) => match whole.result() {
-                Verdict::Kept
-                | Verdict::Unknown(Undecided::NothingInferred | Undecided::Weakened) => Some(true),
-                Verdict::Broken => Some(false),
-                _ => None,
-            },
+            View::Transactions(whole) => whole.result().is_explained(),
         }
     }
 
@@ -100,6 +96,7 @@ impl View {
     fn subject(&mut self) -> (&mut History, Option<&'static str>) {
         match self {
             View::Operations(single) => {
+                // A user's object may have the name of a built-in one.
                 let own = single.object;
                 let built_in = models::OBJECTS.iter().find(|one| one.summary() == own.summary());
                 (&mut single.history, built_in.map(|one| one.name()))
@@ -115,13 +112,15 @@ const TIME_FOR_GUESSES: Duration = Duration::from_secs(30);
 const TRIALS: u32 = 100;
 
 /// Judges a history, and makes the verdict unknown if something that was ignored or assumed can have decided it.
-fn judge_firmly(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+fn judge_firmly(plan: &Plan<'_>, mut history: History) -> Result<View, Failure> {
     let began = Instant::now();
+    let (time, stop) = (plan.time_limit.unwrap_or(TIME_FOR_GUESSES), plan.stop());
+    guarantees::question(&mut history, &retrial(plan, time), &|| stop().is_some());
     let conventions = history.conventions;
     let is_rewritten = !history.has_transactions()
         && (plan.args.any_initial || transactions::are_wanted(plan, &history)?);
     let as_read = is_rewritten.then(|| history.clone());
-    let mut view = judge(plan, history)?;
+    let mut view = judge(&plan.since(began), history)?;
     let took = began.elapsed();
     let Some(holds) = view.holds() else { return Ok(view) };
 

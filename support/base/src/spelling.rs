@@ -12,8 +12,10 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 
 /// Whether two names differ at most in case, `_` and `-`.
+#[inline]
 pub fn is_same(one: &str, other: &str) -> bool {
-    letters(one).eq(letters(other))
+    // The first letter decides most comparisons.
+    letters(one).next() == letters(other).next() && letters(one).eq(letters(other))
 }
 
 /// Iterates over the bytes of a text in lower case, without `_` and `-`.
@@ -76,6 +78,29 @@ impl<'a, T: Fields + Deserialize<'a>> Spelled<'a, T> {
     }
 }
 
+/// Like [`Spelled::parse`], but returns the unknown fields with their values as they are written.
+///
+/// # Errors
+/// See [`Spelled::parse`].
+pub fn parse_with_rest<'a, T: Fields + Deserialize<'a>>(
+    text: &'a str,
+) -> serde_json::Result<(T, Vec<Written<'a>>)> {
+    let mut parser = serde_json::Deserializer::from_str(text);
+    let parsed = with_rest(&mut parser)?;
+    parser.end().map(|()| parsed)
+}
+
+/// The name of a field, and its value as it is written.
+pub type Written<'a> = (Cow<'a, str>, &'a str);
+
+fn with_rest<'de, T: Fields + Deserialize<'de>, D: Deserializer<'de>>(
+    inner: D,
+) -> Result<(T, Vec<Written<'de>>), D::Error> {
+    let mut keys = Keys { synonyms: T::SYNONYMS, ..Keys::default() };
+    let fields = T::deserialize(Respelling { inner, keys: &mut keys })?;
+    Ok((fields, keys.unknown))
+}
+
 impl<T> Deref for Spelled<'_, T> {
     type Target = T;
 
@@ -86,9 +111,8 @@ impl<T> Deref for Spelled<'_, T> {
 
 impl<'de: 'a, 'a, T: Fields + Deserialize<'de>> Deserialize<'de> for Spelled<'a, T> {
     fn deserialize<D: Deserializer<'de>>(inner: D) -> Result<Self, D::Error> {
-        let mut keys = Keys { synonyms: T::SYNONYMS, ..Keys::default() };
-        let fields = T::deserialize(Respelling { inner, keys: &mut keys })?;
-        Ok(Spelled { fields, unknown: keys.unknown })
+        let (fields, rest) = with_rest(inner)?;
+        Ok(Spelled { fields, unknown: rest.into_iter().map(|(name, _)| name).collect() })
     }
 }
 
@@ -104,7 +128,7 @@ struct Keys<'de> {
     /// The respelled entry whose key the struct has just received.
     value: Option<(Cow<'de, str>, &'de RawValue)>,
     is_at_end: bool,
-    unknown: Vec<Cow<'de, str>>,
+    unknown: Vec<Written<'de>>,
 }
 
 impl<'de> Keys<'de> {
@@ -124,7 +148,7 @@ impl<'de> Keys<'de> {
             let value = map.next_value()?;
             match resolve(&name, self.known, self.synonyms) {
                 Some(meant) => self.respelled.push((meant, name, value)),
-                None => self.unknown.push(name),
+                None => self.unknown.push((name, value.get())),
             }
         }
         if !std::mem::replace(&mut self.is_at_end, true) {
@@ -138,7 +162,7 @@ impl<'de> Keys<'de> {
                 (self.given, self.value) = (self.given | 1 << index, Some((name, value)));
                 return Ok(Some(meant));
             }
-            self.unknown.push(name);
+            self.unknown.push((name, value.get()));
         }
         Ok(None)
     }

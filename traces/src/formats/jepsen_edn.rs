@@ -1,13 +1,14 @@
 //! EDN files with one map for each call and each return. These are the histories of Jepsen, whose maps may
 //! be in one vector or list, and the key-value logs of Porcupine.
 
+use base::spelling::Written;
+
 use super::json_lines;
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::Events;
 use crate::error::{Problem, ProblemAtLine, short};
 use crate::event_fields::{Event, needed};
 use crate::history_builder::HistoryBuilder;
-use crate::history_builder::ignored_values::Written;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::edn::{Raw, Scanner, Stop};
 use crate::syntax::item_counter::ItemCounter;

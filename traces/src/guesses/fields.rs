@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::guess::{Guess, Judged, OWN_MODEL, Weight, is_about_transport, option};
-use crate::history::ignored::{Field, Side, is_set};
+use crate::history::ignored::{Field, Side, is_set, is_time};
 use crate::meanings::{End, extend_keys};
 use crate::{Function, History, Operation, StepKind, Value};
 
@@ -21,7 +21,8 @@ const FEWEST_COUNTED: u64 = 8;
 
 pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
     let history = judged.history;
-    let mut all = Vec::new();
+    let options = history.annotations.ignored.options.iter();
+    let mut all = Vec::from_iter(options.map(|name| unchecked(name, Side::Call, 0)));
     let mut previous: Option<Usage<'_>> = None;
     for field in &history.annotations.ignored.fields {
         let usage =
@@ -30,6 +31,7 @@ pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
         let is_read = judged.object.is_none() && field.name == "value";
         if is_read
             || usage.is_constant()
+            || usage.is_measured()
             || previous.as_ref().is_some_and(|call| usage.repeats(call))
         {
             continue;
@@ -54,8 +56,8 @@ struct Usage<'a> {
 
 impl<'a> Usage<'a> {
     fn against_pass(&self) -> Vec<Guess<'a>> {
-        let guess = match self.first_if_only(|one| !observes(self.history, one)) {
-            Some(place) => Some(self.unchecked(place)),
+        let guess = match self.users(|one| !observes(self.history, one)).first() {
+            Some(&place) => Some(self.unchecked(place)),
             // As a key, nearly any field would break a correct history, so this cannot count against the pass.
             None if self.field.side == Side::Call => {
                 self.key().map(|key| key.weighing(Weight::Convention))
@@ -69,7 +71,10 @@ impl<'a> Usage<'a> {
         if self.field.side == Side::Result || self.is_id() {
             return Vec::new();
         }
-        [self.key(), self.status(), self.argument()].into_iter().flatten().collect()
+        [self.key(), self.status(), self.of_writes().or_else(|| self.of_reads())]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     /// Returns the operations that count as successful, with their indices and values.
@@ -82,32 +87,66 @@ impl<'a> Usage<'a> {
         self.acknowledged().filter(|(.., value)| is_set(value))
     }
 
-    /// Returns the first operation that has the field, if all that have it are of one kind.
-    fn first_if_only(&self, is_of_kind: impl Fn(&Operation) -> bool) -> Option<usize> {
-        let (first, ..) = self.carriers().next()?;
-        self.carriers().all(|(_, one, _)| is_of_kind(one)).then_some(first)
+    /// Returns the operations that make use of the field, if all are of one kind. The others leave it unset, or at one
+    /// default such as -1.
+    fn users(&self, is_of_kind: impl Fn(&Operation) -> bool) -> Vec<usize> {
+        let others = || self.acknowledged().filter(|(_, one, _)| !is_of_kind(one));
+        if others().all(|(.., value)| !is_set(value)) && self.carriers().next().is_some() {
+            return self.carriers().map(|(place, ..)| place).collect();
+        }
+        let Some((.., default)) = others().next() else { return Vec::new() };
+        let has_default = others().all(|(.., value)| value == default)
+            && match self.field.side {
+                Side::Call => true,
+                Side::Either => !self.follows_from_function(),
+                Side::Answer | Side::Result => false,
+            };
+        let users = self.acknowledged().take_while(|_| has_default);
+        users.filter(|(.., value)| *value != default).map(|(place, ..)| place).collect()
+    }
+
+    /// Whether each function has one value, as with the method of a request in HTTP.
+    fn follows_from_function(&self) -> bool {
+        let mut firsts = FxHashMap::default();
+        self.acknowledged()
+            .all(|(_, one, value)| *firsts.entry(one.function).or_insert(value) == value)
     }
 
     /// Returns the first operation that has the field, if that changes with most writes, and most reads repeat
     /// that of the write which they have seen.
     fn first_if_version(&self) -> Option<usize> {
-        let (reads, writes): (Vec<_>, Vec<_>) =
-            self.carriers().partition(|(_, one, _)| observes(self.history, one));
-        let versions = FxHashSet::from_iter(writes.iter().map(|(_, one, value)| (one.key, *value)));
-        let written =
-            writes.iter().map(|(_, one, value)| (one.written(&self.history.names), *value));
-        let written = FxHashSet::from_iter(written);
-        let repeats =
-            reads.iter().filter(|(_, one, value)| written.contains(&(Some(one.result), *value)));
+        let history = self.history;
+        let writes = || self.carriers().filter(|(_, one, _)| !observes(history, one));
+        let (mut versions, mut count) = (FxHashSet::default(), 0);
+        for (_, one, value) in writes() {
+            versions.insert((one.key, value));
+            count += 1;
+        }
         let keys = FxHashSet::from_iter(versions.iter().map(|(key, _)| key)).len();
-        let changes = 2 * (versions.len() - keys) > writes.len() - keys;
-        (changes && 2 * repeats.count() > reads.len()).then(|| writes[0].0)
+        if 2 * (versions.len() - keys) <= count - keys {
+            return None;
+        }
+        let written = writes().map(|(_, one, value)| (one.written(&history.names), value));
+        let written = FxHashSet::from_iter(written);
+        let reads = self.carriers().filter(|(_, one, _)| observes(history, one));
+        let votes = reads.map(
+            |(_, one, value)| if written.contains(&(Some(one.result), value)) { 1 } else { -1 },
+        );
+        writes().next().map(|(place, ..)| place).filter(|_| votes.sum::<i64>() > 0)
     }
 
     /// Whether different functions all have one value. With a single function, it can be a condition or a result.
     fn is_constant(&self) -> bool {
         self.values.windows(2).all(|pair| pair[0] == pair[1])
             && self.history.operations.windows(2).any(|pair| pair[0].function != pair[1].function)
+    }
+
+    /// Whether the field is a time that every function has, which an argument would not be.
+    fn is_measured(&self) -> bool {
+        is_time(&self.field.name) && {
+            let timed = FxHashSet::from_iter(self.carriers().map(|(_, one, _)| one.function));
+            self.acknowledged().all(|(_, one, _)| timed.contains(&one.function))
+        }
     }
 
     /// Whether answers only copy the field from their calls, as in Jepsen.
@@ -150,14 +189,7 @@ impl<'a> Usage<'a> {
     }
 
     fn unchecked(&self, place: usize) -> Guess<'a> {
-        let name = &self.field.name;
-        let what = match self.field.side {
-            Side::Call => "a condition or an argument",
-            Side::Either => "a condition, an argument or a result",
-            Side::Answer | Side::Result => "an answer that matters, such as a version or a fence",
-        };
-        let advice = format!("{OWN_MODEL}, or give {}", option("field", name, "ignore"));
-        Guess::new(place, format!("the ignored `{name}` is {what}"), advice)
+        unchecked(&self.field.name, self.field.side, place)
     }
 
     fn key(&self) -> Option<Guess<'a>> {
@@ -209,24 +241,38 @@ impl<'a> Usage<'a> {
         Some(Guess::new(places[0], reading, advice).tried_by_ending(places, End::Unknown))
     }
 
-    /// An argument of writes, such as a time to live, can change all that follows on their keys. One of reads, such as
-    /// an old revision, concerns only them, and so does a result that stands in an unknown field.
-    fn argument(&self) -> Option<Guess<'a>> {
+    /// An argument of writes, such as a time to live or the mode of a lock, can change all that follows on their keys.
+    fn of_writes(&self) -> Option<Guess<'a>> {
         let history = self.history;
-        let of_writes = self.first_if_only(|one| !observes(history, one));
-        let is_in_all = self.carriers().count() == self.acknowledged().count();
-        if let Some(first) = of_writes.filter(|_| self.field.side != Side::Answer && !is_in_all) {
-            let keys = FxHashSet::from_iter(self.carriers().map(|(_, one, _)| one.key));
-            let all = 0..history.operations.len();
-            let places = all.filter(|place| keys.contains(&history.operations[*place].key));
-            return Some(self.unchecked(first).tried_by_ending(places.collect(), End::Fail));
-        }
-        let first = self.first_if_only(|one| one.function.observes())?;
-        let has_results = self.acknowledged().any(|(_, one, _)| has_found_something(history, one));
-        let places = self.carriers().map(|(place, ..)| place).collect();
-        (self.field.side == Side::Call || !has_results)
-            .then(|| self.unchecked(first).tried_by_ending(places, End::Unknown))
+        let users = self.users(|one| !observes(history, one));
+        // A value in each operation on a lock names the lock or its client.
+        let is_name = self.field.name == "value" && users.len() == self.acknowledged().count();
+        let first = *users.first().filter(|_| self.field.side != Side::Answer && !is_name)?;
+        let keys = FxHashSet::from_iter(users.iter().map(|place| history.operations[*place].key));
+        let all = 0..history.operations.len();
+        let places = all.filter(|place| keys.contains(&history.operations[*place].key));
+        Some(self.unchecked(first).tried_by_ending(places.collect(), End::Fail))
     }
+
+    /// An argument of reads, such as an old revision, concerns only them, and so does a result in an unknown field.
+    fn of_reads(&self) -> Option<Guess<'a>> {
+        let users = self.users(|one| one.function.observes());
+        let first = *users.first()?;
+        let has_results =
+            self.acknowledged().any(|(_, one, _)| has_found_something(self.history, one));
+        (self.field.side <= Side::Either || !has_results)
+            .then(|| self.unchecked(first).tried_by_ending(users, End::Unknown))
+    }
+}
+
+fn unchecked<'a>(name: &str, side: Side, place: usize) -> Guess<'a> {
+    let what = match side {
+        Side::Call => "a condition or an argument",
+        Side::Either => "a condition, an argument or a result",
+        Side::Answer | Side::Result => "an answer that matters, such as a version or a fence",
+    };
+    let advice = format!("{OWN_MODEL}, or give {}", option("field", name, "ignore"));
+    Guess::new(place, format!("the ignored `{name}` is {what}"), advice)
 }
 
 fn observes(history: &History, operation: &Operation) -> bool {

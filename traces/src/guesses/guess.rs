@@ -1,6 +1,6 @@
 //! One thing that was ignored or assumed, with its other reading.
 
-use crate::meanings::{End, set_end};
+use crate::meanings::{End, set_ends};
 use crate::{Conventions, History};
 
 pub(super) const OWN_MODEL: &str =
@@ -79,7 +79,7 @@ impl<'a> Guess<'a> {
     }
 
     pub fn tried_by_ending(self, places: Vec<usize>, end: End) -> Guess<'a> {
-        self.tried_by(move |history| places.iter().for_each(|place| set_end(history, *place, end)))
+        self.tried_by(move |history| set_ends(history, places.iter().map(|place| (*place, end))))
     }
 
     pub fn weighing(self, weight: Weight) -> Guess<'a> {

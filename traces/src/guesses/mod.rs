@@ -41,6 +41,12 @@ impl<'a> Guesses<'a> {
         Guesses { judged, all: all.into_iter().flatten().collect() }
     }
 
+    /// Whether the verdict rests on no guess.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.all.is_empty()
+    }
+
     /// Returns the reason why the verdict is not firm. A reading that cannot be checked counts against the verdict.
     #[must_use]
     pub fn doubt(&self, check: Check<'_>) -> Option<Doubt> {

@@ -1,6 +1,9 @@
 //! The values that readers have passed over, by operation. The module `guesses` finds out whether they matter.
 
+use std::collections::BTreeSet;
 use std::fmt;
+
+use base::spelling::letters;
 
 use crate::Value;
 
@@ -10,6 +13,8 @@ pub(crate) const UNSTATED: &str = "unstated";
 #[derive(Clone, Default)]
 pub(crate) struct Ignored {
     pub fields: Vec<Field>,
+    /// Unknown fields in etcd's requests, which have no column because a request can be any number of operations.
+    pub options: BTreeSet<String>,
     /// The errors of operations that have failed or are pending.
     pub errors: Column,
     /// Whether the reader has chosen the outcomes of these operations. Otherwise, the recording states them.
@@ -103,6 +108,21 @@ impl Column {
             }
         }
     }
+}
+
+/// Whether a name is that of a measured time or a request's id. Values cannot always show this: latencies of 5, 7 and
+/// 5 ms look like two shards.
+pub(crate) fn is_measure_or_id(name: &str) -> bool {
+    const MEASURES: [&str; 3] = ["elapsed", "took", "rtt"];
+    const IDS: [&str; 6] = ["requestid", "reqid", "opid", "traceid", "spanid", "clientid"];
+    let name = String::from_iter(letters(name).map(char::from));
+    name.contains("latency") || MEASURES.iter().chain(&IDS).any(|word| name.starts_with(word))
+}
+
+/// Whether a name is that of a time, which may be measured, or be an argument such as the length of a lease.
+pub(crate) fn is_time(name: &str) -> bool {
+    let name = String::from_iter(letters(name).map(char::from));
+    ["duration", "timestamp", "walltime"].iter().any(|word| name.starts_with(word))
 }
 
 /// Whether a text is more than what programs write for a field that they have not set.

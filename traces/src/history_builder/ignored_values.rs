@@ -3,29 +3,17 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use base::spelling::{is_same, letters};
+use base::spelling::{Written, is_same};
 
 use super::HistoryBuilder;
 use super::unread_fields::Within;
-use crate::history::ignored::{Column, Field, Side, UNSTATED};
-use crate::meanings::{End, OutcomeMeaning, Role, decode, drop_results, extend_keys, set_end};
+use crate::history::ignored::{Column, Field, Side, UNSTATED, is_measure_or_id};
+use crate::meanings::{End, OutcomeMeaning, Role, decode, drop_results, extend_keys, set_ends};
 use crate::syntax::json_members::{Members, written};
 use crate::syntax::json_scalar::Scalar;
 
 /// Number of fields whose values are kept. A recording may use values as the names of fields.
 const MOST_FIELDS: usize = 100;
-
-/// The name of a field, and its value as it is written.
-pub(crate) type Written<'a> = (Cow<'a, str>, &'a str);
-
-/// Whether a name is that of a measured time or a request's id. Values cannot always show this: latencies of 5, 7 and
-/// 5 ms look like two shards.
-fn is_measure_or_id(name: &str) -> bool {
-    const MEASURES: [&str; 6] = ["duration", "elapsed", "took", "rtt", "timestamp", "walltime"];
-    const IDS: [&str; 6] = ["requestid", "reqid", "opid", "traceid", "spanid", "clientid"];
-    let name = String::from_iter(letters(name).map(char::from));
-    name.contains("latency") || MEASURES.iter().chain(&IDS).any(|word| name.starts_with(word))
-}
 
 impl HistoryBuilder<'_> {
     /// Keeps and names the unknown fields of the current operation, and empties `fields`.
@@ -47,13 +35,15 @@ impl HistoryBuilder<'_> {
         }
     }
 
-    /// Finds the values of unknown fields in a JSON object. Parses it again only if one of them is kept.
-    pub fn with_values<'a>(&self, object: &'a str, names: Vec<Cow<'a, str>>) -> Vec<Written<'a>> {
-        let harmless = || self.ignored.fields.iter().filter(|field| field.is_harmless);
-        match names.iter().all(|name| harmless().any(|field| field.name == *name)) {
-            true => names.into_iter().map(|name| (name, "")).collect(),
-            false => written(object, names),
+    /// Keeps the unknown fields of a request that is no single operation, and names them.
+    pub fn ignore_options(&mut self, within: Within, mut names: Vec<Cow<'_, str>>, line: u32) {
+        names.retain(|name| !within.is_harmless(name) && !self.has_role(name));
+        for name in names.iter().filter(|name| !is_measure_or_id(name)) {
+            if self.ignored.options.len() < MOST_FIELDS {
+                self.ignored.options.insert(name.to_string());
+            }
         }
+        self.unknown_fields(within, &mut names, line);
     }
 
     /// Does as [`Self::ignore_member`] for all fields that can matter.
@@ -72,11 +62,12 @@ impl HistoryBuilder<'_> {
     /// Keeps a field of the current operation that was parsed from a JSON `object`.
     pub fn ignore_member(&mut self, object: &str, name: &str, side: Side, value: &Scalar<'_>) {
         match value {
+            _ if self.ignored.fields.iter().any(|one| one.is_harmless && one.name == name) => {}
             Scalar::Text(text) => self.ignore(name, side, text),
             Scalar::Nothing | Scalar::Bool(_) | Scalar::Int(_) => {
                 self.ignore(name, side, &value.shown())
             }
-            _ => self.ignore(name, side, self.with_values(object, vec![name.into()])[0].1),
+            _ => self.ignore(name, side, written(object, name).unwrap_or_default()),
         }
     }
 
@@ -165,9 +156,8 @@ impl HistoryBuilder<'_> {
             }
         }
         self.ignored.errors.rearrange(|place| ends[place].is_none().then_some(place));
-        for (place, end) in ends.into_iter().enumerate() {
-            end.into_iter().for_each(|end| set_end(&mut self.history, place, end));
-        }
+        let ends = ends.into_iter().enumerate().filter_map(|(place, end)| Some((place, end?)));
+        set_ends(&mut self.history, ends);
     }
 
     fn apply_roles(&mut self) {

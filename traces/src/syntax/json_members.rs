@@ -1,7 +1,6 @@
 //! The fields of a JSON object whose names are not known beforehand.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -49,16 +48,8 @@ impl<'de, V: Deserialize<'de>> Visitor<'de> for MembersVisitor<V> {
     }
 }
 
-/// Returns the fields of an object that have these `names`, with their values as they are written.
-pub(crate) fn written<'a>(
-    object: &'a str,
-    names: Vec<Cow<'a, str>>,
-) -> Vec<(Cow<'a, str>, &'a str)> {
-    let all: Members<'_, &RawValue> = serde_json::from_str(object).unwrap_or(Members(Vec::new()));
-    let all = BTreeMap::from_iter(all.0);
-    let with_value = |name| {
-        let value = all.get(&name).map_or("", |value| value.get());
-        (name, value)
-    };
-    names.into_iter().map(with_value).collect()
+/// Returns a field of an object as it is written.
+pub(crate) fn written<'a>(object: &'a str, name: &str) -> Option<&'a str> {
+    let Members::<&RawValue>(all) = serde_json::from_str(object).ok()?;
+    all.iter().rfind(|(own, _)| own == name).map(|(_, value)| value.get())
 }

@@ -17,6 +17,7 @@ use findings::Findings;
 pub use findings::{Finding, Guarantee, Row};
 use revisions::Changes;
 use traces::History;
+use traces::guesses::{Check, Guesses, Judged};
 use traces::revisions::Counter;
 
 /// The verdicts on the guarantees.
@@ -55,6 +56,24 @@ pub fn check_until(history: &History, stop: &dyn Fn() -> bool) -> Option<Report>
     untested.retain(|(guarantee, _)| !findings.is_tested(*guarantee));
     let (kept, findings) = findings.finish();
     (!pace.is_stopped()).then_some(Report { kept, findings, untested })
+}
+
+/// Puts a history in doubt, and takes its revisions away, if it breaks a guarantee only as it was read. Another reading
+/// counts if it keeps the guarantees and passes `check`.
+#[doc(hidden)]
+pub fn question(history: &mut History, check: Check<'_>, stop: &dyn Fn() -> bool) {
+    if applicable(history).is_empty() {
+        return;
+    }
+    let are_kept = |history: &History| Some(check_until(history, stop)?.findings.is_empty());
+    let both = |other| if are_kept(&other)? { check(other) } else { Some(false) };
+    let doubt = Some(Guesses::of(Judged::new(history, history.conventions, None, false)))
+        .filter(|guesses| !guesses.is_empty() && are_kept(history) != Some(true))
+        .and_then(|guesses| guesses.doubt(&both));
+    if doubt.is_some() {
+        history.annotations.doubt = doubt;
+        history.annotations.revisions = Default::default();
+    }
 }
 
 /// Returns the guarantees that apply to a recording, each with what the recording lacks if it does not test it.

@@ -22,6 +22,18 @@ pub enum Verdict {
 }
 
 impl Verdict {
+    /// Whether the history is free of violations, if that was decided. It need not prove anything.
+    #[doc(hidden)]
+    pub fn is_explained(self) -> Option<bool> {
+        match self {
+            Verdict::Kept | Verdict::Unknown(Undecided::NothingInferred | Undecided::Weakened) => {
+                Some(true)
+            }
+            Verdict::Broken => Some(false),
+            Verdict::Unknown(_) => None,
+        }
+    }
+
     /// Returns `kept`, `broken` or `unknown`.
     pub fn name(self) -> &'static str {
         match self {

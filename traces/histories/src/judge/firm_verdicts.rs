@@ -24,14 +24,22 @@ pub fn firmly(
         Answer::NotLinearizable(_) => false,
         _ => return Ok((object, decision)),
     };
-    let retrial = |mut other| match decide_as(objects, name, &mut other, options) {
-        Ok((_, decision)) => decision.judgement.answer.is_explained(),
-        Err(_) => Some(false),
-    };
+    let retrial = |other| is_explained(objects, name, other, options);
     let mut judged = Judged::new(history, conventions, Some(object.name()), holds);
     judged.is_object_named |= name.is_some();
     let Some(doubt) = Guesses::of(judged).doubt(&retrial) else { return Ok((object, decision)) };
     history.annotations.doubt = Some(doubt);
     let unknown = Judgement { answer: Answer::Weakened, weaker: Vec::new(), ..decision.judgement };
     Ok((object, unknown.into()))
+}
+
+/// Checks another reading of a history. One that the object does not allow explains nothing.
+pub fn is_explained(
+    objects: &[&'static dyn Judge],
+    name: Option<&str>,
+    mut history: History,
+    options: &JudgeOptions<'_>,
+) -> Option<bool> {
+    decide_as(objects, name, &mut history, options)
+        .map_or(Some(false), |(_, decision)| decision.judgement.answer.is_explained())
 }

@@ -33,7 +33,7 @@ use crate::linearize::{
 
 pub use choose_object::{Refusal, as_transactions, decide_as, fitting, judge_as};
 #[doc(hidden)]
-pub use firm_verdicts::firmly;
+pub use firm_verdicts::{firmly, is_explained};
 pub use initial_values::FirstValues;
 pub use object_states::{KeyStates, StateChange, StateWords, states_of_key};
 use restore_ignored_operations::with_silent_operations;

@@ -76,6 +76,11 @@ pub(crate) fn read(
         let (line, bytes) = (input.line(), place.of(input));
         if is_watch(bytes) {
             let watch: Watch = parse(bytes, line)?;
+            builder.ignore_options(
+                Within::EtcdWatch,
+                watch.request.others.set_in_go().collect(),
+                line,
+            );
             builder.unknown_fields(Within::EtcdWatch, &mut unknown_fields::of_watch(&watch), line);
             revisions::add_watch(&watch, line, builder)?;
             for response in watch.responses.unwrap_or_default() {
@@ -85,7 +90,8 @@ pub(crate) fn read(
             }
         } else {
             let entry = parse(bytes, line)?;
-            let mut unknown = unknown_fields::of_request(&entry);
+            builder.ignore_options(Within::EtcdRequest, unknown_fields::of_request(&entry), line);
+            let mut unknown = unknown_fields::of_response(&entry);
             builder.unknown_fields(Within::EtcdRequest, &mut unknown, line);
             report.add(&entry, line, builder)?;
             report.whole.add(&entry, line, builder);

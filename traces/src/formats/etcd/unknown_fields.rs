@@ -6,8 +6,8 @@ use super::report_lines::{ReportLine, Step, Watch};
 use crate::syntax::json_members::Members;
 
 pub(super) fn of_request<'a>(line: &'a ReportLine<'a>) -> Vec<Cow<'a, str>> {
-    let ReportLine { input, output, .. } = line;
-    let mut all = vec![&line.others, &input.others, &output.others];
+    let input = &line.input;
+    let mut all = vec![&input.others];
     all.extend(input.range.iter().map(|range| &range.others));
     if let Some(txn) = &input.txn {
         all.push(&txn.others);
@@ -17,6 +17,12 @@ pub(super) fn of_request<'a>(line: &'a ReportLine<'a>) -> Vec<Cow<'a, str>> {
             all.extend([others, &range.others, &put.others, &put.value.others, &delete.others]);
         }
     }
+    all.into_iter().flat_map(Members::set_in_go).collect()
+}
+
+pub(super) fn of_response<'a>(line: &'a ReportLine<'a>) -> Vec<Cow<'a, str>> {
+    let output = &line.output;
+    let mut all = vec![&line.others, &output.others];
     all.extend(output.txn.iter().map(|txn| &txn.others));
     let results = output.txn.iter().flat_map(|txn| txn.results.iter().flatten());
     for result in results.chain(&output.range) {
@@ -27,7 +33,7 @@ pub(super) fn of_request<'a>(line: &'a ReportLine<'a>) -> Vec<Cow<'a, str>> {
 }
 
 pub(super) fn of_watch<'a>(watch: &'a Watch<'a>) -> Vec<Cow<'a, str>> {
-    let mut all = vec![&watch.others, &watch.request.others];
+    let mut all = vec![&watch.others];
     for response in watch.responses.iter().flatten() {
         all.push(&response.others);
         for event in response.events.iter().flatten() {

@@ -4,7 +4,7 @@
 
 use std::borrow::Cow;
 
-use base::spelling::is_same;
+use base::spelling::{Written, is_same};
 
 use super::Fields;
 use super::watches::WatchLine;
@@ -29,7 +29,7 @@ pub(super) struct Line {
 pub(super) fn operation<'a>(
     text: &'a str,
     fields: &mut Fields<'a>,
-    unknown: &mut Vec<(Cow<'a, str>, &'a str)>,
+    unknown: &mut Vec<Written<'a>>,
 ) -> Option<Line> {
     let mut plain = Plain::inside(text)?;
     loop {

@@ -8,7 +8,7 @@ mod watches;
 
 use std::num::NonZeroU64;
 
-use base::spelling::{self, Spelled};
+use base::spelling::{self, Spelled, Written};
 use serde_json::value::RawValue;
 
 use super::protocol_events;
@@ -20,7 +20,6 @@ use crate::history::ignored::Side;
 use crate::history_builder::arguments_and_results::{
     has_no_argument, interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
-use crate::history_builder::ignored_values::Written;
 use crate::history_builder::lock_answers::{is_of_lock, lock_answer};
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
@@ -100,8 +99,8 @@ fn add(
     let text = std::str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
     let (mut fields, mut unknown) = Default::default();
     if fast_parser::operation(text, &mut fields, &mut unknown).is_none() {
-        let read = Spelled::<Fields<'_>>::parse(text).map_err(|error| syntax(&error, line))?;
-        (fields, unknown) = (read.fields, builder.with_values(text, read.unknown));
+        (fields, unknown) =
+            spelling::parse_with_rest(text).map_err(|error| syntax(&error, line))?;
     }
     if fields.process.is_nothing() && fields.is_header {
         if !is_first {

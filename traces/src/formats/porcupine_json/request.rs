@@ -14,10 +14,8 @@ use crate::history_builder::unread_fields::Within;
 use crate::meanings::{End, OutcomeMeaning};
 use crate::syntax::json_members::{Members, written};
 use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
+use crate::syntax::time::NEVER;
 use crate::{Error, Function, Key, Names, Value};
-
-/// Times from this one on mean that an operation never returned. Most users write the largest `int64`.
-const NEVER: u64 = 1 << 62;
 
 /// One operation, with the fields of its `Input` and `Output`. A missing value is nil.
 #[derive(Debug, Default)]
@@ -237,7 +235,7 @@ impl Request {
                     match scalar {
                         _ if !is_true => {}
                         Scalar::Text(error) => self.set_error(error, builder),
-                        _ => self.set_error(written(text, vec![name.into()])[0].1, builder),
+                        _ => self.set_error(written(text, name).unwrap_or_default(), builder),
                     }
                 }
                 InOutput::Version => self.result_version = scalar.natural("Version", line)?,
