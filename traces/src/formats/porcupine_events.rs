@@ -4,10 +4,10 @@
 //! line of its call, and each return leaves an empty item in the array, so that messages name places in the user's
 //! file. An operation without a return has neither `Output` nor `Return`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use base::spelling::{self, Spelled};
+use base::spelling;
 use rustc_hash::FxHashMap;
 use serde_json::value::RawValue;
 
@@ -102,7 +102,8 @@ struct Item {
 impl Calls {
     fn add(&mut self, bytes: &[u8], line: u32) -> Result<(), ProblemAtLine> {
         let text = str::from_utf8(bytes).map_err(|_| Problem::syntax(NOT_UTF8).at(line))?;
-        let event = Spelled::<Event>::parse(text).map_err(|error| syntax(&error, line))?;
+        let (event, unknown) =
+            spelling::parse_with_rest::<Event>(text).map_err(|error| syntax(&error, line))?;
         let is_call = is_call(&event.kind, line)?;
         self.count += 1;
         self.waiting.push_back(Item { line, fields: String::new(), is_open: is_call });
@@ -123,13 +124,9 @@ impl Calls {
         let item = &mut self.waiting[index];
         item.is_open = is_call;
         item.fields.extend([&fields, event.value.get()]);
-        if !event.unknown.is_empty() {
-            // The reader of operations names the fields that it does not know.
-            let mut all: BTreeMap<String, &RawValue> =
-                serde_json::from_str(text).map_err(|error| syntax(&error, line))?;
-            for (name, value) in event.unknown.iter().filter_map(|name| all.remove_entry(&**name)) {
-                let _ = write!(item.fields, ",{}:{value}", serde_json::Value::from(name));
-            }
+        // The reader of operations names the fields that it does not know.
+        for (name, value) in unknown {
+            let _ = write!(item.fields, ",{}:{value}", serde_json::Value::from(name));
         }
         Ok(())
     }
