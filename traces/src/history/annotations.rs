@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
+use super::descriptions::Descriptions;
 use super::ignored::Ignored;
 use super::revisions::Revisions;
 use super::steps::StepStore;
-use crate::verbatim::Descriptions;
 
 /// Facts about a recording that its reader has found. A history that was not read from files has none.
 #[derive(Debug, Clone, Default)]

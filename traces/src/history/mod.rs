@@ -3,6 +3,7 @@
 //! This module parses no files, and does not decide whether a history is linearizable.
 
 pub(crate) mod annotations;
+pub(crate) mod descriptions;
 pub(crate) mod fault_periods;
 pub(crate) mod ignored;
 pub(crate) mod interned_values;

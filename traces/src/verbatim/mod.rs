@@ -26,8 +26,9 @@ use crate::syntax::json_scalar::syntax;
 use crate::syntax::time::{NEVER, Time};
 use crate::{Clock, Error, Fault, Format, History, Operation, Outcome, Problem, Span, Value};
 
+pub use crate::history::descriptions::Descriptions;
 pub(crate) use calls::FAILED;
-pub use words::{Descriptions, in_one_line, name, number};
+pub use words::{in_one_line, name, number};
 
 /// Like [`crate::read`], without interpreting any operation.
 ///

@@ -1,7 +1,5 @@
 //! Gives the operations of a verbatim history back, to a model and to people.
 
-use std::ops::Range;
-
 use super::record::Record;
 use crate::{History, Names, Operation, Outcome, Value};
 
@@ -9,26 +7,6 @@ use crate::{History, Names, Operation, Outcome, Value};
 #[must_use]
 pub fn number(operation: &Operation) -> u32 {
     if let Value::Text(text) = operation.argument { text.index() as u32 } else { 0 }
-}
-
-/// A model's words for each [`number`], in one allocation.
-#[derive(Debug, Default)]
-pub struct Descriptions {
-    text: String,
-    ranges: Vec<Range<usize>>,
-}
-
-impl Descriptions {
-    /// Stores the words for a number.
-    pub fn set(&mut self, number: u32, words: &str) {
-        self.ranges.resize(self.ranges.len().max(number as usize + 1), 0..0);
-        self.ranges[number as usize] = self.text.len()..self.text.len() + words.len();
-        self.text.push_str(words);
-    }
-
-    fn get(&self, number: u32) -> Option<&str> {
-        self.text.get(self.ranges.get(number as usize)?.clone()).filter(|words| !words.is_empty())
-    }
 }
 
 #[doc(hidden)]
