@@ -21,10 +21,13 @@ pub fn history(bytes: &[u8], format: Option<Format>) {
                 Problem::UnknownFormat { .. }
                     | Problem::UnknownColumns { .. }
                     | Problem::Archive
+                    | Problem::Compressed { .. }
                     | Problem::OtherFileOfJepsen { .. }
             );
             assert!(error.file == "file" && (error.line > 0 || is_whole), "{error}");
-            let lines = bytes.iter().filter(|byte| **byte == b'\n').count() + 1;
+            // Some programs end their lines with only a carriage return.
+            let ends = bytes.iter().filter(|byte| matches!(byte, b'\n' | b'\r')).count();
+            let lines = 1 + ends - bytes.windows(2).filter(|pair| pair == b"\r\n").count();
             let is_compressed = bytes.starts_with(&[0x1f, 0x8b]);
             assert!(is_compressed || error.line as usize <= lines, "{error}");
             return;
