@@ -93,11 +93,19 @@ impl Names {
     }
 
     /// Returns the value for an unsigned number. It differs from the text with the same digits.
+    #[inline(always)]
     pub(crate) fn unsigned(&mut self, number: u64) -> Value {
-        i64::try_from(number).map(Value::Int).unwrap_or_else(|_| {
-            let marked = [LARGE, number.to_string().as_bytes()].concat();
-            Value::Text(Text(Id::of(self.texts.number(&marked))))
-        })
+        match i64::try_from(number) {
+            Ok(small) => Value::Int(small),
+            Err(_) => Value::Text(self.intern_large(number)),
+        }
+    }
+
+    /// Returns only the text, because a [`Value`] is returned through memory, which slows the callers' other cases.
+    #[cold]
+    fn intern_large(&mut self, number: u64) -> Text {
+        let marked = [LARGE, number.to_string().as_bytes()].concat();
+        Text(Id::of(self.texts.number(&marked)))
     }
 
     /// Returns the number that a value stands for, if it is one from 2⁶³ on.

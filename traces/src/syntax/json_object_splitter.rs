@@ -169,7 +169,8 @@ fn object(input: &mut Input) -> Result<Place, ProblemAtLine> {
 /// Returns the position after the brace that closes the first object.
 fn end(text: &[u8]) -> Option<usize> {
     let (mut depth, mut at) = (0_usize, 0);
-    while let Some(found) = memchr::memchr3(b'"', b'{', b'}', &text[at..]) {
+    // The gaps between strings are too short for `memchr`.
+    while let Some(found) = text[at..].iter().position(|byte| matches!(byte, b'"' | b'{' | b'}')) {
         at += found + 1;
         match text[at - 1] {
             b'{' => depth += 1,

@@ -8,7 +8,7 @@ use serde_json::value::RawValue;
 
 use super::time::Time;
 use crate::error::{Problem, ProblemAtLine, short};
-use crate::{Names, Text, Value};
+use crate::{List, Names, Text, Value};
 
 /// Converts an error of the JSON parser. `line` is the line in which the parsed text begins.
 pub(crate) fn syntax(error: &serde_json::Error, line: u32) -> ProblemAtLine {
@@ -195,7 +195,7 @@ impl Scalar<'_> {
             Scalar::Bool(value) => Value::Bool(*value),
             Scalar::Int(number) => Value::Int(*number),
             Scalar::Text(text) => Value::Text(names.intern(text)),
-            Scalar::List(items) => list(items, field, names, line)?,
+            Scalar::List(items) => Value::List(list(items, field, names, line)?),
             Scalar::Large(number) => names.unsigned(*number),
             Scalar::Fraction(_) | Scalar::Other(_) => {
                 let expected = "null, true, false, a whole number of 64 bits, a text, or a list";
@@ -210,12 +210,12 @@ fn list(
     field: &'static str,
     names: &mut Names,
     line: u32,
-) -> Result<Value, ProblemAtLine> {
+) -> Result<List, ProblemAtLine> {
     let mut values = Vec::with_capacity(items.len());
     for item in items {
         values.push(item.value(field, names, line)?);
     }
-    Ok(Value::List(names.intern_list(&values)))
+    Ok(names.intern_list(&values))
 }
 
 impl<'de: 'a, 'a> Deserialize<'de> for Scalar<'a> {

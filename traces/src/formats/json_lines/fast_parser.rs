@@ -4,7 +4,7 @@
 
 use std::borrow::Cow;
 
-use base::spelling::{Written, is_same};
+use base::spelling::{Written, is_same, letters};
 
 use super::Fields;
 use super::watches::WatchLine;
@@ -17,6 +17,12 @@ const NAMES: [&str; 16] = [
     "process", "key", "f", "type", "invoke", "return", "id", "node", "version", "error",
     "revision", "value", "result", "schema", "event", "watch",
 ];
+
+/// Whether a name is a spelling of one of [`NAMES`]. Its first letter rules out most of them.
+fn is_known(name: &str) -> bool {
+    let first = letters(name).next();
+    NAMES.iter().any(|known| known.bytes().next() == first && is_same(known, name))
+}
 
 /// A plain line that was read.
 pub(super) struct Line {
@@ -65,7 +71,6 @@ pub(super) fn operation<'a>(
         plain.field("\"error\":", 11, &mut fields.error)?;
         plain.field("\"id\":", 12, &mut fields.id)?;
         if plain.at == start {
-            let is_known = |name: &str| NAMES.iter().rev().any(|known| is_same(known, name));
             let name = plain.string().filter(|name| !is_known(name))?;
             plain.take(b':')?;
             plain.skip_blank();

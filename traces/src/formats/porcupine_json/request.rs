@@ -313,7 +313,7 @@ fn by_role<'a, R: PartialEq>(
 ) -> Result<Vec<(R, &'a str, &'a Scalar<'a>)>, ProblemAtLine> {
     let mut all: Vec<_> = members.0.iter().map(|(name, value)| (&**name, value)).collect();
     all.sort_cold_by_key(|&(name, value)| (!value.is_zero(), !value.is_nothing(), name));
-    let mut chosen = Vec::<(R, &str, &Scalar<'_>)>::new();
+    let mut chosen = Vec::<(R, &str, &Scalar<'_>)>::with_capacity(all.len());
     let mut unknown = Vec::new();
     for (name, value) in all.into_iter().rev() {
         let Some(role) = role_of(name, matches!(value, Scalar::Bool(_))) else {
@@ -341,7 +341,9 @@ fn by_role<'a, R: PartialEq>(
 
 /// Returns a name in small letters, with only its letters and digits.
 fn plain(name: &str) -> String {
-    name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
+    let mut small = name.to_ascii_lowercase();
+    small.retain(|c| c.is_ascii_alphanumeric());
+    small
 }
 
 fn put_or_get(is_put: bool, names: &mut Names) -> Value {
