@@ -25,9 +25,9 @@ pub fn history(bytes: &[u8], format: Option<Format>) {
                     | Problem::OtherFileOfJepsen { .. }
             );
             assert!(error.file == "file" && (error.line > 0 || is_whole), "{error}");
-            // Some programs end their lines with only a carriage return.
-            let ends = bytes.iter().filter(|byte| matches!(byte, b'\n' | b'\r')).count();
-            let lines = 1 + ends - bytes.windows(2).filter(|pair| pair == b"\r\n").count();
+            let ends = |end| bytes.iter().filter(|byte| **byte == end).count();
+            // If the file has no line feeds, its lines end with carriage returns.
+            let lines = 1 + if ends(b'\n') > 0 { ends(b'\n') } else { ends(b'\r') };
             let is_compressed = bytes.starts_with(&[0x1f, 0x8b]);
             assert!(is_compressed || error.line as usize <= lines, "{error}");
             return;
