@@ -387,6 +387,12 @@ fn parse_steps(
     let (steps, group) = if is_list { whole } else { steps_in(event).unwrap_or(whole) };
     let has_two_keys = is_set(event.key) && steps.bytes.len() < whole.0.bytes.len();
     let has_result = is_answered && is_set(event.result) && builder.history.header.schema.is_some();
+    if let Some(key) = event.key.filter(|_| has_two_keys) {
+        builder.ignore("key", event.side(), &key.text());
+    }
+    if let Some(result) = event.result.filter(|_| has_result) {
+        builder.ignore("result", event.side(), &result.text());
+    }
     let unused =
         [("version", is_set(event.version)), ("key", has_two_keys), ("result", has_result)];
     builder.unused_fields(unused, "in this transaction", event.line);

@@ -27,7 +27,7 @@ pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
     for field in &history.annotations.ignored.fields {
         let usage =
             Usage { history, field, values: field.values.by_operation(history.operations.len()) };
-        // An object of the user's own gets the value of an operation on a lock.
+        // An object of the user's own gets every argument.
         let is_read = judged.object.is_none() && field.name == "value";
         if is_read
             || usage.is_constant()

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use base::spelling::{Written, is_same};
 
 use super::HistoryBuilder;
+use super::unjudged_fields::has_unjudged_argument;
 use super::unread_fields::Within;
 use crate::history::ignored::{Column, Field, Side, UNSTATED, is_measure_or_id};
 use crate::meanings::{End, OutcomeMeaning, Role, decode, drop_results, extend_keys, set_ends};
@@ -119,7 +120,7 @@ impl HistoryBuilder<'_> {
         if std::mem::replace(&mut self.are_meanings_applied, true) {
             return;
         }
-        self.keep_names_of_locks();
+        self.keep_unjudged_arguments();
         Arc::make_mut(&mut self.history.annotations.ignored).absent = self.ignored.absent;
         self.ignored.fields.sort_by(|a, b| (&a.name, a.side).cmp(&(&b.name, b.side)));
         if !self.dialect.outcomes.is_empty() {
@@ -184,17 +185,15 @@ impl HistoryBuilder<'_> {
         }
     }
 
-    /// Treats the arguments of locks as an ignored field, because they may name the lock.
-    fn keep_names_of_locks(&mut self) {
-        let is_of_lock = |one: &crate::Operation| super::lock_answers::is_of_lock(one.function);
-        if !self.history.operations.first().is_some_and(is_of_lock) {
-            return;
-        }
+    /// Treats the arguments that no built-in object takes as an ignored field. They may name a lock, allow a stale
+    /// read, or be the condition of a deletion.
+    fn keep_unjudged_arguments(&mut self) {
         for place in 0..self.history.operations.len() {
-            let argument = self.history.operations[place].argument;
-            if argument != crate::Value::Nil {
+            let operation = &self.history.operations[place];
+            if has_unjudged_argument(operation) {
+                let argument = self.history.names.show(operation.argument).to_string();
                 self.current = Some(place as u32);
-                self.ignore("value", Side::Call, &self.history.names.show(argument).to_string());
+                self.ignore("value", Side::Call, &argument);
             }
         }
     }

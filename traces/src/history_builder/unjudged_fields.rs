@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use super::arguments_and_results::has_no_argument;
 use super::lock_answers::{OF_LOCK, is_of_lock};
 use crate::error::short;
 use crate::history::ignored::UNSTATED;
@@ -14,6 +15,9 @@ const OF_WRITE: &str = "answers of `put` are not judged; if they are the previou
 const NAME_OF_LOCK: &str = "the value of an operation on a lock is not judged, so all of them count as \
                             operations on one lock; if the value names the lock, move it to the field `key`";
 
+const OF_ARGUMENT: &str =
+    "the argument of a read, a deletion or a removal from a queue is not judged";
+
 /// Number of errors that are named.
 const MOST_ERRORS: usize = 10;
 
@@ -22,11 +26,13 @@ pub(crate) fn add_notices(history: &mut History) {
     let ignored = Arc::clone(&history.annotations.ignored);
     for place in 0..history.operations.len() {
         let operation = &history.operations[place];
-        let may_name_lock = is_of_lock(operation.function)
-            && operation.argument != Value::Nil
-            && operation.key.is_none();
+        let of_argument = match has_unjudged_argument(operation) {
+            true if !is_of_lock(operation.function) => Some(OF_ARGUMENT),
+            true if operation.key.is_none() => Some(NAME_OF_LOCK),
+            _ => None,
+        };
         let of_result = unjudged_answer(operation, history);
-        for message in may_name_lock.then_some(NAME_OF_LOCK).into_iter().chain(of_result) {
+        for message in of_argument.into_iter().chain(of_result) {
             history.notice(place, message);
         }
     }
@@ -44,6 +50,15 @@ pub(crate) fn add_notices(history: &mut History) {
         };
         history.notice(place, &format!("{subject} counts as pending"));
     }
+}
+
+/// Whether an operation has an argument that no built-in object takes.
+#[inline]
+pub(super) fn has_unjudged_argument(operation: &Operation) -> bool {
+    let Operation { function, argument, result, .. } = *operation;
+    // Knossos copies the result of a read into its call.
+    let is_of_read = || has_no_argument(function) && operation.is_ok() && argument != result;
+    argument != Value::Nil && (is_of_lock(function) || function == Function::Delete || is_of_read())
 }
 
 /// Returns the notice for an operation whose answer no built-in object judges.

@@ -159,6 +159,7 @@ fn add_operation(
             builder,
         );
     } else if !fields.revision.is_nothing() {
+        builder.ignore_member(text, "revision", Side::Either, &fields.revision);
         builder.unused_field("revision", "because the header lacks `versions`", line);
     }
     builder.ignore_fields(Within::Operation, Side::Either, unknown, line);
@@ -340,6 +341,9 @@ fn parse_steps(
         builder.step_parser.push(step, context, &mut builder.history);
     }
     let has_other_result = context.is_answered && result.is_none() && fields.has_result();
+    if let Some(result) = fields.result.as_ref().filter(|_| has_other_result) {
+        builder.ignore("result", Side::Answer, &result.shown());
+    }
     let has_other_version = !fields.version.is_zero() && builder.counter().is_none();
     let unused = [("result", has_other_result), ("version", has_other_version)];
     builder.unused_fields(unused, "in this transaction", line);
@@ -409,7 +413,7 @@ fn store_result(
         }
         _ => value("result", fields.result.as_ref(), builder.names(), line)?,
     };
-    answer(operation, fields, line)?;
+    answer(operation, fields, builder.history.header.schema.is_some(), line)?;
     if is_set_if_absent(function, name) && fields.result.is_some() {
         operation.result = match operation.outcome {
             Outcome::Ok { .. } => builder.was_absent(operation.result, line)?,
@@ -426,8 +430,13 @@ fn store_result(
 }
 
 /// Stores the result of a read, which is in the field `result`, or, as in Jepsen's format, in the field
-/// `value`.
-fn answer(operation: &mut Operation, fields: &Fields<'_>, line: u32) -> Result<(), ProblemAtLine> {
+/// `value`. If they differ, only a file that `has_header` says clearly that `value` is an argument.
+fn answer(
+    operation: &mut Operation,
+    fields: &Fields<'_>,
+    has_header: bool,
+    line: u32,
+) -> Result<(), ProblemAtLine> {
     let is_ok = matches!(operation.outcome, Outcome::Ok { .. });
     if !is_ok
         || !returns_observation(operation.function)
@@ -440,6 +449,7 @@ fn answer(operation: &mut Operation, fields: &Fields<'_>, line: u32) -> Result<(
         (false, true) => operation.result = operation.argument,
         (false, false) if has_no_argument(operation.function) && fields.value.is_some() => {}
         (false, false) => return Err(Problem::Missing("result").at(line)),
+        (true, true) if operation.result != operation.argument && has_header => return Ok(()),
         (true, true) if operation.result != operation.argument => {
             let (expected, found) = ("null or equal to `result`", "another value");
             return Err(Problem::Wrong { field: "value", expected, found: found.into() }.at(line));

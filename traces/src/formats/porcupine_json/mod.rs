@@ -207,7 +207,9 @@ fn ignore_unused_fields(
         );
     }
     if matches!(function, Function::Read | Function::Delete) && is_set(request.written(function)) {
-        unused("`Value` is ignored in the `Input` of a get or delete", None);
+        let value = request.written(function);
+        let kept = (value != request.result).then_some(("Value", Side::Call, value));
+        unused("`Value` is ignored in the `Input` of a get or delete", kept);
     }
     if let Some(version @ 1..) = request.version.filter(|_| function != Function::Write) {
         let kept = ("Version", Side::Call, Value::Int(version.cast_signed()));
