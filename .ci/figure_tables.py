@@ -273,6 +273,12 @@ def recording(runner: Runner) -> str:
     )
 
 
+def deterministic(runner: Runner) -> str:
+    lines = runner.report("bench --deterministic")["lines"]
+    rows = ([line["system"], rounded(line["speed"]["median"])] for line in lines)
+    return table("system | virtual seconds for a second of CPU", rows)
+
+
 def networks(runner: Runner) -> str:
     sticky = "raft --set check-quorum=1 --set leader-stickiness=1"
     systems = [
@@ -315,6 +321,7 @@ SECTIONS = [
     tlc,
     simulation,
     recording,
+    deterministic,
     networks,
     mutants,
 ]

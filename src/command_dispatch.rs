@@ -29,8 +29,8 @@ use crate::{args, output};
 /// Runs the command line with the protocols in `registry`: reads the arguments of the process, prints the
 /// result, and returns the exit code.
 ///
-/// Call it first in your `main`: `--processes` starts the program again, and so does a limit on the address space
-/// (`ulimit -v`), unless `MALLOC_ARENA_MAX` is set.
+/// Call it first in your `main`: `--processes` and `--deterministic` start the program again, and so does a limit on
+/// the address space (`ulimit -v`), unless `MALLOC_ARENA_MAX` is set.
 pub fn main(registry: &'static [&'static dyn Listed]) -> ExitCode {
     main_with_suite(registry, &Suite::NONE)
 }
@@ -69,6 +69,10 @@ fn run_main(
     systems: Systems,
     suite: &'static Suite,
 ) -> ExitCode {
+    #[cfg(feature = "record")]
+    if let Some(code) = recorder::seeded::serve_if_asked(systems) {
+        return code;
+    }
     #[cfg(unix)]
     crate::runtime::memory::address_space::limit_arenas();
     let command = std::env::args_os().collect();
@@ -94,6 +98,8 @@ fn run(context: &Context) -> Result<Exit, Failure> {
         Verb::Skeleton(args) => skeleton::run(&args),
         Verb::Compare(args) => compare::run(context, &args),
         Verb::Measure(args) => measure::run(context, &args),
+        #[cfg(feature = "record")]
+        Verb::Replay(args) if args.file.is_dir() => record::replay::run(context, &args),
         Verb::Replay(args) => replay::run(context, &args),
         Verb::Drive(args) => drive::run(context, &args),
         #[cfg(feature = "explore")]

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by their names without `quorate-`. `src` is the command
 /// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
-const MAY_KNOW: [(&str, &[&str]); 20] = [
+const MAY_KNOW: [(&str, &[&str]); 21] = [
     (
         "src",
         &[
@@ -56,7 +56,8 @@ const MAY_KNOW: [(&str, &[&str]); 20] = [
     // The tests of `checker` are a crate of their own, so that they are compiled without optimisation.
     ("checker-tests", &["checker"]),
     ("histories", &["traces"]),
-    ("recorder", &["traces"]),
+    ("recorder", &["supervisor", "traces"]),
+    ("supervisor", &[]),
     ("traces", &[]),
     // The tests in the browser depend on no crate: they run the program and read its page.
     ("browser", &[]),
@@ -78,7 +79,7 @@ const KNOW_STATERIGHT: [&str; 11] = [
 ];
 
 /// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 15] = [
+const SILENT: [&str; 16] = [
     "base",
     "bench",
     "bench-figures",
@@ -93,6 +94,7 @@ const SILENT: [&str; 15] = [
     "recorder",
     "registry",
     "simulation",
+    "supervisor",
     "traces",
 ];
 
@@ -183,7 +185,7 @@ fn crates_depend_on_each_other_only_in_the_allowed_direction() {
     }
     let rule = "crates depend on each other in this direction only: \
                 src → models, explorer, bench → registry → checker → histories → traces; \
-                src → conformance → models; recorder → traces";
+                src → conformance → models; recorder → supervisor, traces";
     assert_none(rule, &wrong);
 }
 

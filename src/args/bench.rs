@@ -53,6 +53,11 @@ pub(crate) struct BenchArgs {
     #[arg(long, conflicts_with_all = ["only", "histories", "protocol", "scope", "threads", "simulation"])]
     #[arg(conflicts_with_all = ["time_limit", "memory_limit"])]
     pub(crate) isolation: bool,
+    /// Measure `record --deterministic` with each installed server, in virtual seconds for a second of CPU
+    #[cfg(feature = "record")]
+    #[arg(long, conflicts_with_all = ["only", "histories", "peer", "scope", "threads", "isolation", "tlc"])]
+    #[arg(conflicts_with_all = ["time_limit", "memory_limit"])]
+    pub(crate) deterministic: bool,
     /// Compare with the TLC in this tla2tools.jar, on mirrors of the models in TLA+; needs `java`. Here, --only names
     /// a mirror, and --time-limit ends each run, by default after 10min
     #[arg(long, value_name = "JAR", conflicts_with_all = ["peer", "single", "histories", "isolation", "scope"])]

@@ -88,7 +88,7 @@ pub(crate) enum Verb {
     Compare(CompareArgs),
     /// Estimate by simulation how fast a protocol is, and its cost
     Measure(MeasureArgs),
-    /// Execute a saved counterexample or lasso again, step by step
+    /// Execute a saved counterexample or lasso again, or a deterministic recording
     Replay(ReplayArgs),
     /// Model-based testing: compare your servers with a model
     Drive(DriveArgs),
@@ -257,8 +257,12 @@ pub(crate) struct MeasureArgs {
 #[derive(Debug, Args)]
 pub(crate) struct ReplayArgs {
     /// A file that `check --save` or `drive --save` wrote, or the JSON report of one of these commands; `-` for
-    /// standard input
+    /// standard input. Or a directory that `record --deterministic` wrote
     pub(crate) file: PathBuf,
+    /// Run the commands and use the settings that a deterministic recording has saved
+    #[cfg(feature = "record")]
+    #[arg(long)]
+    pub(crate) trust: bool,
     #[command(flatten)]
     pub(crate) time: TimeArg,
     /// Write the steps to this file as they were executed now

@@ -67,6 +67,10 @@ pub(crate) struct RecordArgs {
     /// Seed for everything that is random, such as the times of faults
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub(crate) seed: u64,
+    /// Run nodes and clients one thread at a time, in virtual time, so that the seed repeats the whole run. Allows the
+    /// faults disconnect, stall, clock and power-loss. Needs Linux on x86-64
+    #[arg(long, conflicts_with_all = ["endpoints", "demonstrations", "cost", "CredentialArgs"])]
+    pub(crate) deterministic: bool,
     /// Number of operations per second, of all clients together
     #[arg(long, value_name = "N")]
     pub(crate) rate: Option<u32>,
@@ -183,6 +187,7 @@ pub(super) fn examples() -> Vec<String> {
         examples.push(format!("{} --seconds 60 --seed 7 --out run --validate", system.name()));
     }
     examples.push("etcd --faults pause,kill,partition --reads linearizable --out run".to_owned());
+    examples.push("etcd --deterministic --seed 7 --faults power-loss,stall --validate".to_owned());
     examples.push("zookeeper --demo paused-leader --out run --validate".to_owned());
     examples.push(
         "etcd --endpoints https://etcd-1.example:2379 --cacert ca.pem --user tester".to_owned(),

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use recorder::seeded::SeededRun;
 use recorder::{
     Cost, Demonstration, Fault, FinalReads, Plan, PublishedBug, Recorded, System, Watch,
 };
@@ -16,6 +17,9 @@ use super::validate::mostly_refused;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::Failure;
 
+/// What no deterministic run can show.
+const NOT_EXPLORED: [&str; 2] = ["races between two system calls", "several processors"];
+
 /// A completed recording, with everything that its report needs.
 pub(crate) struct RecordReport<'a> {
     pub(crate) context: &'a Context,
@@ -24,6 +28,7 @@ pub(crate) struct RecordReport<'a> {
     /// Name of the object that clients used.
     pub(crate) object: &'static str,
     pub(crate) recorded: &'a Recorded,
+    pub(crate) seeded: Option<&'a SeededRun>,
     /// Number of operations that were refused, with the most common error, if there was any error.
     pub(crate) refusals: Option<(u64, String)>,
     pub(crate) final_reads: Option<&'a FinalReads>,
@@ -126,7 +131,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     );
     line("clients", clients);
     let rate = (counts.operations as f64 / recorded.seconds.max(0.001)) as u64;
-    let kind = if system.is_embedded() { " of virtual time" } else { "" };
+    let kind = if system.is_embedded() || shown.seeded.is_some() { " of virtual time" } else { "" };
     let operations = format!(
         "{} ok, {} failed, {} of unknown outcome; {}/s for {}{kind}",
         thousands(counts.ok),
@@ -147,6 +152,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     line("final reads", final_reads(shown.final_reads, plan.nodes));
     line("seed", plan.seed.to_string());
     line("took", seconds(recorded.wall_seconds));
+    of_seeded_run(shown).into_iter().for_each(|(name, said)| line(name, said));
     if let (Some(prefix), Some(why)) = (&recorded.ran.prefix, &recorded.ran.left_behind) {
         line(
             "left behind",
@@ -166,6 +172,18 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     text
 }
 
+fn of_seeded_run(shown: &RecordReport<'_>) -> Vec<(&'static str, String)> {
+    let Some(run) = shown.seeded else { return Vec::new() };
+    let mut lines = vec![("unexplored", NOT_EXPLORED.join(", and "))];
+    lines.extend(run.remarks.iter().map(|remark| ("remark", remark.clone())));
+    if !shown.recorded.is_interrupted {
+        let place = shell_word(&shown.recorded.directory.to_string_lossy());
+        let trust = if run.needs_trust(shown.system) { " --trust" } else { "" };
+        lines.push(("repeat it", format!("{} replay {place}{trust}", shown.context.program())));
+    }
+    lines
+}
+
 fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
     let Some(FinalReads { keys, unread, .. }) = reads else {
         return "none, because the recording was interrupted".to_owned();
@@ -182,7 +200,7 @@ fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
 
 pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
     let RecordReport { system, plan, recorded, .. } = shown;
-    json!({
+    let mut report = json!({
         "schema": 1,
         "system": system.name(),
         "version": recorded.ran.version,
@@ -207,7 +225,16 @@ pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
         "prefix": recorded.ran.prefix,
         "left_behind": recorded.ran.left_behind,
         "validation": null,
-    })
+    });
+    if let Some(run) = shown.seeded {
+        report["deterministic"] = json!({
+            "virtual_seconds": run.virtual_seconds,
+            "processor_seconds": run.processor_seconds,
+            "not_explored": NOT_EXPLORED,
+            "remarks": run.remarks,
+        });
+    }
+    report
 }
 
 // ---- Time to record an operation ---------------------------------------------------------------

@@ -1,6 +1,7 @@
 //! The command `record`, on simulated and on real clusters.
 
 mod record;
+mod record_deterministically;
 mod record_own_systems;
 mod record_real_bugs;
 mod record_running_clusters;

@@ -7,13 +7,15 @@
 //! computes medians and ratios, and `output/` prints them. `scale.rs` compares the ways to store the states of one
 //! check, `real_code.rs` the check of real code with that of a model, and `simulation.rs` the kinds of random runs.
 //! `isolation.rs` measures the judge of transactions, and `unbounded_faults.rs` the decoupled search.
-//! `tlc/` compares searches with those of TLC.
+//! `tlc/` compares searches with those of TLC, and `deterministic.rs` measures recordings in virtual time.
 //!
 //! This module knows no protocol and no object. A program lists its comparisons in a
 //! [`Suite`](crate::suite::Suite). The suite of the program `quorate` is in `support/bench/comparisons/`, which does not
 //! belong to the library. `small_histories.rs`, which `cargo bench` runs, uses the judges of that suite.
 
 mod bare_loop;
+#[cfg(feature = "record")]
+mod deterministic;
 mod isolation;
 pub(crate) mod judge_process;
 mod output;
@@ -55,6 +57,10 @@ const DEFAULT_RUNS: u32 = 5;
 pub(crate) fn run(context: &Context, args: &BenchArgs) -> Result<Exit, Failure> {
     if let Some(jar) = &args.tlc {
         return tlc::run(args, jar);
+    }
+    #[cfg(feature = "record")]
+    if args.deterministic {
+        return deterministic::run(args);
     }
     if args.isolation {
         return isolation::run(args);

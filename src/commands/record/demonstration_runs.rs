@@ -2,6 +2,7 @@
 //! results.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use recorder::{Demonstration, System, Watch};
 
@@ -92,8 +93,12 @@ fn repeat(
         let watch = Arc::new(Watch::default());
         let directory = folder.path().join("recording");
         let prepared = plan::prepare(system, &plan, &of_round, &directory)?.without_server_logs();
-        let recorded =
-            progress::with_bar_only(interrupted, &watch, &plan, || prepared.record(&watch))?;
+        let recorded = progress::with_bar_only(
+            || interrupted.stop.load(Ordering::Relaxed),
+            &watch,
+            plan.duration,
+            || prepared.record(&watch),
+        )?;
         if recorded.is_interrupted {
             break;
         }

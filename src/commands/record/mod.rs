@@ -4,6 +4,7 @@ mod credentials;
 pub(crate) mod demonstration_runs;
 mod plan;
 mod progress;
+pub(crate) mod replay;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -87,10 +88,17 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     }
     let mut teller = teller?;
     let watch = watch_until_ctrl_c(Arc::clone(&judging.attention))?;
-    let prepared = plan::prepare(system, &plan, args, &directory)?.with_credentials(credentials);
+    let run: Box<dyn FnOnce() -> _> = if args.deterministic {
+        let (recipe, directory, watch) =
+            (plan::prepare_recipe(system, &plan, args, &directory)?, &directory, &watch);
+        Box::new(move || recipe.record(directory, watch).map(|(all, run)| (all, Some(run))))
+    } else {
+        let prepared =
+            plan::prepare(system, &plan, args, &directory)?.with_credentials(credentials);
+        Box::new(|| prepared.record(&watch).map(|all| (all, None)))
+    };
     output::record::print_beginning(system, &plan, &left_out, &directory);
-    let recorded =
-        progress::with_faults_and_bar(&watch, system, &plan, || prepared.record(&watch))?;
+    let (recorded, seeded) = progress::with_faults_and_bar(&watch, system, &plan, run)?;
     got_through(&watch, &directory)?;
     if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
         return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
@@ -106,6 +114,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         plan: &plan,
         object,
         recorded: &recorded,
+        seeded: seeded.as_ref(),
         refusals: watch.refusals(),
         final_reads: watch.final_reads(),
         is_validated: args.validate,

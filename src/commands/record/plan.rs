@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use models::registry::NETWORKS;
+use recorder::seeded::Recipe;
 use recorder::{
     Demonstration, Fault, Kind, Object, Plan, Prepared, PublishedBug, ReadMode, RepeatedFault,
     Schedule, Sessions, System, TRANSACTIONS, Target, Watcher,
@@ -47,6 +48,25 @@ pub(super) fn prepare<'a>(
         recorder::prepare
     };
     Ok(prepare(system, plan, directory)?.with_watchers(watchers).with_settings(settings))
+}
+
+/// Like [`prepare`], for `--deterministic`.
+pub(super) fn prepare_recipe(
+    system: &dyn System,
+    plan: &Plan,
+    args: &RecordArgs,
+    directory: &Path,
+) -> Result<Recipe, Failure> {
+    let mut recipe = Recipe::new(system, plan);
+    recipe.transactions = has_transactions(system, args);
+    (recipe.watchers, recipe.settings) = (watchers(system, args)?, settings(system, args)?);
+    recipe.node_command.clone_from(&args.node_command);
+    let client: Option<_> =
+        args.client.iter().map(|word| word.to_str().map(str::to_owned)).collect();
+    recipe.client =
+        client.ok_or_else(|| usage("--deterministic needs a client whose command is UTF-8"))?;
+    recipe.prepare(system, directory)?;
+    Ok(recipe)
 }
 
 /// Returns the bug of a release that `--demo` names, if it names one.
@@ -142,6 +162,9 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
     if !args.faults.is_empty() {
         // An impossible fault must not be reported as one that needs a longer recording.
         left_out.iter().try_for_each(|fault| check_fault(system, &plan, *fault))?;
+    }
+    if !args.deterministic {
+        left_out.iter().try_for_each(|fault| fault.check_in_real_time())?;
     }
     // Checks the addresses now, so that nobody types a password in vain.
     system.check(&plan)?;

@@ -32,19 +32,18 @@ pub(super) fn with_faults_and_bar<T, E>(
     recorded.inspect(|_| print_line(&counts_line(watch, "the end: ")))
 }
 
-/// Makes one of several recordings with `record`, and shows only a progress bar meanwhile. Ctrl-C stops
-/// `interrupted`, which is the watch of the whole series. This function then stops `watch`, which is the
-/// watch of this recording.
+/// Makes a recording with `record`, and shows only a progress bar meanwhile. Stops `watch` once the whole command
+/// `is_over`.
 pub(super) fn with_bar_only<T>(
-    interrupted: &Watch,
+    is_over: impl Fn() -> bool + Sync,
     watch: &Watch,
-    plan: &Plan,
+    duration: Duration,
     record: impl FnOnce() -> T,
 ) -> T {
     let follow = |finished: &Receiver<()>| {
-        let mut bar = Bar::new(plan);
+        let mut bar = Bar::new(duration);
         while finished.recv_timeout(REFRESH) == Err(RecvTimeoutError::Timeout) {
-            if interrupted.stop.load(Ordering::Relaxed) {
+            if is_over() {
                 watch.stop.store(true, Ordering::Relaxed);
             }
             bar.update(watch);
@@ -75,7 +74,7 @@ struct FaultPrinter<'a> {
 
 impl FaultPrinter<'_> {
     fn run(mut self, plan: &Plan, finished: &Receiver<()>) {
-        let mut bar = Bar::new(plan);
+        let mut bar = Bar::new(plan.duration);
         let mut last = Instant::now();
         while finished.recv_timeout(REFRESH) == Err(RecvTimeoutError::Timeout) {
             bar.suspend(|| self.show());
@@ -115,8 +114,8 @@ struct Bar {
 }
 
 impl Bar {
-    fn new(plan: &Plan) -> Bar {
-        let planned = plan.duration.as_millis() as u64;
+    fn new(duration: Duration) -> Bar {
+        let planned = duration.as_millis() as u64;
         let bar = std::io::stderr().is_terminal().then(|| ProgressBar::new(planned));
         let style = ProgressStyle::with_template("{bar:6.cyan} {percent}% {wide_msg}");
         let bar = bar.map(|bar| match style {

@@ -1,11 +1,12 @@
 //! The kinds of faults. [`Kind`] is released and cannot grow, so [`Fault`] wraps it.
 
 use std::fmt;
+use std::ops::RangeInclusive;
 
 use base::networks::Star;
 use serde::{Deserialize, Serialize};
 
-use crate::Links;
+use crate::{Error, Links};
 
 /// Kind of a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,7 +76,18 @@ pub enum Fault {
     Defragment,
     /// Leaves only some links working.
     Network(Links),
+    /// Resets the connections between a node and the others, at its beginning and at its end.
+    Disconnect,
+    /// Holds single threads of a node, now and then.
+    Stall,
+    /// Lets the wall clock of a node jump, and its clocks drift.
+    Clock,
+    /// Like [`Kind::Kill`], and loses or tears what the node has not synced.
+    PowerLoss,
 }
+
+/// The faults that only the supervisor can cause.
+const SUPERVISED: [Fault; 4] = [Fault::Disconnect, Fault::Stall, Fault::Clock, Fault::PowerLoss];
 
 impl Fault {
     /// Returns the faults that have names.
@@ -86,6 +98,18 @@ impl Fault {
             .map(Fault::Basic)
             .chain(further)
             .chain(Star::ALL.map(Links::of).map(Fault::Network))
+            .chain(SUPERVISED)
+    }
+
+    /// Checks that this fault is possible in a recording that is not deterministic.
+    ///
+    /// # Errors
+    /// It is not.
+    pub fn check_in_real_time(self) -> Result<(), Error> {
+        match SUPERVISED.contains(&self) {
+            true => Err(Error::Plan(format!("the fault `{self}` needs --deterministic"))),
+            false => Ok(()),
+        }
     }
 
     /// Parses a name, or the links of a network, such as `S1-S2,S1-S3`.
@@ -106,12 +130,27 @@ impl Fault {
             Fault::Compact => "compact",
             Fault::Defragment => "defragment",
             Fault::Network(links) => links.name().unwrap_or("network"),
+            Fault::Disconnect => "disconnect",
+            Fault::Stall => "stall",
+            Fault::Clock => "clock",
+            Fault::PowerLoss => "power-loss",
         }
     }
 
-    /// Whether the fault ends a process, and keeps its data.
+    /// Whether the fault ends a process, and keeps its disk.
     pub(crate) fn is_kill(self) -> bool {
-        self == Kind::Kill || self == Fault::KillAfterAck
+        matches!(self, Fault::Basic(Kind::Kill) | Fault::KillAfterAck | Fault::PowerLoss)
+    }
+
+    /// Returns the milliseconds from which `by_ms` is drawn, if the fault needs that field.
+    pub(crate) fn amounts(self) -> Option<RangeInclusive<u64>> {
+        match self {
+            Fault::Basic(Kind::Delay) => Some(5..=100),
+            Fault::SlowDisk => Some(20..=300),
+            Fault::Stall => Some(20..=1000),
+            Fault::Clock => Some(100..=60_000),
+            _ => None,
+        }
     }
 
     /// Whether the fault keeps a node busy with its disk. The node still serves clients.

@@ -111,7 +111,7 @@ pub struct PlannedFault {
     pub fault: Fault,
     /// Nodes that the fault hits.
     pub target: Target,
-    /// Delay of each message, or of each write to a slow disk.
+    /// Delay of each message or of each write to a slow disk, the longest stall, or the jump of a clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) by_ms: Option<u64>,
 }
@@ -339,8 +339,7 @@ impl Schedule {
                     format!("a fault hits the node n{}, but the last node is n{nodes}", node + 1);
                 return Err(Error::Plan(what));
             }
-            if (step.fault == Kind::Delay || step.fault == Fault::SlowDisk) && step.by_ms.is_none()
-            {
+            if step.fault.amounts().is_some() && step.by_ms.is_none() {
                 return Err(Error::Plan(format!(
                     "a fault of the kind `{}` needs the field `by_ms`",
                     step.fault

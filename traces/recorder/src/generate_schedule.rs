@@ -119,11 +119,7 @@ impl Schedule {
             // more nodes, the minority has several nodes.
             let is_minority = fault == Kind::Partition && chosen == Target::Random;
             let chosen = if is_minority { Target::Minority } else { chosen };
-            let by_ms = match fault {
-                Fault::Basic(Kind::Delay) => Some(random.u64(5..=100)),
-                Fault::SlowDisk => Some(random.u64(20..=300)),
-                _ => None,
-            };
+            let by_ms = fault.amounts().map(|amounts| random.u64(amounts));
             let target = target.unwrap_or(chosen);
             schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms });
             if let Some(&fault) = kill {

@@ -34,7 +34,7 @@ pub struct Watch {
 }
 
 /// The result of reading all written keys at each node, after the faults.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct FinalReads {
     /// Number of keys.
@@ -66,7 +66,47 @@ pub struct Counts {
     pub faults: u64,
 }
 
+/// The progress of a recording, on its way to the [`Watch`] of another process.
+#[derive(serde::Serialize, serde::Deserialize)]
+pub(crate) struct Snapshot {
+    numbers: [u64; 6],
+    now: String,
+    news: Vec<String>,
+    most_common_error: Option<String>,
+    final_reads: Option<FinalReads>,
+}
+
 impl Watch {
+    fn numbers(&self) -> [&AtomicU64; 6] {
+        [&self.ok, &self.failed, &self.pending, &self.faults, &self.refused, &self.elapsed]
+    }
+
+    pub(crate) fn snapshot(&self) -> Snapshot {
+        Snapshot {
+            numbers: self.numbers().map(|number| number.load(Ordering::Relaxed)),
+            now: self.now(),
+            news: self.news(),
+            most_common_error: self.refusals().map(|(_, error)| error),
+            final_reads: self.final_reads().cloned(),
+        }
+    }
+
+    pub(crate) fn follow(&self, snapshot: Snapshot) {
+        for (own, number) in self.numbers().into_iter().zip(snapshot.numbers) {
+            own.store(number, Ordering::Relaxed);
+        }
+        self.say(snapshot.now);
+        snapshot.news.into_iter().for_each(|line| self.report(line));
+        if let (Ok(mut complaints), Some(error)) =
+            (self.complaints.lock(), snapshot.most_common_error)
+        {
+            *complaints = BTreeMap::from([(error, 1)]);
+        }
+        if let Some(reads) = snapshot.final_reads {
+            self.final_reads.get_or_init(|| reads);
+        }
+    }
+
     /// Returns the result of the final reads. A recording that was interrupted has none.
     #[must_use]
     pub fn final_reads(&self) -> Option<&FinalReads> {

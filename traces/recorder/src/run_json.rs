@@ -4,11 +4,11 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use serde_json::{Value, json};
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use traces::passwords::Passwords;
 
 use crate::credentials::command_line;
@@ -18,7 +18,7 @@ use crate::{Counts, Error, Plan, TRANSACTIONS, Watch};
 pub const RUN: &str = "run.json";
 
 /// The cluster that was recorded.
-#[derive(Debug, Clone, Default, Serialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct RecordedCluster {
     /// Name and version of the system.
     pub version: String,
@@ -111,6 +111,19 @@ impl RunDescription {
             "finished": false,
         });
         RunDescription { path: directory.join(RUN), fields: Mutex::new(fields) }
+    }
+
+    /// Reads what a recorder under the supervisor has written, and adds what only the outside knows.
+    pub(crate) fn of_supervised(directory: &Path, took: Duration) -> Option<RunDescription> {
+        let path = directory.join(RUN);
+        let fields = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
+        let description = RunDescription { path, fields: Mutex::new(fields) };
+        description.with(json!({
+            "command": command_line(),
+            "wall_seconds": took.as_secs_f64(),
+            "deterministic": true,
+        }));
+        Some(description)
     }
 
     fn fields(&self) -> MutexGuard<'_, Value> {

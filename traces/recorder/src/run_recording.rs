@@ -9,6 +9,7 @@ use nix::sys::signal::{SigSet, Signal};
 use crate::journal::{CALLS, FAULTS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
 use crate::slow_disk::SlowDisk;
+use crate::supervision::is_supervised;
 use crate::{
     Credentials, Error, Fault, Journal, Output, Plan, System, TRANSACTIONS, TransactionKeys, Watch,
     Watcher,
@@ -41,11 +42,8 @@ pub fn prepare<'a>(
 ) -> Result<Prepared<'a>, Error> {
     plan.check()?;
     system.check(plan)?;
-    if plan.endpoints.is_empty() {
-        system.check_installed()?;
-    }
-    if plan.schedule.has(Fault::SlowDisk) {
-        SlowDisk::check()?;
+    if !is_supervised() {
+        check_in_real_time(system, plan)?;
     }
     make_directory(directory)?;
     Ok(Prepared {
@@ -58,6 +56,14 @@ pub fn prepare<'a>(
         watchers: Vec::new(),
         settings: Vec::new(),
     })
+}
+
+fn check_in_real_time(system: &dyn System, plan: &Plan) -> Result<(), Error> {
+    plan.schedule.faults().iter().try_for_each(|step| step.fault.check_in_real_time())?;
+    if plan.endpoints.is_empty() {
+        system.check_installed()?;
+    }
+    if plan.schedule.has(Fault::SlowDisk) { SlowDisk::check() } else { Ok(()) }
 }
 
 /// Like [`prepare`], for a recording in which clients run transactions, instead of using [`Plan::object`].
@@ -213,13 +219,13 @@ fn remove_if_useless(directory: &Path, operations: u64) {
 }
 
 /// Whether the name of a setting suggests that its value is a password.
-fn is_secret(name: &str) -> bool {
+pub(crate) fn is_secret(name: &str) -> bool {
     ["pass", "secret", "masterauth", "primaryauth"]
         .iter()
         .any(|word| name.to_lowercase().contains(word))
 }
 
-fn make_directory(directory: &Path) -> Result<(), Error> {
+pub(crate) fn make_directory(directory: &Path) -> Result<(), Error> {
     let failed = |error| Error::file(directory, format!("cannot be created: {error}"));
     std::fs::create_dir_all(directory).map_err(failed)?;
     let mut entries = std::fs::read_dir(directory).map_err(failed)?;

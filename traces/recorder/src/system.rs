@@ -58,7 +58,11 @@ pub trait System: Sync {
         match fault {
             Fault::Basic(kind) => has(kind),
             Fault::KillAfterAck => has(Kind::Kill),
-            Fault::SlowDisk => has(Kind::Kill) && !self.is_embedded(),
+            Fault::SlowDisk
+            | Fault::Disconnect
+            | Fault::Stall
+            | Fault::Clock
+            | Fault::PowerLoss => has(Kind::Kill) && !self.is_embedded(),
             Fault::Network(_) => has(Kind::Kill) && has(Kind::Partition),
             Fault::Compact | Fault::Defragment => self.has_watches(),
         }

@@ -1,7 +1,8 @@
 //! The kinds of clients that watch keys, and what they receive.
 
 /// A kind of client that watches all keys of a recording. A recording has one for each node.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Watcher {
     /// Stays at its node. Resumes after its last event if the watch breaks.

@@ -7,9 +7,10 @@ use crate::output::formatting::and;
 
 /// Descriptions of a node that has a fault. The first text of a pair is a part of the fault's name: with the
 /// fault `pause` or `start-pause`, a node is "paused".
-const NODE_STATES: [(&str, &str); 7] = [
+const NODE_STATES: [(&str, &str); 8] = [
     ("pause", "paused"),
     ("kill", "down"),
+    ("power-loss", "down"),
     ("wipe", "down, and without its data,"),
     ("partition", "separated from other nodes"),
     ("mute", "unable to send to other nodes"),

@@ -2,7 +2,10 @@
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{IpAddr, SocketAddr, TcpStream, ToSocketAddrs};
+use std::os::fd::AsRawFd;
 use std::time::{Duration, Instant};
+
+use nix::sys::socket::{MsgFlags, recv};
 
 use super::address::Address;
 use super::tls::{Tls, TlsSession};
@@ -55,6 +58,9 @@ impl Stream {
 
     /// Reads the bytes that have arrived, without waiting. Fails with `WouldBlock` if there are none.
     pub(crate) fn read_arrived(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        if self.tls.is_none() {
+            return Ok(recv(self.socket.as_raw_fd(), bytes, MsgFlags::MSG_DONTWAIT)?);
+        }
         self.socket.set_nonblocking(true)?;
         let read = self.read(bytes);
         self.socket.set_nonblocking(false)?;

@@ -10,6 +10,7 @@ use super::{Clock, Server, Session, Setup};
 use crate::fault_schedule::moment;
 use crate::final_reads::{self, Reader};
 use crate::journal::Called;
+use crate::supervision::look_interval;
 use crate::transaction::{Reply, Task};
 use crate::workload::{Part, Workload, stream};
 use crate::{Call, Error, Fault, Outcome, Output, Plan, Request, RequestError, Sessions};
@@ -180,7 +181,7 @@ impl Client<'_> {
             if now >= until {
                 return true;
             }
-            std::thread::sleep(Duration::from_nanos((until - now).min(50_000_000)));
+            std::thread::sleep(Duration::from_nanos(until - now).min(look_interval(50)));
         }
     }
 

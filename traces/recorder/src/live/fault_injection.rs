@@ -4,12 +4,15 @@ use std::sync::RwLock;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use supervisor::Order;
+
 use super::log::Log;
 use super::{Clock, Cluster, Server, Setup};
 use crate::fault_schedule::{Moment, RECORDING_ENDED, moment, named, resolve};
 use crate::final_reads::RECOVERY;
 use crate::links::{Damage, described};
 use crate::live::process::shell;
+use crate::supervision::{look_interval, order};
 use crate::workload::stream;
 use crate::{Fault, Kind, Output, Plan, PlannedFault};
 
@@ -27,6 +30,12 @@ const ACKNOWLEDGEMENT_WAIT: Duration = Duration::from_secs(2);
 
 /// Time in which a node that is cut off from the leader falls behind. Shorter than an election timeout.
 const LAG: Duration = Duration::from_millis(300);
+
+/// Largest drift of a faulty clock, in millionths.
+const MOST_DRIFT: i64 = 10_000;
+
+/// Number of losses that the note about a loss of power names for each node.
+const MOST_LOSSES: usize = 10;
 
 /// The nodes that have a fault now, each with this fault.
 #[derive(Debug, Default)]
@@ -321,7 +330,7 @@ impl<'a> FaultInjector<'a> {
                 (0..self.active.len()).for_each(|index| self.readmit(index));
                 next_check = self.clock.now() + CHECK_INTERVAL.as_nanos() as u64;
             }
-            std::thread::sleep(Duration::from_nanos((at - now).min(10_000_000)));
+            std::thread::sleep(Duration::from_nanos(at - now).min(look_interval(10)));
         }
     }
 
@@ -366,13 +375,64 @@ impl<'a> FaultInjector<'a> {
         if let Fault::Network(links) = step.fault {
             return self.apply_damage(&damage, links.loses_leader(), is_begin);
         }
+        if step.fault == Fault::PowerLoss && is_begin {
+            nodes.iter().for_each(|node| self.lose_power(index, *node));
+        }
         for &node in &nodes {
             match step.fault {
                 Fault::Basic(kind) => self.apply_to(kind, step.by_ms, node, &nodes, is_begin),
-                Fault::KillAfterAck => self.keep_down(node, is_begin),
+                Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
+                Fault::Disconnect => drop(order(&Order::Disconnect(node))),
+                Fault::Stall => {
+                    let longest = self
+                        .in_force(index, node, is_begin)
+                        .filter_map(|one| self.steps[one].by_ms)
+                        .max();
+                    order(&Order::Stall(node, longest.unwrap_or(0)));
+                }
+                Fault::Clock => self.skew_clock(index, node, is_begin),
                 // `slow_disks` and the background load follow the active faults.
                 Fault::SlowDisk | Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
             }
+        }
+    }
+
+    /// Returns the faults of the kind of `index` that a node has once this one has begun or ended.
+    fn in_force(&self, index: usize, node: usize, is_begin: bool) -> impl Iterator<Item = usize> {
+        (0..self.steps.len()).filter(move |other| {
+            self.steps[*other].fault == self.steps[index].fault
+                && (is_begin || *other != index)
+                && self.active[*other].as_ref().is_some_and(|active| active.nodes.contains(&node))
+        })
+    }
+
+    fn skew_clock(&mut self, index: usize, node: usize, is_begin: bool) {
+        let (mut jump, mut drift) = (0, 0);
+        for step in self.in_force(index, node, is_begin).map(|one| self.steps[one]) {
+            let mut random = stream(self.plan.seed ^ step.at_ms, 7000 + node as u64);
+            jump += step.by_ms.unwrap_or(0) as i64 * if random.bool() { 1 } else { -1 };
+            drift += random.i64(-MOST_DRIFT..=MOST_DRIFT);
+        }
+        order(&Order::Clock(node, jump, drift));
+        if is_begin {
+            self.note(index, node, &format!("is off by {jump:+} ms, and drifts by {drift:+} ppm"));
+        }
+    }
+
+    fn lose_power(&mut self, index: usize, node: usize) {
+        let answer = order(&Order::PowerLoss(node));
+        let losses = match &Vec::from_iter(answer.lines())[..] {
+            [] => "nothing".to_owned(),
+            all if all.len() > MOST_LOSSES => all[..MOST_LOSSES].join(", ") + ", and more",
+            all => all.join(", "),
+        };
+        self.note(index, node, &format!("lost {losses}"));
+    }
+
+    fn note(&mut self, index: usize, node: usize, what: &str) {
+        if let Some(ActiveFault { note, .. }) = &mut self.active[index] {
+            let separator = if note.is_empty() { "" } else { "; " };
+            *note += &format!("{separator}{} {what}", Plan::node_name(node));
         }
     }
 

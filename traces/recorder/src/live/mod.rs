@@ -29,6 +29,7 @@ use self::clients::Client;
 use self::fault_injection::{FaultInjector, FaultyNodes};
 use self::network::{Network, Ports};
 use self::process::Node;
+use crate::supervision::look_interval;
 use crate::transaction::Transaction;
 use crate::{
     Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, final_reads,
@@ -397,9 +398,9 @@ fn run(
             .collect();
         scope.spawn(move || {
             while !are_done.load(Ordering::Relaxed) {
+                std::thread::sleep(look_interval(20));
                 let end = plan.duration.as_nanos() as u64;
                 output.watch.set_elapsed(clock.now().min(end));
-                std::thread::sleep(Duration::from_millis(20));
             }
         });
         let mut injector =
@@ -497,9 +498,9 @@ fn try_start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluste
     let members = server.members(&mut layout).inspect_err(|_| network.close())?;
     layout.ports.release();
     let endpoints = members.iter().map(|member| member.endpoint.clone()).collect();
-    let nodes = names.into_iter().zip(members).zip(directories);
-    let nodes =
-        nodes.map(|((name, member), directory)| Node::new(name, member.command, directory, output));
+    let nodes = members.into_iter().enumerate().zip(directories);
+    let nodes = nodes
+        .map(|((index, member), directory)| Node::new(index, member.command, directory, output));
     let mut cluster =
         Cluster { nodes: nodes.collect(), endpoints, network, keep_data: plan.keep_data };
     for node in &mut cluster.nodes {

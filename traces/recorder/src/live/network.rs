@@ -3,9 +3,8 @@
 //! The proxy recognizes the node that has opened a connection by the address to which this node has
 //! connected, or by the first bytes that it has sent.
 //!
-//! Network namespaces could also block the messages between nodes, but only with root privileges. Proxies work without
-//! these privileges, also in containers and in CI, and can produce all faults that the recorder needs. The recorder
-//! does not support both mechanisms, because the same schedule of faults would then have different effects.
+//! Proxies need no privileges, and so work also in containers. A deterministic recording has none: there, the supervisor
+//! cuts and delays the links.
 //!
 //! - A proxy can block each direction of a connection separately. It keeps the blocked bytes, and sends them as soon as
 //!   the fault ends. In a real network, TCP would wait for its next retransmission, which takes a second or more.
@@ -21,6 +20,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use supervisor::Order;
+
+use crate::supervision::{is_supervised, order};
 use crate::{Error, Plan};
 
 /// Address on which nodes listen, so that other machines cannot reach them.
@@ -62,6 +64,7 @@ impl Network {
             let less = |cuts: u32| Some(cuts.saturating_sub(1));
             let _ = cuts.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
         }
+        order(&Order::Cut(from, to, self.is_cut(from, to)));
     }
 
     /// Adds a delay to all messages from and to a node, or removes this delay if `is_late` is false.
@@ -71,6 +74,7 @@ impl Network {
         } else {
             self.late[node].fetch_sub(by_ms, Ordering::Relaxed);
         }
+        order(&Order::Delay(node, self.late[node].load(Ordering::Relaxed)));
     }
 
     /// Ends all proxies.
@@ -177,12 +181,15 @@ pub(crate) struct Proxy {
 
 impl Proxy {
     /// Listens on `at` until the network is closed. Returns the address with its actual port, which the
-    /// operating system chooses if the port of `at` is 0.
+    /// operating system chooses if the port of `at` is 0. Under the supervisor, only returns the target.
     pub(crate) fn listen(
         self,
         at: SocketAddr,
         network: &Arc<Network>,
     ) -> Result<SocketAddr, Error> {
+        if is_supervised() {
+            return Ok(self.target);
+        }
         let listener = listen(at, self.owner)?;
         let failed = |error: std::io::Error| Error::Plan(format!("a proxy cannot listen: {error}"));
         let address = listener.local_addr().map_err(failed)?;

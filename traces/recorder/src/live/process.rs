@@ -17,12 +17,14 @@ use std::time::{Duration, Instant};
 
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
+use supervisor::Order;
 use traces::passwords::Passwords;
 
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
 use crate::slow_disk::SlowDisk;
-use crate::{Error, Output, Watch};
+use crate::supervision::{is_supervised, order};
+use crate::{Error, Output, Plan, Watch};
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
 /// The node runs in the background, so that Ctrl-C in the terminal does not reach it. The shell exits with
@@ -45,6 +47,7 @@ exit "$code"
 
 /// A node: the command that starts it, and its process if it runs.
 pub(crate) struct Node {
+    index: usize,
     pub(crate) name: String,
     pub(crate) command: Vec<String>,
     pub(crate) directory: PathBuf,
@@ -69,13 +72,14 @@ struct Running {
 
 impl Node {
     pub(crate) fn new(
-        name: String,
+        index: usize,
         command: Vec<String>,
         directory: PathBuf,
         output: &Output,
     ) -> Node {
         Node {
-            name,
+            index,
+            name: Plan::node_name(index),
             command,
             directory,
             write_ahead_log: None,
@@ -108,6 +112,7 @@ impl Node {
             // Many logs name no zone, and only in UTC do their times fit `zero_unix_seconds`.
             command.env("TZ", "UTC");
             command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log.stream()?);
+            order(&Order::Start(self.index, Node::data(&self.directory)));
             Ok((command.process_group(0).spawn()?, log))
         };
         let (mut shell, log) = spawn().map_err(|error| failed(format!("cannot run: {error}")))?;
@@ -147,6 +152,10 @@ impl Node {
 
     /// Delays each write to the write-ahead log, or to all data if no such log is known. `None` or a kill ends this.
     pub(crate) fn slow_down(&mut self, by_ms: Option<u64>) -> std::io::Result<()> {
+        if is_supervised() {
+            order(&Order::SlowDisk(self.index, by_ms.unwrap_or(0)));
+            return Ok(());
+        }
         let folder = Node::data(&self.directory).join(self.write_ahead_log.unwrap_or_default());
         let has_ended = self.ended().is_some();
         let Some(running) = self.running.as_mut().filter(|_| !has_ended) else { return Ok(()) };
@@ -180,6 +189,8 @@ impl Node {
 
     /// Deletes the data of the node, apart from a copy of its write-ahead log.
     pub(crate) fn wipe(&self) -> std::io::Result<()> {
+        // A later loss of power must not bring back any of it.
+        order(&Order::Sync(self.index));
         let data = Node::data(&self.directory);
         let kept =
             self.write_ahead_log.map_or(Ok(()), |folder| keep(&data.join(folder), &self.directory));

@@ -20,12 +20,13 @@ pub(super) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec
     layout.ports.release();
     let mut members = Vec::new();
     for (node, own) in addresses.iter().enumerate() {
+        let mut peers = own[..nodes].to_vec();
         for owner in (0..nodes).filter(|owner| *owner != node) {
             let proxy =
                 Proxy { dialer: Dialer::Node(node), owner, target: addresses[owner][owner] };
-            proxy.listen(own[owner], layout.network)?;
+            peers[owner] = proxy.listen(own[owner], layout.network)?;
         }
-        let peers: Vec<String> = own[..nodes].iter().map(SocketAddr::to_string).collect();
+        let peers: Vec<String> = peers.iter().map(SocketAddr::to_string).collect();
         let endpoint = own[nodes].to_string();
         // `setsid` gives the node a process group of its own, so that faults also hit the processes that it starts.
         let before = [

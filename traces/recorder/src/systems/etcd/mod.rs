@@ -218,10 +218,11 @@ impl Server for Members {
         let advertised: Vec<u16> = ports.iter().map(|[_, _, advertised]| *advertised).collect();
         let identify: Identify = Arc::new(move |bytes| who_dials(bytes, &advertised));
         let mut cluster = Vec::new();
-        for (owner, [_, peer, advertised]) in ports.iter().enumerate() {
+        for (owner, [_, peer, advertised]) in ports.iter_mut().enumerate() {
             let target = SocketAddr::new(LOOPBACK, *peer);
             let proxy = Proxy { dialer: Dialer::Unknown(Arc::clone(&identify)), owner, target };
-            proxy.listen(SocketAddr::new(LOOPBACK, *advertised), layout.network)?;
+            *advertised =
+                proxy.listen(SocketAddr::new(LOOPBACK, *advertised), layout.network)?.port();
             cluster.push(format!("{}=http://127.0.0.1:{advertised}", Plan::node_name(owner)));
         }
         let cluster = cluster.join(",");

@@ -23,6 +23,7 @@ use crate::access::{Access, AddressForms};
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, printed};
 use crate::live::{self, Layout, Member, Server, Session, Setup};
+use crate::supervision::is_supervised;
 use crate::system::PROCESS_FAULTS;
 use crate::{
     Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, PublishedBug, ReadMode,
@@ -241,7 +242,7 @@ impl Ensemble {
 /// Returns the loopback address at which the server `from` finds the server `to`. Each pair has an address of
 /// its own, so that the proxy knows which server has connected.
 fn address(from: usize, to: usize) -> IpAddr {
-    if from == to {
+    if from == to || is_supervised() {
         LOOPBACK
     } else {
         IpAddr::V4(Ipv4Addr::new(127, 1, from as u8 + 1, to as u8 + 1))
@@ -373,8 +374,9 @@ fn write_files(
 fn command(directory: &Path) -> Vec<String> {
     let place = directory.display();
     let classes = [&place.to_string(), JAR, LOGGING[0], LOGGING[1]].join(":");
-    [
-        "java",
+    // The optimising compiler costs a short run more than it saves, and in virtual time no result depends on speed.
+    let compiler = is_supervised().then_some("-XX:TieredStopAtLevel=1");
+    let arguments = [
         "-Xmx128m",
         "-XX:+UseSerialGC",
         &format!("-Djdk.net.hosts.file={place}/hosts"),
@@ -384,7 +386,6 @@ fn command(directory: &Path) -> Vec<String> {
         &classes,
         MAIN,
         &format!("{place}/zoo.cfg"),
-    ]
-    .map(str::to_owned)
-    .to_vec()
+    ];
+    ["java"].into_iter().chain(compiler).chain(arguments).map(str::to_owned).collect()
 }

@@ -1,0 +1,85 @@
+//! The first process under the supervisor: it records, and tells the outside how far it is.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use supervisor::{DIRECTORY, Order, STOP};
+
+use super::recipe::Recipe;
+use crate::progress::Snapshot;
+use crate::{
+    Error, Recorded, RecordedCluster, System, Watch, prepare, prepare_transactions, supervision,
+};
+
+/// The argument before the parts of a recipe in JSON.
+pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
+
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+
+#[derive(Serialize, Deserialize)]
+pub(super) enum Message {
+    Progress(Snapshot),
+    Recorded { ran: RecordedCluster, is_interrupted: bool },
+    File { path: PathBuf, what: String },
+    Start { node: String, what: String, path: PathBuf, log: String },
+    Endpoint { endpoint: String, what: String },
+    OtherError(String),
+}
+
+/// If a deterministic recording has started this process, does its part and returns an exit code. Call it first in
+/// `main`, with the systems of the program's own.
+#[must_use]
+pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
+    supervisor::serve_if_asked();
+    let mut arguments = std::env::args_os().skip(1);
+    arguments.next().filter(|first| first == ARGUMENT && Path::new(DIRECTORY).exists())?;
+    let recipe =
+        serde_json::from_str(&String::from_iter(arguments.flat_map(|part| part.into_string())))
+            .ok()?;
+    supervision::begin();
+    let watch = &Arc::new(Watch::default());
+    let recorded = std::thread::scope(|scope| {
+        let (_recording, ended) = channel::<()>();
+        scope.spawn(move || {
+            while ended.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                watch.stop.fetch_or(
+                    tell(&Message::Progress(watch.snapshot())) == STOP,
+                    Ordering::Relaxed,
+                );
+            }
+        });
+        record(&recipe, own, watch)
+    });
+    tell(&Message::Progress(watch.snapshot()));
+    tell(&match recorded {
+        Ok(Recorded { ran, is_interrupted, .. }) => Message::Recorded { ran, is_interrupted },
+        Err(Error::File { path, what }) => Message::File { path, what },
+        Err(Error::Start { node, what, path, log }) => Message::Start { node, what, path, log },
+        Err(Error::Endpoint { endpoint, what }) => Message::Endpoint { endpoint, what },
+        Err(other) => Message::OtherError(other.to_string()),
+    });
+    Some(ExitCode::SUCCESS)
+}
+
+fn tell(message: &Message) -> String {
+    supervision::order(&Order::Tell(serde_json::to_string(message).unwrap_or_default()))
+}
+
+fn record(recipe: &Recipe, own: &[&dyn System], watch: &Arc<Watch>) -> Result<Recorded, Error> {
+    let program = recipe.program();
+    let system = recipe.system(own, &program)?;
+    let mut plan = recipe.plan(system)?;
+    // All ports are free here.
+    plan.base_port.get_or_insert(12_000);
+    let prepare = if recipe.transactions { prepare_transactions } else { prepare };
+    let prepared = prepare(system, &plan, Path::new(DIRECTORY))?;
+    prepared
+        .with_watchers(recipe.watchers.clone())
+        .with_settings(recipe.settings.clone())
+        .record(watch)
+}

@@ -1,0 +1,11 @@
+//! Deterministic recordings. The program starts itself again under the supervisor, where it records as usual.
+
+mod inside;
+mod outside;
+mod recipe;
+mod replay;
+
+pub use self::inside::serve_if_asked;
+pub use self::outside::{REPLAY, SeededRun};
+pub use self::recipe::Recipe;
+pub use self::replay::{Difference, Replayed};

@@ -1,0 +1,155 @@
+//! Starts a deterministic recording, shows its progress, and saves what a replay needs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::{BufRead, BufReader, Read};
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+use serde::{Deserialize, Serialize};
+use supervisor::{DIRECTORY, Job};
+
+use super::inside::{ARGUMENT, Message};
+use super::recipe::Recipe;
+use crate::run_json::RunDescription;
+use crate::run_recording::make_directory;
+use crate::{Error, Fault, Recorded, System, Watch};
+
+/// Name of the file from which a deterministic recording is replayed.
+pub const REPLAY: &str = "replay.json";
+
+pub(super) const SCHEMA: u32 = 1;
+
+/// Number of characters that certainly fit into one argument of a program.
+const LONGEST_ARGUMENT: usize = 30_000;
+
+/// A deterministic run, as [`REPLAY`] has it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SeededRun {
+    pub(super) schema: u32,
+    pub(super) recipe: Recipe,
+    pub(super) interrupted: bool,
+    /// Length of the run, with the start of the cluster.
+    pub virtual_seconds: f64,
+    /// Real time on the processor.
+    pub processor_seconds: f64,
+    /// Where the run has differed from a real machine.
+    pub remarks: BTreeSet<String>,
+    /// The checksum of each program and other file that it has read.
+    pub(super) inputs: BTreeMap<String, Option<u32>>,
+    pub(super) digests: BTreeMap<u64, String>,
+}
+
+impl Recipe {
+    /// Checks the recipe, and creates the directory for [`Recipe::record`].
+    ///
+    /// # Errors
+    /// Those of [`prepare`](crate::prepare), or the system cannot be recorded deterministically.
+    pub fn prepare(&self, system: &dyn System, directory: &Path) -> Result<(), Error> {
+        self.plan(system)?;
+        system.check_installed()?;
+        make_directory(directory)
+    }
+
+    /// Records into a prepared directory. The program must call [`serve_if_asked`](super::serve_if_asked).
+    ///
+    /// # Errors
+    /// The machine does not permit the supervisor, a program does what it cannot control, or the recording fails.
+    pub fn record(&self, directory: &Path, watch: &Watch) -> Result<(Recorded, SeededRun), Error> {
+        let (began, mut last) = (Instant::now(), None);
+        let job = self.job(directory).map_err(|error| Error::file(directory, error))?;
+        let report = job.run(&mut |text| {
+            match serde_json::from_str(text) {
+                Ok(Message::Progress(snapshot)) => watch.follow(snapshot),
+                other => last = other.ok(),
+            }
+            if watch.is_stopped() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        let description = RunDescription::of_supervised(directory, began.elapsed());
+        let end =
+            report.map_err(|error| Error::Plan(error.to_string())).and_then(|report| match last {
+                Some(Message::Recorded { ran, is_interrupted }) => {
+                    Ok((report, ran, is_interrupted))
+                }
+                other => Err(error_of(other, &report.output, directory)),
+            });
+        let (report, ran, is_interrupted) = end.inspect_err(|error| match &description {
+            Some(description) => drop(description.failed(error).write()),
+            None => drop(std::fs::remove_dir(directory)),
+        })?;
+        description.map_or(Ok(()), |description| description.write())?;
+        let run = SeededRun {
+            schema: SCHEMA,
+            recipe: self.clone(),
+            interrupted: is_interrupted,
+            virtual_seconds: report.virtual_time.as_secs_f64(),
+            processor_seconds: report.processor_time.as_secs_f64(),
+            remarks: report.remarks,
+            inputs: report.inputs.iter().map(|path| (path.clone(), checksum(path))).collect(),
+            digests: report
+                .digests
+                .iter()
+                .map(|(second, digest)| (*second, format!("{digest:016x}")))
+                .collect(),
+        };
+        let path = directory.join(REPLAY);
+        let text = serde_json::to_string_pretty(&run).map_err(|error| Error::file(&path, error))?;
+        std::fs::write(&path, text + "\n")
+            .map_err(|error| Error::file(&path, format!("cannot be written: {error}")))?;
+        let recorded = Recorded {
+            directory: directory.to_owned(),
+            ran,
+            counts: watch.counts(),
+            seconds: watch.elapsed() as f64 / 1e9,
+            wall_seconds: began.elapsed().as_secs_f64(),
+            is_interrupted,
+        };
+        Ok((recorded, run))
+    }
+
+    fn job(&self, directory: &Path) -> std::io::Result<Job> {
+        let program = std::env::current_exe()?;
+        let json = Vec::from_iter(serde_json::to_string(self)?.chars());
+        let mut command = vec![program.to_string_lossy().into_owned(), ARGUMENT.to_owned()];
+        command.extend(json.chunks(LONGEST_ARGUMENT).map(String::from_iter));
+        let mut job = Job::new(program, command, directory.to_owned());
+        job.environment.clone_from(&self.environment);
+        // Built-in systems have no use for the user's directory, and its name would change their run.
+        let built_in = crate::SYSTEMS.iter().find(|system| system.name() == self.system);
+        if built_in.is_none_or(|system| !self.commands(*system).is_empty()) {
+            job.working_directory.clone_from(&self.working_directory);
+        }
+        job.seed = self.seed;
+        job.follows_disks = self.schedule.has(Fault::PowerLoss);
+        Ok(job)
+    }
+}
+
+fn error_of(last: Option<Message>, output: &str, directory: &Path) -> Error {
+    let real = |path: PathBuf| directory.join(path.strip_prefix(DIRECTORY).unwrap_or(&path));
+    match last {
+        Some(Message::File { path, what }) => Error::File { path: real(path), what },
+        Some(Message::Start { node, what, path, log }) => {
+            Error::Start { node, what, path: real(path), log }
+        }
+        Some(Message::Endpoint { endpoint, what }) => Error::Endpoint { endpoint, what },
+        Some(Message::OtherError(what)) => Error::Plan(what),
+        _ => Error::Plan(format!(
+            "the recorder has ended under the supervisor without a result\n{output}"
+        )),
+    }
+}
+
+/// Returns `None` unless there is a readable regular file.
+pub(super) fn checksum(path: &str) -> Option<u32> {
+    let size = std::fs::metadata(path).ok().filter(std::fs::Metadata::is_file)?.len();
+    let mut file = BufReader::with_capacity(1 << 16, File::open(path).ok()?.take(size));
+    let mut hasher = crc32fast::Hasher::new();
+    while let bytes @ [_, ..] = file.fill_buf().ok()? {
+        let count = bytes.len();
+        hasher.update(bytes);
+        file.consume(count);
+    }
+    Some(hasher.finalize())
+}

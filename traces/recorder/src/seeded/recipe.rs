@@ -1,0 +1,178 @@
+//! What decides a deterministic recording, in a form that can be saved and passed to another process.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::run_recording::is_secret;
+use crate::{Credentials, Error, Object, Plan, Program, Schedule, Sessions, System, Watcher};
+
+/// The variables by which programs are found. Others would let the terminal change a run, or be secret.
+const INHERITED: [&str; 9] = [
+    "CLASSPATH",
+    "HOME",
+    "JAVA_HOME",
+    "LD_LIBRARY_PATH",
+    "NODE_PATH",
+    "PATH",
+    "PYENV_VERSION",
+    "PYTHONPATH",
+    "VIRTUAL_ENV",
+];
+
+/// Without the last one, a run would leave compiled modules to the next.
+const FIXED: [(&str, &str); 3] =
+    [("LANG", "C.UTF-8"), ("TZ", "UTC"), ("PYTHONDONTWRITEBYTECODE", "1")];
+
+/// Everything that decides a deterministic recording, beside its programs.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Recipe {
+    pub(super) system: String,
+    pub(super) seed: u64,
+    nodes: usize,
+    pub(super) duration_ms: u32,
+    rate: u32,
+    clients: usize,
+    reads: String,
+    object: Object,
+    sessions: Sessions,
+    timeout_ms: u32,
+    bug: Option<String>,
+    base_port: Option<u16>,
+    keep_data: bool,
+    /// Whether clients run transactions.
+    pub transactions: bool,
+    /// The clients that watch keys.
+    pub watchers: Vec<Watcher>,
+    /// Names and values of further settings for each node.
+    pub settings: Vec<(String, String)>,
+    /// The command of a node of the system `command`.
+    pub node_command: Option<String>,
+    /// Its client, with arguments.
+    pub client: Vec<String>,
+    fault_commands: [Option<String>; 2],
+    pub(super) working_directory: PathBuf,
+    pub(super) environment: BTreeMap<String, String>,
+    pub(super) schedule: Schedule,
+}
+
+impl Recipe {
+    /// Returns the recipe for a plan, in the present working directory and environment.
+    #[must_use]
+    pub fn new(system: &dyn System, plan: &Plan) -> Recipe {
+        let milliseconds = |length: Duration| length.as_millis().try_into().unwrap_or(u32::MAX);
+        let mut recipe = Recipe {
+            system: system.name().to_owned(),
+            seed: plan.seed,
+            nodes: plan.nodes,
+            duration_ms: milliseconds(plan.duration),
+            rate: plan.rate,
+            clients: plan.clients,
+            reads: plan.reads.name.to_owned(),
+            object: plan.object,
+            sessions: plan.sessions,
+            timeout_ms: milliseconds(plan.timeout),
+            bug: plan.bug.map(str::to_owned),
+            base_port: plan.base_port,
+            keep_data: plan.keep_data,
+            transactions: false,
+            watchers: Vec::new(),
+            settings: Vec::new(),
+            node_command: None,
+            client: Vec::new(),
+            fault_commands: plan.commands.clone(),
+            working_directory: PathBuf::new(),
+            environment: BTreeMap::new(),
+            schedule: plan.schedule.clone(),
+        };
+        recipe.move_here();
+        recipe
+    }
+
+    /// Takes the working directory and the environment of this process.
+    pub(super) fn move_here(&mut self) {
+        let inherited =
+            INHERITED.iter().filter_map(|name| Some((*name, std::env::var(name).ok()?)));
+        let all = inherited.chain(FIXED.map(|(name, value)| (name, value.to_owned())));
+        self.environment = all.map(|(name, value)| (name.to_owned(), value)).collect();
+        self.working_directory = std::env::current_dir().unwrap_or_else(|_| "/".into());
+    }
+
+    pub(super) fn program(&self) -> Program {
+        Program::new(self.client.iter().map(Into::into).collect(), self.node_command.clone())
+    }
+
+    pub(super) fn system<'a>(
+        &self,
+        own: &[&'a dyn System],
+        program: &'a Program,
+    ) -> Result<&'a dyn System, Error> {
+        let mut all = own.iter().chain(crate::SYSTEMS).copied().chain([program as &dyn System]);
+        all.find(|system| system.name() == self.system)
+            .ok_or_else(|| unknown("system", &self.system))
+    }
+
+    /// Returns the plan, if it can be recorded deterministically.
+    pub(super) fn plan(&self, system: &dyn System) -> Result<Plan, Error> {
+        let reads = system.reads().iter().find(|mode| mode.name == self.reads);
+        let bug = |name| {
+            system.bugs().iter().find(|bug| bug.name == name).ok_or_else(|| unknown("bug", name))
+        };
+        let plan = Plan {
+            nodes: self.nodes,
+            duration: Duration::from_millis(self.duration_ms.into()),
+            seed: self.seed,
+            rate: self.rate,
+            clients: self.clients,
+            reads: reads.ok_or_else(|| unknown("way to read", &self.reads))?,
+            object: self.object,
+            sessions: self.sessions,
+            timeout: Duration::from_millis(self.timeout_ms.into()),
+            schedule: self.schedule.clone(),
+            bug: self.bug.as_deref().map(bug).transpose()?.map(|bug| bug.name),
+            endpoints: Vec::new(),
+            commands: self.fault_commands.clone(),
+            base_port: self.base_port,
+            keep_data: self.keep_data,
+        };
+        let (passwords, commands) =
+            (Credentials::default().passwords(&plan), self.commands(system).join(" "));
+        let refusal = if system.is_embedded() {
+            "this system runs inside the program, and repeats by --seed without --deterministic"
+        } else if system.faults().is_empty() {
+            "a deterministic recording must start its nodes; give --node-command"
+        } else if passwords.masked(&commands) != commands
+            || self.settings.iter().any(|one| is_secret(&one.0))
+        {
+            "a deterministic recording saves its commands and settings, so they must have no password"
+        } else {
+            return plan.check().and_then(|()| system.check(&plan)).map(|()| plan);
+        };
+        Err(Error::Plan(refusal.to_owned()))
+    }
+
+    /// Returns what can make this recipe run any code, as options. A setting can load a module.
+    pub(super) fn commands(&self, system: &dyn System) -> Vec<String> {
+        let [fault, heal] = &self.fault_commands;
+        let client = (!self.client.is_empty()).then(|| self.client.join(" "));
+        let options = [
+            ("--node-command", &self.node_command),
+            ("--fault-command", fault),
+            ("--heal-command", heal),
+            ("--", &client),
+        ];
+        let commands =
+            options.iter().filter_map(|(name, value)| Some(format!("{name} {}", value.as_ref()?)));
+        let is_foreign = |(name, value): &&(String, String)| {
+            !system.published_bugs().iter().any(|bug| bug.settings.contains(&(name, value)))
+        };
+        let settings = self.settings.iter().filter(is_foreign);
+        settings.map(|(name, value)| format!("--set {name}={value}")).chain(commands).collect()
+    }
+}
+
+fn unknown(what: &str, name: &str) -> Error {
+    Error::Plan(format!("this program has no {what} `{name}`"))
+}

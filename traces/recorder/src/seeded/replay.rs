@@ -1,0 +1,169 @@
+//! Runs a deterministic recording again, and compares the two.
+
+use std::fs::File;
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+use std::time::Duration;
+
+use serde::Serialize;
+
+use super::outside::{REPLAY, SCHEMA, SeededRun, checksum};
+use crate::journal::WATCHES;
+use crate::{Error, FAULTS, HISTORY, Plan, System, Watch};
+
+/// The comparison of a recording with its replay.
+#[derive(Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct Replayed {
+    /// The virtual second in which threads first made other calls, counted from before the start of the cluster.
+    pub diverges_in_second: Option<u64>,
+    /// The first difference in the history, and in each other file that has one.
+    pub differences: Vec<Difference>,
+    /// The programs and other files of the recording that have changed, or that the replay has not read.
+    pub changed_inputs: Vec<String>,
+    /// The environment variables that have other values now.
+    pub changed_variables: Vec<String>,
+}
+
+/// The first line of a file that a replay has written differently.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Difference {
+    /// Path within the recording.
+    pub file: String,
+    /// Number of the line, from 1.
+    pub line: usize,
+    /// The old line, unless the file had ended.
+    pub recorded: Option<String>,
+    /// The new line, likewise.
+    pub replayed: Option<String>,
+}
+
+impl Replayed {
+    /// Whether the calls, the history and the logs were the same.
+    #[must_use]
+    pub fn is_same(&self) -> bool {
+        self.diverges_in_second.is_none() && self.differences.is_empty()
+    }
+}
+
+impl SeededRun {
+    /// Reads the description of the deterministic recording in a directory.
+    ///
+    /// # Errors
+    /// There is none, or it cannot be replayed.
+    pub fn read(directory: &Path) -> Result<SeededRun, Error> {
+        let path = directory.join(REPLAY);
+        if !path.is_file() {
+            let what = format!(
+                "is a directory without {REPLAY}, which `record --deterministic` writes at its end"
+            );
+            return Err(Error::file(directory, what));
+        }
+        let text = std::fs::read_to_string(&path)
+            .map_err(|error| Error::file(&path, format!("cannot be read: {error}")))?;
+        let what = match serde_json::from_str::<SeededRun>(text.trim_start_matches('\u{feff}')) {
+            Err(error) => format!("does not describe a deterministic recording: {error}"),
+            Ok(run) if run.schema != SCHEMA => {
+                format!("has the schema {}, but only {SCHEMA} can be read", run.schema)
+            }
+            Ok(run) if run.interrupted => {
+                "is of a recording that was interrupted, which no seed repeats".to_owned()
+            }
+            Ok(run) => return Ok(run),
+        };
+        Err(Error::file(&path, what))
+    }
+
+    /// Returns the virtual time during which clients call operations.
+    #[must_use]
+    pub fn duration(&self) -> Duration {
+        Duration::from_millis(self.recipe.duration_ms.into())
+    }
+
+    /// Whether a replay would run commands or use settings from the saved file.
+    #[must_use]
+    pub fn needs_trust(&self, system: &dyn System) -> bool {
+        !self.recipe.commands(system).is_empty()
+    }
+
+    /// Returns the programs and other files of the recording that have changed since.
+    #[must_use]
+    pub fn changed_inputs(&self) -> Vec<String> {
+        let changed = self.inputs.iter().filter(|(path, old)| checksum(path) != **old);
+        changed.map(|(path, _)| path.clone()).collect()
+    }
+
+    /// Runs the recording of `directory` again, with the program's `own` systems. Its commands, its working directory and
+    /// its environment are used only if it `is_trusted`. Returns `None` if `watch` was stopped.
+    ///
+    /// # Errors
+    /// It has commands but is not trusted, or the recording fails.
+    pub fn replay(
+        &self,
+        directory: &Path,
+        own: &[&dyn System],
+        is_trusted: bool,
+        watch: &Watch,
+    ) -> Result<Option<Replayed>, Error> {
+        let (mut recipe, program) = (self.recipe.clone(), self.recipe.program());
+        let system = recipe.system(own, &program)?;
+        if !is_trusted && self.needs_trust(system) {
+            return Err(Error::Plan(format!(
+                "this recording has commands or settings, which run only with --trust, in the directory and with the \
+                 variables that its {REPLAY} names:\n  {}",
+                recipe.commands(system).join("\n  ")
+            )));
+        }
+        if !is_trusted || !recipe.working_directory.is_dir() {
+            recipe.move_here();
+        }
+        let again =
+            tempfile::tempdir().map_err(|error| Error::file(&std::env::temp_dir(), error))?;
+        recipe.prepare(system, again.path())?;
+        let run = match recipe.record(again.path(), watch) {
+            _ if watch.is_stopped() => return Ok(None),
+            recorded => recorded?.1,
+        };
+        let logs =
+            (0..recipe.plan(system)?.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
+        let files = [HISTORY, FAULTS, WATCHES, "clients.log", "commands.log"]
+            .map(str::to_owned)
+            .into_iter()
+            .chain(logs);
+        let seconds = self.digests.keys().chain(run.digests.keys());
+        let inputs = self.inputs.iter().filter(|(path, old)| match run.inputs.get(*path) {
+            Some(new) => new != *old,
+            None => run.inputs.values().all(|moved| moved != *old),
+        });
+        let (old, new) = (&self.recipe.environment, &recipe.environment);
+        let variables = old.keys().chain(new.keys().filter(|name| !old.contains_key(*name)));
+        Ok(Some(Replayed {
+            diverges_in_second: seconds
+                .filter(|at| self.digests.get(at) != run.digests.get(at))
+                .min()
+                .copied(),
+            differences: files
+                .filter_map(|file| first_difference(file, [directory, again.path()]))
+                .collect(),
+            changed_inputs: inputs.map(|(path, _)| path.clone()).collect(),
+            changed_variables: variables
+                .filter(|name| old.get(*name) != new.get(*name))
+                .cloned()
+                .collect(),
+        }))
+    }
+}
+
+fn first_difference(file: String, directories: [&Path; 2]) -> Option<Difference> {
+    let [old, new] = directories.map(|directory| {
+        let opened = Some(directory.join(&file))
+            .filter(|path| path.is_file())
+            .and_then(|path| File::open(path).ok());
+        let lines = opened.into_iter().flat_map(|file| BufReader::new(file).split(b'\n'));
+        lines.map(Result::ok).chain([None])
+    });
+    let (line, (old, new)) = (1..).zip(old.zip(new)).find(|(_, (old, new))| old != new)?;
+    let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
+    Some(Difference { file, line, recorded: old.map(text), replayed: new.map(text) })
+}

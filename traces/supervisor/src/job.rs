@@ -1,0 +1,148 @@
+//! Starts a run from the outside, and follows it to its end.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, BufRead, BufReader, Write};
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// Where the processes of a run see [`Job::directory`], so that its real path cannot change the run.
+pub const DIRECTORY: &str = "/tmp/quorate-run";
+
+/// The argument that turns the host into the supervisor.
+pub(crate) const ARGUMENT: &str = "--be-the-supervisor";
+
+/// Everything that decides a run, beside the files that its programs read.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Job {
+    /// A program that calls [`serve_if_asked`](crate::serve_if_asked).
+    pub host: PathBuf,
+    /// The first process, with its arguments. The run ends with it.
+    pub command: Vec<String>,
+    /// All its environment variables.
+    pub environment: BTreeMap<String, String>,
+    /// Its working directory.
+    pub working_directory: PathBuf,
+    /// An existing directory, which appears as [`DIRECTORY`].
+    pub directory: PathBuf,
+    /// Seed of all choices.
+    pub seed: u64,
+    /// Whether writes are followed, which a loss of power needs.
+    pub follows_disks: bool,
+    /// Processor time after which a thread without a system call counts as spinning.
+    pub patience: Duration,
+}
+
+/// A run that has ended with its first process.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Report {
+    /// Exit code of the first process, or 128 plus its fatal signal.
+    pub exit_code: i32,
+    /// The end of what it has printed.
+    pub output: String,
+    /// Length of the run.
+    pub virtual_time: Duration,
+    /// Real time on the processor, of all processes and the supervisor.
+    pub processor_time: Duration,
+    /// Number of times that a thread has stopped.
+    pub stops: u64,
+    /// For each virtual second in which a thread ran, a hash of the order of all calls until its end.
+    pub digests: BTreeMap<u64, u64>,
+    /// The programs, libraries and other files from outside the run that it has read.
+    pub inputs: BTreeSet<String>,
+    /// Where the run has differed from a real machine, such as a file that no loss of power can harm.
+    pub remarks: BTreeSet<String>,
+}
+
+/// Why a run could not begin or go on. None of these says that a program is wrong.
+#[derive(Debug, Clone, Serialize, Deserialize, thiserror::Error)]
+#[non_exhaustive]
+pub enum Error {
+    /// This machine cannot run the supervisor. The text has the cause and the cure.
+    #[error("deterministic runs are not possible here: {0}")]
+    Unavailable(String),
+    /// A program did something that the supervisor cannot control.
+    #[error("the deterministic run cannot go on: {0}")]
+    Unsupported(String),
+    /// The supervisor itself has failed.
+    #[error("the supervisor has failed: {0}")]
+    Failed(String),
+}
+
+impl From<io::Error> for Error {
+    fn from(error: io::Error) -> Error {
+        Error::Failed(error.to_string())
+    }
+}
+
+/// A line of the supervisor's output.
+#[derive(Serialize, Deserialize)]
+pub(crate) enum Event {
+    Told(String),
+    Digest(u64, u64),
+    Ended(Result<Report, Error>),
+}
+
+impl Job {
+    /// Returns a job with the seed 0 and without environment variables, which works in [`DIRECTORY`].
+    #[must_use]
+    pub fn new(host: PathBuf, command: Vec<String>, directory: PathBuf) -> Job {
+        Job {
+            host,
+            command,
+            environment: BTreeMap::new(),
+            working_directory: DIRECTORY.into(),
+            directory,
+            seed: 0,
+            follows_disks: false,
+            patience: Duration::from_secs(10),
+        }
+    }
+
+    /// Runs the job. `listen` gets the text of each [`Order::Tell`](crate::Order::Tell), and can ask for an early end.
+    ///
+    /// # Errors
+    /// The run cannot begin, or cannot go on.
+    pub fn run(&self, listen: &mut dyn FnMut(&str) -> ControlFlow<()>) -> Result<Report, Error> {
+        if !cfg!(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu")) {
+            return Err(Error::Unavailable(
+                "they need a build for x86_64-unknown-linux-gnu".into(),
+            ));
+        }
+        let mut command = Command::new(&self.host);
+        command.arg(ARGUMENT).stdin(Stdio::piped()).stdout(Stdio::piped());
+        // Ctrl-C must reach only the caller, which ends the run in order.
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut command, 0);
+        let mut host = command.spawn()?;
+        let end = self.follow(&mut host, listen);
+        let status = host.wait()?;
+        end.map_err(|error| Error::Failed(format!("{error} ({status})")))?
+    }
+
+    /// The supervisor ends as soon as its input is closed, which also happens if this process is killed.
+    fn follow(
+        &self,
+        host: &mut Child,
+        listen: &mut dyn FnMut(&str) -> ControlFlow<()>,
+    ) -> io::Result<Result<Report, Error>> {
+        let pipes = host.stdin.take().zip(host.stdout.take());
+        let (mut input, output) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
+        writeln!(input, "{}", serde_json::to_string(self)?)?;
+        let mut digests = BTreeMap::new();
+        for line in BufReader::new(output).lines() {
+            match serde_json::from_str(&line?)? {
+                Event::Told(text) if listen(&text).is_break() => drop(writeln!(input)),
+                Event::Told(_) => {}
+                Event::Digest(second, digest) => drop(digests.insert(second, digest)),
+                Event::Ended(end) => return Ok(end.map(|report| Report { digests, ..report })),
+            }
+        }
+        Err(io::Error::other("it ended without a report"))
+    }
+}

@@ -1,0 +1,281 @@
+//! Calls that change or sync files. The kernel makes the change, and the disk of the node learns how to undo it.
+
+use std::fs::File;
+use std::io::{self, Seek};
+use std::ops::Range;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use nix::fcntl::OFlag;
+use nix::libc;
+use syscalls::Sysno;
+
+use super::action::{Action, Answer, DONE, quietly};
+use super::buffers::{Buffers, offset};
+use crate::job::DIRECTORY;
+use crate::linux::clocks::{Clock, MICROSECOND, Time};
+use crate::linux::descriptors::{Descriptor, Kind, errno};
+use crate::linux::disk::{Change, Disk};
+use crate::linux::machine::Machine;
+use crate::linux::network::OUTSIDE;
+use crate::linux::procfs;
+use crate::linux::threads::Thread;
+
+const SYNC_TIME: Range<Time> = 100 * MICROSECOND..900 * MICROSECOND;
+
+/// Number of files whose times are kept. Files without a name would add to them for ever.
+const MOST_TIMES: usize = 100_000;
+
+/// The descriptor of a directory, and the address of a path in it.
+type Name = (u64, u64);
+
+impl Machine {
+    fn is_followed(&self, thread: &Thread, path: &Path) -> bool {
+        self.follows_disks && self.nodes[thread.node].disk.has(path)
+    }
+
+    /// Tells the disk of a change at `path`. If it cannot follow, everything before becomes durable.
+    fn follow(
+        &mut self,
+        thread: &Thread,
+        path: &Path,
+        tell: impl FnOnce(&mut Disk) -> io::Result<()>,
+    ) {
+        if !self.is_followed(thread, path) {
+            return;
+        }
+        let disk = &mut self.nodes[thread.node].disk;
+        let why = match tell(disk) {
+            Ok(()) if std::mem::take(&mut disk.has_unseen_file) => {
+                "it is mapped, and too large".to_owned()
+            }
+            Ok(()) => return,
+            Err(error) => {
+                disk.sync(|_| true);
+                error.to_string()
+            }
+        };
+        self.remark_kept(path, &why);
+    }
+
+    fn remark_kept(&mut self, path: &Path, why: &str) {
+        let name = path.strip_prefix(DIRECTORY).unwrap_or(path).display();
+        self.remark(format!("a loss of power keeps changes of {name}: {why}"));
+    }
+
+    /// Notes the virtual time of a change of a file or a directory.
+    fn touch(&mut self, thread: &Thread, path: Option<&Path>) {
+        if let Some(about) = path.and_then(|path| path.symlink_metadata().ok()) {
+            self.modified.insert(
+                (about.dev(), about.ino()),
+                self.clocks(thread).read(Clock::Wall, self.now),
+            );
+        }
+        self.nodes[thread.node].disk.write_back_if_due(self.now);
+    }
+
+    /// Forgets the time of a file that is about to lose its name, and opens it if its removal may have to be undone.
+    fn before_removal(&mut self, thread: &Thread, path: &Path) -> io::Result<Option<File>> {
+        let Ok(about) = path.symlink_metadata() else { return Ok(None) };
+        self.modified.remove(&(about.dev(), about.ino()));
+        if about.is_dir() || !self.is_followed(thread, path) {
+            Ok(None)
+        } else if about.is_file() {
+            File::open(path).map(Some)
+        } else {
+            Err(io::Error::other("it is no regular file"))
+        }
+    }
+
+    pub(super) fn write_file(
+        &mut self,
+        thread: &mut Thread,
+        call: Sysno,
+        descriptor: &Descriptor,
+    ) -> Answer {
+        if self.modified.len() > MOST_TIMES {
+            self.modified.clear();
+        }
+        self.modified.insert(descriptor.id, self.clocks(thread).read(Clock::Wall, self.now));
+        let node = &mut self.nodes[thread.node];
+        if !node.disk.has(&descriptor.path) {
+            return Ok(Action::Quiet(None));
+        }
+        node.disk.write_back_if_due(self.now);
+        let (flags, own) = (
+            descriptor.flags(),
+            if call == Sysno::pwritev2 { thread.arguments()[5] as i32 } else { 0 },
+        );
+        let is_synced =
+            flags.contains(OFlag::O_DSYNC) || own & (libc::RWF_SYNC | libc::RWF_DSYNC) != 0;
+        let length = node.disk_delay + if is_synced { self.random.i64(SYNC_TIME) } else { 0 };
+        if let Some(wait) = self.take(thread, length) {
+            return Ok(wait);
+        }
+        if !self.follows_disks {
+            return Ok(Action::Pass);
+        }
+        if is_synced {
+            let count = thread.tracee.execute()?;
+            self.nodes[thread.node].disk.sync(|inode| inode == descriptor.id.1);
+            return Ok(Action::Return(count));
+        }
+        let (mut file, count) = (&descriptor.file, Buffers::of(thread, call)?.length() as u64);
+        self.follow(thread, &descriptor.path, |disk| {
+            let start = match offset(thread, call) {
+                _ if flags.contains(OFlag::O_APPEND) || own & libc::RWF_APPEND != 0 => {
+                    file.metadata()?.len()
+                }
+                Some(offset) => offset,
+                None => file.stream_position()?,
+            };
+            disk.before_write(file, start..start + count)
+        });
+        Ok(Action::Pass)
+    }
+
+    /// A sync takes effect at its end, so a loss of power meanwhile loses its data. The real disk is never synced.
+    pub(super) fn sync(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
+        let [first, length, flags, ..] = thread.arguments();
+        let inodes = match call {
+            Sysno::sync | Sysno::syncfs => None,
+            Sysno::msync if flags as i32 & libc::MS_SYNC == 0 || first % 4096 != 0 => {
+                return Ok(Action::Pass);
+            }
+            Sysno::msync => {
+                let all = procfs::shared_mappings(thread.pid).into_iter();
+                let hit = all.filter(|one| {
+                    first < one.addresses.end && one.addresses.start < first.saturating_add(length)
+                });
+                Some(hit.map(|one| one.file.1).collect())
+            }
+            _ => {
+                let descriptor = self.descriptor(thread.pid, first)?;
+                if descriptor.kind != Kind::File {
+                    return Ok(Action::Pass);
+                }
+                let path = &descriptor.path;
+                if self.follows_disks
+                    && thread.node != OUTSIDE
+                    && !self.is_followed(thread, path)
+                    && path.is_file()
+                {
+                    self.remark_kept(path, "it is outside the data directory");
+                }
+                Some(vec![descriptor.id.1])
+            }
+        };
+        let length = self.nodes[thread.node].disk_delay + self.random.i64(SYNC_TIME);
+        if let Some(wait) = self.take(thread, length) {
+            return Ok(wait);
+        }
+        self.nodes[thread.node]
+            .disk
+            .sync(|inode| inodes.as_ref().is_none_or(|all| all.contains(&inode)));
+        DONE
+    }
+
+    pub(super) fn map(&mut self, thread: &mut Thread) -> Answer {
+        let [_, _, access, flags, number, _] = thread.arguments();
+        if access as i32 & libc::PROT_WRITE != 0 && flags as i32 & libc::MAP_ANONYMOUS == 0 {
+            let descriptor = self.descriptor(thread.pid, number)?;
+            self.follow(thread, &descriptor.path, |disk| disk.before_mapping(&descriptor.file));
+        }
+        Ok(Action::Quiet(None))
+    }
+
+    /// Any call that can create a name. `flags` are those of `open`.
+    pub(super) fn create(&mut self, thread: &mut Thread, name: Name, flags: i32) -> Answer {
+        let Some(path) = resolve(thread, name) else { return Ok(Action::Quiet(None)) };
+        if path.symlink_metadata().is_ok() {
+            return if flags & libc::O_TRUNC == 0 {
+                Ok(Action::Quiet(None))
+            } else {
+                self.truncate(thread, name, 0)
+            };
+        }
+        let result = thread.tracee.execute()?;
+        self.follow(thread, &path, |disk| disk.note(Change::Created(path.clone())));
+        self.touch(thread, Some(&path));
+        self.touch(thread, path.parent());
+        quietly(Ok(result))
+    }
+
+    pub(super) fn remove(&mut self, thread: &mut Thread, name: Name) -> Answer {
+        let Some(path) = resolve(thread, name) else { return Ok(Action::Pass) };
+        let file = self.before_removal(thread, &path);
+        thread.tracee.execute()?;
+        self.follow(thread, &path, |disk| disk.note(Change::Removed(path.clone(), file?)));
+        self.touch(thread, path.parent());
+        DONE
+    }
+
+    pub(super) fn rename(&mut self, thread: &mut Thread, names: [Name; 2], flags: u32) -> Answer {
+        let [Some(from), Some(to)] = names.map(|name| resolve(thread, name)) else {
+            return Ok(Action::Pass);
+        };
+        let is_plain = flags & !libc::RENAME_NOREPLACE == 0 && !to.is_dir();
+        let replaced = self.before_removal(thread, &to);
+        thread.tracee.execute()?;
+        let inside = if self.is_followed(thread, &to) { &to } else { &from };
+        self.follow(thread, inside, |disk| {
+            if !is_plain || from.exists() || disk.has(&from) != disk.has(&to) {
+                return Err(io::Error::other("its renaming cannot be undone"));
+            }
+            disk.note(Change::Renamed { from: from.clone(), to: to.clone(), replaced: replaced? })
+        });
+        self.touch(thread, from.parent());
+        self.touch(thread, to.parent());
+        DONE
+    }
+
+    pub(super) fn truncate(&mut self, thread: &mut Thread, name: Name, size: u64) -> Answer {
+        let path = resolve(thread, name).and_then(|path| path.canonicalize().ok());
+        self.touch(thread, path.as_deref());
+        let path = path.filter(|path| self.is_followed(thread, path) && path.is_file());
+        match path.and_then(|path| Some((File::open(&path).ok()?, path))) {
+            Some((file, path)) => self.change_size(thread, (&file, &path), size..u64::MAX),
+            None => Ok(Action::Quiet(None)),
+        }
+    }
+
+    pub(super) fn resize(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
+        let [number, second, start, length, ..] = thread.arguments();
+        let descriptor = self.descriptor(thread.pid, number)?;
+        let changed = match second as i32 & !libc::FALLOC_FL_KEEP_SIZE {
+            _ if call == Sysno::ftruncate => second..u64::MAX,
+            0 => 0..0,
+            libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_ZERO_RANGE => {
+                start..start.saturating_add(length)
+            }
+            _ => return Err(nix::errno::Errno::EOPNOTSUPP),
+        };
+        self.touch(thread, Some(&descriptor.path));
+        self.change_size(thread, (&descriptor.file, &descriptor.path), changed)
+    }
+
+    /// Executes a call that destroys the `changed` bytes of a file, and may change its size.
+    fn change_size(
+        &mut self,
+        thread: &mut Thread,
+        (file, path): (&File, &Path),
+        changed: Range<u64>,
+    ) -> Answer {
+        let size = || file.metadata().map(|about| about.len()).map_err(errno);
+        let before = size()?;
+        self.follow(thread, path, |disk| {
+            disk.before_write(file, changed.start..changed.end.min(before))
+        });
+        let (result, after) = (thread.tracee.execute()?, size()?);
+        if after != before {
+            self.follow(thread, path, |disk| disk.after_resize(file, after));
+        }
+        Ok(Action::Return(result))
+    }
+}
+
+/// Returns an absolute path without links before its last part, or `None` if the call will fail.
+fn resolve(thread: &Thread, (directory, address): Name) -> Option<PathBuf> {
+    let path = thread.tracee.path(directory, address).ok()?;
+    Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?))
+}

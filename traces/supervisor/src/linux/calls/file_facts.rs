@@ -1,0 +1,70 @@
+//! Removes from answers about files what differs between runs: real times, free space, and the order of a directory.
+
+use std::mem::offset_of;
+
+use nix::libc::{self, dirent64, stat, statx};
+use nix::sys::stat::makedev;
+
+use super::action::{Answer, quietly};
+use crate::linux::clocks::{EPOCH, split};
+use crate::linux::machine::Machine;
+use crate::linux::procfs::FileId;
+use crate::linux::threads::Thread;
+
+impl Machine {
+    pub(super) fn stat(&mut self, thread: &mut Thread, address: u64) -> Answer {
+        quietly(thread.tracee.execute().and_then(|_| {
+            let mut words = thread.tracee.words::<{ size_of::<stat>() / 8 }>(address)?;
+            let id = (words[offset_of!(stat, st_dev) / 8], words[offset_of!(stat, st_ino) / 8]);
+            self.replace_times(id, &mut words[offset_of!(stat, st_atime) / 8..][..6], 1);
+            thread.tracee.give(address, words).map(|()| 0)
+        }))
+    }
+
+    pub(super) fn statx(&mut self, thread: &mut Thread, address: u64) -> Answer {
+        quietly(thread.tracee.execute().and_then(|_| {
+            let mut words = thread.tracee.words::<{ size_of::<statx>() / 8 }>(address)?;
+            let device = words[offset_of!(statx, stx_dev_major) / 8];
+            let id = (
+                makedev(device & 0xffff_ffff, device >> 32),
+                words[offset_of!(statx, stx_ino) / 8],
+            );
+            self.replace_times(id, &mut words[offset_of!(statx, stx_atime) / 8..][..8], 3);
+            thread.tracee.give(address, words).map(|()| 0)
+        }))
+    }
+
+    /// Sets all `times` to that of the last modification, which has this `index`. If the kernel has set it during the
+    /// run, it becomes virtual.
+    fn replace_times(&self, id: FileId, times: &mut [u64], index: usize) {
+        let (times, _) = times.as_chunks_mut::<2>();
+        // The third time is that of the last change, which is always real.
+        let is_real = (self.began..=times[2]).contains(&times[index]);
+        let own = || split(self.modified.get(&id).copied().unwrap_or(EPOCH), 1);
+        times.fill(if is_real { own() } else { times[index] });
+    }
+}
+
+pub(super) fn statfs(thread: &mut Thread, address: u64) -> Answer {
+    quietly(thread.tracee.execute().and_then(|_| {
+        thread
+            .tracee
+            .give(address + offset_of!(libc::statfs, f_blocks) as u64, [1 << 26; 5])
+            .map(|()| 0)
+    }))
+}
+
+/// Sorts the entries of one `getdents64` by name.
+pub(super) fn list(thread: &mut Thread, address: u64) -> Answer {
+    quietly(thread.tracee.execute().and_then(|length| {
+        let bytes = thread.tracee.read(address, length as usize)?;
+        let (mut entries, mut rest) = (Vec::new(), &bytes[..]);
+        while let Some(&[low, high, ..]) = rest.get(offset_of!(dirent64, d_reclen)..) {
+            let entry;
+            (entry, rest) = rest.split_at(u16::from_ne_bytes([low, high]).into());
+            entries.push(entry);
+        }
+        entries.sort_by_key(|entry| &entry[offset_of!(dirent64, d_name)..]);
+        thread.tracee.write(address, &entries.concat()).map(|()| length)
+    }))
+}

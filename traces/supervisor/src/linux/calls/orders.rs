@@ -1,0 +1,104 @@
+//! Carries out the orders of the first process.
+
+use std::io;
+use std::os::unix::fs::FileExt;
+
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::action::{Action, Answer};
+use super::buffers::Buffers;
+use crate::job::{Error, Event};
+use crate::linux::clocks::{MILLISECOND, Time};
+use crate::linux::descriptors::{Descriptor, errno};
+use crate::linux::machine::Machine;
+use crate::linux::network::OUTSIDE;
+use crate::linux::threads::Thread;
+use crate::linux::{outside, procfs};
+use crate::order::{Order, STOP};
+
+impl Machine {
+    pub(super) fn obey(&mut self, thread: &mut Thread, control: &Descriptor) -> Answer {
+        if thread.pid != self.first {
+            return Err(Errno::EPERM);
+        }
+        let text = Buffers::of(thread, Sysno::write)?.gather(thread)?;
+        match self.carry_out(thread, serde_json::from_slice(&text).or(Err(Errno::EINVAL))?) {
+            Ok(answer) => control.file.write_all_at(answer.as_bytes(), 0).map_err(errno)?,
+            Err(error) => {
+                let order = String::from_utf8_lossy(&text);
+                return Ok(Action::Fail(Error::Failed(format!(
+                    "{order} cannot be carried out: {error}"
+                ))));
+            }
+        }
+        Ok(Action::Return(text.len() as i64))
+    }
+
+    fn carry_out(&mut self, thread: &mut Thread, order: Order) -> io::Result<String> {
+        let count = self.nodes.len() - 1;
+        let place = |node| {
+            (node < count)
+                .then(|| node + 1)
+                .ok_or_else(|| io::Error::other("there is no such node"))
+        };
+        let length = |milliseconds: u64| milliseconds.min(1 << 36) as Time * MILLISECOND;
+        match order {
+            Order::Start(node, directory) => {
+                thread.node_of_child = Some(place(node)?);
+                self.nodes[place(node)?].disk.directory = directory;
+            }
+            Order::Cut(from, to, true) => {
+                self.network.cuts.insert((place(from)?, place(to)?));
+            }
+            Order::Cut(from, to, false) => {
+                self.network.cuts.remove(&(place(from)?, place(to)?));
+            }
+            Order::Delay(node, 0) => drop(self.network.delays.remove(&place(node)?)),
+            Order::Delay(node, by) => drop(self.network.delays.insert(place(node)?, length(by))),
+            Order::Disconnect(node) => self.disconnect(place(node)?)?,
+            Order::SlowDisk(node, by) => self.nodes[place(node)?].disk_delay = length(by),
+            Order::Stall(node, most) => self.nodes[place(node)?].longest_stall = length(most),
+            Order::Clock(node, jump, millionths) => {
+                self.set_clocks(place(node)?, jump.saturating_mul(MILLISECOND), millionths);
+            }
+            Order::PowerLoss(node) => {
+                self.processes_of(place(node)?).into_iter().for_each(|pid| self.kill_process(pid));
+                let node = &mut self.nodes[place(node)?];
+                node.disk.write_back_if_due(self.now);
+                return Ok(node.disk.lose_power(&mut node.luck)?.join("\n"));
+            }
+            Order::Sync(node) => self.nodes[place(node)?].disk.sync(|_| true),
+            Order::Tell(text) => {
+                outside::tell(&Event::Told(text));
+                return Ok(if outside::is_stop_requested() { STOP } else { "" }.to_owned());
+            }
+        }
+        Ok(String::new())
+    }
+
+    fn disconnect(&mut self, node: usize) -> nix::Result<()> {
+        for pid in self.processes_of(node) {
+            for number in procfs::descriptors(pid) {
+                let socket = self.descriptor(pid, number as u64)?;
+                if self.network.peer(&socket).is_some_and(|peer| peer != node && peer != OUTSIDE) {
+                    self.network.discard(&socket);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Also moves the deadlines of the node's waiting threads.
+    fn set_clocks(&mut self, node: usize, jump: Time, millionths: i64) {
+        self.nodes[node].clocks.set(jump, millionths, self.now);
+        for tid in self.waiting.all(|tid, _| self.threads[&tid].node == node) {
+            if let Some(deadline) = self.threads[&tid].progress.deadline
+                && let Some(mut wait) = self.waiting.remove(tid)
+            {
+                wait.until = self.nodes[node].clocks.when(deadline, self.now).or(Some(self.now));
+                self.waiting.add(tid, wait);
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! Waiting for other processes, and what a process learns about itself and its machine.
+
+use std::mem::offset_of;
+
+use nix::errno::Errno;
+use nix::libc;
+use syscalls::Sysno;
+
+use super::action::{Action, Answer, DONE};
+use crate::linux::clocks::{Clock, MICROSECOND, MILLISECOND, SECOND, Time, split};
+use crate::linux::machine::Machine;
+use crate::linux::steady_files::MEMORY;
+use crate::linux::threads::Thread;
+use crate::linux::waiting::{OnSignal, Wait};
+
+/// Time between two attempts at the lock of a file, whose release is not traced.
+const LOCK_INTERVAL: Time = 2 * MILLISECOND;
+
+const TICK: Time = 10 * MILLISECOND;
+
+const NO_USAGE: [u64; size_of::<libc::rusage>() / 8] = [0; size_of::<libc::rusage>() / 8];
+
+/// Offsets in a `siginfo_t` about a child.
+const CHILD: u64 = 16;
+const TIMES_OF_CHILD: u64 = 32;
+
+impl Machine {
+    pub(super) fn await_child(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
+        let mut arguments = thread.arguments();
+        let options = if call == Sysno::wait4 { 2 } else { 3 };
+        let may_wait = arguments[options] as i32 & libc::WNOHANG == 0;
+        arguments[options] |= libc::WNOHANG as u64;
+        if call == Sysno::waitid && arguments[2] == 0 {
+            return Ok(Action::Pass);
+        }
+        let tracee = &mut thread.tracee;
+        let result = if may_wait { tracee.probe(call, &arguments) } else { tracee.execute() }?;
+        let has_child =
+            if call == Sysno::wait4 { result != 0 } else { tracee.int(arguments[2] + CHILD)? != 0 };
+        if may_wait && !has_child {
+            return Ok(Action::Wait(Wait {
+                is_for_exit: true,
+                on_signal: OnSignal::Pass,
+                ..Wait::default()
+            }));
+        }
+        if call == Sysno::waitid {
+            tracee.give(arguments[2] + TIMES_OF_CHILD, [0; 2])?;
+        }
+        tracee.give(arguments[options + 1], NO_USAGE).map(|()| Action::Return(result))
+    }
+
+    /// The first thread stays until it is the last, because the supervisor reaches descriptors only through it.
+    pub(super) fn exit(&mut self, thread: &Thread) -> Answer {
+        Ok(match self.process(thread.pid)?.threads.len() {
+            1 => Action::Pass,
+            _ if thread.tracee.tid == thread.pid => {
+                Action::Wait(Wait { is_for_exit: true, ..Wait::default() })
+            }
+            _ => Action::Exit,
+        })
+    }
+
+    pub(super) fn lock(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
+        let [number, operation, ..] = thread.arguments();
+        let without_waiting = match (call, operation as i32) {
+            (Sysno::fcntl, libc::F_SETLKW) => libc::F_SETLK,
+            (Sysno::fcntl, _) => libc::F_OFD_SETLK,
+            (_, operation) if operation & libc::LOCK_NB != 0 => return Ok(Action::Pass),
+            (_, operation) => operation | libc::LOCK_NB,
+        };
+        match thread.tracee.probe(call, &[number, without_waiting as u64]) {
+            Err(Errno::EAGAIN) => Ok(Action::Wait(Wait {
+                on_signal: OnSignal::Pass,
+                ..Wait::until(self.now + LOCK_INTERVAL)
+            })),
+            result => result.map(Action::Return),
+        }
+    }
+
+    /// Describes an idle machine with one processor.
+    pub(super) fn describe(&mut self, thread: &Thread, call: Sysno) -> Answer {
+        let ([first, second, third, ..], tracee) = (thread.arguments(), &thread.tracee);
+        let used = self.process(thread.pid)?.used;
+        let uptime = self.clocks(thread).read(Clock::Monotonic, self.now);
+        match call {
+            Sysno::getrusage => tracee
+                .give(second, NO_USAGE)
+                .and(tracee.give(second, split(used, MICROSECOND)))
+                .and(DONE),
+            Sysno::times => tracee
+                .give(first, [(used / TICK) as u64, 0, 0, 0])
+                .map(|()| Action::Return(uptime / TICK)),
+            Sysno::sysinfo => {
+                let mut words = [0; size_of::<libc::sysinfo>() / 8];
+                words[offset_of!(libc::sysinfo, uptime) / 8] = (uptime / SECOND) as u64;
+                words[offset_of!(libc::sysinfo, totalram) / 8] = MEMORY;
+                words[offset_of!(libc::sysinfo, freeram) / 8] = MEMORY;
+                words[offset_of!(libc::sysinfo, mem_unit) / 8] = 1;
+                tracee.give(first, words).and(DONE)
+            }
+            Sysno::getcpu => {
+                let mut wanted = [first, second].into_iter().filter(|address| *address != 0);
+                wanted.try_for_each(|address| tracee.write(address, &[0; 4])).and(DONE)
+            }
+            _ if (second as u32) < 8 => Err(Errno::EINVAL),
+            _ => tracee.give(third, [1]).map(|()| Action::Return(8)),
+        }
+    }
+}

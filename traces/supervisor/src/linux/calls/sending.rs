@@ -1,0 +1,150 @@
+//! Writes to sockets and pipes, which may have to wait for room, or be held by a fault.
+
+use std::io::{Seek, SeekFrom};
+use std::mem::offset_of;
+use std::os::unix::fs::FileExt;
+use std::rc::Rc;
+
+use nix::errno::Errno;
+use nix::fcntl::OFlag;
+use nix::libc::{self, POLLOUT};
+use syscalls::Sysno;
+
+use super::action::{Action, Answer};
+use super::buffers::{Buffers, CHUNK, message_flags, offset};
+use super::sockets::address;
+use crate::linux::descriptors::{Descriptor, Kind, errno};
+use crate::linux::machine::Machine;
+use crate::linux::network::{Link, Message, peer_address};
+use crate::linux::threads::Thread;
+
+const LARGEST_DATAGRAM: usize = 65_507;
+
+impl Machine {
+    pub(super) fn write(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
+        let descriptor = self.descriptor(thread.pid, thread.arguments()[0])?;
+        match descriptor.kind {
+            Kind::Control => self.obey(thread, &descriptor),
+            // The answer of old kernels, upon which callers read and write.
+            Kind::File | Kind::Udp if call == Sysno::sendfile => Err(Errno::EINVAL),
+            Kind::File => self.write_file(thread, call, &descriptor),
+            Kind::Random => Ok(Action::Pass),
+            _ if offset(thread, call).is_some() => Ok(Action::Pass),
+            Kind::Udp => self.send_datagram(thread, call, &descriptor),
+            _ if message_flags(thread, call) & libc::MSG_FASTOPEN != 0 => Err(Errno::EOPNOTSUPP),
+            _ => match self.network.hindered(&descriptor, thread.node) {
+                Some(link) => self.hold(thread, call, &descriptor, link),
+                None => self.send(thread, call, descriptor),
+            },
+        }
+    }
+
+    fn send(&mut self, thread: &mut Thread, call: Sysno, descriptor: Rc<Descriptor>) -> Answer {
+        if message_flags(thread, call) & libc::MSG_DONTWAIT != 0
+            || !descriptor.can_block(OFlag::O_RDONLY)
+        {
+            return Ok(Action::Pass);
+        }
+        let buffers = Buffers::of(thread, call)?;
+        let may_be_short = matches!(call, Sysno::sendfile | Sysno::sendmmsg);
+        if thread.progress.bytes == 0 {
+            if !may_be_short && buffers.length() <= libc::PIPE_BUF && descriptor.is_ready(POLLOUT) {
+                return Ok(Action::Pass);
+            }
+            match descriptor.without_blocking(|| thread.tracee.probe(call, &[])) {
+                Err(Errno::EAGAIN) => return self.await_transfer(thread, descriptor, POLLOUT),
+                result => thread.progress.bytes = result? as usize,
+            }
+        }
+        while !may_be_short && thread.progress.bytes < buffers.length() {
+            let bytes = buffers.gather(thread)?;
+            match descriptor.without_blocking(|| nix::unistd::write(&descriptor.file, &bytes)) {
+                Ok(count @ 1..) => thread.progress.bytes += count,
+                Err(Errno::EAGAIN) => return self.await_transfer(thread, descriptor, POLLOUT),
+                _ => break,
+            }
+        }
+        Ok(Action::Return(thread.progress.bytes as i64))
+    }
+
+    fn hold(
+        &mut self,
+        thread: &mut Thread,
+        call: Sysno,
+        socket: &Rc<Descriptor>,
+        link: Link,
+    ) -> Answer {
+        loop {
+            let bytes = match call {
+                Sysno::sendfile => self.take_from_file(thread)?,
+                _ => Buffers::of(thread, call)?.gather(thread)?,
+            };
+            thread.progress.bytes += bytes.len();
+            let is_all = bytes.len() < CHUNK;
+            self.network.hold(socket, link, Message::Bytes(bytes), self.now);
+            if is_all {
+                return sent(thread, call, thread.progress.bytes);
+            }
+        }
+    }
+
+    /// Reads the next bytes of a `sendfile`, and moves its offset.
+    fn take_from_file(&mut self, thread: &Thread) -> nix::Result<Vec<u8>> {
+        let [_, source, offset, count, ..] = thread.arguments();
+        let mut file = &self.descriptor(thread.pid, source)?.file;
+        let [start] = if offset == 0 {
+            [file.stream_position().map_err(errno)?]
+        } else {
+            thread.tracee.words(offset)?
+        };
+        let mut bytes = vec![0; CHUNK.min(count as usize - thread.progress.bytes)];
+        let count = file.read_at(&mut bytes, start).map_err(errno)?;
+        bytes.truncate(count);
+        if offset == 0 {
+            file.seek(SeekFrom::Current(count as i64)).map_err(errno)?;
+        }
+        thread.tracee.give(offset, [start + count as u64]).map(|()| bytes)
+    }
+
+    /// A datagram never waits on the loopback. Of several, only the first is sent during a fault, as the kernel may.
+    fn send_datagram(
+        &mut self,
+        thread: &mut Thread,
+        call: Sysno,
+        socket: &Rc<Descriptor>,
+    ) -> Answer {
+        self.network.claim(socket, thread.node)?;
+        if self.network.is_healthy() {
+            return Ok(Action::Pass);
+        }
+        let [number, header, .., name, length] = thread.arguments();
+        let [name, length] = match call {
+            Sysno::sendto => [name, length],
+            Sysno::sendmsg | Sysno::sendmmsg => thread.tracee.words(header)?,
+            _ => [0, 0],
+        };
+        let to = if name == 0 { peer_address(socket).ok() } else { address(thread, name, length) };
+        let bytes = Buffers::of(thread, call)?.gather(thread)?;
+        let Some(to) = to.filter(|_| bytes.len() <= LARGEST_DATAGRAM) else {
+            return Ok(Action::Pass);
+        };
+        let (link, count) = ((thread.node, self.network.owner(Kind::Udp, to)), bytes.len());
+        match (self.network.cuts.contains(&link), self.network.delay(link), call) {
+            (true, ..) => {}
+            (_, 0, Sysno::sendmmsg) => {
+                return thread.tracee.execute_as(call, &[number, header, 1]).map(Action::Return);
+            }
+            (_, 0, _) => return Ok(Action::Pass),
+            _ => self.network.hold(socket, link, Message::Datagram(bytes, to), self.now),
+        }
+        sent(thread, call, count)
+    }
+}
+
+fn sent(thread: &Thread, call: Sysno, count: usize) -> Answer {
+    if call != Sysno::sendmmsg {
+        return Ok(Action::Return(count as i64));
+    }
+    let length = thread.arguments()[1] + offset_of!(libc::mmsghdr, msg_len) as u64;
+    thread.tracee.write(length, &(count as u32).to_ne_bytes()).map(|()| Action::Return(1))
+}

@@ -1,0 +1,109 @@
+//! Addresses, connections and options of sockets.
+
+use std::mem::offset_of;
+use std::net::{IpAddr, SocketAddr};
+
+use nix::errno::Errno;
+use nix::libc::{self, tcp_info};
+use nix::sys::socket::Shutdown;
+use syscalls::Sysno;
+
+use super::action::{Action, Answer, DONE};
+use crate::linux::descriptors::{Descriptor, Kind};
+use crate::linux::loopback::BACKLOG;
+use crate::linux::machine::Machine;
+use crate::linux::network::{Message, OUTSIDE};
+use crate::linux::threads::Thread;
+
+/// Options of TCP that would start a timer of the kernel.
+const TIMED_OPTIONS: [i32; 6] = [
+    libc::TCP_CONGESTION,
+    libc::TCP_CORK,
+    libc::TCP_DEFER_ACCEPT,
+    libc::TCP_FASTOPEN_CONNECT,
+    libc::TCP_QUICKACK,
+    libc::TCP_USER_TIMEOUT,
+];
+
+impl Machine {
+    pub(super) fn socket_call(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
+        let [number, second, third, ..] = thread.arguments();
+        let socket = self.descriptor(thread.pid, number)?;
+        match (call, second as i32) {
+            (Sysno::listen, _) => {
+                if socket.is_internet() {
+                    self.network.claim(&socket, thread.node)?;
+                } else if thread.node != OUTSIDE {
+                    self.remark(
+                        "a node listens on a Unix socket, which no fault of the network hits"
+                            .into(),
+                    );
+                }
+                thread.tracee.execute_as(call, &[number, BACKLOG]).map(Action::Return)
+            }
+            // At this level, only options for time stamps are traced.
+            (Sysno::setsockopt, libc::SOL_SOCKET) => Err(Errno::ENOPROTOOPT),
+            _ if !socket.is_internet() => Ok(Action::Pass),
+            (Sysno::setsockopt, libc::IPPROTO_TCP) if TIMED_OPTIONS.contains(&(third as i32)) => {
+                DONE
+            }
+            (Sysno::getsockopt, libc::IPPROTO_TCP) => without_measurements(thread),
+            (Sysno::bind, _) => {
+                match address(thread, second, third) {
+                    Some(own) if own.port() == 0 => self.network.bind_anywhere(&socket, own)?,
+                    _ => drop(thread.tracee.execute()?),
+                }
+                self.network.claim(&socket, thread.node).and(DONE)
+            }
+            (Sysno::connect, _) => match address(thread, second, third) {
+                Some(to) => self.connect(thread, &socket, to),
+                None => Ok(Action::Pass),
+            },
+            (Sysno::shutdown, how @ (libc::SHUT_WR | libc::SHUT_RDWR)) => {
+                let Some(link) = self.network.hindered(&socket, thread.node) else {
+                    return Ok(Action::Pass);
+                };
+                self.network.hold(&socket, link, Message::Shutdown(Shutdown::Write), self.now);
+                if how == libc::SHUT_RDWR {
+                    thread.tracee.execute_as(call, &[number, libc::SHUT_RD as u64])?;
+                }
+                DONE
+            }
+            _ => Ok(Action::Pass),
+        }
+    }
+
+    fn connect(&mut self, thread: &Thread, socket: &Descriptor, to: SocketAddr) -> Answer {
+        if socket.kind == Kind::Tcp {
+            let (own, other) = (thread.node, self.network.owner(Kind::Tcp, to));
+            if self.network.cuts.contains(&(own, other))
+                || self.network.cuts.contains(&(other, own))
+            {
+                return Err(Errno::EHOSTUNREACH);
+            }
+            socket.peer.set(Some(other));
+        }
+        self.network.claim(socket, thread.node).map(|()| Action::Pass)
+    }
+}
+
+/// Answers `TCP_INFO` with the state and the sizes, but without times and rates.
+fn without_measurements(thread: &mut Thread) -> Answer {
+    let [.., value, length, _] = thread.arguments();
+    thread.tracee.execute()?;
+    let mut info = thread.tracee.read(value, thread.tracee.int(length)? as usize)?;
+    let sizes = offset_of!(tcp_info, tcpi_snd_mss)..offset_of!(tcp_info, tcpi_last_data_sent);
+    (1..info.len()).filter(|place| !sizes.contains(place)).for_each(|place| info[place] = 0);
+    thread.tracee.write(value, &info).and(DONE)
+}
+
+/// Reads a `sockaddr_in` or a `sockaddr_in6`.
+pub(super) fn address(thread: &Thread, address: u64, length: u64) -> Option<SocketAddr> {
+    let bytes = thread.tracee.read(address, (length as u32).min(28) as usize).ok()?;
+    let ip = match i32::from(u16::from_ne_bytes(*bytes.first_chunk()?)) {
+        libc::AF_INET => IpAddr::from(*bytes.get(4..)?.first_chunk::<4>()?),
+        libc::AF_INET6 => IpAddr::from(*bytes.get(8..)?.first_chunk::<16>()?),
+        _ => return None,
+    };
+    Some(SocketAddr::new(ip, u16::from_be_bytes([bytes[2], bytes[3]])))
+}

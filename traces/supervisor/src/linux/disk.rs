@@ -1,0 +1,213 @@
+//! The disk of a node, as a file system with a journal: changes of names and sizes become durable in their order, and
+//! data with a sync of its file. Programs change the real files, and this module keeps what is needed to undo that.
+//!
+//! Making more durable is always allowed, so it is the answer to whatever cannot be undone.
+
+use std::fs::{self, File};
+use std::io;
+use std::ops::Range;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use super::clocks::{SECOND, Time};
+use super::descriptors::link;
+use super::procfs::FileId;
+use super::unsynced::{Fate, Unsynced};
+
+/// Age at which Linux writes data back by default.
+const WRITEBACK_AGE: Time = 30 * SECOND;
+
+/// Amounts at which everything is written back sooner.
+const MOST_BYTES: usize = 256 << 20;
+const MOST_ENTRIES: usize = 500;
+
+/// Largest mapped file that is followed. Each sync copies it, because stores cannot be seen.
+const LARGEST_MAPPED: u64 = 16 << 20;
+
+pub(super) enum Change {
+    Created(PathBuf),
+    /// With the file, unless it was a directory.
+    Removed(PathBuf, Option<File>),
+    Renamed {
+        from: PathBuf,
+        to: PathBuf,
+        replaced: Option<File>,
+    },
+    Resized(FileId, u64),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    Calls,
+    Mapped,
+    Unseen,
+}
+
+struct Followed {
+    id: FileId,
+    data: Unsynced,
+    access: Access,
+}
+
+#[derive(Default)]
+pub(super) struct Disk {
+    pub directory: PathBuf,
+    /// In the order of their first change, because inodes differ between runs.
+    files: Vec<Followed>,
+    journal: Vec<Change>,
+    saved_bytes: usize,
+    written_back: Time,
+    /// Whether a mapped file was too large to follow.
+    pub has_unseen_file: bool,
+}
+
+impl Disk {
+    pub fn has(&self, path: &Path) -> bool {
+        self.directory.is_absolute() && path.starts_with(&self.directory)
+    }
+
+    fn follow(&mut self, file: &File) -> io::Result<&mut Followed> {
+        let id = file.metadata().map(|about| (about.dev(), about.ino()))?;
+        let known = self.files.iter().position(|one| one.id == id);
+        let place = known.unwrap_or(self.files.len());
+        if known.is_none() {
+            let data =
+                Unsynced::of_durable(File::options().read(true).write(true).open(link(file))?)?;
+            self.files.push(Followed { id, data, access: Access::Calls });
+        }
+        Ok(&mut self.files[place])
+    }
+
+    /// Must precede each change of these bytes.
+    pub fn before_write(&mut self, file: &File, bytes: Range<u64>) -> io::Result<()> {
+        if bytes.end.saturating_sub(bytes.start) > MOST_BYTES as u64 {
+            return Err(io::ErrorKind::FileTooLarge.into());
+        }
+        let followed = self.follow(file)?;
+        if followed.access != Access::Unseen {
+            self.saved_bytes += followed.data.save(bytes)?;
+        }
+        Ok(())
+    }
+
+    pub fn after_resize(&mut self, file: &File, size: u64) -> io::Result<()> {
+        let Followed { id, access, .. } = *self.follow(file)?;
+        self.note(Change::Resized(id, size))?;
+        if access == Access::Mapped { self.before_mapping(file) } else { Ok(()) }
+    }
+
+    /// From now on, any byte of the file can change without a call.
+    pub fn before_mapping(&mut self, file: &File) -> io::Result<()> {
+        let size = file.metadata()?.len();
+        self.has_unseen_file |= size > LARGEST_MAPPED;
+        self.follow(file)?.access =
+            if size > LARGEST_MAPPED { Access::Unseen } else { Access::Mapped };
+        self.before_write(file, 0..size.min(LARGEST_MAPPED))
+    }
+
+    pub fn note(&mut self, change: Change) -> io::Result<()> {
+        if let Change::Removed(_, Some(file)) | Change::Renamed { replaced: Some(file), .. } =
+            &change
+        {
+            // An open file keeps its space on the real disk.
+            self.saved_bytes += file.metadata()?.len() as usize;
+        }
+        self.journal.push(change);
+        Ok(())
+    }
+
+    pub fn commit_journal(&mut self) {
+        for change in self.journal.drain(..) {
+            if let Change::Resized(id, size) = change {
+                self.files
+                    .iter_mut()
+                    .filter(|one| one.id == id)
+                    .for_each(|one| one.data.commit_size(size));
+            }
+        }
+    }
+
+    /// Makes the journal durable, and the data of the files whose inodes are chosen.
+    pub fn sync(&mut self, is_chosen: impl Fn(u64) -> bool) {
+        self.commit_journal();
+        for one in Vec::from_iter(self.files.extract_if(.., |one| is_chosen(one.id.1))) {
+            let file = &one.data.file;
+            let is_mapped =
+                one.access != Access::Calls && file.metadata().is_ok_and(|about| about.nlink() > 0);
+            if is_mapped && self.before_mapping(file).is_err() {
+                self.files.retain(|other| other.id != one.id);
+            }
+        }
+    }
+
+    /// Bounds the memory and the descriptors of the supervisor.
+    pub fn write_back_if_due(&mut self, now: Time) {
+        if now - self.written_back > WRITEBACK_AGE
+            || self.saved_bytes > MOST_BYTES
+            || self.files.len() + self.journal.len() > MOST_ENTRIES
+        {
+            self.sync(|_| true);
+            (self.written_back, self.saved_bytes) = (now, 0);
+        }
+    }
+
+    /// Returns a few words about each loss.
+    pub fn lose_power(&mut self, random: &mut fastrand::Rng) -> io::Result<Vec<String>> {
+        let has_unseen = self.files.iter().any(|one| one.access == Access::Unseen);
+        let loses_all = random.bool();
+        let committed = match self.journal.len() {
+            all if has_unseen => all,
+            _ if loses_all => 0,
+            all => random.usize(..=all),
+        };
+        let undone = self.journal.split_off(committed);
+        self.commit_journal();
+        let mut losses = Vec::new();
+        for Followed { id, data, access } in std::mem::take(&mut self.files) {
+            let is_resize =
+                |change: &Change| matches!(change, Change::Resized(other, _) if *other == id);
+            let fate = match access {
+                Access::Unseen => Fate::Kept,
+                _ if loses_all || undone.iter().any(is_resize) => Fate::Lost,
+                _ => [Fate::Kept, Fate::Lost, Fate::Torn, Fate::Torn][random.usize(..4)],
+            };
+            if let bytes @ 1.. = data.suffer(fate, random)? {
+                losses.push(format!(
+                    "{bytes} bytes of {}",
+                    self.name(&fs::read_link(link(&data.file))?)
+                ));
+            }
+        }
+        for change in undone.into_iter().rev() {
+            losses.push(self.undo(change)?);
+        }
+        Ok(losses)
+    }
+
+    fn name(&self, path: &Path) -> String {
+        let base = self.directory.parent().unwrap_or(&self.directory);
+        path.strip_prefix(base).unwrap_or(path).display().to_string()
+    }
+
+    fn undo(&self, change: Change) -> io::Result<String> {
+        Ok(match change {
+            Change::Created(path) => {
+                fs::remove_file(&path).or_else(|_| fs::remove_dir_all(&path))?;
+                format!("the creation of {}", self.name(&path))
+            }
+            Change::Removed(path, file) => {
+                match file {
+                    Some(file) => drop(fs::copy(link(&file), &path)?),
+                    None => fs::create_dir(&path)?,
+                }
+                format!("the removal of {}", self.name(&path))
+            }
+            Change::Renamed { from, to, replaced } => {
+                fs::rename(&to, &from)?;
+                replaced.map(|file| fs::copy(link(&file), &to)).transpose()?;
+                format!("the renaming of {} to {}", self.name(&from), self.name(&to))
+            }
+            Change::Resized(_, size) => format!("a change of size to {size} bytes"),
+        })
+    }
+}

@@ -1,0 +1,101 @@
+//! Sets up the loopback so that TCP never waits for one of the kernel's timers, which run in real time.
+
+use std::fs::File;
+use std::io::{self, Read, Write};
+use std::net::Ipv6Addr;
+
+use nix::libc;
+use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
+
+/// Largest number of connections that wait to be accepted. The kernel would try a further one again in real time.
+pub(super) const BACKLOG: u64 = 4096;
+
+const SETTINGS: [(&str, &str); 12] = [
+    ("tcp_autocorking", "0"),
+    ("tcp_comp_sack_nr", "0"),
+    ("tcp_congestion_control", "reno"),
+    ("tcp_early_retrans", "0"),
+    ("tcp_invalid_ratelimit", "0"),
+    ("tcp_max_tw_buckets", "0"),
+    ("tcp_moderate_rcvbuf", "0"),
+    ("tcp_no_metrics_save", "1"),
+    ("tcp_rmem", "4096 2097152 2097152"),
+    ("tcp_slow_start_after_idle", "0"),
+    ("tcp_timestamps", "0"),
+    ("tcp_wmem", "4096 2097152 2097152"),
+];
+
+const INDEX: [u8; 4] = 1_u32.to_ne_bytes();
+const RTAX_INITCWND: u16 = 11;
+const RTAX_QUICKACK: u16 = 15;
+
+pub(super) fn set_up() -> io::Result<()> {
+    for (name, value) in SETTINGS {
+        std::fs::write(format!("/proc/sys/net/ipv4/{name}"), value)?;
+    }
+    let kernel =
+        File::from(socket(AddressFamily::Netlink, SockType::Raw, SockFlag::empty(), None)?);
+    let up = libc::IFF_UP.to_ne_bytes();
+    request(&kernel, libc::RTM_NEWLINK, 0, [[0; 4], INDEX, up, up].as_flattened())?;
+    for (address, bits) in [([127, 0, 0, 0], 8), ([127, 0, 0, 1], 32)] {
+        request(&kernel, libc::RTM_NEWROUTE, libc::NLM_F_REPLACE, &route(&address, bits))?;
+    }
+    if await_version_6() {
+        // This route cannot be replaced, because only the kernel may give one its priority.
+        let route = route(&Ipv6Addr::LOCALHOST.octets(), 128);
+        request(&kernel, libc::RTM_DELROUTE, 0, &route)?;
+        request(&kernel, libc::RTM_NEWROUTE, libc::NLM_F_CREATE, &route)?;
+    }
+    Ok(())
+}
+
+/// Returns whether the loopback has IPv6, whose route the kernel adds in the background.
+fn await_version_6() -> bool {
+    let has_loopback = |file| {
+        std::fs::read_to_string(file).is_ok_and(|text| text.contains(&format!("{:032x} ", 1)))
+    };
+    while has_loopback("/proc/net/if_inet6") {
+        if has_loopback("/proc/net/ipv6_route") {
+            return true;
+        }
+        std::thread::yield_now();
+    }
+    false
+}
+
+/// Returns a local route that acknowledges at once, and whose congestion window holds nothing back.
+fn route(address: &[u8], bits: u8) -> Vec<u8> {
+    let (family, source) = if address.len() == 4 {
+        (libc::AF_INET, &[127, 0, 0, 1][..])
+    } else {
+        (libc::AF_INET6, address)
+    };
+    let metrics = [(RTAX_QUICKACK, 1_u32), (RTAX_INITCWND, 10_000)];
+    let metrics = metrics.map(|(kind, value)| attribute(kind, &value.to_ne_bytes()));
+    [
+        vec![family as u8, bits, 0, 0],
+        vec![libc::RT_TABLE_LOCAL, libc::RTPROT_KERNEL, libc::RT_SCOPE_HOST, libc::RTN_LOCAL],
+        vec![0; 4],
+        attribute(libc::RTA_DST, address),
+        attribute(libc::RTA_PREFSRC, source),
+        attribute(libc::RTA_OIF, &INDEX),
+        attribute(libc::RTA_METRICS, &metrics.concat()),
+    ]
+    .concat()
+}
+
+fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
+    [&(4 + value.len() as u16).to_ne_bytes(), &kind.to_ne_bytes(), value].concat()
+}
+
+fn request(mut kernel: &File, kind: u16, flags: i32, body: &[u8]) -> io::Result<()> {
+    let flags = ((flags | libc::NLM_F_REQUEST | libc::NLM_F_ACK) as u16).to_ne_bytes();
+    let length = (16 + body.len() as u32).to_ne_bytes();
+    kernel.write_all(&[&length[..], &kind.to_ne_bytes(), &flags, &[0; 8], body].concat())?;
+    let mut answer = [[0; 4]; 5];
+    kernel.read_exact(answer.as_flattened_mut())?;
+    match i32::from_ne_bytes(answer[4]) {
+        0 => Ok(()),
+        error => Err(io::Error::from_raw_os_error(-error)),
+    }
+}

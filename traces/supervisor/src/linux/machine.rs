@@ -1,0 +1,182 @@
+//! The state of a run.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::rc::Rc;
+
+use fastrand::Rng;
+use nix::errno::Errno;
+use nix::unistd::Pid;
+use rustc_hash::FxHashMap;
+
+use super::clocks::{self, ClockPage, Clocks, Time};
+use super::descriptors::{Descriptor, errno};
+use super::disk::Disk;
+use super::network::Network;
+use super::procfs::{self, FileId};
+use super::raw;
+use super::threads::{Process, Thread};
+use super::timers::Timer;
+use super::waiting::Waiting;
+use crate::job::{DIRECTORY, Error, Job, Report};
+
+const MOST_NODES: usize = 64;
+const MOST_REMARKS: usize = 20;
+const MOST_INPUTS: usize = 20_000;
+
+pub(super) struct Node {
+    pub clocks: Clocks,
+    pub disk: Disk,
+    /// What its programs get as random bytes.
+    pub entropy: Rng,
+    /// Decides what faults do to it, so that these change no other draw.
+    pub luck: Rng,
+    pub disk_delay: Time,
+    pub longest_stall: Time,
+}
+
+/// An eventfd that stands in for a signalfd.
+pub(super) struct SignalFile {
+    pub counter: Rc<Descriptor>,
+    pub node: usize,
+    /// The process whose signals make it readable: its creator, or its last reader.
+    pub reader: Pid,
+    pub mask: u64,
+}
+
+pub(super) struct Machine {
+    pub now: Time,
+    pub page: ClockPage,
+    /// Decides the order of threads.
+    pub random: Rng,
+    /// All but the one that has its turn.
+    pub threads: FxHashMap<Pid, Box<Thread>>,
+    pub processes: BTreeMap<Pid, Process>,
+    pub first: Pid,
+    pub ready: Vec<Pid>,
+    /// Threads that run first, so that no other thread takes their signal.
+    pub urgent: VecDeque<Pid>,
+    pub waiting: Waiting,
+    /// Processes that may have got a signal in this turn, each with the thread if it was for one.
+    pub signalled: Vec<(Pid, Option<Pid>)>,
+    pub timers: Vec<Timer>,
+    pub signal_files: Vec<SignalFile>,
+    /// The outside, and then the nodes of the orders.
+    pub nodes: Vec<Node>,
+    pub network: Network,
+    pub follows_disks: bool,
+    /// The wall clock at the last write to each file.
+    pub modified: FxHashMap<FileId, Time>,
+    /// The real time of the beginning, in seconds and nanoseconds, as files have it.
+    pub began: [u64; 2],
+    /// The device of the run's own /tmp.
+    temporary: u64,
+    pub digest: u64,
+    pub report: Report,
+}
+
+impl Machine {
+    pub fn new(job: &Job) -> Result<Machine, Error> {
+        let mut random = Rng::with_seed(job.seed);
+        let node = |_| Node {
+            clocks: Clocks::default(),
+            disk: Disk::default(),
+            entropy: random.fork(),
+            luck: random.fork(),
+            disk_delay: 0,
+            longest_stall: 0,
+        };
+        let page = ClockPage::create()?;
+        let image = std::fs::metadata(clocks::IMAGE)?;
+        Ok(Machine {
+            now: 0,
+            page,
+            nodes: (0..=MOST_NODES).map(node).collect(),
+            random,
+            threads: FxHashMap::default(),
+            processes: BTreeMap::new(),
+            first: Pid::this(),
+            ready: Vec::new(),
+            urgent: VecDeque::new(),
+            waiting: Waiting::new()?,
+            signalled: Vec::new(),
+            timers: Vec::new(),
+            signal_files: Vec::new(),
+            network: Network::default(),
+            follows_disks: job.follows_disks,
+            modified: FxHashMap::default(),
+            began: [image.mtime() as u64, image.mtime_nsec() as u64],
+            temporary: image.dev(),
+            digest: 0,
+            report: Report::default(),
+        })
+    }
+
+    pub fn clocks(&self, thread: &Thread) -> &Clocks {
+        &self.nodes[thread.node].clocks
+    }
+
+    pub fn process(&mut self, pid: Pid) -> nix::Result<&mut Process> {
+        self.processes.get_mut(&pid).ok_or(Errno::ESRCH)
+    }
+
+    pub fn descriptor(&mut self, pid: Pid, number: u64) -> nix::Result<Rc<Descriptor>> {
+        let (process, number) = (self.process(pid)?, number as i32);
+        if let Some(known) = process.descriptors.get(&number) {
+            return Ok(Rc::clone(known));
+        }
+        let new = Rc::new(Descriptor::new(raw::borrow(&process.handle, number)?).map_err(errno)?);
+        process.descriptors.insert(number, Rc::clone(&new));
+        Ok(new)
+    }
+
+    /// Returns the identities of the descriptors of a node, apart from one that is `closing`.
+    pub fn open_files(&self, node: usize, closing: Option<(Pid, i32)>) -> BTreeSet<String> {
+        let numbers = |pid| procfs::descriptors(pid).into_iter().map(move |number| (pid, number));
+        let all = self
+            .processes_of(node)
+            .into_iter()
+            .flat_map(numbers)
+            .filter(|one| Some(*one) != closing);
+        all.map(|(pid, number)| procfs::identity(pid, number)).collect()
+    }
+
+    /// Drops the eventfds that stand in for files which a node no longer has.
+    pub fn drop_closed_counters(&mut self, node: usize, closing: Option<(Pid, i32)>) {
+        if self.signal_files.iter().any(|one| one.node == node)
+            || self.timers.iter().any(|one| one.node == node)
+        {
+            let open = self.open_files(node, closing);
+            let is_open = |counter: &Descriptor| open.contains(counter.identity());
+            self.timers.retain(|one| one.node != node || one.counter().is_none_or(is_open));
+            self.signal_files.retain(|one| one.node != node || is_open(&one.counter));
+        }
+    }
+
+    pub fn processes_of(&self, node: usize) -> Vec<Pid> {
+        self.processes.iter().filter(|(_, one)| one.node == node).map(|(pid, _)| *pid).collect()
+    }
+
+    pub fn wake(&mut self, tid: Pid) {
+        if self.waiting.remove(tid).is_some() {
+            self.ready.push(tid);
+        }
+    }
+
+    pub fn remark(&mut self, text: String) {
+        if self.report.remarks.len() < MOST_REMARKS {
+            self.report.remarks.insert(text);
+        }
+    }
+
+    pub fn note_input(&mut self, path: &Path) {
+        let is_own = [DIRECTORY, "/proc", "/sys", "/dev"].iter().any(|own| path.starts_with(own));
+        if !is_own
+            && self.report.inputs.len() < MOST_INPUTS
+            && path.metadata().is_ok_and(|about| about.is_file() && about.dev() != self.temporary)
+        {
+            self.report.inputs.insert(path.to_string_lossy().into_owned());
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! The supervisor on Linux. It is the first process of a PID namespace, so that the kernel ends all others with it.
+//!
+//! `machine` holds the state of a run, `scheduler` gives threads their turns, and `calls` answers their system calls.
+
+mod calls;
+mod clocks;
+mod descriptors;
+mod disk;
+mod filter;
+mod first_process;
+mod lifecycle;
+mod loopback;
+mod machine;
+mod namespaces;
+mod network;
+mod outside;
+mod procfs;
+mod raw;
+mod scheduler;
+mod steady_files;
+mod threads;
+mod timers;
+mod tracee;
+mod traps;
+mod unsynced;
+mod waiting;
+mod x86_64;
+
+use crate::job::{Error, Job, Report};
+
+pub(crate) fn serve() -> ! {
+    outside::end(supervise())
+}
+
+fn supervise() -> Result<Report, Error> {
+    let job: Job = outside::job()?;
+    let _core = namespaces::take_core()?;
+    namespaces::enter(&job)?;
+    loopback::set_up().map_err(|error| namespaces::forbidden("setting up the loopback", &error))?;
+    let mut machine = machine::Machine::new(&job)?;
+    machine.adopt_first(first_process::start(&job)?)?;
+    outside::watch(job.patience);
+    x86_64::speed_up_switches();
+    let report = machine.run()?;
+    Ok(Report { output: first_process::output(), ..report })
+}
+
+impl From<nix::errno::Errno> for Error {
+    fn from(error: nix::errno::Errno) -> Error {
+        Error::Failed(error.to_string())
+    }
+}

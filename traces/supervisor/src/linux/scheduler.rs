@@ -1,0 +1,236 @@
+//! Gives threads their turns in an order that the seed decides, and moves the clock when all of them wait.
+
+use std::time::Duration;
+
+use nix::libc;
+use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::time::TimeValLike;
+use nix::unistd::Pid;
+
+use super::calls::Action;
+use super::clocks::{FAR, MICROSECOND, SECOND, Time};
+use super::machine::Machine;
+use super::threads::{Next, Progress, Thread};
+use super::timers::Bell;
+use super::tracee::Stop;
+use super::waiting::{OnSignal, Wait};
+use super::{outside, procfs};
+use crate::job::{Error, Event, Report};
+
+/// Largest number of calls in a turn.
+const LONGEST_TURN: u32 = 64;
+
+const COST_OF_A_CALL: Time = MICROSECOND;
+
+/// After so many calls without waiting, a thread seems to poll. Its calls then cost more, or time would hardly pass.
+const BUSY_CALLS: u32 = 20_000;
+const COST_OF_A_BUSY_CALL: Time = 50 * MICROSECOND;
+
+/// While threads are ready, files and timers are looked at before one in so many turns.
+const LOOK_ODDS: u32 = 8;
+
+/// At a stalling node, one in so many calls is held.
+const STALL_ODDS: u32 = 100;
+
+/// How a turn ends.
+enum End {
+    Ready,
+    Waits(Wait),
+    Gone,
+}
+
+impl Machine {
+    /// Runs until the first process has ended.
+    pub fn run(mut self) -> Result<Report, Error> {
+        let mut second = 0;
+        while self.processes.contains_key(&self.first) {
+            let chosen = self.choose()?;
+            if self.now / SECOND > second {
+                outside::tell(&Event::Digest(second as u64, self.digest));
+                second = self.now / SECOND;
+            }
+            chosen.map_or(Ok(()), |tid| self.give_turn(tid))?;
+            if !self.signalled.is_empty() {
+                self.notice_signals();
+                self.collect_orphans();
+            }
+        }
+        outside::tell(&Event::Digest(second as u64, self.digest));
+        self.end_all();
+        for who in [UsageWho::RUSAGE_SELF, UsageWho::RUSAGE_CHILDREN] {
+            let usage = getrusage(who)?;
+            let used = (usage.user_time() + usage.system_time()).num_microseconds();
+            self.report.processor_time += Duration::from_micros(used as u64);
+        }
+        let virtual_time = Duration::from_nanos(self.now as u64);
+        Ok(Report { virtual_time, stops: outside::stops(), ..self.report })
+    }
+
+    /// Returns the next thread, or `None` if only time has passed.
+    fn choose(&mut self) -> Result<Option<Pid>, Error> {
+        if let Some(tid) = self.urgent.pop_front() {
+            return Ok(Some(tid));
+        }
+        while let Some((_, tid)) = self.waiting.earliest().filter(|(time, _)| *time <= self.now) {
+            self.wake(tid);
+        }
+        if self.ready.is_empty() || self.random.u32(..LOOK_ODDS) == 0 {
+            let next = self.look_around();
+            if !self.signalled.is_empty() {
+                return Ok(None);
+            }
+            if self.ready.is_empty() {
+                self.now =
+                    next.ok_or_else(|| Error::Unsupported("all threads wait for ever".into()))?;
+                return Ok(None);
+            }
+        }
+        Ok(Some(self.ready.swap_remove(self.random.usize(..self.ready.len()))))
+    }
+
+    /// Delivers messages, fires timers, and wakes the threads whose files are ready. Returns the next deadline.
+    fn look_around(&mut self) -> Option<Time> {
+        let mut next = self.network.deliver(self.now).unwrap_or(FAR);
+        for timer in &mut self.timers {
+            let clocks = &self.nodes[timer.node].clocks;
+            if let (true, Bell::Alarm(pid)) = (timer.fire(clocks, self.now), &timer.bell) {
+                self.signalled.push((*pid, None));
+            }
+            next = next.min(timer.deadline.and_then(|at| clocks.when(at, self.now)).unwrap_or(FAR));
+        }
+        for tid in self.waiting.with_ready_files() {
+            self.wake(tid);
+        }
+        Some(self.waiting.earliest().map_or(next, |(time, _)| time.min(next)))
+            .filter(|next| *next < FAR / 2)
+    }
+
+    fn give_turn(&mut self, tid: Pid) -> Result<(), Error> {
+        let Some(mut thread) = self.threads.remove(&tid) else { return Ok(()) };
+        if let Some(held) = &mut self.process(thread.pid)?.paused {
+            held.push(tid);
+        } else {
+            match self.turn(&mut thread)? {
+                End::Ready => self.ready.push(thread.tracee.tid),
+                End::Waits(wait) => {
+                    thread.busy_calls = 0;
+                    self.waiting.add(thread.tracee.tid, wait);
+                }
+                End::Gone => return Ok(()),
+            }
+        }
+        self.threads.insert(thread.tracee.tid, thread);
+        Ok(())
+    }
+
+    fn turn(&mut self, thread: &mut Thread) -> Result<End, Error> {
+        let mut calls_left = self.random.u32(1..=LONGEST_TURN);
+        loop {
+            let end = match thread.next {
+                Next::Attempt => self.attempt(thread, &mut calls_left)?,
+                _ if !self.signalled.is_empty() => Some(End::Ready),
+                Next::Return(result) => {
+                    thread.tracee.registers.set_result(result);
+                    // If the thread was killed, running it shows that.
+                    let _ = thread.tracee.store();
+                    self.resume(thread, 0, calls_left == 0)?
+                }
+                Next::Run(signal) => self.resume(thread, signal, calls_left == 0)?,
+            };
+            if let Some(end) = end {
+                return Ok(end);
+            }
+        }
+    }
+
+    /// Runs a thread to its next stop. A turn ends before an attempt and never after it, because another thread could
+    /// take away what the attempt has found ready.
+    fn resume(
+        &mut self,
+        thread: &mut Thread,
+        signal: i32,
+        is_last: bool,
+    ) -> Result<Option<End>, Error> {
+        self.page.show(self.clocks(thread), self.now);
+        let stop = thread.tracee.run(signal, false);
+        self.now += self.page.spent();
+        thread.next = Next::Run(0);
+        match stop {
+            Stop::Call => {
+                thread.tracee.load()?;
+                (thread.next, thread.progress) = (Next::Attempt, Progress::default());
+                let node = &mut self.nodes[thread.node];
+                if node.longest_stall > 0 && node.luck.u32(..STALL_ODDS) == 0 {
+                    return Ok(Some(End::Waits(Wait::until(
+                        self.now + node.luck.i64(0..=node.longest_stall),
+                    ))));
+                }
+                return Ok(is_last.then_some(End::Ready));
+            }
+            Stop::Cloned { is_vfork } => {
+                self.adopt_child(thread, is_vfork)?;
+                return Ok(is_vfork.then(|| End::Waits(Wait::default())));
+            }
+            Stop::Signal(libc::SIGSEGV) if self.emulate_instruction(thread)? => {
+                thread.busy_calls = thread.busy_calls.saturating_add(1);
+                self.charge(thread)?;
+                return Ok((thread.busy_calls > BUSY_CALLS).then_some(End::Ready));
+            }
+            Stop::Signal(signal) => thread.next = Next::Run(signal),
+            Stop::Exiting | Stop::Gone => {
+                self.end_process(thread.pid);
+                return Ok(Some(End::Gone));
+            }
+            Stop::Stepped | Stop::Exec => {}
+        }
+        Ok(None)
+    }
+
+    fn attempt(&mut self, thread: &mut Thread, calls_left: &mut u32) -> Result<Option<End>, Error> {
+        let action = self.answer(thread).unwrap_or_else(|error| Action::Return(-(error as i64)));
+        thread.busy_calls = thread.busy_calls.saturating_add(1);
+        if !matches!(action, Action::Quiet(_)) || thread.busy_calls > BUSY_CALLS {
+            *calls_left = calls_left.saturating_sub(1);
+            self.charge(thread)?;
+            let call =
+                thread.tracee.registers.number() as u64 ^ (thread.tracee.tid.as_raw() as u64) << 10;
+            self.digest = (self.digest.rotate_left(5) ^ call ^ (self.now as u64) << 24)
+                .wrapping_mul(0x100_0000_01b3);
+        }
+        thread.next = match action {
+            Action::Pass | Action::Quiet(None) => Next::Run(0),
+            Action::Return(result) | Action::Quiet(Some(result)) => Next::Return(result),
+            Action::Wait(wait) if !is_interrupted(thread, &wait) => {
+                return Ok(Some(End::Waits(wait)));
+            }
+            Action::Wait(Wait { on_signal: OnSignal::Return(result), .. }) => Next::Return(result),
+            Action::Wait(_) => Next::Run(0),
+            Action::Exec => self.replace_program(thread).map(|()| Next::Run(0))?,
+            Action::Exit => return Ok(self.end_thread(thread).map(|()| Some(End::Gone))?),
+            Action::Refuse(what) => {
+                let name = procfs::name(thread.tracee.tid);
+                return Err(Error::Unsupported(format!(
+                    "{name} uses {what}, which is not supported"
+                )));
+            }
+            Action::Fail(error) => return Err(error),
+        };
+        Ok(None)
+    }
+
+    fn charge(&mut self, thread: &Thread) -> nix::Result<()> {
+        let cost =
+            if thread.busy_calls > BUSY_CALLS { COST_OF_A_BUSY_CALL } else { COST_OF_A_CALL };
+        self.now += cost;
+        self.process(thread.pid)?.used += cost;
+        Ok(())
+    }
+}
+
+fn is_interrupted(thread: &mut Thread, wait: &Wait) -> bool {
+    thread.is_signalled && {
+        let signals = procfs::signals(thread.tracee.tid);
+        thread.is_signalled = signals.pending != 0;
+        wait.is_ended_by(&signals)
+    }
+}

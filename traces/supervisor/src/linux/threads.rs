@@ -1,0 +1,83 @@
+//! The state of threads and processes.
+
+use std::collections::BTreeMap;
+use std::os::fd::OwnedFd;
+use std::rc::Rc;
+
+use nix::unistd::Pid;
+
+use super::clocks::{Deadline, Time};
+use super::descriptors::Descriptor;
+use super::tracee::Tracee;
+
+/// What a thread does at the beginning of its next turn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Next {
+    /// Goes on, with a signal or 0.
+    Run(i32),
+    /// Tries its call again.
+    Attempt,
+    /// Returns from its call.
+    Return(i64),
+}
+
+/// What a call remembers between its attempts.
+#[derive(Default)]
+pub(super) struct Progress {
+    pub deadline: Option<Deadline>,
+    pub bytes: usize,
+}
+
+pub(super) struct Thread {
+    pub tracee: Tracee,
+    pub pid: Pid,
+    pub node: usize,
+    /// The node of the next process that it starts, if that is another one.
+    pub node_of_child: Option<usize>,
+    pub next: Next,
+    pub progress: Progress,
+    /// Whether a signal may be pending. Finding out is slow.
+    pub is_signalled: bool,
+    /// Number of calls since it has last waited.
+    pub busy_calls: u32,
+    /// Number of times in a row that it has yielded.
+    pub yields: u32,
+}
+
+impl Thread {
+    pub fn new(tracee: Tracee, pid: Pid, node: usize) -> Thread {
+        Thread {
+            tracee,
+            pid,
+            node,
+            node_of_child: None,
+            next: Next::Run(0),
+            progress: Progress::default(),
+            is_signalled: false,
+            busy_calls: 0,
+            yields: 0,
+        }
+    }
+
+    pub fn arguments(&self) -> [u64; 6] {
+        self.tracee.registers.arguments()
+    }
+}
+
+pub(super) struct Process {
+    pub handle: OwnedFd,
+    pub parent: Pid,
+    pub node: usize,
+    /// In the order of their beginning.
+    pub threads: Vec<Pid>,
+    /// The descriptors that it has used in traced calls.
+    pub descriptors: BTreeMap<i32, Rc<Descriptor>>,
+    /// After `SIGSTOP`, the threads that would run.
+    pub paused: Option<Vec<Pid>>,
+    /// The thread that waits in `vfork` until this process executes a program or ends.
+    pub lender: Option<Pid>,
+    /// Its `sigaction` for `SIGSEGV`, if that has a handler.
+    pub fault_handler: Option<[u64; 4]>,
+    /// Virtual time of its turns, which it sees as its time on the processor.
+    pub used: Time,
+}

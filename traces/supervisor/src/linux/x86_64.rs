@@ -1,0 +1,144 @@
+//! What depends on the processor: registers, instructions that differ between runs, and the code of the vDSO.
+
+use std::io;
+
+use elf::ElfBytes;
+use elf::endian::LittleEndian;
+use nix::libc::user_regs_struct;
+use syscalls::Sysno;
+
+use super::raw;
+
+pub(super) const ARCHITECTURE: seccompiler::TargetArch = seccompiler::TargetArch::x86_64;
+
+pub(super) const PAGE: usize = 4096;
+
+pub(super) const SYSCALL: [u8; 2] = [0x0f, 0x05];
+
+/// Where each program gets the clock's image. The kernel puts nothing there.
+pub(super) const IMAGE_ADDRESS: u64 = 0x7f00_0000_0000;
+
+/// The image has a page of data and a page of code before its vDSO.
+pub(super) const VDSO_OFFSET: usize = 2 * PAGE;
+
+/// The instruction of `clock_getres` in x86_64.s.
+pub(super) const SYSCALL_IN_IMAGE: u64 = IMAGE_ADDRESS + PAGE as u64 + 512 + 5;
+
+const FUNCTIONS: [&str; 6] =
+    ["clock_gettime", "gettimeofday", "time", "getcpu", "clock_getres", "getrandom"];
+
+#[derive(Clone, Copy)]
+pub(super) struct Registers(pub user_regs_struct);
+
+impl Registers {
+    pub fn number(&self) -> usize {
+        self.0.orig_rax as usize
+    }
+
+    pub fn arguments(&self) -> [u64; 6] {
+        let all = &self.0;
+        [all.rdi, all.rsi, all.rdx, all.r10, all.r8, all.r9]
+    }
+
+    pub fn result(&self) -> i64 {
+        self.0.rax as i64
+    }
+
+    pub fn stack(&self) -> u64 {
+        self.0.rsp
+    }
+
+    pub fn instruction(&self) -> u64 {
+        self.0.rip
+    }
+
+    pub fn is_64_bit(&self) -> bool {
+        self.0.cs == 0x33
+    }
+
+    /// Makes the kernel skip the current call.
+    pub fn set_result(&mut self, result: i64) {
+        (self.0.orig_rax, self.0.rax) = (u64::MAX, result as u64);
+    }
+
+    pub fn with_call(mut self, call: Sysno, arguments: &[u64]) -> Registers {
+        let user_regs_struct { rdi, rsi, rdx, r10, r8, r9, orig_rax, .. } = &mut self.0;
+        *orig_rax = call.id() as u64;
+        for (register, value) in [rdi, rsi, rdx, r10, r8, r9].into_iter().zip(arguments) {
+            *register = *value;
+        }
+        self
+    }
+
+    /// Returns the registers that make the current call anew, by the instruction at `address`.
+    pub fn calling_from(mut self, address: u64) -> Registers {
+        self.set_result(self.0.orig_rax as i64);
+        self.0.rip = address;
+        self
+    }
+
+    /// Executes the instruction `code`, and returns whether it is one that the supervisor traps.
+    pub fn emulate(&mut self, code: &[u8], time: u64) -> bool {
+        let all = &mut self.0;
+        let stamp = (time & 0xffff_ffff, time >> 32);
+        match code {
+            // rdtsc
+            [0x0f, 0x31, ..] => (all.rax, all.rdx) = stamp,
+            // rdtscp
+            [0x0f, 0x01, 0xf9] => ((all.rax, all.rdx), all.rcx, all.rip) = (stamp, 0, all.rip + 1),
+            [0x0f, 0xa2, ..] => {
+                [all.rax, all.rbx, all.rcx, all.rdx] =
+                    cpuid(all.rax as u32, all.rcx as u32).map(u64::from);
+            }
+            _ => return false,
+        }
+        all.rip += 2;
+        true
+    }
+}
+
+/// Lets `cpuid` fault in this thread as in the supervised ones. The kernel would otherwise change that at each switch.
+pub(super) fn speed_up_switches() {
+    // The standard library asks only once, for all crates.
+    std::hint::black_box(is_x86_feature_detected!("tbm"));
+    raw::trap_cpuid(true);
+}
+
+/// Hides the number of the core, and the instructions whose results no seed decides.
+fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
+    const RDRAND: u32 = 1 << 30;
+    const RDSEED: u32 = 1 << 18;
+    const TRANSACTIONS: u32 = 1 << 4 | 1 << 11;
+    const RDPID: u32 = 1 << 22;
+    raw::trap_cpuid(false);
+    let [a, b, c, d] = raw::cpuid(leaf, subleaf);
+    raw::trap_cpuid(true);
+    match (leaf, subleaf) {
+        (1, _) => [a, b & 0x00ff_ffff, c & !RDRAND, d],
+        (7, 0) => [a, b & !(RDSEED | TRANSACTIONS), c & !RDPID, d],
+        (0xb | 0x1f, _) => [a, b, c, 0],
+        (0x8000_001e, _) => [0; 4],
+        _ => [a, b, c, d],
+    }
+}
+
+/// Returns the clock's image, with a copy of the kernel's `vdso` whose functions jump to those of x86_64.s.
+pub(super) fn clock_image(vdso: &[u8]) -> io::Result<Vec<u8>> {
+    let unreadable = |error| io::Error::other(format!("the vDSO cannot be read: {error}"));
+    let code = &raw::QUORATE_CLOCK_CODE;
+    let mut image = [&[0; VDSO_OFFSET], vdso].concat();
+    image[PAGE..][..code.len()].copy_from_slice(code);
+    let file = ElfBytes::<LittleEndian>::minimal_parse(vdso).map_err(unreadable)?;
+    let table = file.dynamic_symbol_table().map_err(unreadable)?;
+    let (symbols, names) = table.ok_or_else(|| io::Error::other("the vDSO has no symbols"))?;
+    for symbol in symbols {
+        let name = names.get(symbol.st_name as usize).map_err(unreadable)?;
+        let name = name.trim_start_matches("__vdso_");
+        let Some(index) = FUNCTIONS.iter().position(|known| *known == name) else { continue };
+        let from = VDSO_OFFSET + symbol.st_value as usize;
+        let to = PAGE + index * code.len() / FUNCTIONS.len();
+        let [a, b, c, d] = (to as i32 - from as i32 - 5).to_le_bytes();
+        image[from..from + 5].copy_from_slice(&[0xe9, a, b, c, d]);
+    }
+    Ok(image)
+}

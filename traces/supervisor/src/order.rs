@@ -1,0 +1,53 @@
+//! What the first process of a run can ask of the supervisor.
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::Mutex;
+
+use serde::{Deserialize, Serialize};
+
+/// A write to this file is an order in JSON. The file then contains the answer.
+pub(crate) const CONTROL: &str = "/tmp/.supervisor/control";
+
+/// The answer to [`Order::Tell`] after the caller of the run has asked for its end.
+pub const STOP: &str = "stop";
+
+/// An order to the supervisor. Nodes are numbered from 0. An order replaces the last one of its kind for its nodes.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Order {
+    /// The next process that this thread starts belongs to a node, whose disk is this directory.
+    Start(usize, PathBuf),
+    /// Whether nothing gets from the first node to the second.
+    Cut(usize, usize, bool),
+    /// Delays the messages between a node and the others by so many milliseconds.
+    Delay(usize, u64),
+    /// Resets the connections between a node and the others.
+    Disconnect(usize),
+    /// Delays each write and sync on the disk of a node by so many milliseconds.
+    SlowDisk(usize, u64),
+    /// Now and then holds a thread of a node for up to so many milliseconds.
+    Stall(usize, u64),
+    /// Sets a node's wall clock ahead by so many milliseconds, and makes its clocks faster by so many millionths.
+    Clock(usize, i64, i64),
+    /// Kills the processes of a node, and loses some of what they have not synced. The answer says what.
+    PowerLoss(usize),
+    /// Makes everything on the disk of a node durable.
+    Sync(usize),
+    /// Passes a text to the caller of the run.
+    Tell(String),
+}
+
+impl Order {
+    /// Lets the supervisor carry out this order, and returns its answer.
+    ///
+    /// # Errors
+    /// This process is not the first one of a run.
+    pub fn give(&self) -> io::Result<String> {
+        static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
+        let _guard = ONE_AT_A_TIME.lock();
+        std::fs::write(CONTROL, serde_json::to_vec(self)?)?;
+        std::fs::read_to_string(CONTROL)
+    }
+}

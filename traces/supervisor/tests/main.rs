@@ -1,0 +1,174 @@
+//! Runs the small programs in `programs` under the supervisor.
+
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use supervisor::{Error, Job, Report};
+use tempfile::TempDir;
+
+const PROGRAMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/programs");
+
+fn supervised(command: &[&str], change: impl FnOnce(&mut Job)) -> Result<Report, Error> {
+    let folder = tempfile::tempdir().unwrap();
+    let command = command.iter().map(|word| word.to_string()).collect();
+    let mut job =
+        Job::new(env!("CARGO_BIN_EXE_quorate-supervisor").into(), command, folder.path().into());
+    job.environment.insert("PATH".into(), std::env::var("PATH").unwrap());
+    job.follows_disks = true;
+    change(&mut job);
+    job.run(&mut |_| ControlFlow::Continue(()))
+}
+
+struct Program {
+    path: String,
+    folder: TempDir,
+}
+
+impl Program {
+    /// Returns `None` where the supervisor cannot run. The tests that are ignored by default require it.
+    fn compile(name: &str) -> Option<Program> {
+        if let Err(error @ Error::Unavailable(_)) = supervised(&["true"], |_| {}) {
+            writeln!(std::io::stderr(), "skipped {name}.c: {error}").unwrap();
+            return None;
+        }
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join(name).display().to_string();
+        let source = Path::new(PROGRAMS).join(name).with_extension("c");
+        assert!(
+            Command::new("cc")
+                .arg(source)
+                .args(["-pthread", "-o", &path])
+                .status()
+                .unwrap()
+                .success()
+        );
+        Some(Program { path, folder })
+    }
+
+    /// Runs a case without the supervisor, or lists all.
+    fn natively(&self, case: Option<&str>) -> String {
+        let output =
+            Command::new(&self.path).args(case).current_dir(&self.folder).output().unwrap();
+        assert!(output.status.success() && !output.stdout.is_empty(), "{case:?}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    fn run(&self, case: &str, seed: u64) -> Report {
+        let report = supervised(&[&self.path, case], |job| job.seed = seed).expect(case);
+        assert_eq!(report.exit_code, 0, "{case}, seed {seed}: {}", report.output);
+        report
+    }
+}
+
+#[test]
+fn calls_are_answered_as_by_the_kernel_and_repeat() {
+    let Some(program) = Program::compile("like_the_kernel") else { return };
+    for case in program.natively(None).lines() {
+        let (real, runs) =
+            (program.natively(Some(case)), [0, 0, 1, 2].map(|seed| program.run(case, seed)));
+        runs.iter().for_each(|run| assert_eq!(run.output, real, "{case}"));
+        assert_eq!(runs[0].digests, runs[1].digests, "{case}");
+    }
+}
+
+#[test]
+fn the_seed_alone_decides_what_a_program_sees() {
+    let Some(program) = Program::compile("seeds") else { return };
+    for case in ["threads", "sources"] {
+        let [first, again, other] = [1, 1, 2].map(|seed| program.run(case, seed).output);
+        assert_eq!(first, again);
+        assert_ne!(first, other);
+    }
+    program.run("tcp_never_waits", 0);
+    program.run("orphans_are_collected", 0);
+    let day = program.run("a_day", 0);
+    assert_eq!(day.virtual_time.as_secs(), 86_400);
+    assert!(day.inputs.contains(&program.path), "{:?}", day.inputs);
+    // The loopback without a route to elsewhere, and only the supervisor, the program and its shell.
+    assert_eq!(program.run("contained", 0).output, "1\n3\n");
+}
+
+#[test]
+fn what_cannot_be_controlled_ends_the_run_with_its_name() {
+    let Some(program) = Program::compile("seeds") else { return };
+    for (case, words) in [
+        ("spins", "the thread `spinner`"),
+        ("blocks", "blocks in `openat`"),
+        ("deadlocks", "wait for ever"),
+        ("is_refused", "`semget`"),
+    ] {
+        let end =
+            supervised(&[&program.path, case], |job| job.patience = Duration::from_millis(400));
+        assert!(matches!(&end, Err(Error::Unsupported(why)) if why.contains(words)), "{end:?}");
+    }
+}
+
+#[test]
+fn each_fault_has_its_effect() {
+    let Some(program) = Program::compile("faults") else { return };
+    for case in program.natively(None).lines() {
+        assert_eq!(program.run(case, 0).digests, program.run(case, 0).digests, "{case}");
+    }
+}
+
+#[test]
+fn a_loss_of_power_leaves_exactly_the_documented_states() {
+    let Some(program) = Program::compile("power") else { return };
+    for (case, states) in [
+        ("overwrite", "a=o; a=?; a=n;"),
+        ("synced", "a=nn;"),
+        ("sync_of_all", "a=nn;"),
+        ("sync_of_folder", "a=o; a=?; a=n;"),
+        ("o_sync", "a=nn;"),
+        ("append", "a=o; a=ox; a=oxy;"),
+        ("mapped", "a=o; a=?; a=n;"),
+        ("msynced", "a=m; a=?; a=n;"),
+        ("large_mapping", "a=n;"),
+        ("rewrite", "a=o; a=; a=n;"),
+        ("shrink_and_grow", "a=o; a=; a=00;"),
+        ("removal", "a=o; "),
+        ("folders", "a=o; a=o;b=; b/c=o;b=;"),
+        ("careless_replace", "a=o; a=o;b=; a=o;b=n; a=; a=n;"),
+        ("replace", "a=o;b=n; a=n;"),
+        ("durable_replace", "a=n;"),
+    ] {
+        let report = program.run(case, 0);
+        assert_eq!(
+            BTreeSet::from_iter(report.output.lines()),
+            states.split(' ').collect(),
+            "{case}"
+        );
+        let is_told =
+            report.remarks.iter().any(|remark| remark.contains("keeps changes of data/a"));
+        assert_eq!(is_told, case == "large_mapping", "{case}");
+    }
+}
+
+#[test]
+#[ignore = "needs Python, user namespaces and ptrace"]
+fn sqlite_keeps_every_commit_only_if_it_syncs() {
+    for (synchronous, journal, rounds) in
+        [("EXTRA", "DELETE", 1000), ("EXTRA", "WAL", 200), ("OFF", "DELETE", 20)]
+    {
+        let command = [
+            "python3",
+            &format!("{PROGRAMS}/sqlite.py"),
+            synchronous,
+            journal,
+            &rounds.to_string(),
+        ];
+        let output = supervised(&command, |_| {}).unwrap().output;
+        let numbers = Vec::from_iter(
+            output.split_whitespace().map(|word| word.parse::<u32>().expect(&output)),
+        );
+        let (failures, commits) = (numbers[0], numbers[1]);
+        assert!(
+            if synchronous == "OFF" { failures > 0 } else { failures == 0 && commits > rounds },
+            "{output}"
+        );
+    }
+}

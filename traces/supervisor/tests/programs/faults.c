@@ -1,0 +1,148 @@
+// Each case asserts the effect of a fault. The nodes connect at once, and a fault lasts from 100 to 300 ms.
+#include "common.h"
+
+static long began;
+static int kind = SOCK_STREAM, arrival;
+static char text[16];
+
+static void until(long ms) { rest(ms - (now() - began) / MS); }
+
+static int is_at(long ms) { return labs(now() - began - ms * MS) < 10 * MS; }
+
+static struct sockaddr_in *address(void) {
+    static struct sockaddr_in own;
+    own = (struct sockaddr_in){AF_INET, htons(7000), {inet_addr("127.0.3.4")}};
+    return &own;
+}
+
+static int serve(void) {
+    int own = socket(AF_INET, kind, 0);
+    assert(!bind(own, address(), sizeof *address()));
+    return listen(own, 1) ? own : accept(own, NULL, NULL);
+}
+
+static int dial(void) {
+    int own = socket(AF_INET, kind, 0);
+    rest(5);
+    return connect(own, address(), sizeof *address()) ? -errno : own;
+}
+
+static void nothing(void) {}
+
+static void with_fault(void (*first)(void), void (*second)(void), const char *begin, const char *end) {
+    began = now();
+    int one = start(0, first), other = start(1, second);
+    until(100), order(begin);
+    until(300), order(end);
+    assert(!status_of(one) && !status_of(other));
+}
+
+static void with_cut(void (*first)(void), void (*second)(void)) {
+    with_fault(first, second, "{\"cut\":[0,1,true]}", "{\"cut\":[0,1,false]}");
+}
+
+static void with_delay(void (*first)(void), void (*second)(void)) {
+    with_fault(first, second, "{\"delay\":[1,40]}", "{\"delay\":[1,0]}");
+}
+
+static void send_and_close(void) {
+    int own = dial(), epoll = epoll_create1(0);
+    struct epoll_event event = {EPOLLOUT};
+    epoll_ctl(epoll, EPOLL_CTL_ADD, own, &event);
+    until(150);
+    write(own, "a", 1), writev(own, (struct iovec[]){{"b", 1}, {"c", 1}}, 2);
+    sendfile(own, open("/proc/self/exe", O_RDONLY), &(off_t){1}, 3);
+    close(own);
+    assert(epoll_wait(epoll, &event, 1, 5) == 0);
+}
+
+static void receive_to_end(void) {
+    int own = serve();
+    assert(read(own, text, 1) == 1 && is_at(arrival));
+    assert(recv(own, text, 9, MSG_WAITALL) == 5 && !strcmp(text, "bcELF") && is_at(arrival));
+}
+
+CASE(a_cut_holds_bytes_in_order) { arrival = 300, with_cut(send_and_close, receive_to_end); }
+
+CASE(a_cut_has_a_direction) { arrival = 150, with_cut(receive_to_end, send_and_close); }
+
+CASE(a_delay_holds_bytes) { arrival = 190, with_delay(send_and_close, receive_to_end); }
+
+static void shut_down(void) {
+    int own = serve();
+    until(150), shutdown(own, SHUT_RDWR);
+    assert(read(own, text, 1) == 0 && is_at(150));
+}
+
+static void dial_thrice(void) {
+    int own = dial();
+    until(120);
+    assert(dial() == -EHOSTUNREACH);
+    assert(read(own, text, 1) == 0 && is_at(300));
+    assert(dial() == -ECONNREFUSED);
+}
+
+CASE(a_cut_holds_the_end_and_refuses_connections) { with_cut(shut_down, dial_thrice); }
+
+static void send_datagrams(void) {
+    until(150), sendto(socket(AF_INET, kind, 0), "a", 1, 0, address(), sizeof *address());
+    until(350), write(dial(), "bb", 2);
+}
+
+static void receive_datagram(void) { assert(read(serve(), text, 9) == 1 + (arrival > 300) && is_at(arrival)); }
+
+CASE(a_cut_drops_datagrams) { kind = SOCK_DGRAM, arrival = 355, with_cut(send_datagrams, receive_datagram); }
+
+CASE(a_delay_holds_datagrams) { kind = SOCK_DGRAM, arrival = 190, with_delay(send_datagrams, receive_datagram); }
+
+static void expect_reset(int own) { assert(read(own, text, 1) == -1 && errno == ECONNRESET && is_at(100)); }
+
+static void reset_server(void) { expect_reset(serve()); }
+
+static void reset_client(void) { expect_reset(dial()); }
+
+CASE(both_ends_see_a_reset) { with_fault(reset_server, reset_client, "{\"disconnect\":0}", "{\"disconnect\":0}"); }
+
+static void skewed(void) {
+    long wall = reading(CLOCK_REALTIME), lead = wall - now();
+    clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, SPAN(wall / MS + 4000), NULL);
+    assert(is_at(100));
+    for (long last = 0; reading(CLOCK_REALTIME) - now() - lead > 4000 * MS; last = now()) assert(now() > last);
+    assert(is_at(260));
+}
+
+static void steady(void) {
+    long wall = reading(CLOCK_REALTIME);
+    until(200);
+    assert(reading(CLOCK_REALTIME) - wall < 210 * MS);
+}
+
+CASE(clocks_jump_and_drift) { with_fault(skewed, steady, "{\"clock\":[0,5000,-200000]}", "{\"clock\":[0,0,0]}"); }
+
+static void store(void) {
+    mkdir("data", 0700);
+    int file = creat("data/file", 0600);
+    until(150), write(file, "a", 1), fsync(file);
+    assert(is_at(250));
+    until(350), write(file, "a", 1), fsync(file);
+    assert(is_at(350));
+}
+
+CASE(a_disk_is_slow) { with_fault(store, nothing, "{\"slow-disk\":[0,50]}", "{\"slow-disk\":[0,0]}"); }
+
+static long ticks, most_missed;
+
+static void *tick(void *unused) {
+    while (now() - began < 300 * MS) {
+        long before = ++ticks;
+        usleep(100);
+        if (ticks - before > most_missed) most_missed = ticks - before;
+    }
+    return NULL;
+}
+
+static void stalled(void) { spawn(tick), tick(NULL), assert(most_missed > 10); }
+
+static void fluent(void) { spawn(tick), tick(NULL), assert(most_missed < 4); }
+
+CASE(a_stall_holds_one_thread) { with_fault(stalled, fluent, "{\"stall\":[0,10]}", "{\"stall\":[0,0]}"); }
