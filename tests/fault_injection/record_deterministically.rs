@@ -39,8 +39,13 @@ fn of_store(options: &str, node: &str) -> (i32, Value, TempDir) {
     )
 }
 
+/// Replays as if from another terminal.
 fn replay(folder: &Path, options: &[&str]) -> (i32, Value) {
-    json(&quorate(), &[&["replay", folder.to_str().unwrap(), "--format", "json"], options].concat())
+    let mut command = Command::new(quorate());
+    command.args(["replay", ".", "--format", "json"]).args(options).current_dir(folder);
+    command.env("PATH", format!("/absent:{}", std::env::var("PATH").unwrap())).env("TERM", "other");
+    let output = command.output().unwrap();
+    (output.status.code().unwrap(), serde_json::from_slice(&output.stdout).unwrap())
 }
 
 fn assert_repeats((code, report, folder): (i32, Value, TempDir), options: &[&str]) {

@@ -115,14 +115,29 @@ impl Recipe {
         command.extend(json.chunks(LONGEST_ARGUMENT).map(String::from_iter));
         let mut job = Job::new(program, command, directory.to_owned());
         job.environment.clone_from(&self.environment);
-        // Built-in systems have no use for the user's directory, and its name would change their run.
-        let built_in = crate::SYSTEMS.iter().find(|system| system.name() == self.system);
-        if built_in.is_none_or(|system| !self.commands(*system).is_empty()) {
+        // Even the length of a variable can change a run, so built-in systems get only what they need.
+        let is_built_in = crate::SYSTEMS.iter().any(|system| system.name() == self.system);
+        if is_built_in && self.fault_commands == [None, None] {
+            job.environment.retain(|name, _| ["JAVA_HOME", "LD_LIBRARY_PATH"].contains(&&**name));
+            job.environment.insert("PATH".to_owned(), self.shortest_path());
+        } else {
             job.working_directory.clone_from(&self.working_directory);
         }
         job.seed = self.seed;
         job.follows_disks = self.schedule.has(Fault::PowerLoss);
         Ok(job)
+    }
+
+    /// Returns the entries of `PATH` in which the programs of built-in systems are found.
+    fn shortest_path(&self) -> String {
+        let mut missing = crate::systems::PROGRAMS.to_vec();
+        let entries =
+            self.environment.get("PATH").map_or("/usr/bin:/bin", String::as_str).split(':');
+        let folders = entries.map(|entry| self.working_directory.join(entry));
+        let needed = folders.filter(|folder| {
+            missing.extract_if(.., |name| folder.join(name).is_file()).count() > 0
+        });
+        Vec::from_iter(needed.map(|folder| folder.display().to_string())).join(":")
     }
 }
 

@@ -52,7 +52,7 @@ pub struct Recipe {
     pub node_command: Option<String>,
     /// Its client, with arguments.
     pub client: Vec<String>,
-    fault_commands: [Option<String>; 2],
+    pub(super) fault_commands: [Option<String>; 2],
     pub(super) working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
     pub(super) schedule: Schedule,

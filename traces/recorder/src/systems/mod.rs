@@ -16,3 +16,6 @@ pub const SYSTEMS: &[&dyn System] = &[
     &zookeeper::ZooKeeper,
     &redis::Redis,
 ];
+
+/// The programs that these systems look for in `PATH`.
+pub(crate) const PROGRAMS: [&str; 5] = ["etcd", "java", "redis-server", "sh", "valkey-server"];

@@ -159,11 +159,8 @@ impl Machine {
             Stop::Call => {
                 thread.tracee.load()?;
                 (thread.next, thread.progress) = (Next::Attempt, Progress::default());
-                let node = &mut self.nodes[thread.node];
-                if node.longest_stall > 0 && node.luck.u32(..STALL_ODDS) == 0 {
-                    return Ok(Some(End::Waits(Wait::until(
-                        self.now + node.luck.i64(0..=node.longest_stall),
-                    ))));
+                if let Some(length) = thread.stall.take() {
+                    return Ok(Some(End::Waits(Wait::until(self.now + length))));
                 }
                 return Ok(is_last.then_some(End::Ready));
             }
@@ -189,13 +186,10 @@ impl Machine {
     fn attempt(&mut self, thread: &mut Thread, calls_left: &mut u32) -> Result<Option<End>, Error> {
         let action = self.answer(thread).unwrap_or_else(|error| Action::Return(-(error as i64)));
         thread.busy_calls = thread.busy_calls.saturating_add(1);
-        if !matches!(action, Action::Quiet(_)) || thread.busy_calls > BUSY_CALLS {
+        if !matches!(action, Action::Quiet(_) | Action::Exec) || thread.busy_calls > BUSY_CALLS {
             *calls_left = calls_left.saturating_sub(1);
             self.charge(thread)?;
-            let call =
-                thread.tracee.registers.number() as u64 ^ (thread.tracee.tid.as_raw() as u64) << 10;
-            self.digest = (self.digest.rotate_left(5) ^ call ^ (self.now as u64) << 24)
-                .wrapping_mul(0x100_0000_01b3);
+            self.count_call(thread);
         }
         thread.next = match action {
             Action::Pass | Action::Quiet(None) => Next::Run(0),
@@ -216,6 +210,17 @@ impl Machine {
             Action::Fail(error) => return Err(error),
         };
         Ok(None)
+    }
+
+    /// Adds a call to the digest, and decides whether the next one stalls.
+    fn count_call(&mut self, thread: &mut Thread) {
+        let call =
+            thread.tracee.registers.number() as u64 ^ (thread.tracee.tid.as_raw() as u64) << 10;
+        self.digest = (self.digest.rotate_left(5) ^ call ^ (self.now as u64) << 24)
+            .wrapping_mul(0x100_0000_01b3);
+        let node = &mut self.nodes[thread.node];
+        let stalls = node.longest_stall > 0 && node.luck.u32(..STALL_ODDS) == 0;
+        thread.stall = stalls.then(|| node.luck.i64(0..=node.longest_stall));
     }
 
     fn charge(&mut self, thread: &Thread) -> nix::Result<()> {

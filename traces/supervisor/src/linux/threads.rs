@@ -38,6 +38,8 @@ pub(super) struct Thread {
     pub progress: Progress,
     /// Whether a signal may be pending. Finding out is slow.
     pub is_signalled: bool,
+    /// Time for which its next call is held.
+    pub stall: Option<Time>,
     /// Number of calls since it has last waited.
     pub busy_calls: u32,
     /// Number of times in a row that it has yielded.
@@ -54,6 +56,7 @@ impl Thread {
             next: Next::Run(0),
             progress: Progress::default(),
             is_signalled: false,
+            stall: None,
             busy_calls: 0,
             yields: 0,
         }

@@ -16,6 +16,7 @@ pub(in crate::linux) enum Action {
     /// does not change the order of threads.
     Quiet(Option<i64>),
     Wait(Wait),
+    /// Quiet, too, so that the length of `PATH` does not matter.
     Exec,
     Exit,
     /// Ends the run, with the name of what is not supported.
