@@ -32,7 +32,7 @@ impl Program {
     /// Returns `None` where the supervisor cannot run. The tests that are ignored by default require it.
     fn compile(name: &str) -> Option<Program> {
         if let Err(error @ Error::Unavailable(_)) = supervised(&["true"], |_| {}) {
-            writeln!(std::io::stderr(), "skipped {name}.c: {error}").unwrap();
+            let _ = writeln!(std::io::stderr(), "skipped {name}.c: {error}");
             return None;
         }
         let folder = tempfile::tempdir().unwrap();
