@@ -1,4 +1,4 @@
-"""Cuts the power of a process that commits to SQLite, and prints how often a commit was lost or the file was damaged."""
+"""Cuts the power of a process that commits to SQLite, and counts lost commits and damaged files."""
 
 import contextlib
 import itertools
