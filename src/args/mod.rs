@@ -88,7 +88,7 @@ pub(crate) enum Verb {
     Compare(CompareArgs),
     /// Estimate by simulation how fast a protocol is, and its cost
     Measure(MeasureArgs),
-    /// Execute a saved counterexample or lasso again, or a deterministic recording
+    /// Execute a counterexample, a lasso or a deterministic run again
     Replay(ReplayArgs),
     /// Model-based testing: compare your servers with a model
     Drive(DriveArgs),
