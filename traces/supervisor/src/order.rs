@@ -1,12 +1,13 @@
 //! What the first process of a run can ask of the supervisor.
 
-use std::io;
+use std::fs::File;
+use std::io::{self, Read, Write};
 use std::path::PathBuf;
-use std::sync::Mutex;
+use std::sync::{Mutex, PoisonError};
 
 use serde::{Deserialize, Serialize};
 
-/// A write to this file is an order in JSON. The file then contains the answer.
+/// A write to this file is an order in JSON. The next read gets the answer.
 pub(crate) const CONTROL: &str = "/tmp/.supervisor/control";
 
 /// The answer to [`Order::Tell`] after the caller of the run has asked for its end.
@@ -45,9 +46,14 @@ impl Order {
     /// # Errors
     /// This process is not the first one of a run.
     pub fn give(&self) -> io::Result<String> {
-        static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-        let _guard = ONE_AT_A_TIME.lock();
-        std::fs::write(CONTROL, serde_json::to_vec(self)?)?;
-        std::fs::read_to_string(CONTROL)
+        static OPENED: Mutex<Option<File>> = Mutex::new(None);
+        let mut opened = OPENED.lock().unwrap_or_else(PoisonError::into_inner);
+        let control = match &mut *opened {
+            Some(control) => control,
+            none => none.insert(File::create_new(CONTROL)?),
+        };
+        control.write_all(&serde_json::to_vec(self)?)?;
+        // Without `take`, the standard library would ask for the size first.
+        io::read_to_string(control.take(u64::MAX))
     }
 }

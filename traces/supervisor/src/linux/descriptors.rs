@@ -6,6 +6,8 @@ use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
@@ -44,6 +46,16 @@ pub(super) struct Descriptor {
     /// The node at the other end of a TCP connection, once it is known.
     pub peer: Cell<Option<usize>>,
     identity: OnceCell<String>,
+    /// With the value of [`FLAG_CHANGES`] at which they were read.
+    flags: Cell<(u64, OFlag)>,
+}
+
+/// One count serves all descriptors, because those of several processes can share their flags.
+static FLAG_CHANGES: AtomicU64 = AtomicU64::new(1);
+
+/// Must precede each call that can change the flags of a file.
+pub(super) fn forget_flags() {
+    FLAG_CHANGES.fetch_add(1, Relaxed);
 }
 
 impl Descriptor {
@@ -72,6 +84,7 @@ impl Descriptor {
             steady: OnceCell::new(),
             peer: Cell::new(None),
             identity: OnceCell::new(),
+            flags: Cell::new((0, OFlag::empty())),
         })
     }
 
@@ -99,7 +112,12 @@ impl Descriptor {
     }
 
     pub fn flags(&self) -> OFlag {
-        OFlag::from_bits_retain(fcntl(&self.file, FcntlArg::F_GETFL).unwrap_or(0))
+        let changes = FLAG_CHANGES.load(Relaxed);
+        if self.flags.get().0 != changes {
+            let flags = fcntl(&self.file, FcntlArg::F_GETFL).unwrap_or(0);
+            self.flags.set((changes, OFlag::from_bits_retain(flags)));
+        }
+        self.flags.get().1
     }
 
     /// Whether a call can block. It fails at once if the descriptor has the `wrong` access mode.

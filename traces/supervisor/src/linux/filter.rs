@@ -48,9 +48,16 @@ const CHANGES_NOTHING: SeccompCmpOp = MaskedEq((libc::O_CREAT | libc::O_TRUNC) a
 const HARMLESS_IF: &[(Sysno, &[Condition])] = &[
     (Sysno::epoll_pwait, &[(3, Eq, 0)]),
     (Sysno::epoll_wait, &[(3, Eq, 0)]),
-    (Sysno::fcntl, &[(1, Ne, libc::F_SETLKW), (1, Ne, libc::F_OFD_SETLKW)]),
+    (Sysno::fcntl, &[(1, Ne, libc::F_SETFL), (1, Ne, libc::F_SETLKW), (1, Ne, libc::F_OFD_SETLKW)]),
     (Sysno::getsockopt, &[(2, Ne, libc::TCP_INFO)]),
-    (Sysno::ioctl, &[(1, Ne, libc::FICLONE as i32), (1, Ne, libc::FICLONERANGE as i32)]),
+    (
+        Sysno::ioctl,
+        &[
+            (1, Ne, libc::FIONBIO as i32),
+            (1, Ne, libc::FICLONE as i32),
+            (1, Ne, libc::FICLONERANGE as i32),
+        ],
+    ),
     (Sysno::mmap, &[(3, MaskedEq(libc::MAP_SHARED as u64), 0)]),
     (Sysno::open, &[(1, CHANGES_NOTHING, 0)]),
     (Sysno::rt_sigaction, &[(0, Ne, libc::SIGSEGV)]),

@@ -27,7 +27,7 @@ const BUSY_CALLS: u32 = 20_000;
 const COST_OF_A_BUSY_CALL: Time = 50 * MICROSECOND;
 
 /// While threads are ready, files and timers are looked at before one in so many turns.
-const LOOK_ODDS: u32 = 8;
+const LOOK_ODDS: u32 = 16;
 
 /// At a stalling node, one in so many calls is held.
 const STALL_ODDS: u32 = 100;

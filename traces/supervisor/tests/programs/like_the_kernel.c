@@ -386,3 +386,15 @@ CASE(files) {
     SHOW(about.st_mtime);
     SHOW(unlink("folder/b") | rmdir("folder"));
 }
+
+CASE(flags_that_change_through_a_duplicate) {
+    pipe(ends);
+    int twin = dup(ends[0]);
+    write(ends[1], "a", 1);
+    SHOW(read(ends[0], big, 1));
+    fcntl(twin, F_SETFL, O_NONBLOCK);
+    SHOW(read(ends[0], big, 1));
+    ioctl(twin, FIONBIO, &(int){0});
+    if (!fork()) rest(10), write(ends[1], "b", 1), _exit(0);
+    SHOW(read(ends[0], big, 1));
+}

@@ -41,6 +41,10 @@ const LOGGING: [&str; 2] = ["/usr/share/java/slf4j-log4j12.jar", "/usr/share/jav
 
 const MAIN: &str = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
+/// Options of Java for virtual time, where no result depends on speed. They leave out the optimising compiler, which
+/// costs a short run more than it saves, and the counters for monitoring.
+const FOR_SHORT_RUNS: [&str; 2] = ["-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
+
 const ADDRESSES: AddressForms = AddressForms { schemes: &[], port: 2181 };
 
 /// Time-out for requests that ask a node for its role.
@@ -374,8 +378,6 @@ fn write_files(
 fn command(directory: &Path) -> Vec<String> {
     let place = directory.display();
     let classes = [&place.to_string(), JAR, LOGGING[0], LOGGING[1]].join(":");
-    // The optimising compiler costs a short run more than it saves, and in virtual time no result depends on speed.
-    let compiler = is_supervised().then_some("-XX:TieredStopAtLevel=1");
     let arguments = [
         "-Xmx128m",
         "-XX:+UseSerialGC",
@@ -387,5 +389,6 @@ fn command(directory: &Path) -> Vec<String> {
         MAIN,
         &format!("{place}/zoo.cfg"),
     ];
-    ["java"].into_iter().chain(compiler).chain(arguments).map(str::to_owned).collect()
+    let tuning = FOR_SHORT_RUNS.into_iter().filter(|_| is_supervised());
+    ["java"].into_iter().chain(tuning).chain(arguments).map(str::to_owned).collect()
 }

@@ -270,7 +270,7 @@ impl Machine {
         if after != before {
             self.follow(thread, path, |disk| disk.after_resize(file, after));
         }
-        Ok(Action::Return(result))
+        quietly(Ok(result))
     }
 }
 

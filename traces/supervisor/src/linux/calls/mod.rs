@@ -17,7 +17,7 @@ mod sockets;
 mod time;
 
 use nix::errno::Errno;
-use nix::libc::AT_FDCWD;
+use nix::libc::{AT_FDCWD, F_SETFL, FIONBIO};
 use syscalls::Sysno;
 
 pub(super) use self::action::Action;
@@ -93,6 +93,10 @@ impl Machine {
             statx => self.statx(thread, e),
             statfs | fstatfs => file_facts::statfs(thread, b),
             getdents64 => file_facts::list(thread, b),
+            fcntl | ioctl if [F_SETFL, FIONBIO as i32].contains(&(b as i32)) => {
+                super::descriptors::forget_flags();
+                Ok(Action::Quiet(None))
+            }
             flock | fcntl => self.lock(thread, call),
             open => self.create(thread, (here, a), b as i32),
             creat => self.create(thread, (here, a), nix::libc::O_TRUNC),
@@ -113,7 +117,7 @@ impl Machine {
             fsync | fdatasync | msync | sync | syncfs => self.sync(thread, call),
             // This promises nothing about durability.
             sync_file_range => DONE,
-            // Only the cloning of files is traced.
+            // Of the others, only the cloning of files is traced.
             ioctl => Err(Errno::EOPNOTSUPP),
             _ => Ok(Action::Refuse(format!("the system call `{}`", call.name()))),
         }

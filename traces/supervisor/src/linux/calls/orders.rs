@@ -1,6 +1,6 @@
 //! Carries out the orders of the first process.
 
-use std::io;
+use std::io::{self, Seek};
 use std::os::unix::fs::FileExt;
 
 use nix::errno::Errno;
@@ -24,7 +24,10 @@ impl Machine {
         }
         let text = Buffers::of(thread, Sysno::write)?.gather(thread)?;
         match self.carry_out(thread, serde_json::from_slice(&text).or(Err(Errno::EINVAL))?) {
-            Ok(answer) => control.file.write_all_at(answer.as_bytes(), 0).map_err(errno)?,
+            Ok(answer) => {
+                let position = (&control.file).stream_position().map_err(errno)?;
+                control.file.write_all_at(answer.as_bytes(), position).map_err(errno)?;
+            }
             Err(error) => {
                 let order = String::from_utf8_lossy(&text);
                 return Ok(Action::Fail(Error::Failed(format!(

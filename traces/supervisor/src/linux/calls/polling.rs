@@ -143,7 +143,7 @@ impl Machine {
         descriptor: Rc<Descriptor>,
         event: i16,
     ) -> Answer {
-        if descriptor.is_socket() {
+        if descriptor.is_socket() && thread.progress.deadline.is_none() {
             let length = match event {
                 POLLIN => getsockopt(&descriptor.file, sockopt::ReceiveTimeout)?,
                 _ => getsockopt(&descriptor.file, sockopt::SendTimeout)?,
