@@ -31,9 +31,6 @@ const ACKNOWLEDGEMENT_WAIT: Duration = Duration::from_secs(2);
 /// Time in which a node that is cut off from the leader falls behind. Shorter than an election timeout.
 const LAG: Duration = Duration::from_millis(300);
 
-/// Largest drift of a faulty clock, in millionths.
-const MOST_DRIFT: i64 = 10_000;
-
 /// Number of losses that the note about a loss of power names for each node.
 const MOST_LOSSES: usize = 10;
 
@@ -58,7 +55,7 @@ impl FaultyNodes {
 
 /// A fault that has begun, and that is not written to the recording yet.
 pub(super) struct ActiveFault {
-    nodes: Vec<usize>,
+    pub(super) nodes: Vec<usize>,
     since: u64,
     /// What the fault of a network has broken.
     damage: Vec<Damage>,
@@ -97,11 +94,11 @@ pub(crate) struct FaultInjector<'a> {
     pub(super) server: &'a dyn Server,
     pub(super) cluster: &'a mut Cluster,
     setup: &'a Setup,
-    plan: &'a Plan,
+    pub(super) plan: &'a Plan,
     output: &'a Output,
     clock: Clock,
     faulty_nodes: &'a FaultyNodes,
-    steps: Vec<PlannedFault>,
+    pub(super) steps: Vec<PlannedFault>,
     /// For each node, the number of faults that keep it down.
     down: Vec<u32>,
     /// Time until which the nodes may still suffer from the last fault.
@@ -240,11 +237,12 @@ impl<'a> FaultInjector<'a> {
         if step.fault == Kind::Wipe {
             self.forget(&nodes);
         }
-        self.active[index] = Some(ActiveFault { nodes, since, damage, away: Vec::new(), note });
+        self.active[index] =
+            Some(ActiveFault { nodes: nodes.clone(), since, damage, away: Vec::new(), note });
         // The nodes are marked as faulty before the fault begins, so that clients can avoid them in time.
         self.mark();
         self.apply(index, true);
-        self.slow_disks();
+        self.adjust(index, &nodes);
     }
 
     /// Returns whether a client has just received the acknowledgement of a write.
@@ -300,7 +298,7 @@ impl<'a> FaultInjector<'a> {
         watch.say("");
         self.mark();
         self.recovered = now + RECOVERY;
-        self.slow_disks();
+        self.adjust(index, &nodes);
     }
 
     fn mark(&self) {
@@ -383,39 +381,10 @@ impl<'a> FaultInjector<'a> {
                 Fault::Basic(kind) => self.apply_to(kind, step.by_ms, node, &nodes, is_begin),
                 Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
                 Fault::Disconnect => drop(order(&Order::Disconnect(node))),
-                Fault::Stall => {
-                    let longest = self
-                        .in_force(index, node, is_begin)
-                        .filter_map(|one| self.steps[one].by_ms)
-                        .max();
-                    order(&Order::Stall(node, longest.unwrap_or(0)));
-                }
-                Fault::Clock => self.skew_clock(index, node, is_begin),
-                // `slow_disks` and the background load follow the active faults.
-                Fault::SlowDisk | Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
+                // `adjust` and the background load follow the active faults.
+                Fault::Stall | Fault::Clock | Fault::SlowDisk => {}
+                Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
             }
-        }
-    }
-
-    /// Returns the faults of the kind of `index` that a node has once this one has begun or ended.
-    fn in_force(&self, index: usize, node: usize, is_begin: bool) -> impl Iterator<Item = usize> {
-        (0..self.steps.len()).filter(move |other| {
-            self.steps[*other].fault == self.steps[index].fault
-                && (is_begin || *other != index)
-                && self.active[*other].as_ref().is_some_and(|active| active.nodes.contains(&node))
-        })
-    }
-
-    fn skew_clock(&mut self, index: usize, node: usize, is_begin: bool) {
-        let (mut jump, mut drift) = (0, 0);
-        for step in self.in_force(index, node, is_begin).map(|one| self.steps[one]) {
-            let mut random = stream(self.plan.seed ^ step.at_ms, 7000 + node as u64);
-            jump += step.by_ms.unwrap_or(0) as i64 * if random.bool() { 1 } else { -1 };
-            drift += random.i64(-MOST_DRIFT..=MOST_DRIFT);
-        }
-        order(&Order::Clock(node, jump, drift));
-        if is_begin {
-            self.note(index, node, &format!("is off by {jump:+} ms, and drifts by {drift:+} ppm"));
         }
     }
 
@@ -429,29 +398,10 @@ impl<'a> FaultInjector<'a> {
         self.note(index, node, &format!("lost {losses}"));
     }
 
-    fn note(&mut self, index: usize, node: usize, what: &str) {
+    pub(super) fn note(&mut self, index: usize, node: usize, what: &str) {
         if let Some(ActiveFault { note, .. }) = &mut self.active[index] {
             let separator = if note.is_empty() { "" } else { "; " };
             *note += &format!("{separator}{} {what}", Plan::node_name(node));
-        }
-    }
-
-    /// Gives each node the longest delay of its slow disks, also if it has just been restarted.
-    fn slow_disks(&mut self) {
-        for (node, process) in self.cluster.nodes.iter_mut().enumerate() {
-            let active = self
-                .active
-                .iter_mut()
-                .zip(&self.steps)
-                .filter_map(|(active, step)| Some((active.as_mut()?, step)));
-            let slow = active.filter(|(active, step)| {
-                step.fault == Fault::SlowDisk && active.nodes.contains(&node)
-            });
-            let slowest = slow.max_by_key(|(_, step)| step.by_ms);
-            let slowed = process.slow_down(slowest.as_ref().and_then(|(_, step)| step.by_ms));
-            if let (Err(why), Some((active, _))) = (slowed, slowest) {
-                active.note = format!("the disk could not be slowed down: {why}");
-            }
         }
     }
 

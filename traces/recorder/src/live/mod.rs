@@ -13,6 +13,7 @@ mod fault_injection;
 mod kept_logs;
 pub(crate) mod log;
 pub(crate) mod network;
+mod overlapping_faults;
 pub(crate) mod process;
 mod readmission;
 pub(crate) mod trial;
