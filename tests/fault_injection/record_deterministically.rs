@@ -172,6 +172,26 @@ fn no_edit_of_the_saved_file_causes_a_panic_or_a_violation() {
     assert_eq!(edited("environment", json!({"PATH": "/absent"})).0, 0);
 }
 
+#[test]
+#[ignore = "starts live servers"]
+fn most_operations_overlap_with_another() {
+    let (_, _, folder) = seeded("redis --nodes 1 --seconds 2 --rate 100 --faults none", &[]);
+    let all = &lines_of(folder.path(), "history.jsonl")[1..];
+    let overlaps =
+        all.windows(2).filter(|two| two[1]["invoke"].as_u64() < two[0]["return"].as_u64());
+    assert!((180..220).contains(&all.len()) && overlaps.count() > all.len() / 2);
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn thorough_the_speed_of_each_system_is_measured() {
+    let arguments = ["bench", "--deterministic", "--quick", "--format", "json"];
+    let (code, report) = json(&quorate(), &arguments);
+    let lines = report["lines"].as_array().unwrap();
+    assert!(code == 0 && lines.len() == 3, "{report}");
+    assert!(lines.iter().all(|line| line["speed"]["median"].as_f64() > Some(0.0)), "{report}");
+}
+
 fn descendants(pid: &str) -> Vec<PathBuf> {
     let folder = Path::new("/proc").join(pid);
     let threads = std::fs::read_dir(folder.join("task")).into_iter().flatten().flatten();

@@ -10,7 +10,7 @@ use super::{Clock, Server, Session, Setup};
 use crate::fault_schedule::moment;
 use crate::final_reads::{self, Reader};
 use crate::journal::Called;
-use crate::supervision::look_interval;
+use crate::supervision::{is_supervised, look_interval};
 use crate::transaction::{Reply, Task};
 use crate::workload::{Part, Workload, stream};
 use crate::{Call, Error, Fault, Outcome, Output, Plan, Request, RequestError, Sessions};
@@ -77,8 +77,11 @@ impl Client<'_> {
         let deletes = self.server.store().is_some()
             && (!output.watchers.is_empty() || plan.schedule.has(Fault::Compact));
         let mut next = random.u64(0..=interval);
-        while self.wait(next.min(end), &mut open) && clock.now() < end {
-            next = (next + interval / 2 + random.u64(0..=interval)).max(clock.now());
+        // Computing takes no virtual time, so operations overlap only if they begin together.
+        let beat = if is_supervised() { interval } else { 1 };
+        while self.wait(next.next_multiple_of(beat).min(end), &mut open) && clock.now() < end {
+            let earliest = clock.now() / beat * beat;
+            next = (next + interval / 2 + random.u64(0..=interval)).max(earliest);
             let preferred = self.choose(&mut random);
             let task = match Task::next(&mut workload, output.transactions, clock.now()) {
                 Task::Single(Request { key, call: Call::Write(_) })
