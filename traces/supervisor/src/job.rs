@@ -51,6 +51,8 @@ pub struct Report {
     pub processor_time: Duration,
     /// Number of times that a thread has stopped.
     pub stops: u64,
+    /// Whether a fault of a network or a disk, or a stall, has hit any call.
+    pub has_hindered: bool,
     /// For each virtual second in which a thread ran, a hash of the order of all calls until its end.
     pub digests: BTreeMap<u64, u64>,
     /// The programs, libraries and other files from outside the run that it has read.

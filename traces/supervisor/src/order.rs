@@ -36,8 +36,28 @@ pub enum Order {
     PowerLoss(usize),
     /// Makes everything on the disk of a node durable.
     Sync(usize),
+    /// Waits until a node is about to make so many calls of these kinds, but at most for so many milliseconds. If it
+    /// does, the answer is not empty, and the node stands still until this thread waits again.
+    Await(usize, Vec<Cue>, u32, u64),
+    /// Draws all further choices from another seed.
+    Reseed(u64),
     /// Passes a text to the caller of the run.
     Tell(String),
+}
+
+/// A kind of system call for which [`Order::Await`] waits.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Cue {
+    /// Any call at which a thread stops.
+    Call,
+    /// A write or a sync on the node's disk.
+    Disk,
+    /// A write to another file.
+    Log,
+    /// A write to a TCP connection with this node, or any datagram.
+    Message(usize),
 }
 
 impl Order {

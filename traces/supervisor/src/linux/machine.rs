@@ -20,6 +20,7 @@ use super::threads::{Process, Thread};
 use super::timers::Timer;
 use super::waiting::Waiting;
 use crate::job::{DIRECTORY, Error, Job, Report};
+use crate::order::Cue;
 
 const MOST_NODES: usize = 64;
 const MOST_REMARKS: usize = 20;
@@ -45,6 +46,16 @@ pub(super) struct SignalFile {
     pub mask: u64,
 }
 
+/// The state of an [`Order::Await`](crate::Order::Await).
+pub(super) struct Aim {
+    pub waiter: Pid,
+    pub node: usize,
+    pub cues: Vec<Cue>,
+    pub calls_left: u32,
+    /// Once no calls are left, the threads of the node that would run.
+    pub held: Vec<Pid>,
+}
+
 pub(super) struct Machine {
     pub now: Time,
     pub page: ClockPage,
@@ -65,6 +76,7 @@ pub(super) struct Machine {
     /// The outside, and then the nodes of the orders.
     pub nodes: Vec<Node>,
     pub network: Network,
+    pub aim: Option<Aim>,
     pub follows_disks: bool,
     /// The wall clock at the last write to each file.
     pub modified: FxHashMap<FileId, Time>,
@@ -104,6 +116,7 @@ impl Machine {
             timers: Vec::new(),
             signal_files: Vec::new(),
             network: Network::default(),
+            aim: None,
             follows_disks: job.follows_disks,
             modified: FxHashMap::default(),
             began: [image.mtime() as u64, image.mtime_nsec() as u64],

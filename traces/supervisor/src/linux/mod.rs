@@ -2,6 +2,7 @@
 //!
 //! `machine` holds the state of a run, `scheduler` gives threads their turns, and `calls` answers their system calls.
 
+mod aiming;
 mod calls;
 mod clocks;
 mod descriptors;

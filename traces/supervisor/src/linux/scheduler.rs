@@ -109,11 +109,14 @@ impl Machine {
         let Some(mut thread) = self.threads.remove(&tid) else { return Ok(()) };
         if let Some(held) = &mut self.process(thread.pid)?.paused {
             held.push(tid);
+        } else if let Some(aim) = self.met_aim(thread.node) {
+            aim.held.push(tid);
         } else {
             match self.turn(&mut thread)? {
                 End::Ready => self.ready.push(thread.tracee.tid),
                 End::Waits(wait) => {
                     thread.busy_calls = 0;
+                    self.release_aim(tid);
                     self.waiting.add(thread.tracee.tid, wait);
                 }
                 End::Gone => return Ok(()),
@@ -160,9 +163,10 @@ impl Machine {
                 thread.tracee.load()?;
                 (thread.next, thread.progress) = (Next::Attempt, Progress::default());
                 if let Some(length) = thread.stall.take() {
+                    self.report.has_hindered = true;
                     return Ok(Some(End::Waits(Wait::until(self.now + length))));
                 }
-                return Ok(is_last.then_some(End::Ready));
+                return Ok((self.meets_aim(thread) || is_last).then_some(End::Ready));
             }
             Stop::Cloned { is_vfork } => {
                 self.adopt_child(thread, is_vfork)?;

@@ -146,3 +146,27 @@ static void stalled(void) { spawn(tick), tick(NULL), assert(most_missed > 10); }
 static void fluent(void) { spawn(tick), tick(NULL), assert(most_missed < 4); }
 
 CASE(a_stall_holds_one_thread) { with_fault(stalled, fluent, "{\"stall\":[0,10]}", "{\"stall\":[0,0]}"); }
+
+static void work(void) {
+    mkdir("data", 0700);
+    int file = creat("data/file", 0600), log = creat("log", 0600), own = dial();
+    until(50), write(log, "a", 1);
+    until(100), write(own, "a", 1);
+    until(150), write(file, "a", 1), fsync(file), write(file, "b", 1);
+}
+
+static void serve_and_rest(void) { serve(), until(500); }
+
+static long stored(void) { return lseek(open("data/file", O_RDONLY), 0, SEEK_END); }
+
+CASE(a_node_stands_still_at_its_cue_until_the_next_wait) {
+    began = now();
+    start(1, serve_and_rest), start(0, work);
+    order("{\"await\":[0,[\"disk\"],1,25]}"), assert(is_at(25));
+    order("{\"await\":[0,[\"log\"],1,900]}"), assert(is_at(50));
+    order("{\"await\":[0,[{\"message\":1}],1,900]}"), assert(is_at(100));
+    order("{\"await\":[0,[\"disk\"],3,900]}"), assert(is_at(150));
+    for (int turn = 0; turn < 500; turn++) poll(NULL, 0, 0);
+    assert(stored() == 1);
+    rest(1), assert(stored() == 2);
+}

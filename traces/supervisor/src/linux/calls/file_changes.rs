@@ -108,6 +108,7 @@ impl Machine {
         );
         let is_synced =
             flags.contains(OFlag::O_DSYNC) || own & (libc::RWF_SYNC | libc::RWF_DSYNC) != 0;
+        self.report.has_hindered |= node.disk_delay > 0;
         let length = node.disk_delay + if is_synced { self.random.i64(SYNC_TIME) } else { 0 };
         if let Some(wait) = self.take(thread, length) {
             return Ok(wait);
@@ -165,6 +166,7 @@ impl Machine {
                 Some(vec![descriptor.id.1])
             }
         };
+        self.report.has_hindered |= self.nodes[thread.node].disk_delay > 0;
         let length = self.nodes[thread.node].disk_delay + self.random.i64(SYNC_TIME);
         if let Some(wait) = self.take(thread, length) {
             return Ok(wait);

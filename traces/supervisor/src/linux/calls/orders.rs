@@ -11,7 +11,7 @@ use super::buffers::Buffers;
 use crate::job::{Error, Event};
 use crate::linux::clocks::{MILLISECOND, Time};
 use crate::linux::descriptors::{Descriptor, errno};
-use crate::linux::machine::Machine;
+use crate::linux::machine::{Aim, Machine};
 use crate::linux::network::OUTSIDE;
 use crate::linux::threads::Thread;
 use crate::linux::{outside, procfs};
@@ -23,7 +23,23 @@ impl Machine {
             return Err(Errno::EPERM);
         }
         let text = Buffers::of(thread, Sysno::write)?.gather(thread)?;
-        match self.carry_out(thread, serde_json::from_slice(&text).or(Err(Errno::EINVAL))?) {
+        let order = serde_json::from_slice(&text).or(Err(Errno::EINVAL))?;
+        // This order is carried out at the second attempt, after its wait.
+        if let (Order::Await(node, cues, calls, patience), None) =
+            (&order, thread.progress.deadline)
+        {
+            self.replace_aim(Some(Aim {
+                waiter: thread.tracee.tid,
+                node: node.saturating_add(1),
+                cues: cues.clone(),
+                calls_left: (*calls).max(1),
+                held: Vec::new(),
+            }));
+            if let Some(wait) = self.take(thread, length(*patience)) {
+                return Ok(wait);
+            }
+        }
+        match self.carry_out(thread, order) {
             Ok(answer) => {
                 let position = (&control.file).stream_position().map_err(errno)?;
                 control.file.write_all_at(answer.as_bytes(), position).map_err(errno)?;
@@ -45,7 +61,6 @@ impl Machine {
                 .then(|| node + 1)
                 .ok_or_else(|| io::Error::other("there is no such node"))
         };
-        let length = |milliseconds: u64| milliseconds.min(1 << 36) as Time * MILLISECOND;
         match order {
             Order::Start(node, directory) => {
                 thread.node_of_child = Some(place(node)?);
@@ -72,6 +87,14 @@ impl Machine {
                 return Ok(node.disk.lose_power(&mut node.luck)?.join("\n"));
             }
             Order::Sync(node) => self.nodes[place(node)?].disk.sync(|_| true),
+            Order::Await(node, ..) if self.met_aim(place(node)?).is_some() => {
+                return Ok("met".to_owned());
+            }
+            Order::Await(..) => self.replace_aim(None),
+            Order::Reseed(seed) => {
+                self.random.seed(seed);
+                self.nodes.iter_mut().for_each(|node| node.luck = self.random.fork());
+            }
             Order::Tell(text) => {
                 outside::tell(&Event::Told(text));
                 return Ok(if outside::is_stop_requested() { STOP } else { "" }.to_owned());
@@ -86,6 +109,7 @@ impl Machine {
                 let socket = self.descriptor(pid, number as u64)?;
                 if self.network.peer(&socket).is_some_and(|peer| peer != node && peer != OUTSIDE) {
                     self.network.discard(&socket);
+                    self.report.has_hindered = true;
                 }
             }
         }
@@ -104,4 +128,8 @@ impl Machine {
             }
         }
     }
+}
+
+fn length(milliseconds: u64) -> Time {
+    milliseconds.min(1 << 36) as Time * MILLISECOND
 }

@@ -74,6 +74,7 @@ impl Machine {
         socket: &Rc<Descriptor>,
         link: Link,
     ) -> Answer {
+        self.report.has_hindered = true;
         loop {
             let bytes = match call {
                 Sysno::sendfile => self.take_from_file(thread)?,
@@ -137,6 +138,7 @@ impl Machine {
             (_, 0, _) => return Ok(Action::Pass),
             _ => self.network.hold(socket, link, Message::Datagram(bytes, to), self.now),
         }
+        self.report.has_hindered = true;
         sent(thread, call, count)
     }
 }

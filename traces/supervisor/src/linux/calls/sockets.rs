@@ -79,6 +79,7 @@ impl Machine {
             if self.network.cuts.contains(&(own, other))
                 || self.network.cuts.contains(&(other, own))
             {
+                self.report.has_hindered = true;
                 return Err(Errno::EHOSTUNREACH);
             }
             socket.peer.set(Some(other));

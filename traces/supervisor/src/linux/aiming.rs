@@ -1,0 +1,60 @@
+//! Stops a node amid its work, so that a fault can fall there. In virtual time, a node is idle at nearly every moment.
+
+use nix::unistd::Pid;
+use syscalls::Sysno;
+
+use super::descriptors::Kind;
+use super::machine::{Aim, Machine};
+use super::threads::Thread;
+use crate::order::Cue;
+
+impl Machine {
+    /// Counts the call before which a thread stands. Returns whether its node has to stand still now.
+    pub fn meets_aim(&mut self, thread: &Thread) -> bool {
+        let Some(mut aim) = self.aim.take_if(|aim| aim.node == thread.node) else { return false };
+        aim.calls_left -= u32::from(aim.cues.iter().any(|cue| self.is_cue(*cue, thread)));
+        let is_met = aim.calls_left == 0;
+        if is_met {
+            self.wake(aim.waiter);
+        }
+        self.aim = Some(aim);
+        is_met
+    }
+
+    fn is_cue(&mut self, cue: Cue, thread: &Thread) -> bool {
+        use Sysno::*;
+        match (cue, Sysno::new(thread.tracee.registers.number())) {
+            (Cue::Call, _) | (Cue::Disk, Some(msync)) => return true,
+            (_, Some(write | writev | pwrite64 | pwritev | pwritev2 | fsync | fdatasync)) => {}
+            (_, Some(sendto | sendmsg | sendmmsg)) => {}
+            _ => return false,
+        }
+        let Ok(file) = self.descriptor(thread.pid, thread.arguments()[0]) else { return false };
+        let is_on_disk = self.nodes[thread.node].disk.has(&file.path);
+        match (cue, file.kind) {
+            (Cue::Disk, Kind::File) => is_on_disk,
+            (Cue::Log, Kind::File) => !is_on_disk,
+            (Cue::Message(_), Kind::Udp) => true,
+            (Cue::Message(node), Kind::Tcp) => self.network.peer(&file) == node.checked_add(1),
+            _ => false,
+        }
+    }
+
+    /// Returns the aim, if the node has met it and so stands still.
+    pub fn met_aim(&mut self, node: usize) -> Option<&mut Aim> {
+        self.aim.as_mut().filter(|aim| aim.node == node && aim.calls_left == 0)
+    }
+
+    /// Lets a node go on if it stands still for this thread.
+    pub fn release_aim(&mut self, waiter: Pid) {
+        if self.aim.as_ref().is_some_and(|aim| aim.waiter == waiter && aim.calls_left == 0) {
+            self.replace_aim(None);
+        }
+    }
+
+    pub fn replace_aim(&mut self, new: Option<Aim>) {
+        if let Some(old) = std::mem::replace(&mut self.aim, new) {
+            self.ready.extend(old.held);
+        }
+    }
+}
