@@ -76,11 +76,12 @@ pub use lines::location::Location;
 pub use lines::spool::Place;
 pub use logs::Stop;
 pub use logs::{Format, Logs, Mistake, Versions};
-pub use protocols::PROTOCOLS;
+pub use protocols::{PROTOCOLS, alarm_in};
 pub use registry::{Found, Listed, Options};
 pub use report::{
     Action, Commit, Coverage, Excerpt, Exposed, Knowledge, NearStep, Quote, Refusal, Report,
     ServerReport, ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
 };
+pub use text_logs::crash_in;
 pub use validation::protocol::{Mismatch, Passage, Protocol, Run, Setup, Stage, Usage};
 pub use validation::search::Flaws;

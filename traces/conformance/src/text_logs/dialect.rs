@@ -10,7 +10,7 @@ use super::{Marks, Sentence, wrappers};
 use crate::input::timestamps;
 use crate::lines::glossary::{Glossary, Id};
 use crate::lines::observation::{Kind, NOBODY, Observation};
-use crate::lines::trouble::Weight;
+use crate::lines::trouble::{Problem, Weight};
 
 /// Words that mark a sentence, and the function that reads it. The search is fastest if the words begin unusually.
 pub(crate) type Rule = (&'static str, fn(&mut Sentence<'_>) -> Option<Observation>);
@@ -79,7 +79,7 @@ impl Dialect {
         text.lines().filter(|line| self.searcher().find(line.as_bytes(), 0).is_some()).any(|line| {
             let mut said = Vec::new();
             self.parse(&wrappers::ordered(line), glossary, &mut said, &Cell::default());
-            said.iter().any(|seen| seen.kind != Kind::Stops) || self.is_alarm(line)
+            said.iter().any(|seen| seen.kind != Kind::Stops) || self.alarm(line).is_some()
         })
     }
 
@@ -87,13 +87,14 @@ impl Dialect {
         let mut alarms =
             self.complaints.iter().filter(|(_, problem)| problem.weight == Weight::Alarm);
         alarms.any(|(words, _)| text.contains(words[0]))
-            && text.lines().any(|line| self.is_alarm(line))
+            && text.lines().any(|line| self.alarm(line).is_some())
     }
 
     /// A history may have the same words in the error of an operation, but has no time of day.
-    fn is_alarm(&self, line: &str) -> bool {
-        troubles::complaint(self.complaints, line).is_some_and(|one| one.weight == Weight::Alarm)
-            && (timestamps::of_line(line, line.len()).is_some() || troubles::is_crash(line))
+    pub(crate) fn alarm(&self, line: &str) -> Option<&'static Problem> {
+        troubles::complaint(self.complaints, line)
+            .filter(|one| one.weight == Weight::Alarm)
+            .filter(|_| timestamps::of_line(line, line.len()).is_some() || troubles::is_crash(line))
     }
 
     /// Puts what the first sentence of a line shows into `said`, and returns the position of the sentence.

@@ -36,6 +36,7 @@ pub(crate) use dialect::{Dialect, Rule};
 pub(crate) use scanning::Marks;
 pub(crate) use sentence::Sentence;
 pub(crate) use troubles::Complaint;
+pub use troubles::crash_in;
 
 impl Dialect {
     /// Reads files, and calls `translate` to make the lines of the protocol for each cluster in them.

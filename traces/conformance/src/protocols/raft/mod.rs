@@ -8,7 +8,7 @@
 mod coverage;
 mod effects;
 mod entries;
-mod formats;
+pub(super) mod formats;
 mod goal;
 mod help;
 mod kernel;

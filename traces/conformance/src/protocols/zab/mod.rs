@@ -4,7 +4,7 @@
 //! what may be delivered, and on `goal.rs`, which says what a line means. `proposals.rs` and `help.rs` only suggest
 //! steps. The election is not judged: the model lets any server try to lead, and is safe nevertheless.
 
-mod formats;
+pub(super) mod formats;
 mod goal;
 mod handlers;
 mod help;

@@ -23,6 +23,7 @@ use super::observations::{with_votes, without_votes};
 use super::survey::Shows;
 use crate::event_lines;
 use crate::logs::Format;
+use crate::text_logs::Dialect;
 
 pub(super) const FORMATS: &[Format<Line>] = &[
     Format {
@@ -109,3 +110,6 @@ pub(super) fn marks() -> Vec<&'static str> {
         .chain([event_lines::MARK])
         .collect()
 }
+
+pub(in crate::protocols) static DIALECTS: [&Dialect; 4] =
+    [&etcd_log::DIALECT, &hashicorp_log::DIALECT, &kraft_log::DIALECT, &tikv_log::DIALECT];

@@ -9,6 +9,7 @@ mod zookeeper_log;
 use super::line::Line;
 use crate::event_lines;
 use crate::logs::{Format, Versions};
+use crate::text_logs::Dialect;
 
 /// Ties no version to an entry, because ZooKeeper's clients see the versions of single nodes.
 const NO_VERSIONS: Option<Versions> = Some(|_| Ok(Vec::new()));
@@ -42,3 +43,5 @@ pub(super) const FORMATS: &[Format<Line>] = &[
 pub(super) fn marks() -> Vec<&'static str> {
     zookeeper_log::DIALECT.marks().chain([event_lines::MARK]).collect()
 }
+
+pub(in crate::protocols) static DIALECTS: [&Dialect; 1] = [&zookeeper_log::DIALECT];
