@@ -9,16 +9,19 @@ use recorder::{Demonstration, Fault, Program, System};
 
 use super::JudgingArgs;
 use super::credentials::CredentialArgs;
-use super::shared::OutputArg;
+use super::shared::{OutputArg, ThreadsArg};
 use crate::runtime::command_context::Systems;
 
 /// Options of `validate` that only the files of other tools need.
 const HIDDEN: [&str; 7] =
     ["input_format", "nil_read", "failed_cas", "put_returns", "op_numbers", "keys", "clock"];
 
+const TIME_LIMIT: &str =
+    "Stop a search after this time, or else the check [default: a minute for each check]";
+
 #[derive(Clone, Debug, Args)]
 #[command(mut_args(|arg| if HIDDEN.contains(&arg.get_id().as_str()) { arg.hide(true) } else { arg }))]
-#[command(mut_arg("time_limit", |arg| arg.help("Stop checking after this time [default: a minute]")))]
+#[command(mut_arg("time_limit", |arg| arg.help(TIME_LIMIT)))]
 pub(crate) struct RecordArgs {
     /// The system to record, one of those listed below
     #[arg(required_unless_present_any = ["demonstrations", "cost"])]
@@ -61,7 +64,8 @@ pub(crate) struct RecordArgs {
     /// nodes without a fault [default: pinned]
     #[arg(long, value_name = "SESSIONS")]
     pub(crate) sessions: Option<String>,
-    /// The directory for the recording, which must be empty or not exist [default: recording-SYSTEM-SEED]
+    /// The directory for the recording, which must be empty or not exist [default: recording-SYSTEM-SEED, or
+    /// search-SYSTEM-SEED]
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) out: Option<PathBuf>,
     /// Seed for everything that is random, such as the times of faults
@@ -96,9 +100,13 @@ pub(crate) struct RecordArgs {
     /// Shell command that ends a fault of the kind `command`
     #[arg(long, value_name = "COMMAND")]
     pub(crate) heal_command: Option<String>,
-    /// For the system `command`: shell command that runs one node, so that all kinds of faults are possible
+    /// Shell command that runs one node of your own server: for the system `command`, or for etcd or redis if it speaks
+    /// their protocol
     #[arg(long, value_name = "COMMAND", conflicts_with = "endpoints")]
     pub(crate) node_command: Option<String>,
+    /// Shell command that makes one cluster of these nodes, once all of them listen
+    #[arg(long, value_name = "COMMAND", conflicts_with = "endpoints")]
+    pub(crate) join_command: Option<String>,
     /// Let the nodes use this port and the following ones [default: any free ports]
     #[arg(long, value_name = "PORT")]
     pub(crate) base_port: Option<u16>,
@@ -124,8 +132,31 @@ pub(crate) struct RecordArgs {
     pub(crate) client: Vec<OsString>,
     #[command(flatten)]
     pub(crate) credentials: CredentialArgs,
-    #[command(flatten, next_help_heading = "With --validate")]
+    #[command(flatten, next_help_heading = "Search")]
+    pub(crate) search: ClusterSearchArgs,
+    #[command(flatten, next_help_heading = "With --validate or --search")]
     pub(crate) judging: JudgingArgs,
+}
+
+#[derive(Clone, Debug, Args)]
+#[command(mut_arg("threads", |arg| arg.requires("search").help("Runs at the same time [default: one per core]")))]
+pub(crate) struct ClusterSearchArgs {
+    /// Search for bugs: make many deterministic runs, check each, and shrink what fails. Each run draws its faults, and
+    /// all else that no option sets
+    #[arg(id = "search", long = "search")]
+    #[arg(conflicts_with_all = ["endpoints", "demonstrations", "cost", "CredentialArgs", "witness"])]
+    pub(crate) is_wanted: bool,
+    /// Number of runs [default: 100, or as many as --time-limit allows]
+    #[arg(long, value_name = "N", requires = "search", value_parser = clap::value_parser!(u64).range(1..))]
+    pub(crate) runs: Option<u64>,
+    /// Go on after a finding, and list each distinct one once
+    #[arg(long, requires = "search")]
+    pub(crate) keep_going: bool,
+    /// Pass over the findings with these names, separated by commas. `abort` and `alarm` stand for all of their kind
+    #[arg(long, value_name = "FINDINGS", value_delimiter = ',', requires = "search")]
+    pub(crate) skip: Vec<String>,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
 }
 
 impl RecordArgs {
@@ -188,6 +219,7 @@ pub(super) fn examples() -> Vec<String> {
     }
     examples.push("etcd --faults pause,kill,partition --reads linearizable --out run".to_owned());
     examples.push("etcd --deterministic --seed 7 --faults power-loss,stall --validate".to_owned());
+    examples.push("etcd --search --keep-going".to_owned());
     examples.push("zookeeper --demo paused-leader --out run --validate".to_owned());
     examples.push(
         "etcd --endpoints https://etcd-1.example:2379 --cacert ca.pem --user tester".to_owned(),

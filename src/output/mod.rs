@@ -3,6 +3,8 @@
 
 pub(crate) mod check;
 pub(crate) mod check_outcome;
+#[cfg(feature = "record")]
+pub(crate) mod cluster_search;
 pub(crate) mod compare;
 pub(crate) mod counterexample;
 pub(crate) mod drive;

@@ -18,7 +18,7 @@ use crate::runtime::command_context::Context;
 use crate::runtime::error::Failure;
 
 /// What no deterministic run can show.
-const NOT_EXPLORED: [&str; 2] = ["races between two system calls", "several processors"];
+pub(super) const NOT_EXPLORED: [&str; 2] = ["races between two system calls", "several processors"];
 
 /// A completed recording, with everything that its report needs.
 pub(crate) struct RecordReport<'a> {

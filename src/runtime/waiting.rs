@@ -33,6 +33,14 @@ pub(crate) fn why_over() -> Option<&'static str> {
         .or(is_late.then_some("--time-limit was reached"))
 }
 
+/// Shortens a time to what `--time-limit` leaves.
+#[cfg(feature = "record")]
+pub(crate) fn at_most(time: Duration) -> Duration {
+    DEADLINE
+        .get()
+        .map_or(time, |deadline| time.min(deadline.saturating_duration_since(Instant::now())))
+}
+
 /// Returns the failure of a command that must not wait any longer for `what`.
 pub(crate) fn given_up(what: impl std::fmt::Display) -> Option<Failure> {
     why_over().map(|why| {

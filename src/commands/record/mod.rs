@@ -5,6 +5,7 @@ pub(crate) mod demonstration_runs;
 mod plan;
 mod progress;
 pub(crate) mod replay;
+mod search;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -26,7 +27,8 @@ use crate::runtime::interrupt;
 const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
 
 pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure> {
-    if args.judging != JudgingArgs::default() && (!args.validate || args.demonstrations.is_some()) {
+    let is_judged = args.validate || args.search.is_wanted;
+    if args.judging != JudgingArgs::default() && (!is_judged || args.demonstrations.is_some()) {
         let message = "the options of `validate` need --validate, and a single recording";
         let hint =
             args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
@@ -38,15 +40,9 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
     let program = Program::new(args.client.clone(), args.node_command.clone());
     let systems = all_systems(context.systems, &program);
     let system = args.system.as_deref().map(|name| named(&systems, name)).transpose()?;
-    if system.is_none_or(|system| system.name() != program.name())
-        && (args.node_command.is_some() || !args.client.is_empty())
-    {
-        return Err(Failure::new(
-            Kind::Usage,
-            "--node-command and a client after -- are only for the system `command`",
-        ));
-    }
+    check_own_servers(args, system)?;
     match (args.demonstrations, system) {
+        (None, Some(system)) if args.search.is_wanted => search::run(context, args, system),
         (None, Some(system)) => record(context, args, system),
         (times, _) => {
             let systems = system.map_or(systems, |system| vec![system]);
@@ -59,6 +55,27 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
             )
         }
     }
+}
+
+fn check_own_servers(args: &RecordArgs, system: Option<&dyn System>) -> Result<(), Failure> {
+    let has_nodes = args.node_command.is_some();
+    let message = if !args.client.is_empty()
+        && args.system.as_deref() != Some(Program::default().name())
+    {
+        "a client after -- is only for the system `command`"
+    } else if has_nodes && !system.is_some_and(System::takes_own_servers) {
+        "--node-command is only for the system `command`, and for the protocols of etcd and redis"
+    } else if has_nodes && !args.set.is_empty() {
+        "--set does not reach the servers of --node-command; put their settings into that command"
+    } else if args.join_command.is_some()
+        && !has_nodes
+        && system.and_then(System::node_command).is_none()
+    {
+        "--join-command needs --node-command"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::new(Kind::Usage, message))
 }
 
 /// Returns a watch that the first Ctrl-C stops, as it stops `judging`.
@@ -89,8 +106,8 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let mut teller = teller?;
     let watch = watch_until_ctrl_c(Arc::clone(&judging.attention))?;
     let run: Box<dyn FnOnce() -> _> = if args.deterministic {
-        let (recipe, directory, watch) =
-            (plan::prepare_recipe(system, &plan, args, &directory)?, &directory, &watch);
+        let (recipe, directory, watch) = (plan::recipe(system, &plan, args)?, &directory, &watch);
+        recipe.prepare(system, directory)?;
         Box::new(move || recipe.record(directory, watch).map(|(all, run)| (all, Some(run))))
     } else {
         let prepared =

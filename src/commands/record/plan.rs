@@ -5,10 +5,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use models::registry::NETWORKS;
-use recorder::seeded::Recipe;
+use recorder::seeded::{Choice, Recipe, Space};
 use recorder::{
-    Demonstration, Fault, Kind, Object, Plan, Prepared, PublishedBug, ReadMode, RepeatedFault,
-    Schedule, Sessions, System, TRANSACTIONS, Target, Watcher,
+    Demonstration, Fault, Kind, Object, OwnServers, Plan, Prepared, PublishedBug, ReadMode,
+    RepeatedFault, Schedule, Sessions, System, TRANSACTIONS, Target, Watcher,
 };
 
 use super::unknown;
@@ -42,31 +42,74 @@ pub(super) fn prepare<'a>(
     directory: &Path,
 ) -> Result<Prepared<'a>, Failure> {
     let (watchers, settings) = (watchers(system, args)?, settings(system, args)?);
-    let prepare = if has_transactions(system, args) {
-        recorder::prepare_transactions
-    } else {
-        recorder::prepare
-    };
-    Ok(prepare(system, plan, directory)?.with_watchers(watchers).with_settings(settings))
+    let prepared = recorder::prepare_with(system, plan, directory, own_servers(system, args))?;
+    Ok(prepared
+        .with_transactions(has_transactions(system, args))
+        .with_watchers(watchers)
+        .with_settings(settings))
 }
 
-/// Like [`prepare`], for `--deterministic`.
-pub(super) fn prepare_recipe(
+fn own_servers(system: &dyn System, args: &RecordArgs) -> OwnServers {
+    let is_built_in = recorder::SYSTEMS.iter().any(|known| known.name() == system.name());
+    let mut own = OwnServers::default();
+    own.node_command.clone_from(&args.node_command);
+    own.join_command.clone_from(&args.join_command);
+    own.clients_move = (args.node_command.is_some() || !is_built_in)
+        && args.sessions.is_none()
+        && args.demo.is_none();
+    own
+}
+
+/// Returns all that decides a deterministic run.
+pub(super) fn recipe(
     system: &dyn System,
     plan: &Plan,
     args: &RecordArgs,
-    directory: &Path,
 ) -> Result<Recipe, Failure> {
     let mut recipe = Recipe::new(system, plan);
     recipe.transactions = has_transactions(system, args);
     (recipe.watchers, recipe.settings) = (watchers(system, args)?, settings(system, args)?);
-    recipe.node_command.clone_from(&args.node_command);
+    recipe.own = own_servers(system, args);
     let client: Option<_> =
         args.client.iter().map(|word| word.to_str().map(str::to_owned)).collect();
     recipe.client =
         client.ok_or_else(|| usage("--deterministic needs a client whose command is UTF-8"))?;
-    recipe.prepare(system, directory)?;
     Ok(recipe)
+}
+
+/// Returns the runs of `--search`. A demonstration or a bug leaves it only the seeds to draw.
+pub(super) fn space<'a>(
+    system: &'a dyn System,
+    args: &RecordArgs,
+    recipe: Recipe,
+) -> Result<Space<'a>, Failure> {
+    let has_schedule = args.schedule.is_some() || args.network.is_some();
+    let choices = [
+        (Choice::Nodes, args.nodes.is_some() || has_schedule),
+        (Choice::Seconds, args.seconds.is_some()),
+        (Choice::Rate, args.rate.is_some()),
+        (Choice::Clients, args.clients.is_some()),
+        (
+            Choice::Reads,
+            args.reads.is_some() || args.sessions.as_deref() == Some(Sessions::Split.name()),
+        ),
+        (Choice::Object, args.object.is_some()),
+        (Choice::Sessions, args.sessions.is_some()),
+        (Choice::Timeout, args.timeout.is_some()),
+        (Choice::Watchers, !args.watch.is_empty()),
+        (Choice::Settings, false),
+        (Choice::Schedule, has_schedule),
+    ];
+    let is_ready_made = args.demo.is_some() || args.bug.is_some();
+    let mut space = Space::new(system, recipe);
+    space.fixed.extend(
+        choices.iter().filter(|(_, is_set)| *is_set || is_ready_made).map(|(choice, _)| choice),
+    );
+    space.target = args.target.as_deref().map(str::parse).transpose().map_err(usage)?;
+    if !args.faults.is_empty() {
+        space.faults = fault_kinds(system, args)?;
+    }
+    Ok(space)
 }
 
 /// Returns the bug of a release that `--demo` names, if it names one.
@@ -163,7 +206,7 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         // An impossible fault must not be reported as one that needs a longer recording.
         left_out.iter().try_for_each(|fault| check_fault(system, &plan, *fault))?;
     }
-    if !args.deterministic {
+    if !args.deterministic && !args.search.is_wanted {
         left_out.iter().try_for_each(|fault| fault.check_in_real_time())?;
     }
     // Checks the addresses now, so that nobody types a password in vain.

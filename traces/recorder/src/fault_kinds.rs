@@ -86,6 +86,22 @@ pub enum Fault {
     PowerLoss,
 }
 
+/// The moment for which a fault waits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Aim {
+    /// Between two of the node's next calls.
+    Busy,
+    /// While one of its next writes or syncs hangs.
+    Unsynced,
+    /// Shortly after it has logged a line, as servers do when they begin rare work.
+    Event,
+    /// While another node has a fault, shortly after it has turned to its disk or to the remaining nodes.
+    Election,
+    /// Amid its first changes after its last fault.
+    Recovery,
+}
+
 /// The faults that only the supervisor can cause.
 const SUPERVISED: [Fault; 4] = [Fault::Disconnect, Fault::Stall, Fault::Clock, Fault::PowerLoss];
 
@@ -140,6 +156,31 @@ impl Fault {
     /// Whether the fault ends a process, and keeps its disk.
     pub(crate) fn is_kill(self) -> bool {
         matches!(self, Fault::Basic(Kind::Kill) | Fault::KillAfterAck | Fault::PowerLoss)
+    }
+
+    /// Whether the fault hits only the messages between nodes.
+    pub(crate) fn is_of_network(self) -> bool {
+        use Kind::{Deaf, Delay, Mute, Partition};
+        matches!(
+            self,
+            Fault::Basic(Partition | Mute | Deaf | Delay) | Fault::Disconnect | Fault::Network(_)
+        )
+    }
+
+    /// Whether the fault has an effect only if the supervisor hinders a call by it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn can_miss(self) -> bool {
+        self.is_of_network() || matches!(self, Fault::SlowDisk | Fault::Stall)
+    }
+
+    /// Whether the fault makes sense in a cluster of this size.
+    pub(crate) fn fits(self, nodes: usize) -> bool {
+        match self {
+            Fault::Network(links) => links.fits(nodes),
+            Fault::Basic(Kind::Wipe) => nodes > 2,
+            _ => nodes > 1 || !self.is_of_network(),
+        }
     }
 
     /// Returns the milliseconds from which `by_ms` is drawn, if the fault needs that field.

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::fault_kinds::Aim;
 use crate::{Error, Fault, Kind};
 
 /// Version of the file format of schedules.
@@ -114,11 +115,13 @@ pub struct PlannedFault {
     /// Delay of each message or of each write to a slow disk, the longest stall, or the jump of a clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) by_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) aim: Option<Aim>,
 }
 
 impl From<&Step> for PlannedFault {
     fn from(&Step { at_ms, for_ms, fault, target, by_ms }: &Step) -> PlannedFault {
-        PlannedFault { at_ms, for_ms, fault: Fault::Basic(fault), target, by_ms }
+        PlannedFault { at_ms, for_ms, fault: Fault::Basic(fault), target, by_ms, aim: None }
     }
 }
 
@@ -154,6 +157,13 @@ impl PlannedFault {
         let is_guess = self.needs_leader() && leader.is_none();
         let guess = if is_guess { " (a random node, because no leader is known)" } else { "" };
         format!("{}  {fault} {}{by} for {length:.1} s{guess}", moment(at), named(nodes))
+    }
+
+    pub(crate) fn check_in_real_time(&self) -> Result<(), Error> {
+        match self.aim {
+            Some(_) => Err(Error::Plan("a fault with an `aim` needs --deterministic".to_owned())),
+            None => self.fault.check_in_real_time(),
+        }
     }
 
     /// Whether the nodes that this fault hits depend on which node is the leader.
@@ -216,7 +226,7 @@ impl RepeatedFault {
 #[serde(from = "Saved", into = "Saved")]
 pub struct Schedule {
     schema: u32,
-    /// The faults that have a [`Kind`], in any order. [`Schedule::faults`] also has the others.
+    /// The faults that have a [`Kind`] and no aim, in any order. [`Schedule::faults`] also has the others.
     pub steps: Vec<Step>,
     further: Vec<PlannedFault>,
 }
@@ -254,7 +264,14 @@ impl Schedule {
 
     pub(crate) fn add(&mut self, planned: PlannedFault) {
         match planned {
-            PlannedFault { at_ms, for_ms, fault: Fault::Basic(fault), target, by_ms } => {
+            PlannedFault {
+                at_ms,
+                for_ms,
+                fault: Fault::Basic(fault),
+                target,
+                by_ms,
+                aim: None,
+            } => {
                 self.steps.push(Step { at_ms, for_ms, fault, target, by_ms });
             }
             _ => self.further.push(planned),

@@ -20,6 +20,11 @@ pub(crate) trait Reader {
 
     /// Calls and records an operation. Lets some time pass before it returns an error.
     fn attempt(&mut self, task: Task) -> Result<Reply, String>;
+
+    /// Whether another node has answered, in a cluster where only the leader does.
+    fn is_needless(&self) -> bool {
+        false
+    }
 }
 
 /// Whether the recording has run as planned, so that final reads follow.
@@ -69,7 +74,10 @@ fn until_answered(
     let until = recovered.max(reader.now() + PATIENCE);
     for attempts in (1_u64..).take_while(|_| !output.watch.is_stopped()) {
         let reply = reader.attempt(task);
-        if reply.is_ok() || attempts >= LEAST_ATTEMPTS && reader.now() > until {
+        if reply.is_ok()
+            || reader.is_needless()
+            || attempts >= LEAST_ATTEMPTS && reader.now() > until
+        {
             return reply;
         }
     }

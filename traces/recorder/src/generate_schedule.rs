@@ -121,10 +121,10 @@ impl Schedule {
             let chosen = if is_minority { Target::Minority } else { chosen };
             let by_ms = fault.amounts().map(|amounts| random.u64(amounts));
             let target = target.unwrap_or(chosen);
-            schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms });
+            schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms, aim: None });
             if let Some(&fault) = kill {
                 let (at_ms, for_ms) = (at_ms + for_ms / 2, for_ms - for_ms / 2);
-                schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms: None });
+                schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms: None, aim: None });
             }
             at_ms += for_ms + random.u64(pace.gap.0..=pace.gap.1);
         }
@@ -135,7 +135,14 @@ impl Schedule {
     pub fn add_lasting(&mut self, fault: Fault, target: Option<Target>, duration: Duration) {
         let (tenth, target) =
             (duration.as_millis() as u64 / 10, target.unwrap_or(usual_target(fault)));
-        self.add(PlannedFault { at_ms: tenth, for_ms: 8 * tenth, fault, target, by_ms: None });
+        self.add(PlannedFault {
+            at_ms: tenth,
+            for_ms: 8 * tenth,
+            fault,
+            target,
+            by_ms: None,
+            aim: None,
+        });
     }
 }
 

@@ -67,6 +67,7 @@ mod supervision;
 mod system;
 mod systems;
 mod transaction;
+mod variations;
 mod watchers;
 mod workload;
 
@@ -83,10 +84,11 @@ pub use progress::{Counts, FinalReads, Watch};
 pub use recording_cost::{ClockCost, Cost, RecordCost, cost};
 pub use request_error::RequestError;
 pub use run_json::{RUN, Recorded, RecordedCluster};
-pub use run_recording::{Prepared, SCHEDULE, prepare, prepare_transactions, record};
-pub use system::{Bug, Defaults, Demonstration, Output, PublishedBug, System, nearest};
+pub use run_recording::{Prepared, SCHEDULE, prepare, prepare_transactions, prepare_with, record};
+pub use system::{Bug, Defaults, Demonstration, Output, Promises, PublishedBug, System, nearest};
 pub use systems::SYSTEMS;
 pub use transaction::{TRANSACTIONS, TransactionKeys};
+pub use variations::OwnServers;
 pub use watchers::Watcher;
 pub use workload::{Call, Outcome, Request, Returned};
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, OnceLock};
+use std::time::Instant;
 
 use crate::Error;
 
@@ -29,6 +30,9 @@ pub struct Watch {
     /// Number of writes that have succeeded.
     pub(crate) acknowledged: AtomicU64,
     pub(crate) final_reads: OnceLock<FinalReads>,
+    /// The moment at which the history has the time 0.
+    pub(crate) zero: OnceLock<Instant>,
+    writer: Mutex<Option<usize>>,
     /// The first file that could not be written, with the problem.
     failed_write: OnceLock<(PathBuf, String)>,
 }
@@ -69,7 +73,7 @@ pub struct Counts {
 /// The progress of a recording, on its way to the [`Watch`] of another process.
 #[derive(serde::Serialize, serde::Deserialize)]
 pub(crate) struct Snapshot {
-    numbers: [u64; 6],
+    numbers: [u64; 7],
     now: String,
     news: Vec<String>,
     most_common_error: Option<String>,
@@ -77,8 +81,16 @@ pub(crate) struct Snapshot {
 }
 
 impl Watch {
-    fn numbers(&self) -> [&AtomicU64; 6] {
-        [&self.ok, &self.failed, &self.pending, &self.faults, &self.refused, &self.elapsed]
+    fn numbers(&self) -> [&AtomicU64; 7] {
+        [
+            &self.ok,
+            &self.failed,
+            &self.pending,
+            &self.faults,
+            &self.refused,
+            &self.elapsed,
+            &self.acknowledged,
+        ]
     }
 
     pub(crate) fn snapshot(&self) -> Snapshot {
@@ -120,6 +132,12 @@ impl Watch {
         let (ok, failed, pending) = (load(&self.ok), load(&self.failed), load(&self.pending));
         let operations = ok + failed + pending;
         Counts { operations, ok, failed, pending, faults: load(&self.faults) }
+    }
+
+    /// Returns the number of writes that have succeeded.
+    #[must_use]
+    pub fn acknowledged_writes(&self) -> u64 {
+        self.acknowledged.load(Ordering::Relaxed)
     }
 
     /// Returns the time since the clients began to call, in nanoseconds.
@@ -189,6 +207,17 @@ impl Watch {
             *times += 1;
         } else if complaints.len() < MOST_COMPLAINTS {
             complaints.insert(what.to_owned(), 1);
+        }
+    }
+
+    /// Returns the node that has last taken a write which was meant for another one. It probably leads.
+    pub(crate) fn writer(&self) -> Option<usize> {
+        *self.writer.lock().ok()?
+    }
+
+    pub(crate) fn note_writer(&self, node: usize) {
+        if let Ok(mut writer) = self.writer.lock() {
+            *writer = Some(node);
         }
     }
 

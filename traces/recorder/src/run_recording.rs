@@ -10,9 +10,10 @@ use crate::journal::{CALLS, FAULTS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
 use crate::slow_disk::SlowDisk;
 use crate::supervision::is_supervised;
+use crate::variations::{OwnServers, Variation};
 use crate::{
-    Credentials, Error, Fault, Journal, Output, Plan, System, TRANSACTIONS, TransactionKeys, Watch,
-    Watcher,
+    Credentials, Error, Fault, Journal, Output, Plan, PlannedFault, System, TRANSACTIONS,
+    TransactionKeys, Watch, Watcher,
 };
 
 /// Name of the file with the schedule of faults.
@@ -28,6 +29,8 @@ pub struct Prepared<'a> {
     credentials: Credentials,
     watchers: Vec<Watcher>,
     settings: Vec<(String, String)>,
+    own: OwnServers,
+    pub(crate) variation: Option<Variation>,
 }
 
 /// Checks that a system can be recorded as planned, and creates the directory, which must be empty or not
@@ -40,10 +43,23 @@ pub fn prepare<'a>(
     plan: &'a Plan,
     directory: &Path,
 ) -> Result<Prepared<'a>, Error> {
+    prepare_with(system, plan, directory, OwnServers::default())
+}
+
+/// Like [`prepare`], for servers of the user's own.
+///
+/// # Errors
+/// Those of [`prepare`].
+pub fn prepare_with<'a>(
+    system: &'a dyn System,
+    plan: &'a Plan,
+    directory: &Path,
+    own: OwnServers,
+) -> Result<Prepared<'a>, Error> {
     plan.check()?;
     system.check(plan)?;
     if !is_supervised() {
-        check_in_real_time(system, plan)?;
+        check_in_real_time(system, plan, &own)?;
     }
     make_directory(directory)?;
     Ok(Prepared {
@@ -55,12 +71,14 @@ pub fn prepare<'a>(
         credentials: Credentials::default(),
         watchers: Vec::new(),
         settings: Vec::new(),
+        own,
+        variation: None,
     })
 }
 
-fn check_in_real_time(system: &dyn System, plan: &Plan) -> Result<(), Error> {
-    plan.schedule.faults().iter().try_for_each(|step| step.fault.check_in_real_time())?;
-    if plan.endpoints.is_empty() {
+fn check_in_real_time(system: &dyn System, plan: &Plan, own: &OwnServers) -> Result<(), Error> {
+    plan.schedule.faults().iter().try_for_each(PlannedFault::check_in_real_time)?;
+    if plan.endpoints.is_empty() && own.node_command.is_none() {
         system.check_installed()?;
     }
     if plan.schedule.has(Fault::SlowDisk) { SlowDisk::check() } else { Ok(()) }
@@ -94,6 +112,12 @@ impl Prepared<'_> {
         Prepared { credentials, ..self }
     }
 
+    /// Lets clients run transactions if they `are_wanted`, and the system has them.
+    #[must_use]
+    pub fn with_transactions(self, are_wanted: bool) -> Self {
+        Prepared { transactions: self.system.transaction_keys().filter(|_| are_wanted), ..self }
+    }
+
     /// Adds clients that watch the keys, if the system has watches.
     #[must_use]
     pub fn with_watchers(self, watchers: Vec<Watcher>) -> Self {
@@ -112,16 +136,7 @@ impl Prepared<'_> {
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
     pub fn record(self, watch: &Arc<Watch>) -> Result<Recorded, Error> {
-        let Prepared {
-            system,
-            plan,
-            directory,
-            keeps_server_logs,
-            transactions,
-            credentials,
-            watchers,
-            settings,
-        } = self;
+        let Prepared { system, plan, directory, transactions, credentials, settings, .. } = self;
         let (began, mut passwords) = (Instant::now(), credentials.passwords(plan));
         settings
             .iter()
@@ -145,7 +160,7 @@ impl Prepared<'_> {
             description.write()?;
             plan.schedule.write(&directory.join(SCHEDULE))?;
             let mut journal = Journal::open(&directory, header, is_buffered, watch)?;
-            if !watchers.is_empty() {
+            if !self.watchers.is_empty() {
                 journal.open_watches(&directory)?;
             }
             Ok(journal)
@@ -155,10 +170,12 @@ impl Prepared<'_> {
             directory: directory.clone(),
             journal,
             description,
-            keeps_server_logs,
+            keeps_server_logs: self.keeps_server_logs,
             transactions,
-            watchers,
+            watchers: self.watchers,
             settings,
+            own: self.own,
+            variation: self.variation,
             credentials,
             passwords,
             watch: watch.clone(),

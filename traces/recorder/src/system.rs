@@ -7,6 +7,7 @@ use std::time::Duration;
 use traces::passwords::Passwords;
 
 use crate::run_json::{RecordedCluster, RunDescription};
+use crate::variations::{OwnServers, Variation};
 use crate::{
     Credentials, Error, Fault, Journal, Kind, Object, Pace, Plan, PlannedFault, ReadMode,
     RepeatedFault, Schedule, Sessions, TransactionKeys, Watch, Watcher,
@@ -78,6 +79,18 @@ pub trait System: Sync {
     #[doc(hidden)]
     fn has_settings(&self) -> bool {
         false
+    }
+
+    /// Whether the clients can use other servers with the same protocol. Only for built-in systems.
+    #[doc(hidden)]
+    fn takes_own_servers(&self) -> bool {
+        false
+    }
+
+    /// Returns what a search may draw. Only for built-in systems.
+    #[doc(hidden)]
+    fn promises(&self) -> Promises {
+        Promises::UNKNOWN
     }
 
     /// Returns `revision` or `zxid` if the versions of all keys come from one counter, which `validate` then checks.
@@ -175,12 +188,55 @@ pub struct Output {
     pub(crate) watchers: Vec<Watcher>,
     /// Names and values of further settings for each node.
     pub(crate) settings: Vec<(String, String)>,
+    pub(crate) own: OwnServers,
+    pub(crate) variation: Option<Variation>,
     /// The means by which clients log in to a cluster that already runs.
     pub(crate) credentials: Credentials,
     /// Passwords that are masked in everything that is written.
     pub(crate) passwords: Passwords,
     /// Progress of the recording, and the switch that stops it.
     pub watch: Arc<Watch>,
+}
+
+impl Output {
+    /// Whether to be ready for a fault. A search always is, so that leaving one out changes nothing before it.
+    pub(crate) fn may_have(&self, plan: &Plan, fault: Fault) -> bool {
+        self.variation.is_some() || plan.schedule.has(fault)
+    }
+}
+
+/// The conditions under which a system is meant to stay correct.
+#[doc(hidden)]
+pub struct Promises {
+    /// The faults that it need not survive, beside a wipe.
+    pub(crate) excepted: &'static [Fault],
+    /// Whether its default reads are linearizable during faults. If not, only the final reads are made.
+    pub(crate) has_fresh_reads: bool,
+    /// Whether its clients know all of [`System::objects`], and not only the first.
+    pub(crate) has_all_objects: bool,
+    /// Sizes of clusters, the frequent ones several times. Empty if only the default is known to work.
+    pub(crate) nodes: &'static [usize],
+    /// Factors for the lengths of faults, likewise. A fault must be able to outlast the system's timeouts.
+    pub(crate) time_scales: &'static [u64],
+    /// Settings that weaken no guarantee, with values that make rare work frequent.
+    pub(crate) settings: &'static [(&'static str, &'static [&'static str])],
+    /// Number of writes that a node has to miss under these settings, until it needs a snapshot.
+    pub(crate) backlog: u32,
+}
+
+impl Promises {
+    pub(crate) const UNKNOWN: Promises = Promises {
+        excepted: &[Fault::PowerLoss, Fault::Clock, Fault::Compact, Fault::Defragment],
+        has_fresh_reads: true,
+        has_all_objects: false,
+        nodes: &[],
+        time_scales: &[1, 1, 3, 10],
+        settings: &[],
+        backlog: 1000,
+    };
+
+    pub(crate) const DURABLE: Promises =
+        Promises { excepted: &[], has_all_objects: true, time_scales: &[1], ..Promises::UNKNOWN };
 }
 
 /// A seeded bug: a deliberate mistake in a system, which the user can switch on.

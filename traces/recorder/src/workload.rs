@@ -2,6 +2,7 @@
 //! time, because a simulated cluster has a virtual time.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::Object;
@@ -126,6 +127,8 @@ pub(crate) struct Workload {
     random: fastrand::Rng,
     object: Object,
     part: Part,
+    pub(crate) reads_in_ten: u8,
+    pub(crate) has_cas: bool,
     /// Number of keys that are in use at the same time.
     keys: u64,
     /// Value that this client will write next.
@@ -149,6 +152,8 @@ impl Workload {
             random: stream(seed, 1000 + client as u64),
             object,
             part,
+            reads_in_ten: 5,
+            has_cas: true,
             keys: keys_at_a_time(object, rate),
             next: client as i64 + 1,
             step: clients as i64,
@@ -163,11 +168,11 @@ impl Workload {
             self.seen.retain(|known, _| *known + self.keys >= key);
         }
         let die = self.random.u8(0..10);
-        let is_read = self.reads_if(die < 5);
+        let is_read = self.reads_if(die < self.reads_in_ten);
         let call = match self.object {
             Object::Register if is_read => Call::Read,
             Object::Register => match self.seen.get(&key).copied() {
-                Some(expected) if die >= 8 => Call::Cas(expected, self.value()),
+                Some(expected) if die >= 8 && self.has_cas => Call::Cas(expected, self.value()),
                 _ => Call::Write(self.value()),
             },
             Object::Set if is_read => Call::Elements,
@@ -242,6 +247,17 @@ fn keys_at_a_time(object: Object, rate: u32) -> u64 {
 pub(crate) fn keys(object: Object, rate: u32, duration: Duration) -> u64 {
     let lives = duration.as_nanos() as u64 / LIFE_OF_A_KEY + 2;
     lives * keys_at_a_time(object, rate)
+}
+
+pub(crate) fn pick<T: Copy>(random: &mut fastrand::Rng, among: &[T]) -> T {
+    among[random.usize(..among.len())]
+}
+
+/// Draws from a range above 0, so that each doubling is about equally likely.
+pub(crate) fn of_any_magnitude(random: &mut fastrand::Rng, range: RangeInclusive<u64>) -> u64 {
+    let (least, most) = range.into_inner();
+    let floor = least << random.u32(..=(most / least).ilog2());
+    random.u64(floor..=most.min(2 * floor - 1))
 }
 
 /// Returns a random generator that depends only on `seed` and `number`. Different numbers give independent

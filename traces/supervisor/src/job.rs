@@ -33,6 +33,8 @@ pub struct Job {
     pub seed: u64,
     /// Whether writes are followed, which a loss of power needs.
     pub follows_disks: bool,
+    /// Whether an early end kills all processes at once. Otherwise, the first one learns of it, and ends the run.
+    pub is_disposable: bool,
     /// Processor time after which a thread without a system call counts as spinning.
     pub patience: Duration,
 }
@@ -102,6 +104,7 @@ impl Job {
             directory,
             seed: 0,
             follows_disks: false,
+            is_disposable: false,
             patience: Duration::from_secs(10),
         }
     }
@@ -139,8 +142,11 @@ impl Job {
         let mut digests = BTreeMap::new();
         for line in BufReader::new(output).lines() {
             match serde_json::from_str(&line?)? {
-                Event::Told(text) if listen(&text).is_break() => drop(writeln!(input)),
-                Event::Told(_) => {}
+                Event::Told(text) if listen(&text).is_continue() => {}
+                Event::Told(_) if self.is_disposable => {
+                    return Err(io::Error::other("it was stopped"));
+                }
+                Event::Told(_) => drop(writeln!(input)),
                 Event::Digest(second, digest) => drop(digests.insert(second, digest)),
                 Event::Ended(end) => return Ok(end.map(|report| Report { digests, ..report })),
             }

@@ -59,7 +59,7 @@ pub(super) struct Background<'a> {
 impl Background<'_> {
     pub(super) fn spawn<'scope>(&'scope self, scope: &'scope std::thread::Scope<'scope, '_>) {
         for fault in [Fault::Compact, Fault::Defragment] {
-            if self.plan.schedule.has(fault) {
+            if self.output.may_have(self.plan, fault) {
                 scope.spawn(move || self.maintain(fault));
             }
         }

@@ -3,8 +3,10 @@
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use super::detours::Detours;
 use super::fault_injection::FaultyNodes;
 use super::{Clock, Server, Session, Setup};
 use crate::fault_schedule::moment;
@@ -43,6 +45,16 @@ impl Client<'_> {
         }
     }
 
+    fn workload(&self) -> Workload {
+        let Plan { object, clients, rate, seed, .. } = *self.plan;
+        let mut workload = Workload::new(object, self.part(), (self.number, clients), rate, seed);
+        workload.has_cas = self.server.has_cas();
+        if let Some(variation) = &self.output.variation {
+            workload.reads_in_ten = variation.reads_in_ten;
+        }
+        workload
+    }
+
     /// Returns the node that this client prefers for its next operation. The option `--sessions` decides
     /// whether this is always the same node, any random node, or a random node without a fault.
     fn choose(&self, random: &mut fastrand::Rng) -> usize {
@@ -65,9 +77,8 @@ impl Client<'_> {
     /// An operation had a fatal error.
     pub(crate) fn run(&self) -> Result<(), Error> {
         let Client { plan, output, clock, .. } = self;
-        let part = self.part();
-        let of = (self.number, plan.clients);
-        let mut workload = Workload::new(plan.object, part, of, plan.rate, plan.seed);
+        let mut workload = self.workload();
+        let mut detours = Detours::new(plan.nodes, stream(plan.seed, 6000 + self.number as u64));
         let mut random = stream(plan.seed, 5000 + self.number as u64);
         let mut open: Open = (0..plan.nodes).map(|_| None).collect();
         let mut process = output.journal.process();
@@ -75,7 +86,7 @@ impl Client<'_> {
         let end = plan.duration.as_nanos() as u64;
         // Deletions leave tombstones, which compaction and watches have to handle.
         let deletes = self.server.store().is_some()
-            && (!output.watchers.is_empty() || plan.schedule.has(Fault::Compact));
+            && (!output.watchers.is_empty() || output.may_have(plan, Fault::Compact));
         let mut next = random.u64(0..=interval);
         // Computing takes no virtual time, so operations overlap only if they begin together.
         let beat = if is_supervised() { interval } else { 1 };
@@ -91,11 +102,21 @@ impl Client<'_> {
                 }
                 task => task,
             };
-            let node = match &task {
+            let own = match &task {
                 Task::Single(request) => self.server.route(request, preferred, plan),
                 Task::Transaction(_) | Task::Delete(_) => preferred,
             };
-            match self.call(process, node, task, &mut open[node]) {
+            let node = detours.choose(&task, own);
+            let answer = self.call(process, node, task, &mut open[node]);
+            if output.own.clients_move {
+                detours.learn(&task, [own, node], answer.as_ref().err());
+                let served =
+                    open[node].as_ref().and_then(|one| one.redirected_to()).unwrap_or(node);
+                if served != own && answer.is_ok() && !task.is_read() {
+                    output.watch.note_writer(served);
+                }
+            }
+            match answer {
                 Ok(reply) => task.teach(&mut workload, &reply),
                 Err(RequestError::Refused(_)) if open[node].is_some() => {}
                 Err(RequestError::Refused(_)) => std::thread::sleep(SESSION_RETRY_WAIT),
@@ -120,10 +141,18 @@ impl Client<'_> {
     }
 
     /// Does the final reads at the node with the number of this client.
-    pub(super) fn read_finally(&self, recovered: u64) -> Result<(), String> {
+    pub(super) fn read_finally(
+        &self,
+        recovered: u64,
+        is_needless: &AtomicBool,
+    ) -> Result<(), String> {
         let session = self.left.lock().ok().and_then(|mut left| left.remove(&self.number));
-        let mut reader =
-            FinalReader { client: self, process: self.output.journal.process(), session };
+        let mut reader = FinalReader {
+            client: self,
+            process: self.output.journal.process(),
+            session,
+            is_needless,
+        };
         let read = final_reads::read_all(&mut reader, self.plan, self.output, recovered);
         self.leave(self.number, reader.session);
         read
@@ -212,6 +241,7 @@ struct FinalReader<'a> {
     client: &'a Client<'a>,
     process: u32,
     session: Option<Box<dyn Session>>,
+    is_needless: &'a AtomicBool,
 }
 
 impl FinalReader<'_> {
@@ -231,6 +261,10 @@ impl FinalReader<'_> {
 impl Reader for FinalReader<'_> {
     fn now(&self) -> u64 {
         self.client.clock.now()
+    }
+
+    fn is_needless(&self) -> bool {
+        self.is_needless.load(Ordering::Relaxed)
     }
 
     fn attempt(&mut self, task: Task) -> Result<Reply, String> {

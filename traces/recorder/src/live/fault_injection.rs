@@ -56,7 +56,7 @@ impl FaultyNodes {
 /// A fault that has begun, and that is not written to the recording yet.
 pub(super) struct ActiveFault {
     pub(super) nodes: Vec<usize>,
-    since: u64,
+    pub(super) since: u64,
     /// What the fault of a network has broken.
     damage: Vec<Damage>,
     /// Nodes whose data this fault has deleted, and that are not back yet. Empty until the end of the fault,
@@ -95,14 +95,18 @@ pub(crate) struct FaultInjector<'a> {
     pub(super) cluster: &'a mut Cluster,
     setup: &'a Setup,
     pub(super) plan: &'a Plan,
-    output: &'a Output,
-    clock: Clock,
-    faulty_nodes: &'a FaultyNodes,
+    pub(super) output: &'a Output,
+    pub(super) clock: Clock,
+    pub(super) faulty_nodes: &'a FaultyNodes,
     pub(super) steps: Vec<PlannedFault>,
     /// For each node, the number of faults that keep it down.
     down: Vec<u32>,
     /// Time until which the nodes may still suffer from the last fault.
     pub(super) recovered: u64,
+    /// The nodes of the fault that has ended last.
+    pub(super) last_healed: Vec<usize>,
+    /// Number of new seeds that the supervisor has got.
+    pub(super) reseeds: usize,
     /// For each node that has ended by itself and is still down, how it has ended.
     pub(super) aborted: Vec<Option<String>>,
     /// Output of the user's commands, from the first one on.
@@ -141,6 +145,8 @@ impl<'a> FaultInjector<'a> {
             steps,
             down: vec![0; plan.nodes],
             recovered: 0,
+            last_healed: Vec::new(),
+            reseeds: 0,
             aborted: vec![None; plan.nodes],
             log: None,
             active,
@@ -221,8 +227,9 @@ impl<'a> FaultInjector<'a> {
 
     fn begin(&mut self, index: usize, random: &mut fastrand::Rng) {
         let step = self.steps[index];
-        let leader = self.leader(&step);
-        let nodes = resolve(step.target, self.plan.nodes, leader, random);
+        let mut own = self.own_stream(&step);
+        let (leader, random) = (self.leader(&step), own.as_mut().unwrap_or(random));
+        let nodes = resolve(self.narrowed(&step, random), self.plan.nodes, leader, random);
         let damage = match step.fault {
             Fault::Network(links) => links.damage(self.plan.nodes, nodes[0], leader),
             _ => Vec::new(),
@@ -231,6 +238,9 @@ impl<'a> FaultInjector<'a> {
             true => "no write was acknowledged in time".to_owned(),
             false => described(&damage),
         };
+        let doing = step.aim.and_then(|aim| self.await_moment(aim, nodes[0], random));
+        // A kill would hide that its node has just ended by itself.
+        self.notice_aborts();
         let since = self.clock.now();
         self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
         self.output.watch.report(step.begun(since, &nodes, leader));
@@ -239,6 +249,9 @@ impl<'a> FaultInjector<'a> {
         }
         self.active[index] =
             Some(ActiveFault { nodes: nodes.clone(), since, damage, away: Vec::new(), note });
+        if let Some(doing) = doing {
+            self.note(index, nodes[0], doing);
+        }
         // The nodes are marked as faulty before the fault begins, so that clients can avoid them in time.
         self.mark();
         self.apply(index, true);
@@ -299,6 +312,7 @@ impl<'a> FaultInjector<'a> {
         self.mark();
         self.recovered = now + RECOVERY;
         self.adjust(index, &nodes);
+        self.last_healed = nodes;
     }
 
     fn mark(&self) {
@@ -320,6 +334,7 @@ impl<'a> FaultInjector<'a> {
             if self.output.watch.is_stopped() || now >= self.plan.duration.as_nanos() as u64 {
                 return false;
             }
+            self.reseed(now);
             if now >= at {
                 return true;
             }
@@ -334,7 +349,7 @@ impl<'a> FaultInjector<'a> {
 
     fn leader(&self, step: &PlannedFault) -> Option<usize> {
         if !step.needs_leader() || !self.server.has_leader() {
-            return None;
+            return self.output.watch.writer();
         }
         let until = self.clock.now() + LEADER_WAIT.as_nanos() as u64;
         loop {
@@ -364,7 +379,8 @@ impl<'a> FaultInjector<'a> {
                 let log = self.log.as_mut().filter(|_| self.output.watch.written().is_ok());
                 // The recording continues even if the command cannot be run. The log has the output of the
                 // command.
-                let _ = shell(command, log, COMMAND_TIMEOUT);
+                let began = Instant::now();
+                let _ = shell(command, log, || began.elapsed() > COMMAND_TIMEOUT);
             }
             return;
         }

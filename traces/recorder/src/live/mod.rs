@@ -7,15 +7,19 @@
 //! The recorder chooses ports outside the range that the operating system uses for outgoing connections. If another
 //! program takes a port before the node does, the recorder starts the cluster again with other ports.
 
+mod aiming;
 pub(crate) mod background;
 mod clients;
+mod detours;
 mod fault_injection;
 mod kept_logs;
 pub(crate) mod log;
 pub(crate) mod network;
 mod overlapping_faults;
+pub(crate) mod own_nodes;
 pub(crate) mod process;
 mod readmission;
+mod starting;
 pub(crate) mod trial;
 
 use std::collections::BTreeSet;
@@ -37,19 +41,20 @@ use crate::{
     workload,
 };
 
-/// Maximum time until a new cluster is ready. Even a busy machine needs less.
-const READY_TIMEOUT: Duration = Duration::from_secs(120);
-
-/// Maximum number of attempts to start a cluster. An attempt fails if another program takes a port after the
-/// recorder has chosen it, and before the node uses it.
-const MOST_START_ATTEMPTS: usize = 4;
-
 /// Maximum time for deleting the keys of a recording from a cluster that already ran before. If a fault has
 /// just ended, the nodes may first have to elect a leader.
 const CLEANING_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Time after the end of the recording in which clients can still receive the answers to their last requests.
 const LAST_ANSWERS_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// In a search, the time from the last fault to the final reads, in which a leader can notice that it was replaced.
+const SETTLING_TIME: Duration = Duration::from_secs(3);
+
+/// In a search, the further time in nanoseconds after which a cluster that serves nothing is a finding.
+const LONG_RECOVERY: u64 = 120_000_000_000;
+
+const RESTARTED: &str = "started again without its data";
 
 /// A system whose nodes are processes. The methods start the nodes, and connect clients to them.
 pub(crate) trait Server: Sync {
@@ -93,7 +98,7 @@ pub(crate) trait Server: Sync {
 
     /// Returns the note for the recording that says how a node came back after it had lost its data.
     fn readmission(&self) -> &'static str {
-        "started again without its data"
+        RESTARTED
     }
 
     /// Connects to a node, logs in, and reads a key, each within `timeout`. Called before the clients begin, and
@@ -107,6 +112,11 @@ pub(crate) trait Server: Sync {
 
     /// Deletes all keys of this recording from the cluster.
     fn clean(&self, setup: &Setup) -> Result<(), RequestError>;
+
+    /// Whether registers have compare-and-set. Asked after [`Server::probe`].
+    fn has_cas(&self) -> bool {
+        true
+    }
 
     /// Whether the system has leaders, so that it is worth waiting for one.
     fn has_leader(&self) -> bool {
@@ -266,6 +276,8 @@ pub(crate) struct Cluster {
     pub(crate) endpoints: Vec<String>,
     pub(crate) network: Arc<Network>,
     keep_data: bool,
+    /// Whether some nodes have served no read even before the first fault.
+    has_silent_followers: bool,
 }
 
 impl Drop for Cluster {
@@ -305,12 +317,18 @@ pub(crate) fn record(
     let is_ours = plan.endpoints.is_empty() && server.can_start_nodes();
     output.watch.say(if is_ours { "starting the cluster" } else { "trying the nodes" });
     let mut cluster = if is_ours {
-        start(server, plan, output)?
+        starting::start(server, plan, output)?
     } else {
         let network = Arc::new(Network::new(plan.nodes));
         let mut endpoints = plan.endpoints.clone();
         endpoints.resize(plan.nodes, String::new());
-        Cluster { nodes: Vec::new(), endpoints, network, keep_data: true }
+        Cluster {
+            nodes: Vec::new(),
+            endpoints,
+            network,
+            keep_data: true,
+            has_silent_followers: false,
+        }
     };
     let keys = workload::keys(plan.object, plan.rate, plan.duration);
     let setup = Setup { endpoints: cluster.endpoints.clone(), prefix: prefix(), keys };
@@ -325,7 +343,7 @@ pub(crate) fn record(
     let describe =
         |ran: &RecordedCluster| output.description.started(&ran.masked(&output.passwords)).write();
     describe(&ran)?;
-    trial::try_nodes(server, &setup, plan, is_ours, &output.watch)?;
+    cluster.has_silent_followers = trial::try_nodes(server, &setup, plan, is_ours, output)?;
     ran.start_seconds = began.elapsed().as_secs_f64();
     ran.version = version(server, &setup);
     describe(&ran)?;
@@ -372,6 +390,7 @@ fn run(
     setup: &Setup,
 ) -> Option<Error> {
     let (clock, fatal) = (Clock::start(), OnceLock::new());
+    output.watch.zero.get_or_init(|| clock.0);
     if let Err(error) = output.description.began(SystemTime::now()).write() {
         return Some(error);
     }
@@ -423,25 +442,39 @@ fn run(
 
 /// Does the final reads, with one of `readers` for each node.
 fn read_finally(injector: &mut FaultInjector<'_>, readers: &[Client<'_>]) {
-    let Client { output, .. } = readers[0];
+    let Client { output, clock, .. } = readers[0];
+    let is_search = output.variation.is_some() && final_reads::are_due(output);
+    if is_search {
+        let healed = injector.recovered.saturating_sub(final_reads::RECOVERY);
+        std::thread::sleep(
+            SETTLING_TIME.saturating_sub(Duration::from_nanos(clock.now() - healed)),
+        );
+        injector.notice_aborts();
+    }
     let acknowledged = || output.watch.acknowledged.load(Ordering::Relaxed);
-    let recovered: Vec<_> = injector
-        .aborted
-        .iter()
-        .map(|end| if end.is_some() { 0 } else { injector.recovered })
-        .collect();
-    let read = || {
+    let (aborted, one_suffices) = (&injector.aborted, injector.cluster.has_silent_followers);
+    let read = |recovered| {
+        let is_enough = AtomicBool::new(false);
         final_reads::are_due(output).then(|| {
             trial::at_each_node(readers.len(), |node| {
-                readers[node].read_finally(recovered[node]).err()
+                let recovered = if aborted[node].is_some() { 0 } else { recovered };
+                let error = readers[node].read_finally(recovered, &is_enough).err();
+                is_enough.fetch_or(one_suffices && error.is_none(), Ordering::Relaxed);
+                error
             })
         })
     };
     output.watch.say("reading all keys");
-    let (before, mut errors) = (acknowledged(), read());
+    let (before, mut errors) = (acknowledged(), read(injector.recovered));
     // A client may have received a late acknowledgement meanwhile.
     if acknowledged() > before {
-        errors = read();
+        errors = read(injector.recovered);
+    }
+    if is_search
+        && errors.iter().flatten().all(Option::is_some)
+        && aborted.iter().all(Option::is_none)
+    {
+        errors = read(clock.now() + LONG_RECOVERY);
     }
     injector.notice_aborts();
     if let Some(errors) = errors {
@@ -450,89 +483,4 @@ fn read_finally(injector: &mut FaultInjector<'_>, readers: &[Client<'_>]) {
         output.journal.read_finally(errors.collect(), &output.watch);
     }
     output.watch.say("");
-}
-
-fn start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluster, Error> {
-    let mut tries = 1;
-    loop {
-        match try_start(server, plan, output) {
-            // If a port was in use, tries again with other ports. If the user has chosen the ports, fails
-            // instead.
-            Err(error)
-                if plan.base_port.is_none() && tries < MOST_START_ATTEMPTS && is_taken(&error) =>
-            {
-                tries += 1;
-            }
-            result => return result,
-        }
-    }
-}
-
-/// Whether an error at the start of a cluster means that a port was in use.
-fn is_taken(error: &Error) -> bool {
-    match error {
-        Error::Port { .. } => true,
-        Error::Start { log, .. } => log.to_ascii_lowercase().contains("address already in use"),
-        _ => false,
-    }
-}
-
-fn try_start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluster, Error> {
-    let network = Arc::new(Network::new(plan.nodes));
-    let names: Vec<String> = (0..plan.nodes).map(Plan::node_name).collect();
-    // The commands and configuration files of nodes need absolute paths.
-    let place = std::fs::canonicalize(&output.directory)
-        .map_err(|error| Error::file(&output.directory, error))?;
-    let directories: Vec<PathBuf> = names.iter().map(|name| place.join(name)).collect();
-    for directory in &directories {
-        // Removes the data of an earlier attempt to start this cluster.
-        let _ = std::fs::remove_dir_all(Node::data(directory));
-        server.before_start(directory).map_err(|error| Error::file(directory, error))?;
-    }
-    let mut layout = Layout {
-        nodes: plan.nodes,
-        directories: directories.clone(),
-        ports: Ports::new(plan.base_port),
-        network: &network,
-        settings: &output.settings,
-    };
-    let members = server.members(&mut layout).inspect_err(|_| network.close())?;
-    layout.ports.release();
-    let endpoints = members.iter().map(|member| member.endpoint.clone()).collect();
-    let nodes = members.into_iter().enumerate().zip(directories);
-    let nodes = nodes
-        .map(|((index, member), directory)| Node::new(index, member.command, directory, output));
-    let mut cluster =
-        Cluster { nodes: nodes.collect(), endpoints, network, keep_data: plan.keep_data };
-    for node in &mut cluster.nodes {
-        node.write_ahead_log = server.write_ahead_log();
-        node.start()?;
-    }
-    await_ready(server, output, &mut cluster)?;
-    Ok(cluster)
-}
-
-fn await_ready(server: &dyn Server, output: &Output, cluster: &mut Cluster) -> Result<(), Error> {
-    let until = Instant::now() + READY_TIMEOUT;
-    let first_unready = |endpoints: &[String]| {
-        endpoints.iter().enumerate().position(|(node, endpoint)| !server.is_ready(node, endpoint))
-    };
-    while let Some(unready) = first_unready(&cluster.endpoints) {
-        for node in &mut cluster.nodes {
-            if let Some(what) = node.ended() {
-                return Err(node.failure(what));
-            }
-        }
-        if output.watch.is_stopped() {
-            return Err(Error::Plan(
-                "the recording was interrupted before the cluster was ready".to_owned(),
-            ));
-        }
-        if Instant::now() > until {
-            let what = format!("is not ready after {} seconds", READY_TIMEOUT.as_secs());
-            return Err(cluster.nodes[unready].failure(what));
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    Ok(())
 }

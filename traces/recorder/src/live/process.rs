@@ -11,9 +11,9 @@
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, Command, Stdio};
+use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
@@ -219,12 +219,12 @@ impl Drop for Node {
     }
 }
 
-/// Runs a shell command of the user, and kills it after the time `patience`.
+/// Runs a shell command of the user, and kills it once the caller `gives_up`.
 pub(crate) fn shell(
     command: &str,
     log: Option<&mut Log>,
-    patience: Duration,
-) -> std::io::Result<()> {
+    gives_up: impl Fn() -> bool,
+) -> std::io::Result<ExitStatus> {
     let stream = || log.as_ref().map_or(Ok(Stdio::null()), |log| log.stream());
     let mut child = Command::new("sh")
         .args(["-c", command])
@@ -233,9 +233,8 @@ pub(crate) fn shell(
         .stderr(stream()?)
         .process_group(0)
         .spawn()?;
-    let until = Instant::now() + patience;
     while child.try_wait()?.is_none() {
-        if Instant::now() > until {
+        if gives_up() {
             child.kill()?;
             child.wait()?;
             break;
@@ -245,7 +244,7 @@ pub(crate) fn shell(
     if let Some(log) = log {
         log.copy();
     }
-    Ok(())
+    child.wait()
 }
 
 /// Runs a program and returns everything that it prints, for example its version. Returns `None` if the

@@ -1,8 +1,8 @@
 //! Brings nodes back into the cluster after a fault has deleted their data. The necessary steps depend on the
 //! system. Each node returns as soon as possible, and does not wait for others.
 
-use super::NodeWithoutData;
 use super::fault_injection::{DataState, FaultInjector};
+use super::{NodeWithoutData, starting};
 use crate::fault_schedule::{DATA_LOST_AGAIN, NEW_CLUSTER};
 
 impl FaultInjector<'_> {
@@ -65,6 +65,7 @@ impl FaultInjector<'_> {
                 self.cluster.nodes[node].command.clone_from(&self.commands[node]);
                 NEW_CLUSTER
             }
+            DataState::Lost if self.output.own.node_command.is_some() => super::RESTARTED,
             DataState::Lost => {
                 let has_data = |(other, endpoint): (usize, &String)| {
                     (self.data[other] == DataState::Kept).then(|| endpoint.clone())
@@ -77,7 +78,8 @@ impl FaultInjector<'_> {
             }
         };
         let process = &mut self.cluster.nodes[node];
-        self.server.before_start(&process.directory).map_err(|error| error.to_string())?;
+        starting::before_start(self.server, self.output, &process.directory)
+            .map_err(|error| error.to_string())?;
         process.start().map_err(|error| error.to_string())?;
         self.data[node] = DataState::Restarting(how);
         Err("the node was started, but was not ready yet".to_owned())
@@ -93,7 +95,7 @@ impl FaultInjector<'_> {
             self.data[node] = if how == NEW_CLUSTER { DataState::AllLost } else { DataState::Lost };
             return Err(format!("it {end}"));
         }
-        if !self.server.is_ready(node, &self.cluster.endpoints[node]) {
+        if !starting::is_ready(self.server, self.output, node, &self.cluster.endpoints[node]) {
             return Err("the node was started, but was not ready yet".to_owned());
         }
         self.data[node] = DataState::Kept;

@@ -1,16 +1,21 @@
 //! Tries each node before the recording begins, so that a wrong address, password or certificate is reported at once
 //! and not after the whole time.
 
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use super::{Server, Setup};
-use crate::{Error, Plan, RequestError, Watch};
+use crate::{Error, Output, Plan, RequestError, Watch};
 
 /// Time in which all nodes of a cluster that already runs have to answer, unless clients wait longer than usual.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Time in which nodes that the recorder has started have to serve a read, for example by electing a leader.
 const SETTLING_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Time after the first of these reads at which the other nodes count as followers that serve none.
+const FOLLOWER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Longest time for one attempt at such a node.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -19,25 +24,36 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// Reads a key from each node, and lets the system create what its keys need. `is_ours` says that the recorder has
-/// just started the nodes.
+/// just started the nodes. Returns whether some nodes serve no reads, which is allowed if clients move.
 pub(super) fn try_nodes(
     server: &dyn Server,
     setup: &Setup,
     plan: &Plan,
     is_ours: bool,
-    watch: &Watch,
-) -> Result<(), Error> {
+    output: &Output,
+) -> Result<bool, Error> {
     let (began, timeout) = (Instant::now(), ANSWER_TIMEOUT.max(plan.timeout * 4 / 5));
     // Begins no attempt in the second half of the time, because its time-out would hide the earlier error.
     let last_attempt = if is_ours { SETTLING_TIMEOUT } else { timeout / 2 };
     let attempts = |step: &dyn Fn(Duration) -> Result<(), RequestError>| {
-        retry(last_attempt.saturating_sub(began.elapsed()), Some(watch), || {
+        retry(last_attempt.saturating_sub(began.elapsed()), Some(&output.watch), || {
             let left = timeout.saturating_sub(began.elapsed()).max(timeout / 8);
             step(if is_ours { ATTEMPT_TIMEOUT } else { left })
         })
     };
-    let probe = |node| attempts(&|timeout| server.probe(node, setup, timeout)).err();
-    let errors = at_each_node(plan.nodes, probe);
+    let (first_answer, is_any_silent) = (OnceLock::<Instant>::new(), AtomicBool::new(false));
+    let may_be_silent = || {
+        let is_late = first_answer.get().is_some_and(|at| at.elapsed() > FOLLOWER_TIMEOUT);
+        is_ours && output.own.clients_move && is_late
+    };
+    let probe = |node, timeout| match server.probe(node, setup, timeout) {
+        Err(RequestError::Refused(_) | RequestError::UnknownOutcome(_)) if may_be_silent() => {
+            is_any_silent.store(true, Ordering::Relaxed);
+            Ok(())
+        }
+        answer => answer.inspect(|()| _ = first_answer.set(Instant::now())),
+    };
+    let errors = at_each_node(plan.nodes, |node| attempts(&|timeout| probe(node, timeout)).err());
     if let Some(first) = errors.iter().flatten().next() {
         let nodes = (0..plan.nodes).filter(|node| errors[*node].as_ref() == Some(first));
         return Err(setup.failure(nodes, first));
@@ -47,7 +63,8 @@ pub(super) fn try_nodes(
             let _ = server.clean(setup);
         }
         setup.failure(0..plan.nodes, &error)
-    })
+    })?;
+    Ok(is_any_silent.into_inner())
 }
 
 /// Calls `ask` for all nodes at the same time, so that their time-outs do not add up.

@@ -1,7 +1,6 @@
 //! Records a system of the user's own: with a client in Rust, or with a program that answers lines of JSON.
 
 mod client_process;
-mod nodes;
 mod program;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -10,7 +9,7 @@ use std::time::Duration;
 
 pub use self::program::Program;
 use crate::live::trial::at_each_node;
-use crate::live::{self, Layout, Member, Server, Session, Setup};
+use crate::live::{self, Layout, Member, Server, Session, Setup, own_nodes};
 use crate::{
     Call, Credentials, Error, Object, Outcome, Output, Plan, RecordedCluster, Request,
     RequestError, Returned, System,
@@ -37,6 +36,11 @@ pub trait Client: Send {
     /// then hit a random node.
     fn is_leader(&mut self) -> Option<bool> {
         None
+    }
+
+    /// Returns whether registers have compare-and-set. If not, clients only read and write them.
+    fn has_cas(&mut self) -> bool {
+        true
     }
 
     /// Deletes all keys that begin with [`Contact::prefix`]. Called at the end, if the cluster was already running.
@@ -79,11 +83,8 @@ pub fn record_with<C: Client + 'static>(
 ) -> Result<RecordedCluster, Error> {
     let connect = &|contact: &Contact<'_>| Ok(Box::new(connect(contact)?) as Box<dyn Client>);
     let credentials = &output.credentials;
-    live::record(
-        &Own { system, plan, credentials, connect, has_leader: AtomicBool::new(false) },
-        plan,
-        output,
-    )
+    let (has_leader, has_cas) = (AtomicBool::new(false), AtomicBool::new(true));
+    live::record(&Own { system, plan, credentials, connect, has_leader, has_cas }, plan, output)
 }
 
 type Connect<'a> = dyn Fn(&Contact<'_>) -> Result<Box<dyn Client>, RequestError> + Sync + 'a;
@@ -95,6 +96,7 @@ struct Own<'a> {
     connect: &'a Connect<'a>,
     /// Whether a client has said anything about a leader.
     has_leader: AtomicBool,
+    has_cas: AtomicBool,
 }
 
 impl Own<'_> {
@@ -153,17 +155,18 @@ impl Server for Own<'_> {
     }
 
     fn members(&self, layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
-        nodes::members(&self.system.node_command().unwrap_or_default(), layout)
+        own_nodes::members(&self.system.node_command().unwrap_or_default(), layout)
     }
 
     fn is_ready(&self, _node: usize, endpoint: &str) -> bool {
-        nodes::listens(endpoint)
+        own_nodes::listens(endpoint)
     }
 
     fn probe(&self, node: usize, setup: &Setup, timeout: Duration) -> Result<(), RequestError> {
         let mut client = self.open(node, setup, timeout)?;
         self.has_leader
             .fetch_or(without_panic(|| Ok(client.is_leader()))?.is_some(), Ordering::Relaxed);
+        self.has_cas.fetch_and(without_panic(|| Ok(client.has_cas()))?, Ordering::Relaxed);
         let call = match self.plan.object {
             Object::Register => Call::Read,
             Object::Set => Call::Elements,
@@ -177,6 +180,10 @@ impl Server for Own<'_> {
         setup.at_any_node(|node| {
             without_panic(|| self.open(node, setup, self.plan.timeout)?.clean())
         })
+    }
+
+    fn has_cas(&self) -> bool {
+        self.has_cas.load(Ordering::Relaxed)
     }
 
     fn has_leader(&self) -> bool {

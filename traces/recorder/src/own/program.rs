@@ -10,6 +10,7 @@ use traces::passwords::Passwords;
 
 use super::client_process::ClientProcess;
 use super::{Client, Contact, record_with};
+use crate::live::own_nodes::in_shell;
 use crate::{
     Call, Error, Object, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned,
     System,
@@ -51,7 +52,11 @@ impl System for Program {
     }
 
     fn node_command(&self) -> Option<Vec<String>> {
-        Some(["sh", "-c", self.node_command.as_deref()?].map(str::to_owned).to_vec())
+        self.node_command.as_deref().map(in_shell)
+    }
+
+    fn takes_own_servers(&self) -> bool {
+        true
     }
 
     fn check(&self, _plan: &Plan) -> Result<(), Error> {
@@ -137,7 +142,7 @@ impl Conversation {
                 "is not one line of JSON; print other text to the standard error",
             )
         })?;
-        let known = ["type", "result", "error", "version", "leader"].into_iter();
+        let known = ["type", "result", "error", "version", "leader", "cas"].into_iter();
         let answer: Value =
             known.filter_map(|name| Some((name, field(&answer, name)?.clone()))).collect();
         match answer["type"].as_str() {
@@ -221,6 +226,10 @@ impl Client for Conversation {
 
     fn is_leader(&mut self) -> Option<bool> {
         self.opened["leader"].as_bool()
+    }
+
+    fn has_cas(&mut self) -> bool {
+        self.opened["cas"] != false
     }
 
     /// Fails for good at the first error, because a client need not know the question `clean`.

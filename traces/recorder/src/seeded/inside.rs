@@ -12,9 +12,7 @@ use supervisor::{DIRECTORY, Order, STOP};
 
 use super::recipe::Recipe;
 use crate::progress::Snapshot;
-use crate::{
-    Error, Recorded, RecordedCluster, System, Watch, prepare, prepare_transactions, supervision,
-};
+use crate::{Error, Plan, Recorded, RecordedCluster, System, Watch, prepare_with, supervision};
 
 /// The argument before the parts of a recipe in JSON.
 pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
@@ -24,6 +22,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 #[derive(Serialize, Deserialize)]
 pub(super) enum Message {
     Progress(Snapshot),
+    LogSizes(u64, Vec<u64>),
     Recorded { ran: RecordedCluster, is_interrupted: bool },
     File { path: PathBuf, what: String },
     Start { node: String, what: String, path: PathBuf, log: String },
@@ -38,8 +37,8 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
     supervisor::serve_if_asked();
     let mut arguments = std::env::args_os().skip(1);
     arguments.next().filter(|first| first == ARGUMENT && Path::new(DIRECTORY).exists())?;
-    let recipe =
-        serde_json::from_str(&String::from_iter(arguments.flat_map(|part| part.into_string())))
+    let recipe: &Recipe =
+        &serde_json::from_str(&String::from_iter(arguments.flat_map(|part| part.into_string())))
             .ok()?;
     supervision::begin();
     let watch = &Arc::new(Watch::default());
@@ -51,9 +50,10 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
                     tell(&Message::Progress(watch.snapshot())) == STOP,
                     Ordering::Relaxed,
                 );
+                tell_log_sizes(recipe, watch);
             }
         });
-        record(&recipe, own, watch)
+        record(recipe, own, watch)
     });
     tell(&Message::Progress(watch.snapshot()));
     tell(&match recorded {
@@ -66,6 +66,14 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
     Some(ExitCode::SUCCESS)
 }
 
+/// Lets a search find the lines of a moment, whatever times the logs have.
+fn tell_log_sizes(recipe: &Recipe, watch: &Watch) {
+    let Some(zero) = watch.zero.get().filter(|_| recipe.variation.is_some()) else { return };
+    let log = |node| Path::new(DIRECTORY).join(Plan::node_name(node)).join("log");
+    let sizes = (0..recipe.nodes).map(|node| log(node).metadata().map_or(0, |about| about.len()));
+    tell(&Message::LogSizes(zero.elapsed().as_nanos() as u64, sizes.collect()));
+}
+
 fn tell(message: &Message) -> String {
     supervision::order(&Order::Tell(serde_json::to_string(message).unwrap_or_default()))
 }
@@ -76,9 +84,10 @@ fn record(recipe: &Recipe, own: &[&dyn System], watch: &Arc<Watch>) -> Result<Re
     let mut plan = recipe.plan(system)?;
     // All ports are free here.
     plan.base_port.get_or_insert(12_000);
-    let prepare = if recipe.transactions { prepare_transactions } else { prepare };
-    let prepared = prepare(system, &plan, Path::new(DIRECTORY))?;
+    let mut prepared = prepare_with(system, &plan, Path::new(DIRECTORY), recipe.own.clone())?;
+    prepared.variation.clone_from(&recipe.variation);
     prepared
+        .with_transactions(recipe.transactions)
         .with_watchers(recipe.watchers.clone())
         .with_settings(recipe.settings.clone())
         .record(watch)

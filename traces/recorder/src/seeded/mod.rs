@@ -1,10 +1,15 @@
 //! Deterministic recordings. The program starts itself again under the supervisor, where it records as usual.
 
+mod drawing;
+mod drawing_faults;
 mod inside;
 mod outside;
 mod recipe;
 mod replay;
+mod smaller;
 
+#[doc(hidden)]
+pub use self::drawing::{Choice, Space};
 pub use self::inside::serve_if_asked;
 pub use self::outside::{REPLAY, SeededRun};
 pub use self::recipe::Recipe;

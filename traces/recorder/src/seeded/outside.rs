@@ -5,7 +5,8 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::sync::Mutex;
+use std::time::{Instant, SystemTime};
 
 use serde::{Deserialize, Serialize};
 use supervisor::{DIRECTORY, Job};
@@ -39,6 +40,14 @@ pub struct SeededRun {
     /// The checksum of each program and other file that it has read.
     pub(super) inputs: BTreeMap<String, Option<u32>>,
     pub(super) digests: BTreeMap<u64, String>,
+    /// In a search, times of the history, each with the length of each node's log.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub log_sizes: Vec<(u64, Vec<u64>)>,
+    /// Whether a fault of a network or a disk, or a stall, has hit any call.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub has_hindered: bool,
 }
 
 impl Recipe {
@@ -48,7 +57,9 @@ impl Recipe {
     /// Those of [`prepare`](crate::prepare), or the system cannot be recorded deterministically.
     pub fn prepare(&self, system: &dyn System, directory: &Path) -> Result<(), Error> {
         self.plan(system)?;
-        system.check_installed()?;
+        if self.own.node_command.is_none() {
+            system.check_installed()?;
+        }
         make_directory(directory)
     }
 
@@ -57,11 +68,12 @@ impl Recipe {
     /// # Errors
     /// The machine does not permit the supervisor, a program does what it cannot control, or the recording fails.
     pub fn record(&self, directory: &Path, watch: &Watch) -> Result<(Recorded, SeededRun), Error> {
-        let (began, mut last) = (Instant::now(), None);
+        let (began, mut last, mut log_sizes) = (Instant::now(), None, Vec::new());
         let job = self.job(directory).map_err(|error| Error::file(directory, error))?;
         let report = job.run(&mut |text| {
             match serde_json::from_str(text) {
                 Ok(Message::Progress(snapshot)) => watch.follow(snapshot),
+                Ok(Message::LogSizes(at, sizes)) => log_sizes.push((at, sizes)),
                 other => last = other.ok(),
             }
             if watch.is_stopped() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
@@ -85,6 +97,8 @@ impl Recipe {
             interrupted: is_interrupted,
             virtual_seconds: report.virtual_time.as_secs_f64(),
             processor_seconds: report.processor_time.as_secs_f64(),
+            log_sizes,
+            has_hindered: report.has_hindered,
             remarks: report.remarks,
             inputs: report.inputs.iter().map(|path| (path.clone(), checksum(path))).collect(),
             digests: report
@@ -117,13 +131,15 @@ impl Recipe {
         job.environment.clone_from(&self.environment);
         // Even the length of a variable can change a run, so built-in systems get only what they need.
         let is_built_in = crate::SYSTEMS.iter().any(|system| system.name() == self.system);
-        if is_built_in && self.fault_commands == [None, None] {
+        let commands = [&self.own.node_command, &self.own.join_command];
+        if is_built_in && self.fault_commands.iter().chain(commands).all(Option::is_none) {
             job.environment.retain(|name, _| ["JAVA_HOME", "LD_LIBRARY_PATH"].contains(&&**name));
             job.environment.insert("PATH".to_owned(), self.shortest_path());
         } else {
             job.working_directory.clone_from(&self.working_directory);
         }
         job.seed = self.seed;
+        job.is_disposable = self.variation.is_some();
         job.follows_disks = self.schedule.has(Fault::PowerLoss);
         Ok(job)
     }
@@ -158,7 +174,15 @@ fn error_of(last: Option<Message>, output: &str, directory: &Path) -> Error {
 
 /// Returns `None` unless there is a readable regular file.
 pub(super) fn checksum(path: &str) -> Option<u32> {
-    let size = std::fs::metadata(path).ok().filter(std::fs::Metadata::is_file)?.len();
+    // Each run of a search reads the same large programs.
+    static KNOWN: Mutex<BTreeMap<(String, u64, SystemTime), Option<u32>>> =
+        Mutex::new(BTreeMap::new());
+    let about = std::fs::metadata(path).ok().filter(std::fs::Metadata::is_file)?;
+    let version = (path.to_owned(), about.len(), about.modified().ok()?);
+    *KNOWN.lock().ok()?.entry(version).or_insert_with(|| checksum_of_first(about.len(), path))
+}
+
+fn checksum_of_first(size: u64, path: &str) -> Option<u32> {
     let mut file = BufReader::with_capacity(1 << 16, File::open(path).ok()?.take(size));
     let mut hasher = crc32fast::Hasher::new();
     while let bytes @ [_, ..] = file.fill_buf().ok()? {

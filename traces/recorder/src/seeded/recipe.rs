@@ -7,6 +7,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::run_recording::is_secret;
+use crate::variations::{OwnServers, Variation};
 use crate::{Credentials, Error, Object, Plan, Program, Schedule, Sessions, System, Watcher};
 
 /// The variables by which programs are found. Others would let the terminal change a run, or be secret.
@@ -31,31 +32,34 @@ const FIXED: [(&str, &str); 3] =
 pub struct Recipe {
     pub(super) system: String,
     pub(super) seed: u64,
-    nodes: usize,
+    pub(super) nodes: usize,
     pub(super) duration_ms: u32,
-    rate: u32,
-    clients: usize,
-    reads: String,
-    object: Object,
-    sessions: Sessions,
-    timeout_ms: u32,
-    bug: Option<String>,
-    base_port: Option<u16>,
-    keep_data: bool,
+    pub(super) rate: u32,
+    pub(super) clients: usize,
+    pub(super) reads: String,
+    pub(super) object: Object,
+    pub(super) sessions: Sessions,
+    pub(super) timeout_ms: u32,
+    pub(super) bug: Option<String>,
+    pub(super) base_port: Option<u16>,
+    pub(super) keep_data: bool,
     /// Whether clients run transactions.
     pub transactions: bool,
     /// The clients that watch keys.
     pub watchers: Vec<Watcher>,
     /// Names and values of further settings for each node.
     pub settings: Vec<(String, String)>,
-    /// The command of a node of the system `command`.
-    pub node_command: Option<String>,
-    /// Its client, with arguments.
+    /// The commands of the user's own servers.
+    #[serde(flatten)]
+    pub own: OwnServers,
+    /// The client of the system `command`, with arguments.
     pub client: Vec<String>,
     pub(super) fault_commands: [Option<String>; 2],
     pub(super) working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
     pub(super) schedule: Schedule,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) variation: Option<Variation>,
 }
 
 impl Recipe {
@@ -80,15 +84,30 @@ impl Recipe {
             transactions: false,
             watchers: Vec::new(),
             settings: Vec::new(),
-            node_command: None,
+            own: OwnServers::default(),
             client: Vec::new(),
             fault_commands: plan.commands.clone(),
             working_directory: PathBuf::new(),
             environment: BTreeMap::new(),
             schedule: plan.schedule.clone(),
+            variation: None,
         };
         recipe.move_here();
         recipe
+    }
+
+    /// Describes the nodes and the clients in a line.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        let Recipe { nodes, clients, rate, .. } = self;
+        let object = if self.transactions { crate::TRANSACTIONS } else { self.object.name() };
+        let (seconds, sessions) = (f64::from(self.duration_ms) / 1000.0, self.sessions.name());
+        let mut text = format!(
+            "nodes {nodes}, seconds {seconds:.1}, clients {clients}, rate {rate}, sessions {sessions}, object {object}"
+        );
+        text.extend(self.watchers.iter().map(|watcher| format!(", watch {}", watcher.name())));
+        text.extend(self.settings.iter().map(|(name, value)| format!(", {name}={value}")));
+        text
     }
 
     /// Takes the working directory and the environment of this process.
@@ -101,7 +120,7 @@ impl Recipe {
     }
 
     pub(super) fn program(&self) -> Program {
-        Program::new(self.client.iter().map(Into::into).collect(), self.node_command.clone())
+        Program::new(self.client.iter().map(Into::into).collect(), self.own.node_command.clone())
     }
 
     pub(super) fn system<'a>(
@@ -158,7 +177,8 @@ impl Recipe {
         let [fault, heal] = &self.fault_commands;
         let client = (!self.client.is_empty()).then(|| self.client.join(" "));
         let options = [
-            ("--node-command", &self.node_command),
+            ("--node-command", &self.own.node_command),
+            ("--join-command", &self.own.join_command),
             ("--fault-command", fault),
             ("--heal-command", heal),
             ("--", &client),
@@ -166,7 +186,9 @@ impl Recipe {
         let commands =
             options.iter().filter_map(|(name, value)| Some(format!("{name} {}", value.as_ref()?)));
         let is_foreign = |(name, value): &&(String, String)| {
-            !system.published_bugs().iter().any(|bug| bug.settings.contains(&(name, value)))
+            let mut drawn = system.promises().settings.iter();
+            !drawn.any(|(known, values)| known == name && values.contains(&value.as_str()))
+                && !system.published_bugs().iter().any(|bug| bug.settings.contains(&(name, value)))
         };
         let settings = self.settings.iter().filter(is_foreign);
         settings.map(|(name, value)| format!("--set {name}={value}")).chain(commands).collect()

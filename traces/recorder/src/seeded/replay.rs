@@ -125,8 +125,14 @@ impl SeededRun {
             _ if watch.is_stopped() => return Ok(None),
             recorded => recorded?.1,
         };
-        let logs =
-            (0..recipe.plan(system)?.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
+        Ok(Some(self.compared(&run, [directory, again.path()])))
+    }
+
+    /// Compares this run with another `run` of its recipe. `directories` has the files of both.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn compared(&self, run: &SeededRun, directories: [&Path; 2]) -> Replayed {
+        let logs = (0..run.recipe.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
         let files = [HISTORY, FAULTS, WATCHES, "clients.log", "commands.log"]
             .map(str::to_owned)
             .into_iter()
@@ -136,22 +142,20 @@ impl SeededRun {
             Some(new) => new != *old,
             None => run.inputs.values().all(|moved| moved != *old),
         });
-        let (old, new) = (&self.recipe.environment, &recipe.environment);
+        let (old, new) = (&self.recipe.environment, &run.recipe.environment);
         let variables = old.keys().chain(new.keys().filter(|name| !old.contains_key(*name)));
-        Ok(Some(Replayed {
+        Replayed {
             diverges_in_second: seconds
                 .filter(|at| self.digests.get(at) != run.digests.get(at))
                 .min()
                 .copied(),
-            differences: files
-                .filter_map(|file| first_difference(file, [directory, again.path()]))
-                .collect(),
+            differences: files.filter_map(|file| first_difference(file, directories)).collect(),
             changed_inputs: inputs.map(|(path, _)| path.clone()).collect(),
             changed_variables: variables
                 .filter(|name| old.get(*name) != new.get(*name))
                 .cloned()
                 .collect(),
-        }))
+        }
     }
 }
 

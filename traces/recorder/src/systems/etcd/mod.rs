@@ -28,8 +28,9 @@ use crate::live::process::printed;
 use crate::live::{self, Layout, Member, NodeWithoutData, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, PublishedBug, ReadMode,
-    RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target, TransactionKeys,
+    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, Promises, PublishedBug,
+    ReadMode, RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target,
+    TransactionKeys,
 };
 
 /// The system etcd.
@@ -118,6 +119,24 @@ impl System for Etcd {
 
     fn has_settings(&self) -> bool {
         true
+    }
+
+    fn takes_own_servers(&self) -> bool {
+        true
+    }
+
+    fn promises(&self) -> Promises {
+        Promises {
+            nodes: &[1, 1, 1, 1, 3, 3, 3, 5],
+            settings: &[
+                ("snapshot-count", &["10", "100"]),
+                ("experimental-compaction-batch-limit", &["1", "1", "10"]),
+                ("election-timeout", &["500"]),
+                ("pre-vote", &["true", "false"]),
+            ],
+            backlog: 5000,
+            ..Promises::DURABLE
+        }
     }
 
     fn versions(&self) -> Option<&'static str> {

@@ -20,8 +20,8 @@ use crate::live::process::{Node, printed};
 use crate::live::{self, Layout, Member, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, ReadMode, RecordedCluster,
-    RepeatedFault, Request, RequestError, Sessions, System, Target,
+    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, Promises, ReadMode,
+    RecordedCluster, RepeatedFault, Request, RequestError, Sessions, System, Target,
 };
 
 /// The system Redis.
@@ -129,6 +129,23 @@ impl System for Redis {
         true
     }
 
+    fn takes_own_servers(&self) -> bool {
+        true
+    }
+
+    fn promises(&self) -> Promises {
+        Promises {
+            nodes: &[1, 2, 3],
+            settings: &[
+                ("auto-aof-rewrite-min-size", &["1kb"]),
+                ("repl-backlog-size", &["16kb"]),
+                ("repl-diskless-sync", &["no"]),
+                ("repl-timeout", &["2"]),
+            ],
+            ..Promises::DURABLE
+        }
+    }
+
     fn check_installed(&self) -> Result<(), Error> {
         program().map(drop)
     }
@@ -151,11 +168,14 @@ impl System for Redis {
 
     fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error> {
         let access = Access::new(&ADDRESSES, plan, &output.credentials)?;
-        live::record(
-            &Servers { access, reads: plan.reads.name, is_cluster: AtomicBool::new(false) },
-            plan,
-            output,
-        )
+        let servers = Servers {
+            access,
+            reads: plan.reads.name,
+            is_cluster: AtomicBool::new(false),
+            are_own: output.own.node_command.is_some(),
+            lacks_scripts: AtomicBool::new(false),
+        };
+        live::record(&servers, plan, output)
     }
 }
 
@@ -177,9 +197,17 @@ struct Servers {
     reads: &'static str,
     /// Whether the servers have said that they run in cluster mode.
     is_cluster: AtomicBool,
+    /// Whether a command of the user starts them.
+    are_own: bool,
+    lacks_scripts: AtomicBool,
 }
 
 impl Servers {
+    /// Whether the first node always is the primary.
+    fn has_fixed_roles(&self) -> bool {
+        !self.are_own && !self.is_cluster.load(Ordering::Relaxed)
+    }
+
     fn router(
         &self,
         node: usize,
@@ -268,6 +296,11 @@ impl Server for Servers {
         let mut router = self.router(node, setup, timeout, false).map_err(explained)?;
         let key = format!("{}/0", setup.prefix);
         router.ask(&key, &["GET", &key], true).map_err(explained)?;
+        if self.are_own {
+            let answer = router.ask(&key, &["EVAL", "return 0", "1", &key], false);
+            let is_unknown = answer.is_err_and(|error| error.to_string().starts_with("ERR"));
+            self.lacks_scripts.fetch_or(is_unknown, Ordering::Relaxed);
+        }
         let is_cluster =
             Description::of(&mut router.first).is_some_and(|description| description.is_cluster);
         self.is_cluster.fetch_or(is_cluster, Ordering::Relaxed);
@@ -287,6 +320,14 @@ impl Server for Servers {
         })
     }
 
+    fn has_cas(&self) -> bool {
+        !self.lacks_scripts.load(Ordering::Relaxed)
+    }
+
+    fn has_leader(&self) -> bool {
+        !self.are_own
+    }
+
     /// Returns the first node, because it always stays the primary: the recorder never changes the roles.
     fn leader(&self, _setup: &Setup) -> Option<usize> {
         Some(0)
@@ -294,7 +335,7 @@ impl Server for Servers {
 
     fn route(&self, request: &Request, preferred: usize, plan: &Plan) -> usize {
         // In cluster mode, each node knows the primary of each key, and the first node may be down.
-        if self.is_cluster.load(Ordering::Relaxed) {
+        if !self.has_fixed_roles() {
             return preferred;
         }
         if plan.reads.name == PRIMARY || !request.call.is_read() {
@@ -326,7 +367,7 @@ impl Server for Servers {
         plan: &Plan,
     ) -> Result<Box<dyn Session>, RequestError> {
         let router = |node| self.router(node, setup, plan.timeout, false);
-        let is_replica = node > 0 && !self.is_cluster.load(Ordering::Relaxed);
+        let is_replica = node > 0 && self.has_fixed_roles();
         let primary = if is_replica { Some(router(0)?.first) } else { None };
         let (prefix, timeout) = (setup.prefix.clone(), plan.timeout);
         Ok(Box::new(Client { router: router(node)?, prefix, waits_for: 0, timeout, primary }))

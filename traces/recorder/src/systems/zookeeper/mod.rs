@@ -26,8 +26,8 @@ use crate::live::{self, Layout, Member, Server, Session, Setup};
 use crate::supervision::is_supervised;
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, PublishedBug, ReadMode,
-    RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target,
+    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, Promises, PublishedBug,
+    ReadMode, RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target,
 };
 
 /// The system ZooKeeper.
@@ -144,6 +144,17 @@ impl System for ZooKeeper {
 
     fn has_settings(&self) -> bool {
         true
+    }
+
+    fn promises(&self) -> Promises {
+        Promises {
+            // Not even after a `sync`, as the demonstration `paused-leader` shows.
+            has_fresh_reads: false,
+            nodes: &[3, 3, 3, 3, 3, 5],
+            settings: &[("snapCount", &["10", "100"]), ("preAllocSize", &["8"])],
+            backlog: 500,
+            ..Promises::DURABLE
+        }
     }
 
     fn versions(&self) -> Option<&'static str> {

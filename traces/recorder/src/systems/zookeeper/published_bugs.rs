@@ -32,6 +32,7 @@ pub(super) const ALL: &[PublishedBug] = &[PublishedBug {
             fault: Fault::SlowDisk,
             target: Target::Follower,
             by_ms: Some(STALL_MS),
+            aim: None,
         },
         // By now, the follower has logged later writes, which hide the gap from a leader. All nodes restart, because a
         // schedule cannot name the same follower again.
@@ -41,6 +42,7 @@ pub(super) const ALL: &[PublishedBug] = &[PublishedBug {
             fault: Fault::Basic(Kind::Kill),
             target: Target::All,
             by_ms: None,
+            aim: None,
         },
     ],
 }];

@@ -2,15 +2,25 @@
 //! variables, and reaches each other node through a proxy of its own, so that faults can cut every link.
 
 use std::net::{SocketAddr, TcpStream};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use crate::live::log::{Log, end_of};
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
-use crate::live::process::Node;
+use crate::live::process::{Node, shell};
 use crate::live::{Layout, Member};
-use crate::{Error, Plan};
+use crate::{Error, Output, Plan};
+
+/// The variable with the client addresses of all nodes.
+const ADDRESSES: &str = "QUORATE_ADDRESSES";
+
+const JOIN_TIMEOUT: Duration = Duration::from_secs(120);
+
+pub(crate) fn in_shell(command: &str) -> Vec<String> {
+    ["sh", "-c", command].map(str::to_owned).to_vec()
+}
 
 /// Chooses ports and opens proxies. Returns the nodes, each of which runs `command`.
-pub(super) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
+pub(crate) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
     // Each node has a port for each node, followed by a port for clients. At its own index, it listens for peers.
     let nodes = layout.nodes;
     let mut take = |node| {
@@ -18,6 +28,7 @@ pub(super) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec
     };
     let addresses = (0..nodes).map(&mut take).collect::<Result<Vec<Vec<_>>, Error>>()?;
     layout.ports.release();
+    let endpoints = Vec::from_iter(addresses.iter().map(|own| own[nodes].to_string())).join(",");
     let mut members = Vec::new();
     for (node, own) in addresses.iter().enumerate() {
         let mut peers = own[..nodes].to_vec();
@@ -34,6 +45,7 @@ pub(super) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec
             "env".to_owned(),
             format!("QUORATE_NODE={}", Plan::node_name(node)),
             format!("QUORATE_ADDRESS={endpoint}"),
+            format!("{ADDRESSES}={endpoints}"),
             format!("QUORATE_PEERS={}", peers.join(",")),
             format!("QUORATE_DATA={}", Node::data(&layout.directories[node]).display()),
         ];
@@ -43,8 +55,26 @@ pub(super) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec
 }
 
 /// Whether a node accepts connections at its address for clients.
-pub(super) fn listens(endpoint: &str) -> bool {
+pub(crate) fn listens(endpoint: &str) -> bool {
     endpoint
         .parse()
         .is_ok_and(|at| TcpStream::connect_timeout(&at, Duration::from_millis(400)).is_ok())
+}
+
+/// Runs the user's command that makes a cluster of the nodes at `endpoints`, if there is one.
+pub(super) fn join(endpoints: &[String], output: &Output) -> Result<(), Error> {
+    let Some(command) = &output.own.join_command else { return Ok(()) };
+    let path = output.directory.join("commands.log");
+    let command = format!("export {ADDRESSES}={}; {command}", endpoints.join(","));
+    let began = Instant::now();
+    let gives_up = || output.watch.is_stopped() || began.elapsed() > JOIN_TIMEOUT;
+    let log = Log::open(&path, &output.passwords, &output.watch);
+    let what = match log.and_then(|mut log| shell(&command, Some(&mut log), gives_up)) {
+        Ok(status) if status.success() => return Ok(()),
+        Ok(_) if output.watch.is_stopped() => "was interrupted".to_owned(),
+        Ok(_) if gives_up() => format!("has not ended after {} seconds", JOIN_TIMEOUT.as_secs()),
+        Ok(status) => format!("ended with {status}"),
+        Err(error) => format!("cannot run: {error}"),
+    };
+    Err(Error::Start { node: "--join-command".to_owned(), what, log: end_of(&path), path })
 }

@@ -1,0 +1,215 @@
+//! `record --search`: makes many deterministic runs, judges each, and shrinks those that fail.
+
+mod examiner;
+mod node_logs;
+mod runner;
+mod shrinking;
+mod symptoms;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Instant;
+
+use recorder::seeded::{Choice, Space};
+use recorder::{Fault, System};
+use tempfile::TempDir;
+
+use self::examiner::{Examined, Examiner};
+use self::runner::{Run, Runner};
+use self::shrinking::Shrinker;
+use self::symptoms::Symptom;
+use super::{judging, plan};
+use crate::args::{RecordArgs, fault_names};
+use crate::output::cluster_search::{Origin, SearchReport};
+use crate::output::formatting::counted;
+use crate::output::record::print_line;
+use crate::runtime::command_context::Context;
+use crate::runtime::error::{Exit, Failure};
+use crate::runtime::{interrupt, waiting};
+
+/// With etcd, so many take about two minutes on two cores. A search needs them to pass, whatever its time limit.
+const DEFAULT_RUNS: u64 = 100;
+
+pub(super) fn run(
+    context: &Context,
+    args: &RecordArgs,
+    system: &dyn System,
+) -> Result<Exit, Failure> {
+    let (plan, _) = plan::plan(system, args)?;
+    let recipe = plan::recipe(system, &plan, args)?;
+    let space = plan::space(system, args, recipe.clone())?;
+    let default = || PathBuf::from(format!("search-{}-{}", system.name(), plan.seed));
+    let directory = &args.out.clone().unwrap_or_else(default);
+    let is_new = !directory.exists();
+    recipe.prepare(system, directory)?;
+    let has_faults = match space.fixed.contains(&Choice::Schedule) {
+        true => recipe.fault_count() > 0,
+        false => !space.faults.is_empty(),
+    };
+    let report = SearchReport {
+        system: system.name(),
+        seed: plan.seed,
+        needed_runs: args.search.runs.unwrap_or(DEFAULT_RUNS),
+        skipped: args.search.skip.iter().map(|name| (name.clone(), 0)).collect(),
+        possible_faults: fault_names(system),
+        needs_faults: has_faults,
+        has_reads: space.has_reads(),
+        ..SearchReport::default()
+    };
+    let runner = Runner::new(directory, args.search.threads.or_all_cores());
+    let examiner = Examiner { context, args, system, attention: Arc::default(), directory, runner };
+    let exit = Search { examiner: &examiner, space: &space, report, known: Vec::new() }.run();
+    if is_new {
+        // Succeeds only if nothing was kept.
+        drop(std::fs::remove_dir(directory));
+    }
+    exit
+}
+
+struct Search<'a> {
+    examiner: &'a Examiner<'a>,
+    space: &'a Space<'a>,
+    report: SearchReport,
+    /// For each finding, the names of the symptoms that have come with it.
+    known: Vec<Vec<String>>,
+}
+
+impl Search<'_> {
+    fn run(mut self) -> Result<Exit, Failure> {
+        let (Examiner { context, args, directory, runner, attention, .. }, space) =
+            (self.examiner, self.space);
+        let mut teller = judging(context, args, directory)?.teller()?;
+        interrupt::end_judging_on_ctrl_c(attention)?;
+        waiting::limit_to(args.judging.time.limit);
+        let is_open_ended = args.search.runs.is_none() && args.judging.time.limit.is_some();
+        let (began, last) =
+            (Instant::now(), if is_open_ended { u64::MAX } else { self.report.needed_runs });
+        let extent = if is_open_ended {
+            "until the time limit".to_owned()
+        } else {
+            format!("with {}", counted(last, "run"))
+        };
+        print_line(&format!(
+            "searching {} {extent}; findings go to {}",
+            self.report.system,
+            directory.display()
+        ));
+        while self.report.findings.is_empty() || args.search.keep_going {
+            let recipes = (self.report.runs..last).map(|number| space.draw(number));
+            let found = runner.first(recipes, |run| self.take(run)).transpose();
+            match found.map(|found| found.and_then(|(run, symptom)| self.add_finding(run, symptom)))
+            {
+                Some(Ok(())) => {}
+                Some(Err(failure)) if self.report.findings.is_empty() => return Err(failure),
+                end => {
+                    teller.wrote(end);
+                    break;
+                }
+            }
+        }
+        runner.finish();
+        (self.report.stopped, self.report.seconds) =
+            (waiting::why_over(), began.elapsed().as_secs_f64());
+        let page = || self.examiner.page(self.report.findings.first());
+        Ok(teller.tell(self.report.outcome(), &self.report.json(), page))
+    }
+
+    /// Counts a run, and returns it if it has a new symptom.
+    fn take(&mut self, run: Run) -> Result<Option<(Examined, Symptom)>, Failure> {
+        let run = match self.examiner.examine(run) {
+            Ok(run) if run.symptoms.is_empty() && waiting::why_over().is_some() => return Ok(None),
+            Ok(run) => run,
+            Err((failure, folder)) => {
+                let message = self.leave_undecided(&folder, &failure.message)?;
+                self.report.runs += 1;
+                // If not even the first run works, the others will hardly do so.
+                return if self.report.runs == 1 {
+                    Err(Failure { message, ..failure })
+                } else {
+                    Ok(None)
+                };
+            }
+        };
+        self.count(&run);
+        self.examiner.runner.show(self.report.progress());
+        match (self.new_symptom(&run), &run.doubt) {
+            (Some(symptom), _) => Ok(Some((run, symptom))),
+            (None, Some(doubt)) => self.leave_undecided(&run.folder, doubt).map(|_| None),
+            (None, None) => Ok(None),
+        }
+    }
+
+    /// Keeps the first run without a verdict. Returns the `reason` with its new path.
+    fn leave_undecided(&mut self, folder: &TempDir, reason: &str) -> Result<String, Failure> {
+        let mut reason = reason.to_owned();
+        self.report.undecided += 1;
+        if self.report.undecided == 1 && folder.path().exists() {
+            let path = self.examiner.save(folder, "undecided")?;
+            reason = reason.replace(&*folder.path().to_string_lossy(), &path.to_string_lossy());
+        }
+        self.report.why_undecided.get_or_insert_with(|| reason.clone());
+        Ok(reason)
+    }
+
+    fn count(&mut self, run: &Examined) {
+        let report = &mut self.report;
+        report.runs += 1;
+        report.version.clone_from(&run.recorded.ran.version);
+        report.operations += run.recorded.counts.operations;
+        report.ok += run.recorded.counts.ok;
+        report.acknowledged_writes += run.watch.acknowledged_writes();
+        report.virtual_seconds += run.seeded.virtual_seconds;
+        report.processor_seconds += run.seeded.processor_seconds;
+        report.note_refusals(run.watch.refusals());
+        report.note_remarks(&run.seeded.remarks);
+        for fault in run.injected() {
+            *report.faults.entry(fault.fault.clone()).or_default() += 1;
+            report.has_effect |= run.seeded.has_hindered
+                || Fault::parse(&fault.fault).is_some_and(|kind| !kind.can_miss());
+        }
+    }
+
+    /// A symptom is not new if it is skipped, or if it has come with a finding that this run has, too.
+    fn new_symptom(&mut self, run: &Examined) -> Option<Symptom> {
+        let mut new = run.symptoms.clone();
+        for (name, runs) in &mut self.report.skipped {
+            *runs += u64::from(run.symptoms.iter().any(|symptom| symptom.is_named(name)));
+            new.retain(|symptom| !symptom.is_named(name));
+        }
+        for (finding, names) in self.report.findings.iter_mut().zip(&self.known) {
+            if run.symptom(&finding.name).is_some() {
+                finding.origin.runs_with_it += 1;
+                new.retain(|symptom| !names.contains(&symptom.name));
+            }
+        }
+        new.into_iter().next()
+    }
+
+    fn add_finding(&mut self, run: Examined, symptom: Symptom) -> Result<(), Failure> {
+        let runner = &self.examiner.runner;
+        runner.announce(&format!("run {} has found {}", self.report.runs, symptom.name));
+        let mut names = Vec::from_iter(run.symptoms.iter().map(|symptom| symptom.name.clone()));
+        let (faults_at_first, operations_at_first) =
+            (run.injected().count(), run.recorded.counts.operations);
+        let mut shrinker = Shrinker::new(self.examiner, run, symptom);
+        let repeats = shrinker.repeat()?;
+        if repeats == Some(true) {
+            shrinker.shrink()?;
+        }
+        let origin = Origin {
+            run: self.report.runs,
+            processor_seconds: self.report.processor_seconds,
+            runs_with_it: 1,
+            faults_at_first,
+            operations_at_first,
+            repeats,
+            shrinking_runs: shrinker.runs,
+        };
+        let finding =
+            runner.without_bar(|| self.examiner.keep(&shrinker.best, &shrinker.symptom, origin))?;
+        names.extend(finding.also.clone());
+        self.known.push(names);
+        self.report.findings.push(finding);
+        Ok(())
+    }
+}

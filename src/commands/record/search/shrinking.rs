@@ -1,0 +1,103 @@
+//! Shrinks a finding: an earlier end, fewer faults, fewer clients. Each candidate is run, and must show the same symptom.
+
+use base::shrink::leave_out_steps;
+use recorder::seeded::Recipe;
+
+use super::examiner::{Examined, Examiner};
+use super::symptoms::Symptom;
+use crate::output::formatting::counted;
+use crate::runtime::error::Failure;
+
+/// Number of seeds for what follows a change.
+const ATTEMPTS: u64 = 2;
+
+/// Number of runs after which shrinking ends.
+const MOST_RUNS: u64 = 60;
+
+/// Number of operations that count as one more run.
+const OPERATIONS_OF_A_RUN: u64 = 500;
+
+/// Time in milliseconds that a run goes on after its symptom or its last fault.
+const MARGIN_MS: u64 = 500;
+
+pub(super) struct Shrinker<'a> {
+    examiner: &'a Examiner<'a>,
+    pub(super) best: Examined,
+    pub(super) symptom: Symptom,
+    pub(super) runs: u64,
+    spent: u64,
+}
+
+impl<'a> Shrinker<'a> {
+    pub(super) fn new(
+        examiner: &'a Examiner<'a>,
+        best: Examined,
+        symptom: Symptom,
+    ) -> Shrinker<'a> {
+        Shrinker { examiner, best, symptom, runs: 0, spent: 0 }
+    }
+
+    /// Returns whether the run is the same a second time, or `None` if the search has ended meanwhile.
+    pub(super) fn repeat(&self) -> Result<Option<bool>, Failure> {
+        let Examined { recipe, seeded, folder, .. } = &self.best;
+        self.examiner.runner.show(format!("repeating {}", self.symptom.name));
+        self.examiner.runner.first([recipe.clone()].into_iter(), |run| {
+            let folders = [folder.path(), run.folder.path()];
+            Ok(Some(run.end.is_ok_and(|(_, again)| seeded.compared(&again, folders).is_same())))
+        })
+    }
+
+    pub(super) fn shrink(&mut self) -> Result<(), Failure> {
+        self.end_at_symptom()?;
+        if let all @ 2.. = self.best.recipe.fault_count() {
+            self.attempt(|recipe, attempt| {
+                (attempt == 0).then(|| recipe.without_faults(0..all, 0))
+            })?;
+        }
+        leave_out_steps(self.best.recipe.fault_count(), |stretch| {
+            let serves = self
+                .attempt(|recipe, attempt| Some(recipe.without_faults(stretch.clone(), attempt)))?;
+            Ok::<_, Failure>(serves.then(|| self.best.recipe.fault_count()))
+        })?;
+        for clients in [3, 1] {
+            self.attempt(|recipe, attempt| recipe.with_clients(clients, attempt))?;
+        }
+        self.end_at_symptom()?;
+        // The final reads may show a loss at once.
+        self.end_at(self.best.recipe.end_of_faults())
+    }
+
+    fn end_at_symptom(&mut self) -> Result<(), Failure> {
+        self.symptom.at.map_or(Ok(()), |at| self.end_at(at / 1_000_000))
+    }
+
+    fn end_at(&mut self, at_ms: u64) -> Result<(), Failure> {
+        self.attempt(|recipe, attempt| recipe.ending_at(at_ms + MARGIN_MS).filter(|_| attempt == 0))
+            .map(drop)
+    }
+
+    /// Tries a change with a few seeds, and returns whether one of them serves.
+    fn attempt(
+        &mut self,
+        change: impl Fn(&Recipe, u64) -> Option<Recipe>,
+    ) -> Result<bool, Failure> {
+        if self.spent >= MOST_RUNS {
+            return Ok(false);
+        }
+        let (examiner, recipe, name) = (self.examiner, &self.best.recipe, &self.symptom.name);
+        let faults = counted(recipe.fault_count() as u64, "fault");
+        examiner
+            .runner
+            .show(format!("shrinking {name}: {faults} after {}", counted(self.runs, "run")));
+        let candidates = (0..ATTEMPTS).filter_map(|attempt| change(recipe, attempt));
+        let smaller = examiner.runner.first(candidates, |run| {
+            self.runs += 1;
+            self.spent += 1 + run.watch.counts().operations / OPERATIONS_OF_A_RUN;
+            let examined = examiner.examine(run).ok();
+            Ok(examined.and_then(|run| Some((run.symptom(name)?.clone(), run))))
+        })?;
+        let Some(smaller) = smaller else { return Ok(false) };
+        (self.symptom, self.best) = smaller;
+        Ok(true)
+    }
+}

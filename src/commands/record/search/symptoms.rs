@@ -1,0 +1,160 @@
+//! Finds all that is wrong with a run. Two runs have the same finding if a symptom has the same name in both.
+
+use std::fs::File;
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+
+use recorder::{Plan, Watch};
+use serde_json::Value;
+
+use super::node_logs::NodeLogs;
+use crate::output::cluster_search::RecordedFault;
+use crate::output::outcome::Outcome;
+use crate::runtime::error::Exit;
+
+pub(super) const ABORT: &str = "abort";
+const ALARM: &str = "alarm";
+
+/// Number of a crash's words that its name has.
+const WORDS_IN_NAME: usize = 6;
+
+#[derive(Clone)]
+pub(super) struct Symptom {
+    pub(super) name: String,
+    pub(super) summary: String,
+    /// The time of the history by which it has shown, if that is known.
+    pub(super) at: Option<u64>,
+    /// The node and the line of its log that show it.
+    pub(super) line: Option<(usize, usize)>,
+}
+
+impl Symptom {
+    /// Whether a value of `--skip` means this symptom.
+    pub(super) fn is_named(&self, name: &str) -> bool {
+        self.name == name || [ABORT, ALARM].contains(&name) && self.name.starts_with(name)
+    }
+}
+
+fn lines(path: &Path) -> impl Iterator<Item = String> {
+    File::open(path).into_iter().flat_map(|file| BufReader::new(file).lines().map_while(Result::ok))
+}
+
+/// Returns the faults and the aborts of a run, in the order of their beginnings.
+pub(super) fn faults(directory: &Path) -> Vec<RecordedFault> {
+    let path = directory.join(recorder::FAULTS);
+    let mut all: Vec<RecordedFault> =
+        lines(&path).flat_map(|line| serde_json::from_str(&line)).collect();
+    all.sort_by_key(|fault| fault.from_ns);
+    all
+}
+
+/// Returns the violations that `validate` has found. `report` is its JSON.
+pub(super) fn of_history(outcome: &Outcome, report: &Value) -> Vec<Symptom> {
+    let history = report.get("history").unwrap_or(report);
+    let findings = history["findings"].as_array().into_iter().flatten();
+    let of_guarantees = findings.filter_map(|one| Some((one["breaks"].as_str()?, &one["rows"])));
+    let violated = outcome.checks.iter().filter(|check| check.verdict == Some(Exit::Violated));
+    let of_checks = violated.map(|check| (check.class.as_str(), &history["core"]["operations"]));
+    let mut all: Vec<Symptom> = Vec::new();
+    for (name, rows) in of_guarantees.chain(of_checks) {
+        if all.iter().all(|known| known.name != name) {
+            let at = rows.as_array().into_iter().flatten().filter_map(time_of).max();
+            all.push(Symptom {
+                name: name.to_owned(),
+                summary: format!("the run breaks `{name}`"),
+                at,
+                line: None,
+            });
+        }
+    }
+    // Later violations tend to follow from the first.
+    all.sort_by_key(|symptom| symptom.at.unwrap_or(u64::MAX));
+    all
+}
+
+/// Returns the time of the operation or the notification that a report names by its file and line.
+fn time_of(row: &Value) -> Option<u64> {
+    let number = usize::try_from(row["line"].as_u64()?).ok()?.checked_sub(1)?;
+    let line: Value =
+        serde_json::from_str(&lines(Path::new(row["file"].as_str()?)).nth(number)?).ok()?;
+    line["return"].as_u64().or(line["at"].as_u64())
+}
+
+/// Returns the aborts and alarms of some `nodes`, and their failure to serve after the faults.
+pub(super) fn of_nodes(
+    nodes: usize,
+    logs: &NodeLogs<'_>,
+    faults: &[RecordedFault],
+    watch: &Watch,
+) -> Vec<Symptom> {
+    let aborts = faults.iter().filter(|fault| fault.fault == ABORT);
+    let mut all = Vec::from_iter(aborts.map(|fault| abort(fault, nodes, logs)));
+    let unread = watch.final_reads().map(|reads| &reads.unread).filter(|all| all.len() == nodes);
+    let outage = unread.and_then(|all| all.first_key_value()).filter(|_| all.is_empty());
+    for (node, (at, line)) in
+        (0..nodes).flat_map(|node| logs.lines(node).map(move |line| (node, line)))
+    {
+        let Some((problem, words)) = conformance::alarm_in(&line.text) else { continue };
+        let (name, summary) =
+            (format!("{ALARM}-{problem}"), format!("{} reports {words}", line.node));
+        if all.iter().all(|known| known.name != name) {
+            all.push(Symptom { name, summary, at: Some(at), line: Some((node, line.line)) });
+        }
+    }
+    all.extend(outage.map(|(node, why)| Symptom {
+        name: "no-service".to_owned(),
+        summary: format!(
+            "two minutes after the last fault, no node serves all keys ({node}: {why})"
+        ),
+        at: None,
+        line: None,
+    }));
+    all
+}
+
+fn abort(fault: &RecordedFault, nodes: usize, logs: &NodeLogs<'_>) -> Symptom {
+    let node = (0..nodes).find(|node| Plan::node_name(*node) == fault.nodes).unwrap_or(0);
+    let (line, words) = logs.last_words(node, fault.from_ns).unzip();
+    let how = fault.note.split(';').next().unwrap_or_default();
+    let words = words.map_or("it logged nothing".to_owned(), |all| {
+        base::terminal::without_middle(&all, 130, 130)
+    });
+    Symptom {
+        name: name_of_crash(&words),
+        summary: format!("{} {how}: {words}", fault.nodes),
+        at: Some(fault.from_ns),
+        line: line.map(|line| (node, line)),
+    }
+}
+
+/// Leaves out times, numbers, paths and classes, which differ between runs or say little.
+fn name_of_crash(message: &str) -> String {
+    let is_plain =
+        |word: &&str| word.len() > 1 && word.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+    let words = message
+        .split([' ', '(', ')', '>'])
+        .map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()));
+    let words =
+        words.filter(is_plain).filter(|word| !["Caused", "by", "panic", "Jan"].contains(word));
+    let name = Vec::from_iter([ABORT].into_iter().chain(words.take(WORDS_IN_NAME))).join("-");
+    format!("{:.100}", name.to_lowercase())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_crash_has_the_same_name_with_other_numbers_and_paths() {
+        for (message, name) in [
+            (
+                "panic: tocommit(71) is out of range [lastIndex(9)]. Was",
+                "tocommit-is-out-of-range-lastindex",
+            ),
+            ("Caused by: java.io.IOException: No snapshot in /data/n2", "no-snapshot-in"),
+            ("7:M 01 Jan 2030 00:00:03.1 # Bad file ../../x", "bad-file"),
+        ] {
+            assert_eq!(name_of_crash(message), format!("abort-{name}"));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Chooses the nodes of a fault, and waits for the moment at which it aims. No rule knows a system or a bug.
+
+use std::time::Duration;
+
+use fastrand::Rng;
+use supervisor::{Cue, Order};
+
+use super::fault_injection::FaultInjector;
+use crate::fault_kinds::Aim;
+use crate::supervision::order;
+use crate::workload::{of_any_magnitude, stream};
+use crate::{PlannedFault, Target};
+
+/// Time for which a fault waits for its moment, unless it waits for an election.
+const PATIENCE_MS: u64 = 1000;
+
+/// Longest time for which a disk hangs before the fault.
+const LONGEST_HANG_MS: u64 = 300;
+
+impl FaultInjector<'_> {
+    /// In a search, returns a stream for this fault alone, so that it draws the same if others are left out.
+    pub(super) fn own_stream(&self, step: &PlannedFault) -> Option<Rng> {
+        let mut reseeds = self.output.variation.as_ref()?.reseeds.iter();
+        let last = reseeds.rfind(|(at_ms, _)| *at_ms <= step.at_ms);
+        Some(stream(last.map_or(self.plan.seed, |(_, seed)| *seed), 20_000 + step.at_ms))
+    }
+
+    /// Gives the supervisor the seeds that are due.
+    pub(super) fn reseed(&mut self, now: u64) {
+        let all = self.output.variation.iter().flat_map(|variation| &variation.reseeds);
+        for (_, seed) in all.skip(self.reseeds).take_while(|(at_ms, _)| *at_ms <= now / 1_000_000) {
+            order(&Order::Reseed(*seed));
+            self.reseeds += 1;
+        }
+    }
+
+    /// Returns the target of a fault. A random one becomes a node at which its aim can be met.
+    pub(super) fn narrowed(&self, step: &PlannedFault, random: &mut Rng) -> Target {
+        let active = self.active.iter().zip(&self.steps);
+        let of_disks =
+            active.filter_map(|(one, step)| one.as_ref().filter(|_| step.fault.is_of_disk()));
+        let nodes = match step.aim.filter(|_| step.target == Target::Random) {
+            None => Vec::new(),
+            Some(Aim::Election) => self.healthy().collect(),
+            Some(Aim::Recovery) => self.last_healed.clone(),
+            Some(_) => of_disks.flat_map(|one| one.nodes.clone()).collect(),
+        };
+        random.choice(nodes).map_or(step.target, Target::Node)
+    }
+
+    fn healthy(&self) -> impl Iterator<Item = usize> {
+        (0..self.plan.nodes).filter(|node| !self.faulty_nodes.contains(*node))
+    }
+
+    /// Returns what the node is doing, or `None` if the moment has not come. The caller must strike before it waits.
+    pub(super) fn await_moment(
+        &self,
+        aim: Aim,
+        node: usize,
+        random: &mut Rng,
+    ) -> Option<&'static str> {
+        let mut await_up_to = |most, cues: &[Cue], patience| {
+            let calls = of_any_magnitude(random, 1..=most) as u32;
+            (!order(&Order::Await(node, cues.to_vec(), calls, patience)).is_empty()).then_some(())
+        };
+        match aim {
+            Aim::Busy => await_up_to(200, &[Cue::Call], PATIENCE_MS).map(|()| "was busy"),
+            Aim::Unsynced => {
+                await_up_to(20, &[Cue::Disk], PATIENCE_MS)?;
+                // The beginning of the fault gives the disk its speed again.
+                order(&Order::SlowDisk(node, LONGEST_HANG_MS));
+                std::thread::sleep(Duration::from_millis(of_any_magnitude(
+                    random,
+                    1..=LONGEST_HANG_MS,
+                )));
+                Some("was waiting for its disk")
+            }
+            Aim::Event => {
+                await_up_to(3, &[Cue::Log], PATIENCE_MS)?;
+                await_up_to(40, &[Cue::Disk, Cue::Log], PATIENCE_MS / 10);
+                Some("had just logged an event")
+            }
+            Aim::Election => {
+                let peers = self.healthy().filter(|other| *other != node).map(Cue::Message);
+                await_up_to(
+                    3,
+                    &Vec::from_iter(peers.chain([Cue::Disk])),
+                    self.rest_of_faults_ms(),
+                )?;
+                await_up_to(30, &[Cue::Call], PATIENCE_MS / 10);
+                Some("seemed to take part in an election")
+            }
+            Aim::Recovery => await_up_to(30, &[Cue::Disk], PATIENCE_MS).map(|()| "was recovering"),
+        }
+    }
+
+    /// Returns the time until the last of the active faults is meant to end.
+    fn rest_of_faults_ms(&self) -> u64 {
+        let active = self.active.iter().zip(&self.steps);
+        let ends =
+            active.filter_map(|(one, step)| Some(one.as_ref()?.since / 1_000_000 + step.for_ms));
+        let end = ends.max().unwrap_or(0).min(self.plan.duration.as_millis() as u64);
+        end.saturating_sub(self.clock.now() / 1_000_000)
+    }
+}

@@ -1,0 +1,136 @@
+//! Starts the nodes of a cluster, and waits until they are ready.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::network::{Network, Ports};
+use super::process::Node;
+use super::{Cluster, Layout, Server, own_nodes};
+use crate::{Error, Output, Plan};
+
+/// Maximum time until a new cluster is ready. Even a busy machine needs less.
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Maximum number of attempts to start a cluster. An attempt fails if another program takes a port after the
+/// recorder has chosen it, and before the node uses it.
+const MOST_START_ATTEMPTS: usize = 4;
+
+pub(super) fn start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluster, Error> {
+    let mut tries = 1;
+    loop {
+        match try_start(server, plan, output) {
+            // If a port was in use, tries again with other ports. If the user has chosen the ports, fails
+            // instead.
+            Err(error)
+                if plan.base_port.is_none() && tries < MOST_START_ATTEMPTS && is_taken(&error) =>
+            {
+                tries += 1;
+            }
+            result => return result,
+        }
+    }
+}
+
+/// Whether an error at the start of a cluster means that a port was in use.
+fn is_taken(error: &Error) -> bool {
+    match error {
+        Error::Port { .. } => true,
+        Error::Start { log, .. } => log.to_ascii_lowercase().contains("address already in use"),
+        _ => false,
+    }
+}
+
+fn try_start(server: &dyn Server, plan: &Plan, output: &Output) -> Result<Cluster, Error> {
+    let network = Arc::new(Network::new(plan.nodes));
+    let names: Vec<String> = (0..plan.nodes).map(Plan::node_name).collect();
+    // The commands and configuration files of nodes need absolute paths.
+    let place = std::fs::canonicalize(&output.directory)
+        .map_err(|error| Error::file(&output.directory, error))?;
+    let directories: Vec<PathBuf> = names.iter().map(|name| place.join(name)).collect();
+    for directory in &directories {
+        // Removes the data of an earlier attempt to start this cluster.
+        let _ = std::fs::remove_dir_all(Node::data(directory));
+        before_start(server, output, directory).map_err(|error| Error::file(directory, error))?;
+    }
+    let mut layout = Layout {
+        nodes: plan.nodes,
+        directories: directories.clone(),
+        ports: Ports::new(plan.base_port),
+        network: &network,
+        settings: &output.settings,
+    };
+    let members = match &output.own.node_command {
+        Some(command) => own_nodes::members(&own_nodes::in_shell(command), &mut layout),
+        None => server.members(&mut layout),
+    };
+    let members = members.inspect_err(|_| network.close())?;
+    layout.ports.release();
+    let endpoints = members.iter().map(|member| member.endpoint.clone()).collect();
+    let nodes = members.into_iter().enumerate().zip(directories);
+    let nodes = nodes
+        .map(|((index, member), directory)| Node::new(index, member.command, directory, output));
+    let mut cluster = Cluster {
+        nodes: nodes.collect(),
+        endpoints,
+        network,
+        keep_data: plan.keep_data,
+        has_silent_followers: false,
+    };
+    for node in &mut cluster.nodes {
+        node.write_ahead_log =
+            server.write_ahead_log().filter(|_| output.own.node_command.is_none());
+        node.start()?;
+    }
+    await_ready(server, output, &mut cluster)?;
+    own_nodes::join(&cluster.endpoints, output)?;
+    Ok(cluster)
+}
+
+fn await_ready(server: &dyn Server, output: &Output, cluster: &mut Cluster) -> Result<(), Error> {
+    let until = Instant::now() + READY_TIMEOUT;
+    let first_unready = |endpoints: &[String]| {
+        endpoints
+            .iter()
+            .enumerate()
+            .position(|(node, endpoint)| !is_ready(server, output, node, endpoint))
+    };
+    while let Some(unready) = first_unready(&cluster.endpoints) {
+        for node in &mut cluster.nodes {
+            if let Some(what) = node.ended() {
+                return Err(node.failure(what));
+            }
+        }
+        if output.watch.is_stopped() {
+            return Err(Error::Plan(
+                "the recording was interrupted before the cluster was ready".to_owned(),
+            ));
+        }
+        if Instant::now() > until {
+            let what = format!("is not ready after {} seconds", READY_TIMEOUT.as_secs());
+            return Err(cluster.nodes[unready].failure(what));
+        }
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    Ok(())
+}
+
+/// Whether a node is ready for clients. One of the user's own may have to join the others before it can answer.
+pub(super) fn is_ready(server: &dyn Server, output: &Output, node: usize, endpoint: &str) -> bool {
+    match output.own.node_command {
+        Some(_) => own_nodes::listens(endpoint),
+        None => server.is_ready(node, endpoint),
+    }
+}
+
+/// Creates the files that a node needs before each start.
+pub(super) fn before_start(
+    server: &dyn Server,
+    output: &Output,
+    directory: &Path,
+) -> std::io::Result<()> {
+    match output.own.node_command {
+        Some(_) => std::fs::create_dir_all(Node::data(directory)),
+        None => server.before_start(directory),
+    }
+}

@@ -1,0 +1,258 @@
+//! Draws the runs of a search. Each has only a few features, because features tend to suppress each other's bugs.
+
+use fastrand::Rng;
+
+use super::drawing_faults::Episodes;
+use super::recipe::Recipe;
+use crate::variations::Variation;
+use crate::workload::{pick, stream};
+use crate::{Fault, Kind, Promises, Sessions, System, Target, Watcher};
+
+/// One in so many runs lets a node fall far behind, which takes several times as long as another run.
+const BACKLOG_ODDS: u32 = 24;
+
+/// A part of a recipe that a search can draw.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+#[allow(missing_docs, reason = "the options of `record` have these names")]
+pub enum Choice {
+    Nodes,
+    Seconds,
+    Rate,
+    Clients,
+    Reads,
+    Object,
+    Sessions,
+    Timeout,
+    Watchers,
+    Settings,
+    Schedule,
+}
+
+/// The runs from which a search draws.
+pub struct Space<'a> {
+    system: &'a dyn System,
+    promises: Promises,
+    base: Recipe,
+    /// The parts that stay as the first recipe has them.
+    pub fixed: Vec<Choice>,
+    /// The kinds of faults. At first, those that the system promises to survive.
+    pub faults: Vec<Fault>,
+    /// The target of all faults, if the user has chosen one.
+    pub target: Option<Target>,
+}
+
+impl<'a> Space<'a> {
+    /// Returns the variants of a recipe.
+    #[must_use]
+    pub fn new(system: &'a dyn System, base: Recipe) -> Space<'a> {
+        let promises =
+            if base.own.node_command.is_some() { Promises::UNKNOWN } else { system.promises() };
+        let is_promised = |fault: &Fault| match fault {
+            Fault::Basic(Kind::Command) => base.fault_commands[0].is_some(),
+            Fault::Basic(Kind::Wipe) => false,
+            _ => system.supports(*fault) && !promises.excepted.contains(fault),
+        };
+        let faults = Fault::all().filter(is_promised).collect();
+        Space { system, promises, base, fixed: Vec::new(), faults, target: None }
+    }
+
+    /// Whether clients read during faults, and not only at the end.
+    #[must_use]
+    pub fn has_reads(&self) -> bool {
+        self.promises.has_fresh_reads || !self.is_free(Choice::Reads)
+    }
+
+    fn is_free(&self, choice: Choice) -> bool {
+        !self.fixed.contains(&choice)
+    }
+
+    /// Returns the run with this number.
+    #[must_use]
+    pub fn draw(&self, number: u64) -> Recipe {
+        // Readers of JSON keep only 53 bits.
+        let seed = stream(self.base.seed, number + 1).u64(..1 << 48);
+        let (mut recipe, random) = (Recipe { seed, ..self.base.clone() }, &mut stream(seed, 2));
+        let is_backlog = random.u32(..BACKLOG_ODDS) == 0 && self.allows_backlog();
+        let mut scale = 1;
+        if !is_backlog {
+            if self.is_free(Choice::Seconds) && self.is_free(Choice::Schedule) {
+                scale = pick(random, self.promises.time_scales);
+            }
+            recipe.duration_ms *= scale as u32;
+            self.draw_nodes(&mut recipe, random);
+        }
+        self.draw_clients(&mut recipe, scale as u32, random);
+        self.draw_settings(&mut recipe, is_backlog, random);
+        let reads_in_ten = match self.has_reads() && !is_backlog {
+            true => pick(random, &[2, 5, 5]),
+            false => 0,
+        };
+        recipe.variation = Some(Variation { reads_in_ten, reseeds: Vec::new() });
+        let episodes = Episodes::new(&recipe, self.target, scale);
+        if is_backlog {
+            recipe.schedule = episodes.long_partition();
+            self.fill_backlog(&mut recipe);
+        } else if self.is_free(Choice::Schedule) {
+            recipe.schedule = episodes.of_some(&self.faults);
+        }
+        recipe
+    }
+
+    fn allows_backlog(&self) -> bool {
+        let needed = [Choice::Schedule, Choice::Rate, Choice::Clients, Choice::Sessions];
+        needed.into_iter().all(|choice| self.is_free(choice))
+            && self.faults.contains(&Fault::Basic(Kind::Partition))
+            && self.base.nodes > 1
+    }
+
+    /// About half of the planned writes happen during the partition, and at the other nodes.
+    fn fill_backlog(&self, recipe: &mut Recipe) {
+        recipe.rate = (self.promises.backlog * 2400 / recipe.duration_ms).max(1);
+        (recipe.clients, recipe.sessions) = (36, Sessions::Pinned);
+        if self.is_free(Choice::Object) {
+            (recipe.object, recipe.transactions) = (self.base.object, false);
+        }
+        if self.draws_watchers() {
+            recipe.watchers = vec![Watcher::Steady];
+        }
+    }
+
+    fn draws_watchers(&self) -> bool {
+        self.is_free(Choice::Watchers)
+            && self.system.has_watches()
+            && self.base.own.node_command.is_none()
+    }
+
+    fn draw_nodes(&self, recipe: &mut Recipe, random: &mut Rng) {
+        let fits = |nodes: &&usize| {
+            let is_hit = !matches!(self.target, Some(Target::Node(node)) if node >= **nodes);
+            let has_faults =
+                self.faults.is_empty() || self.faults.iter().any(|fault| fault.fits(**nodes));
+            is_hit
+                && has_faults
+                && Recipe { nodes: **nodes, ..recipe.clone() }.plan(self.system).is_ok()
+        };
+        let sizes = Vec::from_iter(self.promises.nodes.iter().filter(fits));
+        if let Some(nodes) = random.choice(sizes).filter(|_| self.is_free(Choice::Nodes)) {
+            recipe.nodes = *nodes;
+        }
+    }
+
+    fn draw_clients(&self, recipe: &mut Recipe, scale: u32, random: &mut Rng) {
+        if self.is_free(Choice::Rate) {
+            recipe.rate = pick(random, &[10, 20, 20, 40, 80_u32]).div_ceil(scale);
+        }
+        if self.is_free(Choice::Clients) {
+            recipe.clients = pick(random, &[3, 6, 9]).max(recipe.nodes);
+        }
+        if self.is_free(Choice::Sessions) {
+            let can_split = self.has_reads() && recipe.clients >= 3;
+            recipe.sessions = pick(random, &Sessions::ALL[..2 + usize::from(can_split)]);
+        }
+        if self.is_free(Choice::Timeout) && random.bool() {
+            recipe.timeout_ms /= 4;
+        }
+        if self.is_free(Choice::Object) && self.promises.has_all_objects {
+            // Without reads, later writes would hide a lost one in a register.
+            let least = usize::from(!self.has_reads());
+            recipe.object = pick(random, &self.system.objects()[least..]);
+            if self.has_reads() && random.bool() {
+                recipe.object = self.base.object;
+                recipe.transactions =
+                    self.system.transaction_keys().is_some() && random.u8(..4) == 0;
+            }
+        }
+        if self.draws_watchers() {
+            recipe.watchers =
+                Vec::from_iter(Watcher::ALL.iter().copied().filter(|_| random.u8(..3) == 0));
+        }
+    }
+
+    fn draw_settings(&self, recipe: &mut Recipe, takes_all: bool, random: &mut Rng) {
+        for (name, values) in
+            self.promises.settings.iter().filter(|_| self.is_free(Choice::Settings))
+        {
+            let is_set = self.base.settings.iter().any(|(own, _)| own == name);
+            if (random.u8(..3) > 0 || takes_all) && !is_set {
+                // The user's come last, and so also win under another spelling.
+                recipe.settings.insert(0, (name.to_string(), pick(random, values).to_owned()));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::time::Duration;
+
+    use super::*;
+    use crate::{Object, Plan, SYSTEMS, Schedule};
+
+    fn space(system: &dyn System) -> Space<'_> {
+        let plan = Plan {
+            nodes: 3,
+            duration: Duration::from_secs(20),
+            seed: 0,
+            rate: 7,
+            clients: 2,
+            reads: &system.reads()[0],
+            object: Object::Register,
+            sessions: Sessions::Pinned,
+            timeout: Duration::from_secs(5),
+            schedule: Schedule::of(Vec::new()),
+            bug: None,
+            endpoints: Vec::new(),
+            commands: [None, None],
+            base_port: None,
+            keep_data: false,
+        };
+        Space::new(system, Recipe::new(system, &plan))
+    }
+
+    fn servers() -> impl Iterator<Item = &'static dyn System> {
+        SYSTEMS.iter().copied().filter(|system| !system.is_embedded())
+    }
+
+    #[test]
+    fn each_run_can_be_recorded_and_each_promised_fault_and_aim_is_drawn() {
+        for system in servers() {
+            let (space, mut kinds, mut aims) = (space(system), BTreeSet::new(), BTreeSet::new());
+            for recipe in (0..2000).map(|number| space.draw(number)) {
+                assert!(
+                    recipe.plan(system).is_ok() && recipe.commands(system).is_empty(),
+                    "{recipe:?}"
+                );
+                assert!(recipe.fault_count() > 0, "{recipe:?}");
+                for step in recipe.schedule.faults() {
+                    kinds.insert(step.fault.name());
+                    aims.extend(step.aim.map(|aim| aim as u8));
+                }
+            }
+            let sizes = space.promises.nodes;
+            let possible =
+                space.faults.iter().filter(|fault| sizes.iter().any(|nodes| fault.fits(*nodes)));
+            assert_eq!(kinds, possible.map(|fault| fault.name()).collect());
+            assert!(aims.len() == 5 && kinds.contains("power-loss") && !kinds.contains("wipe"));
+        }
+    }
+
+    #[test]
+    fn what_the_user_sets_stays_fixed() {
+        for mut space in servers().map(space) {
+            let setting = (space.promises.settings[0].0.to_owned(), "77".to_owned());
+            space.base.settings.push(setting.clone());
+            space.fixed = vec![Choice::Rate, Choice::Clients, Choice::Object];
+            (space.faults, space.target) = (vec![Fault::PowerLoss], Some(Target::Node(2)));
+            for recipe in (0..200).map(|number| space.draw(number)) {
+                assert_eq!((recipe.rate, recipe.clients, recipe.object), (7, 2, Object::Register));
+                assert!(recipe.plan(space.system).is_ok() && !recipe.transactions);
+                assert!(recipe.settings.iter().filter(|one| one.0 == setting.0).eq([&setting]));
+                for step in recipe.schedule.faults() {
+                    assert_eq!((step.fault, step.target), (Fault::PowerLoss, Target::Node(2)));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! Draws the faults of one run of a search, in episodes: a fault, and often a second one amid its consequences.
+
+use fastrand::Rng;
+
+use super::recipe::Recipe;
+use crate::fault_kinds::Aim;
+use crate::workload::{of_any_magnitude, pick, stream};
+use crate::{Fault, Kind, PlannedFault, Schedule, Target};
+
+/// Shortest length of a fault that is meant to outlast an election timeout.
+const LONG_MS: u64 = 2000;
+
+/// Time after which the work from before a fault has died down.
+const QUIET_MS: u64 = 120;
+
+/// Returns the family of a fault, and in how many of six runs that family has a member. Without families, the many
+/// faults of networks would crowd out the others.
+fn family(fault: Fault) -> (u8, u8) {
+    match fault {
+        _ if fault.is_kill() => (0, 4),
+        _ if fault.is_of_network() => (1, 3),
+        Fault::Basic(Kind::Pause) | Fault::Stall => (2, 2),
+        Fault::SlowDisk => (3, 2),
+        Fault::Compact => (4, 2),
+        _ => (5, 1),
+    }
+}
+
+/// Whether a fault stops a node or its messages at once, so that its exact moment matters.
+fn is_sudden(fault: Fault) -> bool {
+    use Kind::{Deaf, Kill, Mute, Partition, Pause};
+    matches!(
+        fault,
+        Fault::Basic(Kill | Pause | Partition | Mute | Deaf) | Fault::PowerLoss | Fault::Disconnect
+    )
+}
+
+pub(super) struct Episodes {
+    random: Rng,
+    nodes: usize,
+    duration_ms: u64,
+    target: Option<Target>,
+    scale: u64,
+}
+
+impl Episodes {
+    /// `scale` stretches all times.
+    pub(super) fn new(recipe: &Recipe, target: Option<Target>, scale: u64) -> Episodes {
+        let (random, duration_ms) = (stream(recipe.seed, 1), recipe.duration_ms.into());
+        Episodes { random, nodes: recipe.nodes, duration_ms, target, scale }
+    }
+
+    pub(super) fn long_partition(self) -> Schedule {
+        let (mut schedule, target) =
+            (Schedule::of(Vec::new()), self.target.or(Some(Target::Follower)));
+        let duration = std::time::Duration::from_millis(self.duration_ms);
+        schedule.add_lasting(Fault::Basic(Kind::Partition), target, duration);
+        schedule
+    }
+
+    /// Returns a schedule with a few of the `allowed` kinds.
+    pub(super) fn of_some(mut self, allowed: &[Fault]) -> Schedule {
+        let (kinds, mut schedule) = (self.few_of(allowed), Schedule::of(Vec::new()));
+        let mut at_ms = self.duration_ms / 20;
+        while at_ms < self.duration_ms * 85 / 100 && !kinds.is_empty() {
+            let kind = pick(&mut self.random, &kinds);
+            let first = self.one(kind, at_ms);
+            for step in [Some(first), self.sequel(&first, &kinds)].into_iter().flatten() {
+                at_ms = at_ms.max(step.at_ms + step.for_ms);
+                if step.at_ms < self.duration_ms {
+                    schedule
+                        .add(PlannedFault { target: self.target.unwrap_or(step.target), ..step });
+                }
+            }
+            at_ms += self.random.u64(300..2500) * self.scale;
+        }
+        schedule
+    }
+
+    fn few_of(&mut self, allowed: &[Fault]) -> Vec<Fault> {
+        let mut possible =
+            Vec::from_iter(allowed.iter().copied().filter(|one| one.fits(self.nodes)));
+        possible.sort_by_key(|fault| family(*fault));
+        let mut kinds = Vec::new();
+        while kinds.is_empty() && !possible.is_empty() {
+            for members in possible.chunk_by(|one, other| family(*one) == family(*other)) {
+                if self.random.u8(..6) < family(members[0]).1 {
+                    // The first member is the plainest, and gets a larger share.
+                    let any = pick(&mut self.random, members);
+                    kinds.push(pick(&mut self.random, &[members[0], any, any, any]));
+                }
+            }
+        }
+        kinds
+    }
+
+    fn one(&mut self, fault: Fault, at_ms: u64) -> PlannedFault {
+        use Target::{All, Follower, Leader, Minority, Random};
+        let random = &mut self.random;
+        let targets: &[Target] = match fault {
+            _ if self.nodes == 1 || fault == Kind::Command => &[All],
+            Fault::Network(_) | Fault::Basic(Kind::Wipe) => &[Leader, Follower],
+            _ if fault.is_kill() => &[Leader, Leader, Follower, Random, Minority, All],
+            _ => &[Leader, Leader, Follower, Minority],
+        };
+        let target = pick(random, targets);
+        // While all nodes are down, nothing can happen.
+        let is_long = random.bool() && target != All;
+        let length = match is_long {
+            true => random.u64(LONG_MS..2 * LONG_MS),
+            false if is_sudden(fault) || fault.is_kill() => of_any_magnitude(random, 10..=1000),
+            false => random.u64(200..LONG_MS),
+        };
+        let for_ms = length * self.scale;
+        let by_ms = fault.amounts().map(|usual| match random.u8(..3) {
+            0 => for_ms,
+            _ => of_any_magnitude(random, usual),
+        });
+        let aims: &[Aim] = match fault {
+            _ if !is_sudden(fault) => &[],
+            _ if fault.is_kill() => &[Aim::Unsynced, Aim::Unsynced, Aim::Busy, Aim::Event],
+            _ => &[Aim::Busy],
+        };
+        PlannedFault { at_ms, for_ms, fault, target, by_ms, aim: random.choice(aims).copied() }
+    }
+
+    /// Returns a second fault: amid the work that the `first` causes, in the election after it, or in its recovery.
+    fn sequel(&mut self, first: &PlannedFault, kinds: &[Fault]) -> Option<PlannedFault> {
+        let sudden = Vec::from_iter(kinds.iter().copied().filter(|kind| is_sudden(*kind)));
+        // With a node that has lost its data, another fault could take the quorum away.
+        if sudden.is_empty() || first.fault == Kind::Wipe || self.random.u8(..3) == 0 {
+            return None;
+        }
+        let kind = pick(&mut self.random, &sudden);
+        let is_leaderless = first.target == Target::Leader && first.for_ms >= LONG_MS;
+        let (delay, aim) = match self.random.u8(..3) {
+            1.. if first.fault.is_of_disk() => (
+                self.random.u64(1..first.for_ms),
+                pick(&mut self.random, &[Aim::Unsynced, Aim::Event]),
+            ),
+            1.. if is_leaderless => (QUIET_MS, Aim::Election),
+            1 => return Some(self.one(kind, first.at_ms + first.for_ms / 2)),
+            _ => (first.for_ms, Aim::Recovery),
+        };
+        Some(PlannedFault {
+            target: Target::Random,
+            aim: Some(aim),
+            ..self.one(kind, first.at_ms + delay)
+        })
+    }
+}

@@ -1,0 +1,64 @@
+//! The smaller variants of a recipe that a search tries on a finding.
+
+use std::ops::Range;
+
+use super::recipe::Recipe;
+use crate::workload::stream;
+use crate::{PlannedFault, Schedule, Sessions};
+
+#[doc(hidden)]
+impl Recipe {
+    /// Returns the number of planned faults.
+    #[must_use]
+    pub fn fault_count(&self) -> usize {
+        self.schedule.faults().len()
+    }
+
+    /// Returns the time in milliseconds at which the last fault is planned to end.
+    #[must_use]
+    pub fn end_of_faults(&self) -> u64 {
+        self.schedule.faults().iter().map(|step| step.at_ms + step.for_ms).max().unwrap_or(0)
+    }
+
+    /// Leaves out a stretch of the faults. The run stays the same up to there, and then depends on the `attempt`.
+    #[must_use]
+    pub fn without_faults(&self, stretch: Range<usize>, attempt: u64) -> Recipe {
+        let mut faults = self.schedule.faults();
+        let from_ms = faults.drain(stretch).map(|step| step.at_ms).min().unwrap_or(0);
+        self.with_faults(faults).reseeded(from_ms, attempt)
+    }
+
+    /// Returns the same run with an earlier end, or `None` if this end is not earlier.
+    #[must_use]
+    pub fn ending_at(&self, end_ms: u64) -> Option<Recipe> {
+        let duration_ms = u32::try_from(end_ms).ok().filter(|end| *end < self.duration_ms)?;
+        let faults = self.schedule.faults().into_iter().filter(|step| step.at_ms < end_ms);
+        Some(Recipe { duration_ms, ..self.with_faults(faults) })
+    }
+
+    /// Returns another run with this number of clients, or `None` if they are not fewer.
+    #[must_use]
+    pub fn with_clients(&self, clients: usize, attempt: u64) -> Option<Recipe> {
+        let sessions = match self.sessions {
+            Sessions::Split if clients < 3 => Sessions::Roaming,
+            other => other,
+        };
+        (clients < self.clients)
+            .then(|| Recipe { clients, sessions, ..self.clone() }.reseeded(0, attempt))
+    }
+
+    fn with_faults(&self, faults: impl IntoIterator<Item = PlannedFault>) -> Recipe {
+        let mut schedule = Schedule::of(Vec::new());
+        faults.into_iter().for_each(|step| schedule.add(step));
+        Recipe { schedule, ..self.clone() }
+    }
+
+    /// The first attempt keeps its seeds, so that the remaining faults keep their targets and aims.
+    fn reseeded(mut self, from_ms: u64, attempt: u64) -> Recipe {
+        if let Some(variation) = self.variation.as_mut().filter(|_| attempt > 0) {
+            variation.reseeds.retain(|(at_ms, _)| *at_ms < from_ms);
+            variation.reseeds.push((from_ms, stream(self.seed ^ from_ms, attempt).u64(..1 << 48)));
+        }
+        self
+    }
+}
