@@ -146,7 +146,7 @@ pub(crate) struct ClusterSearchArgs {
     #[arg(id = "search", long = "search")]
     #[arg(conflicts_with_all = ["endpoints", "demonstrations", "cost", "CredentialArgs", "witness"])]
     pub(crate) is_wanted: bool,
-    /// Number of runs [default: 100, or as many as --time-limit allows]
+    /// Number of runs [default: 80, or as many as --time-limit allows]
     #[arg(long, value_name = "N", requires = "search", value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) runs: Option<u64>,
     /// Go on after a finding, and list each distinct one once

@@ -129,7 +129,7 @@ impl Finding {
     /// Returns the outcome for its own page.
     pub(crate) fn outcome(&self) -> Outcome {
         let mut outcome = self.history.clone();
-        if outcome.checks.iter().all(|check| check.class != self.name) {
+        if outcome.checks.iter().all(|check| !self.name.ends_with(&check.class)) {
             outcome.lead_with(self.check());
         }
         outcome
@@ -153,10 +153,10 @@ impl Finding {
             None => "no, because the search was stopped".to_owned(),
         };
         let when =
-            self.at_ns.map(|at| format!("at {}, ", seconds(at as f64 / 1e9))).unwrap_or_default();
+            self.at_ns.map(|at| format!(" (at {})", seconds(at as f64 / 1e9))).unwrap_or_default();
         let more =
             (runs_with_it > 1).then(|| format!(", and in {} more", thousands(runs_with_it - 1)));
-        fact("what", &(when + &one_line(&self.summary)))
+        fact("what", &(one_line(&self.summary) + &when))
             + &fact("with it", &self.also.join(", "))
             + &fact("found", &format!("in run {run}{}", more.unwrap_or_default()))
             + &fact("shrunk", &shrunk)

@@ -109,7 +109,8 @@ impl Job {
         }
     }
 
-    /// Runs the job. `listen` gets the text of each [`Order::Tell`](crate::Order::Tell), and can ask for an early end.
+    /// Runs the job. `listen` gets the text of each [`Order::Tell`](crate::Order::Tell), and an empty one
+    /// several times in a real second. It can ask for an early end.
     ///
     /// # Errors
     /// The run cannot begin, or cannot go on.

@@ -28,7 +28,7 @@ use crate::runtime::error::{Exit, Failure};
 use crate::runtime::{interrupt, waiting};
 
 /// With etcd, so many take about two minutes on two cores. A search needs them to pass, whatever its time limit.
-const DEFAULT_RUNS: u64 = 100;
+const DEFAULT_RUNS: u64 = 80;
 
 pub(super) fn run(
     context: &Context,
@@ -194,7 +194,7 @@ impl Search<'_> {
         let mut shrinker = Shrinker::new(self.examiner, run, symptom);
         let repeats = shrinker.repeat()?;
         if repeats == Some(true) {
-            shrinker.shrink()?;
+            shrinker.shrink(self.space)?;
         }
         let origin = Origin {
             run: self.report.runs,

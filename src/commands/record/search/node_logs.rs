@@ -10,7 +10,7 @@ use recorder::Plan;
 use crate::output::cluster_search::LogLine;
 
 /// Number of lines of a node that a report shows.
-const SHOWN: usize = 4;
+const SHOWN: usize = 3;
 
 /// Longer lines are read in parts.
 const LONGEST_LINE: u64 = 1 << 16;
@@ -79,7 +79,9 @@ impl NodeLogs<'_> {
                 break;
             }
             // The frames of a stack would crowd out all events.
-            if around.is_some() || !line.text.starts_with(char::is_whitespace) {
+            if around.is_some_and(|middle| line.line >= middle)
+                || !line.text.starts_with(char::is_whitespace)
+            {
                 last.push_back(line);
                 last.drain(..last.len().saturating_sub(SHOWN));
             }

@@ -1,7 +1,7 @@
-//! Shrinks a finding: an earlier end, fewer faults, fewer clients. Each candidate is run, and must show the same symptom.
+//! Shrinks a finding: an earlier end, and fewer faults, nodes and clients. Each candidate must show the same symptom.
 
 use base::shrink::leave_out_steps;
-use recorder::seeded::Recipe;
+use recorder::seeded::{Recipe, Space};
 
 use super::examiner::{Examined, Examiner};
 use super::symptoms::Symptom;
@@ -47,7 +47,7 @@ impl<'a> Shrinker<'a> {
         })
     }
 
-    pub(super) fn shrink(&mut self) -> Result<(), Failure> {
+    pub(super) fn shrink(&mut self, space: &Space<'_>) -> Result<(), Failure> {
         self.end_at_symptom()?;
         if let all @ 2.. = self.best.recipe.fault_count() {
             self.attempt(|recipe, attempt| {
@@ -59,21 +59,23 @@ impl<'a> Shrinker<'a> {
                 .attempt(|recipe, attempt| Some(recipe.without_faults(stretch.clone(), attempt)))?;
             Ok::<_, Failure>(serves.then(|| self.best.recipe.fault_count()))
         })?;
-        for clients in [3, 1] {
-            self.attempt(|recipe, attempt| recipe.with_clients(clients, attempt))?;
+        for few in [1, 3] {
+            self.attempt(|recipe, attempt| space.with_nodes(recipe, few, attempt))?;
+            self.attempt(|recipe, attempt| recipe.with_clients(few, attempt))?;
         }
         self.end_at_symptom()?;
         // The final reads may show a loss at once.
-        self.end_at(self.best.recipe.end_of_faults())
+        self.end_at(self.best.recipe.end_of_faults()).map(drop)
     }
 
+    /// A shorter history may show an earlier instance of the symptom.
     fn end_at_symptom(&mut self) -> Result<(), Failure> {
-        self.symptom.at.map_or(Ok(()), |at| self.end_at(at / 1_000_000))
+        while self.symptom.at.map_or(Ok(false), |at| self.end_at(at / 1_000_000))? {}
+        Ok(())
     }
 
-    fn end_at(&mut self, at_ms: u64) -> Result<(), Failure> {
+    fn end_at(&mut self, at_ms: u64) -> Result<bool, Failure> {
         self.attempt(|recipe, attempt| recipe.ending_at(at_ms + MARGIN_MS).filter(|_| attempt == 0))
-            .map(drop)
     }
 
     /// Tries a change with a few seeds, and returns whether one of them serves.

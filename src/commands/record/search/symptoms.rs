@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::node_logs::NodeLogs;
 use crate::output::cluster_search::RecordedFault;
-use crate::output::outcome::Outcome;
+use crate::output::outcome::{Check, Outcome};
 use crate::runtime::error::Exit;
 
 pub(super) const ABORT: &str = "abort";
@@ -52,21 +52,22 @@ pub(super) fn faults(directory: &Path) -> Vec<RecordedFault> {
 pub(super) fn of_history(outcome: &Outcome, report: &Value) -> Vec<Symptom> {
     let history = report.get("history").unwrap_or(report);
     let findings = history["findings"].as_array().into_iter().flatten();
-    let of_guarantees = findings.filter_map(|one| Some((one["breaks"].as_str()?, &one["rows"])));
+    let broken =
+        Vec::from_iter(findings.filter_map(|one| Some((one["breaks"].as_str()?, &one["rows"]))));
+    let symptom = |name: String, summary: String, rows: &Value| {
+        let at = rows.as_array().into_iter().flatten().filter_map(time_of).max();
+        Symptom { name, summary, at, line: None }
+    };
     let violated = outcome.checks.iter().filter(|check| check.verdict == Some(Exit::Violated));
-    let of_checks = violated.map(|check| (check.class.as_str(), &history["core"]["operations"]));
-    let mut all: Vec<Symptom> = Vec::new();
-    for (name, rows) in of_guarantees.chain(of_checks) {
-        if all.iter().all(|known| known.name != name) {
-            let at = rows.as_array().into_iter().flatten().filter_map(time_of).max();
-            all.push(Symptom {
-                name: name.to_owned(),
-                summary: format!("the run breaks `{name}`"),
-                at,
-                line: None,
-            });
-        }
-    }
+    let others = violated.filter(|check| broken.iter().all(|(name, _)| *name != check.class));
+    let mut all = Vec::from_iter(others.map(|Check { class, name, summary, .. }| {
+        let verdict = summary.trim_start_matches(name).trim_start_matches([':', ' ']);
+        let rows = history.pointer("/core/operations").unwrap_or(&Value::Null);
+        symptom(format!("not-{class}"), verdict.to_owned(), rows)
+    }));
+    all.extend(
+        broken.iter().map(|(name, rows)| symptom(name.to_string(), format!("breaks {name}"), rows)),
+    );
     // Later violations tend to follow from the first.
     all.sort_by_key(|symptom| symptom.at.unwrap_or(u64::MAX));
     all
@@ -127,17 +128,21 @@ fn abort(fault: &RecordedFault, nodes: usize, logs: &NodeLogs<'_>) -> Symptom {
     }
 }
 
-/// Leaves out times, numbers, paths and classes, which differ between runs or say little.
+/// Leaves out times, numbers, paths and packages, which differ between runs or say little.
 fn name_of_crash(message: &str) -> String {
     let is_plain =
         |word: &&str| word.len() > 1 && word.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
     let words = message
         .split([' ', '(', ')', '>'])
         .map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()));
+    let words = words.map(|word| match word.rsplit_once('.') {
+        Some((_, class)) if class.ends_with("Exception") || class.ends_with("Error") => class,
+        _ => word,
+    });
     let words =
         words.filter(is_plain).filter(|word| !["Caused", "by", "panic", "Jan"].contains(word));
-    let name = Vec::from_iter([ABORT].into_iter().chain(words.take(WORDS_IN_NAME))).join("-");
-    format!("{:.100}", name.to_lowercase())
+    let name = Vec::from_iter(words.take(WORDS_IN_NAME)).join("-").to_lowercase();
+    format!("{ABORT}-{:.100}", if name.is_empty() { "unnamed" } else { &name })
 }
 
 #[cfg(test)]
@@ -151,7 +156,11 @@ mod tests {
                 "panic: tocommit(71) is out of range [lastIndex(9)]. Was",
                 "tocommit-is-out-of-range-lastindex",
             ),
-            ("Caused by: java.io.IOException: No snapshot in /data/n2", "no-snapshot-in"),
+            (
+                "Caused by: java.io.IOException: No snapshot in /data/n2",
+                "ioexception-no-snapshot-in",
+            ),
+            ("0x1f 77", "unnamed"),
             ("7:M 01 Jan 2030 00:00:03.1 # Bad file ../../x", "bad-file"),
         ] {
             assert_eq!(name_of_crash(message), format!("abort-{name}"));

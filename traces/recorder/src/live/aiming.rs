@@ -11,8 +11,11 @@ use crate::supervision::order;
 use crate::workload::{of_any_magnitude, stream};
 use crate::{PlannedFault, Target};
 
-/// Time for which a fault waits for its moment, unless it waits for an election.
-const PATIENCE_MS: u64 = 1000;
+/// A fault waits for its moment for half of its length, and at least for this time.
+const LEAST_PATIENCE_MS: u64 = 1000;
+
+/// Time for which it then waits for a few further calls.
+const BRIEF_MS: u64 = 100;
 
 /// Longest time for which a disk hangs before the fault.
 const LONGEST_HANG_MS: u64 = 300;
@@ -55,7 +58,7 @@ impl FaultInjector<'_> {
     /// Returns what the node is doing, or `None` if the moment has not come. The caller must strike before it waits.
     pub(super) fn await_moment(
         &self,
-        aim: Aim,
+        step: &PlannedFault,
         node: usize,
         random: &mut Rng,
     ) -> Option<&'static str> {
@@ -63,10 +66,11 @@ impl FaultInjector<'_> {
             let calls = of_any_magnitude(random, 1..=most) as u32;
             (!order(&Order::Await(node, cues.to_vec(), calls, patience)).is_empty()).then_some(())
         };
-        match aim {
-            Aim::Busy => await_up_to(200, &[Cue::Call], PATIENCE_MS).map(|()| "was busy"),
+        let patience = LEAST_PATIENCE_MS.max(step.for_ms / 2);
+        match step.aim? {
+            Aim::Busy => await_up_to(200, &[Cue::Call], patience).map(|()| "was busy"),
             Aim::Unsynced => {
-                await_up_to(20, &[Cue::Disk], PATIENCE_MS)?;
+                await_up_to(20, &[Cue::Disk], patience)?;
                 // The beginning of the fault gives the disk its speed again.
                 order(&Order::SlowDisk(node, LONGEST_HANG_MS));
                 std::thread::sleep(Duration::from_millis(of_any_magnitude(
@@ -76,8 +80,8 @@ impl FaultInjector<'_> {
                 Some("was waiting for its disk")
             }
             Aim::Event => {
-                await_up_to(3, &[Cue::Log], PATIENCE_MS)?;
-                await_up_to(40, &[Cue::Disk, Cue::Log], PATIENCE_MS / 10);
+                await_up_to(3, &[Cue::Log], patience)?;
+                await_up_to(40, &[Cue::Disk, Cue::Log], BRIEF_MS);
                 Some("had just logged an event")
             }
             Aim::Election => {
@@ -87,10 +91,17 @@ impl FaultInjector<'_> {
                     &Vec::from_iter(peers.chain([Cue::Disk])),
                     self.rest_of_faults_ms(),
                 )?;
-                await_up_to(30, &[Cue::Call], PATIENCE_MS / 10);
+                await_up_to(30, &[Cue::Call], BRIEF_MS);
                 Some("seemed to take part in an election")
             }
-            Aim::Recovery => await_up_to(30, &[Cue::Disk], PATIENCE_MS).map(|()| "was recovering"),
+            Aim::Recovery => {
+                await_up_to(30, &[Cue::Disk], patience)?;
+                Some(if self.last_healed.contains(&node) {
+                    "was recovering"
+                } else {
+                    "was writing"
+                })
+            }
         }
     }
 

@@ -32,7 +32,7 @@ const ACKNOWLEDGEMENT_WAIT: Duration = Duration::from_secs(2);
 const LAG: Duration = Duration::from_millis(300);
 
 /// Number of losses that the note about a loss of power names for each node.
-const MOST_LOSSES: usize = 10;
+const MOST_LOSSES: usize = 6;
 
 /// The nodes that have a fault now, each with this fault.
 #[derive(Debug, Default)]
@@ -238,7 +238,7 @@ impl<'a> FaultInjector<'a> {
             true => "no write was acknowledged in time".to_owned(),
             false => described(&damage),
         };
-        let doing = step.aim.and_then(|aim| self.await_moment(aim, nodes[0], random));
+        let doing = self.await_moment(&step, nodes[0], random);
         // A kill would hide that its node has just ended by itself.
         self.notice_aborts();
         let since = self.clock.now();

@@ -34,7 +34,7 @@ use self::clients::Client;
 use self::fault_injection::{FaultInjector, FaultyNodes};
 use self::network::{Network, Ports};
 use self::process::Node;
-use crate::supervision::look_interval;
+use crate::supervision::{is_supervised, look_interval};
 use crate::transaction::Transaction;
 use crate::{
     Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, final_reads,
@@ -433,6 +433,10 @@ fn run(
         read_finally(&mut injector, &(0..plan.nodes).map(client).collect::<Vec<_>>());
         are_done.store(true, Ordering::Relaxed);
         drop(injector);
+        if is_supervised() {
+            // The logs would otherwise end with the nodes' complaints about each other's deaths.
+            cluster.nodes.iter_mut().for_each(Node::pause);
+        }
         // Killing the nodes breaks the connections of clients that still wait for an answer. These clients
         // record an unknown outcome.
         cluster.nodes.iter_mut().for_each(Node::kill);

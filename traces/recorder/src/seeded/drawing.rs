@@ -9,7 +9,7 @@ use crate::workload::{pick, stream};
 use crate::{Fault, Kind, Promises, Sessions, System, Target, Watcher};
 
 /// One in so many runs lets a node fall far behind, which takes several times as long as another run.
-const BACKLOG_ODDS: u32 = 24;
+const BACKLOG_PERIOD: u64 = 32;
 
 /// A part of a recipe that a search can draw.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,7 +73,7 @@ impl<'a> Space<'a> {
         // Readers of JSON keep only 53 bits.
         let seed = stream(self.base.seed, number + 1).u64(..1 << 48);
         let (mut recipe, random) = (Recipe { seed, ..self.base.clone() }, &mut stream(seed, 2));
-        let is_backlog = random.u32(..BACKLOG_ODDS) == 0 && self.allows_backlog();
+        let is_backlog = number % BACKLOG_PERIOD == BACKLOG_PERIOD / 2 && self.allows_backlog();
         let mut scale = 1;
         if !is_backlog {
             if self.is_free(Choice::Seconds) && self.is_free(Choice::Schedule) {
@@ -97,6 +97,16 @@ impl<'a> Space<'a> {
             recipe.schedule = episodes.of_some(&self.faults);
         }
         recipe
+    }
+
+    /// Returns another run with this number of nodes, if they are fewer, and a search could draw them for its faults.
+    #[must_use]
+    pub fn with_nodes(&self, recipe: &Recipe, nodes: usize, attempt: u64) -> Option<Recipe> {
+        let is_possible = self.is_free(Choice::Nodes)
+            && nodes < recipe.nodes
+            && self.promises.nodes.contains(&nodes)
+            && recipe.schedule.faults().iter().all(|step| step.fault.fits(nodes));
+        is_possible.then(|| Recipe { nodes, ..recipe.clone() }.reseeded(0, attempt))
     }
 
     fn allows_backlog(&self) -> bool {

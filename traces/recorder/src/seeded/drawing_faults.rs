@@ -21,7 +21,7 @@ fn family(fault: Fault) -> (u8, u8) {
         _ if fault.is_of_network() => (1, 3),
         Fault::Basic(Kind::Pause) | Fault::Stall => (2, 2),
         Fault::SlowDisk => (3, 2),
-        Fault::Compact => (4, 2),
+        Fault::Compact => (4, 3),
         _ => (5, 1),
     }
 }
@@ -127,8 +127,9 @@ impl Episodes {
     /// Returns a second fault: amid the work that the `first` causes, in the election after it, or in its recovery.
     fn sequel(&mut self, first: &PlannedFault, kinds: &[Fault]) -> Option<PlannedFault> {
         let sudden = Vec::from_iter(kinds.iter().copied().filter(|kind| is_sudden(*kind)));
+        let stays_alone = self.random.u8(..3) == 0 && !first.fault.is_of_disk();
         // With a node that has lost its data, another fault could take the quorum away.
-        if sudden.is_empty() || first.fault == Kind::Wipe || self.random.u8(..3) == 0 {
+        if sudden.is_empty() || first.fault == Kind::Wipe || stays_alone {
             return None;
         }
         let kind = pick(&mut self.random, &sudden);

@@ -9,7 +9,7 @@ use std::sync::Mutex;
 use std::time::{Instant, SystemTime};
 
 use serde::{Deserialize, Serialize};
-use supervisor::{DIRECTORY, Job};
+use supervisor::{DIRECTORY, Job, Report};
 
 use super::inside::{ARGUMENT, Message};
 use super::recipe::Recipe;
@@ -74,7 +74,8 @@ impl Recipe {
             match serde_json::from_str(text) {
                 Ok(Message::Progress(snapshot)) => watch.follow(snapshot),
                 Ok(Message::LogSizes(at, sizes)) => log_sizes.push((at, sizes)),
-                other => last = other.ok(),
+                Ok(other) => last = Some(other),
+                Err(_) => {}
             }
             if watch.is_stopped() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
@@ -84,7 +85,7 @@ impl Recipe {
                 Some(Message::Recorded { ran, is_interrupted }) => {
                     Ok((report, ran, is_interrupted))
                 }
-                other => Err(error_of(other, &report.output, directory)),
+                other => Err(error_of(other, &report, directory)),
             });
         let (report, ran, is_interrupted) = end.inspect_err(|error| match &description {
             Some(description) => drop(description.failed(error).write()),
@@ -157,14 +158,19 @@ impl Recipe {
     }
 }
 
-fn error_of(last: Option<Message>, output: &str, directory: &Path) -> Error {
+fn error_of(last: Option<Message>, report: &Report, directory: &Path) -> Error {
+    let output = &report.output;
+    // A program may have failed only because of such a difference from a real machine.
+    let remarks = String::from_iter(report.remarks.iter().map(|one| format!("\nremark: {one}")));
     let real = |path: PathBuf| directory.join(path.strip_prefix(DIRECTORY).unwrap_or(&path));
     match last {
         Some(Message::File { path, what }) => Error::File { path: real(path), what },
         Some(Message::Start { node, what, path, log }) => {
-            Error::Start { node, what, path: real(path), log }
+            Error::Start { node, what, path: real(path), log: log + &remarks }
         }
-        Some(Message::Endpoint { endpoint, what }) => Error::Endpoint { endpoint, what },
+        Some(Message::Endpoint { endpoint, what }) => {
+            Error::Endpoint { endpoint, what: what + &remarks }
+        }
         Some(Message::OtherError(what)) => Error::Plan(what),
         _ => Error::Plan(format!(
             "the recorder has ended under the supervisor without a result\n{output}"

@@ -54,7 +54,7 @@ impl Recipe {
     }
 
     /// The first attempt keeps its seeds, so that the remaining faults keep their targets and aims.
-    fn reseeded(mut self, from_ms: u64, attempt: u64) -> Recipe {
+    pub(super) fn reseeded(mut self, from_ms: u64, attempt: u64) -> Recipe {
         if let Some(variation) = self.variation.as_mut().filter(|_| attempt > 0) {
             variation.reseeds.retain(|(at_ms, _)| *at_ms < from_ms);
             variation.reseeds.push((from_ms, stream(self.seed ^ from_ms, attempt).u64(..1 << 48)));

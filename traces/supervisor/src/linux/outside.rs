@@ -78,6 +78,7 @@ fn watch_one_turn(patience: Duration) -> Option<String> {
     let (mut before, mut asleep) = (None, Duration::ZERO);
     loop {
         std::thread::sleep(INTERVAL);
+        tell(&Event::Told(String::new()));
         let (state, used) = procfs::activity(tid).filter(|_| turn() == first)?;
         asleep += INTERVAL * u32::from(state == 'S');
         if used - *before.get_or_insert(used) >= patience {

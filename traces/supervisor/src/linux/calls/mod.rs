@@ -30,8 +30,8 @@ use super::threads::Thread;
 const ABSENT: &[Sysno] = {
     use Sysno::*;
     &[
-        bpf, cachestat, copy_file_range, futex_waitv, io_setup, io_uring_setup, landlock_create_ruleset, map_shadow_stack,
-        mseal, name_to_handle_at, openat2, perf_event_open, rseq, seccomp, timer_create, userfaultfd,
+        bpf, cachestat, copy_file_range, futex_waitv, landlock_create_ruleset, map_shadow_stack, mseal, name_to_handle_at,
+        openat2, perf_event_open, rseq, seccomp, userfaultfd,
     ]
 };
 
@@ -79,6 +79,13 @@ impl Machine {
             sched_setaffinity => DONE,
             // The answer for files that cannot be spliced, upon which callers read and write.
             splice | tee | vmsplice => Err(Errno::EINVAL),
+            io_setup | io_uring_setup | timer_create => {
+                self.remark(format!(
+                    "`{}` was answered as missing, which not every program can bear",
+                    call.name()
+                ));
+                Err(Errno::ENOSYS)
+            }
             _ if ABSENT.contains(&call) => Err(Errno::ENOSYS),
             _ => self.answer_about_files(thread, call),
         }
