@@ -117,3 +117,28 @@ pub fn processes(directory: &Path) -> Vec<PathBuf> {
     let all = std::fs::read_dir("/proc").expect("processes").flatten();
     all.filter_map(|entry| of(entry.path())).collect()
 }
+
+/// Records deterministically, with a schedule of these steps.
+pub fn record_steps(arguments: &[&str], steps: &str) -> (i32, Value, tempfile::TempDir) {
+    let schedule = schedule_of(steps);
+    let path = schedule.path().to_str().expect("a path");
+    record(&[arguments, &["--deterministic", "--schedule", path]].concat())
+}
+
+/// Returns the file of a schedule. `steps` are objects of JSON, separated by commas.
+pub fn schedule_of(steps: &str) -> tempfile::NamedTempFile {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, format!(r#"{{"schema":1,"steps":[{steps}]}}"#)).expect("it is written");
+    file
+}
+
+/// Returns the first deterministic recording that has a violation. Its seed can differ between machines.
+pub fn first_violation(arguments: &[&str]) -> (Value, tempfile::TempDir) {
+    let found = (0..10).find_map(|seed| {
+        let more = ["--deterministic", "--validate", "--seed", &seed.to_string()];
+        let (code, report, folder) = record(&[arguments, &more].concat());
+        assert!(code <= 1, "{report}");
+        (code == 1).then_some((report, folder))
+    });
+    found.unwrap_or_else(|| panic!("no seed gives a violation: {arguments:?}"))
+}

@@ -7,5 +7,6 @@ mod record_real_bugs;
 mod record_running_clusters;
 mod record_with_credentials;
 mod recordings_end;
+mod search;
 mod stale_reads;
 mod zookeeper_lost_writes;

@@ -13,7 +13,8 @@ use std::time::Duration;
 
 use super::stale_reads::assert_linearizable_but_for_stale_reads;
 use crate::common::record_command::{
-    at_once, begin, lines_of, read, record, recorded, require, run_of, signal, until,
+    begin, first_violation, lines_of, read, record, record_steps, recorded, require, run_of,
+    schedule_of, signal, until,
 };
 use crate::common::servers::Server;
 use crate::common::{self, json, quorate};
@@ -225,35 +226,24 @@ fn do_servers_conform(run: &Path) -> bool {
     logs[0]["verdict"] == "conforms"
 }
 
-/// Records a demonstration until it has the expected verdict, with up to six seeds. Real servers behave
-/// differently in each run, so a fault can fail to cause a violation, and a busy machine can record too
-/// little. An unexpected violation is never recorded again: it fails the test, unless it consists of the stale
-/// reads that ZooKeeper permits.
+/// Requires the verdict of a demonstration. ZooKeeper also permits stale reads where none are expected.
 fn assert_demonstration(system: &str, (demo, seconds, verdict): (&str, &str, &str)) {
     require(system);
-    let mut report = Value::Null;
-    for seed in ["1", "2", "3", "4", "5", "6"] {
-        let arguments =
-            [system, "--demo", demo, "--seconds", seconds, "--seed", seed, "--validate"];
-        let directory;
-        (_, report, directory) = record(&arguments);
-        assert!(report["operations"].as_u64().is_some(), "{system} {demo}: {report}");
-        let run = directory.path().join("run");
-        let conforms = system != "etcd" || do_servers_conform(&run);
-        let found = report["validation"]["verdict"].as_str().unwrap_or_default();
-        let is_bad = |verdict: &str| ["not-linearizable", "broken"].contains(&verdict);
-        if system == "zookeeper" {
-            assert_linearizable_but_for_stale_reads(&run);
-            if is_bad(found) {
-                return;
-            }
-        }
-        assert!(is_bad(verdict) || !is_bad(found), "{demo}: {report}");
-        if found == verdict && conforms && report["operations"].as_u64() > Some(100) {
-            return;
-        }
+    let arguments = [system, "--demo", demo, "--seconds", seconds, "--rate", "100"];
+    let (report, folder) = if ["not-linearizable", "broken"].contains(&verdict) {
+        first_violation(&arguments)
+    } else {
+        let (_, report, folder) =
+            record(&[&arguments[..], &["--deterministic", "--validate"]].concat());
+        (report, folder)
+    };
+    assert!(report["ok"].as_u64() > Some(100) && report["faults"] != 0, "{demo}: {report}");
+    let run = folder.path().join("run");
+    match system {
+        "zookeeper" => assert_linearizable_but_for_stale_reads(&run),
+        _ => assert_eq!(report["validation"]["verdict"], verdict, "{demo}: {report}"),
     }
-    panic!("{system} {demo} is not {verdict}, or its logs have no verdict: {report}");
+    assert!(system != "etcd" || do_servers_conform(&run), "{demo}");
 }
 
 #[test]
@@ -265,7 +255,9 @@ fn demonstrations_of_etcd_have_their_verdicts() {
         ("linearizable-transactions", "4", "kept"),
         ("serializable-transactions", "6", "broken"),
     ];
-    at_once(&demonstrations, |demonstration| assert_demonstration("etcd", demonstration));
+    demonstrations
+        .into_iter()
+        .for_each(|demonstration| assert_demonstration("etcd", demonstration));
 }
 
 #[test]
@@ -273,7 +265,9 @@ fn demonstrations_of_etcd_have_their_verdicts() {
 fn demonstrations_of_zookeeper_have_their_verdicts() {
     let demonstrations =
         [("sync-reads", "5", "linearizable"), ("cut-off-follower", "7", "not-linearizable")];
-    at_once(&demonstrations, |demonstration| assert_demonstration("zookeeper", demonstration));
+    demonstrations
+        .into_iter()
+        .for_each(|demonstration| assert_demonstration("zookeeper", demonstration));
 }
 
 #[test]
@@ -281,29 +275,19 @@ fn demonstrations_of_zookeeper_have_their_verdicts() {
 fn demonstrations_of_redis_have_their_verdicts() {
     let demonstrations =
         [("primary-reads", "4", "linearizable"), ("delayed-replica", "5", "not-linearizable")];
-    at_once(&demonstrations, |demonstration| assert_demonstration("redis", demonstration));
+    demonstrations
+        .into_iter()
+        .for_each(|demonstration| assert_demonstration("redis", demonstration));
 }
 
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]
 fn an_operation_that_times_out_stays_pending_and_ends_its_process() {
     require("redis");
-    let directory = tempfile::tempdir().expect("a directory");
-    let schedule = directory.path().join("pause.json");
-    let text =
-        r#"{"schema":1,"steps":[{"at_ms":500,"for_ms":1200,"fault":"pause","target":"leader"}]}"#;
-    std::fs::write(&schedule, text).expect("it is written");
-    let schedule = schedule.to_str().expect("a path");
-    let (code, report, recorded) = record(&[
-        "redis",
-        "--seconds",
-        "3",
-        "--timeout",
-        "200ms",
-        "--schedule",
-        schedule,
-        "--validate",
-    ]);
+    let (code, report, recorded) = record_steps(
+        &["redis", "--seconds", "3", "--timeout", "200ms", "--validate"],
+        r#"{"at_ms":500,"for_ms":1200,"fault":"pause","target":"leader"}"#,
+    );
     assert_eq!(code, 0, "{report}");
     assert!(report["pending"].as_u64() > Some(0), "{report}");
     let history = String::from_utf8(read(&recorded, "history.jsonl")).expect("text");
@@ -393,13 +377,8 @@ fn refused_writes_are_recorded_as_failed_with_their_error() {
 #[ignore = "needs the servers of `.ci/install`"]
 fn refused_connections_are_recorded_as_failed() {
     require("redis");
-    let directory = tempfile::tempdir().expect("a directory");
-    let schedule = directory.path().join("kill.json");
-    let text =
-        r#"{"schema":1,"steps":[{"at_ms":500,"for_ms":1000,"fault":"kill","target":"leader"}]}"#;
-    std::fs::write(&schedule, text).expect("it is written");
-    let schedule = schedule.to_str().expect("a path");
-    let (code, report, recorded) = record(&["redis", "--seconds", "3", "--schedule", schedule]);
+    let step = r#"{"at_ms":500,"for_ms":1000,"fault":"kill","target":"leader"}"#;
+    let (code, report, recorded) = record_steps(&["redis", "--seconds", "3"], step);
     assert_eq!(code, 0, "{report}");
     let refused =
         |operation: &&Value| operation["error"].as_str().is_some_and(|why| why.contains("refused"));
@@ -410,88 +389,44 @@ fn refused_connections_are_recorded_as_failed() {
     assert!(report["pending"].as_u64() <= Some(9), "{report}");
 }
 
-/// Records while nodes lose their data, until these nodes serve clients again. Returns the faults that the
-/// recording has logged.
-fn record_with_lost_data(system: &str, target: &str) -> Vec<Value> {
-    let directory = tempfile::tempdir().expect("a directory");
-    let (out, schedule) = (directory.path().join("run"), directory.path().join("wipe.json"));
-    let text = format!(
-        r#"{{"schema":1,"steps":[{{"at_ms":1000,"for_ms":500,"fault":"wipe","target":"{target}"}}]}}"#
-    );
-    std::fs::write(&schedule, text).expect("it is written");
-    let schedule = schedule.to_str().expect("a path");
-    let arguments = [system, "--seconds", "3600", "--rate", "60", "--schedule", schedule];
-    let mut child = begin(&arguments, &out);
-    let lines = |name| lines_of(&out, name);
-    until("the nodes are back", || !lines("faults.jsonl").is_empty());
-    let faults = lines("faults.jsonl");
-    for node in faults[0]["value"].as_str().expect("nodes").split(',') {
-        let serves = |operation: &Value| {
-            operation["node"] == node
-                && operation["type"] == "ok"
-                && operation["invoke"].as_u64() > faults[0]["return"].as_u64()
-        };
-        until("a node serves again", || lines("history.jsonl").iter().any(serves));
-    }
-    signal("INT", child.id());
-    assert!(child.wait().is_ok_and(|status| status.success()));
-    let path = out.to_str().expect("a path");
-    let (_, report) = json(&quorate(), &["validate", path, "--format", "json"]);
-    // If all nodes lose their data, written values disappear, so a violation is correct.
-    assert!(target == "all" || report["verdict"] == "linearizable", "{system}: {report}");
-    faults
-}
-
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]
 fn an_etcd_member_that_has_lost_its_data_is_replaced() {
     require("etcd");
-    let expected = [
+    for (target, note) in [
         ("leader", "removed from the cluster, and added as a new member"),
         ("all", "all nodes had lost their data, and started a new cluster"),
-    ];
-    at_once(&expected, |(target, note)| {
-        let faults = record_with_lost_data("etcd", target);
-        assert_eq!(faults[0]["note"], note, "{faults:?}");
-    });
+    ] {
+        let step = format!(r#"{{"at_ms":1000,"for_ms":500,"fault":"wipe","target":"{target}"}}"#);
+        let (code, report, folder) =
+            record_steps(&["etcd", "--seconds", "3", "--rate", "30", "--validate"], &step);
+        // If all nodes lose their data, written values disappear.
+        assert_eq!(code, i32::from(target == "all"), "{report}");
+        assert_eq!(report["final_reads"]["unread"], serde_json::json!({}), "{report}");
+        assert_eq!(lines_of(&folder.path().join("run"), "faults.jsonl")[0]["note"], note);
+    }
 }
 
 /// Checks that the second of two wipes in a row waits until the first node is back, so that a quorum remains.
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]
 fn a_fault_waits_for_the_return_of_a_wiped_node() {
-    at_once(&["raft-rs", "etcd"], |system| {
-        if system == "etcd" {
-            require(system);
-        }
-        let directory = tempfile::tempdir().expect("a directory");
-        let (out, schedule) = (directory.path().join("run"), directory.path().join("wipes.json"));
-        let text = r#"{"schema":1,"steps":[{"at_ms":1000,"for_ms":200,"fault":"wipe","target":"n1"},
-                                           {"at_ms":1200,"for_ms":200,"fault":"wipe","target":"n2"}]}"#;
-        std::fs::write(&schedule, text).expect("it is written");
-        let mut child = begin(
-            &[
-                system,
-                "--seconds",
-                "3600",
-                "--rate",
-                "60",
-                "--schedule",
-                schedule.to_str().expect("a path"),
-            ],
-            &out,
-        );
-        until("the nodes are back", || lines_of(&out, "faults.jsonl").len() == 2);
-        signal("INT", child.id());
-        assert!(child.wait().is_ok_and(|status| status.success()));
-        let faults = lines_of(&out, "faults.jsonl");
+    require("etcd");
+    let schedule = schedule_of(
+        r#"{"at_ms":1000,"for_ms":200,"fault":"wipe","target":"n1"},
+           {"at_ms":1200,"for_ms":200,"fault":"wipe","target":"n2"}"#,
+    );
+    for system in ["raft-rs", "etcd --deterministic"] {
+        let more = ["--rate", "10", "--schedule", schedule.path().to_str().expect("a path")];
+        let (_, _, folder) = record(&Vec::from_iter(system.split(' ').chain(more)));
+        let faults = lines_of(&folder.path().join("run"), "faults.jsonl");
         let time = |fault: usize, field: &str| faults[fault][field].as_u64().expect("a time");
         assert!(time(0, "return") <= time(1, "invoke"), "{system}: {faults:?}");
         assert!(time(1, "return") - time(1, "invoke") >= 200_000_000, "{system}: {faults:?}");
         let is_back =
             |fault: &Value| fault["note"] == "removed from the cluster, and added as a new member";
         assert!(faults.iter().all(is_back), "{system}: {faults:?}");
-    });
+    }
 }
 
 #[test]

@@ -176,7 +176,7 @@ fn no_edit_of_the_saved_file_causes_a_panic_or_a_violation() {
 #[ignore = "starts live servers"]
 fn most_operations_overlap_with_another() {
     let (_, _, folder) = seeded("redis --nodes 1 --seconds 2 --rate 100 --faults none", &[]);
-    let all = &lines_of(folder.path(), "history.jsonl")[1..];
+    let all = &lines_of(folder.path(), "history.jsonl");
     let overlaps =
         all.windows(2).filter(|two| two[1]["invoke"].as_u64() < two[0]["return"].as_u64());
     assert!((180..220).contains(&all.len()) && overlaps.count() > all.len() / 2);

@@ -6,29 +6,20 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::LazyLock;
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::common::record_command::{
-    assert_nowhere, at_once, lines_of, processes, recorded, run_of, signal, until,
+    assert_nowhere, at_once, lines_of, processes, recorded, run_of, schedule_of, until,
 };
 use crate::common::{self, example, quorate};
 
 const STORE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/small_store.py");
 const CLIENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/small_store_client.py");
 
-/// Returns faults of each kind that the store survives, if its mistake is not planted. A partition reveals the mistake
-/// only if a read follows a write in time, so partitions repeat until the test ends the recording.
-fn schedule() -> Value {
-    let mut steps = vec![
-        json!({"at_ms": 1000, "for_ms": 1500, "fault": "partition", "target": "leader"}),
-        json!({"at_ms": 2600, "for_ms": 200, "fault": "kill", "target": "leader"}),
-        json!({"at_ms": 3400, "for_ms": 200, "fault": "pause", "target": "follower"}),
-    ];
-    steps.extend((2..60).map(
-        |round| json!({"at_ms": round * 3000, "for_ms": 1500, "fault": "partition", "target": "n1"}),
-    ));
-    json!({"schema": 1, "steps": steps})
-}
+/// Faults of each kind that the store survives, if its mistake is not planted.
+const STEPS: &str = r#"{"at_ms": 1000, "for_ms": 1500, "fault": "partition", "target": "leader"},
+    {"at_ms": 2600, "for_ms": 200, "fault": "kill", "target": "leader"},
+    {"at_ms": 3400, "for_ms": 200, "fault": "pause", "target": "follower"}"#;
 
 /// Returns the path of the Python interpreter. The command `python3` can be the script of a version manager, which
 /// takes twice as long to start, and a recording starts a process for each connection.
@@ -60,33 +51,21 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
     let correct = format!("'{}' '{STORE}'", python());
     let mistaken = format!("{correct} --cache");
     let cases = [
-        (quorate(), vec!["command", "--node-command", &correct, "--", python(), CLIENT], 3),
+        (quorate(), vec!["command", "--node-command", &correct, "--", python(), CLIENT], 0),
         (quorate(), vec!["command", "--node-command", &mistaken, "--", python(), CLIENT], 1),
         (example("own_system"), vec!["small-store"], 1),
     ];
-    at_once(&cases.each_ref(), |(program, system, expected)| {
+    let schedule = schedule_of(STEPS);
+    for (program, system, expected) in cases {
         let directory = tempfile::tempdir().expect("a directory");
-        let out = directory.path().join("run");
-        std::fs::write(directory.path().join("faults.json"), schedule().to_string())
-            .expect("it is written");
-        let recorder = Command::new(program)
-            .current_dir(directory.path())
-            .args("record --out run --schedule faults.json --seconds 200".split(' '))
-            .args("--clients 3 --rate 60 --validate --format json".split(' '))
-            .args(system)
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("it runs");
-        let verdict = || common::run(&quorate(), &["validate", "history.jsonl"], &out).status;
-        until("each kind of fault is over", || lines_of(&out, "faults.jsonl").len() >= 3);
-        until("a read is stale", || *expected != 1 || verdict().code() == Some(1));
-        signal("INT", recorder.id());
-        let output = recorder.wait_with_output().expect("it ends");
-        assert_eq!(output.status.code(), Some(*expected), "{system:?}: {output:?}");
-        assert_eq!(verdict().success(), *expected != 1, "only the interrupt is inconclusive");
-        assert_eq!(lines_of(&out, "faults.jsonl")[0]["value"], "n1", "the client names the leader");
-    });
+        let options =
+            "--deterministic --seconds 4 --clients 3 --rate 30 --validate --schedule".split(' ');
+        let arguments = Vec::from_iter(options.chain(schedule.path().to_str()).chain(system));
+        let (code, report) = record_in(&program, directory.path(), &arguments);
+        assert_eq!(code, Some(expected), "{arguments:?}: {report}");
+        let faults = lines_of(&directory.path().join("run"), "faults.jsonl");
+        assert!(faults.len() == 3 && faults[0]["value"] == "n1", "the client names the leader");
+    }
 }
 
 #[test]
@@ -94,37 +73,28 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
 fn a_fault_for_the_leader_waits_for_a_slow_client_and_lasts_its_whole_time() {
     let python = python();
     let cases = [
-        (format!("sleep 2.2; '{python}' '{CLIENT}'"), "partition n1 for 0.5 s\n"),
+        (format!("sleep 2.2; '{python}' -S '{CLIENT}'"), "partition n1 for 0.5 s\n"),
         (
-            format!("'{python}' '{CLIENT}' | sed -u s/true/false/"),
+            format!("'{python}' -S '{CLIENT}' | sed -u s/true/false/"),
             "partition n3 for 0.5 s (a random node, because no leader is known)\n",
         ),
     ];
-    at_once(&cases.each_ref(), |(client, line)| {
+    let schedule = schedule_of(r#"{"at_ms":0,"for_ms":500,"fault":"partition","target":"leader"}"#);
+    for (client, line) in cases {
         let directory = tempfile::tempdir().expect("a directory");
-        let [schedule, out, log] = ["faults", "run", "log"].map(|name| directory.path().join(name));
-        let step = r#"{"at_ms":0,"for_ms":500,"fault":"partition","target":"leader"}"#;
-        std::fs::write(&schedule, format!(r#"{{"schema":1,"steps":[{step}]}}"#))
-            .expect("it is written");
-        let mut recorder = Command::new(quorate())
-            .current_dir(directory.path())
-            .args("record command --out run --schedule faults --seconds 200".split(' '))
-            .args("--clients 1 --rate 10 --timeout 60s --node-command".split(' '))
-            .args([&format!("'{python}' '{STORE}'"), "--", "sh", "-c", client])
-            .stderr(std::fs::File::create(&log).expect("a file"))
-            .spawn()
-            .expect("it runs");
-        let printed = || std::fs::read_to_string(&log).expect("text");
-        until("the fault is over", || {
-            !lines_of(&out, "faults.jsonl").is_empty() && printed().contains("partition")
-        });
-        recorder.kill().and_then(|()| recorder.wait()).expect("it is killed");
-        assert!(printed().contains(line), "{}", printed());
+        let (out, node) = (directory.path().join("run"), format!("'{python}' '{STORE}'"));
+        let options =
+            "record command --out run --deterministic --seconds 5 --clients 1 --rate 10 --schedule";
+        let options = options.split(' ').chain(schedule.path().to_str());
+        let arguments =
+            Vec::from_iter(options.chain(["--node-command", &node, "--", "sh", "-c", &client]));
+        let output = common::run(&quorate(), &arguments, directory.path());
+        assert!(String::from_utf8_lossy(&output.stderr).contains(line), "{output:?}");
         assert_eq!(run_of(&out)["version"], "small store");
         let fault = &lines_of(&out, "faults.jsonl")[0];
         let time = |field: &str| fault[field].as_u64().expect("a time");
         assert!(time("return") - time("invoke") >= 500_000_000, "{fault}");
-    });
+    }
 }
 
 #[test]

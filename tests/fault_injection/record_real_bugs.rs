@@ -5,15 +5,13 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use serde_json::{Value, json};
 
 use super::stale_reads::assert_linearizable_but_for_stale_reads;
 use crate::common::quorate;
-use crate::common::record_command::{
-    assert_nowhere, at_once, lines_of, read, record, require, signal, until,
-};
+use crate::common::record_command::{assert_nowhere, at_once, lines_of, read, record, require};
 
 fn record_words(arguments: &str) -> (i32, Value, tempfile::TempDir) {
     record(&arguments.split(' ').collect::<Vec<_>>())
@@ -146,6 +144,7 @@ const KILL_FIRST: &str = r#"{"schema":1,"steps":[
     {"at_ms":4000,"for_ms":1000,"fault":"slow-disk","target":"random","by_ms":100},
     {"at_ms":5500,"for_ms":1500,"fault":"chained","target":"follower"}]}"#;
 
+/// The one recording of each system in real time, through proxies and strace.
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]
 fn correct_clusters_survive_the_faults_of_disks_and_links() {
@@ -188,25 +187,20 @@ fn bugs_of_an_old_etcd_are_rediscovered() {
         ("lost-delete", "resumable-watches"),
         ("early-progress", "bookmarkable-watches"),
     ];
-    at_once(&bugs, |(demo, guarantee)| {
-        let folder = tempfile::tempdir().expect("a folder");
-        let run = folder.path().join("run");
-        let mut command = Command::new(quorate());
-        command
-            .args(["record", "etcd", "--demo", demo, "--seconds", "200", "--out"])
-            .arg(&run)
-            .env("PATH", &path);
-        let mut recorder =
-            command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it runs");
-        let is_broken = || {
-            let arguments = ["validate", run.to_str().expect("a path"), "--format", "json"];
-            crate::common::json(&quorate(), &arguments).1["guarantees"][guarantee] == "broken"
+    for (demo, guarantee) in bugs {
+        let is_broken = |seed: u32| {
+            let folder = tempfile::tempdir().expect("a folder");
+            let arguments = format!(
+                "record etcd --demo {demo} --seconds 5 --rate 100 --deterministic --seed {seed}"
+            );
+            let mut command = Command::new(quorate());
+            command.args(arguments.split(' ')).args(["--validate", "--format", "json"]);
+            let output = command.env("PATH", &path).current_dir(&folder).output().expect("it runs");
+            let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+            report["validation"]["guarantees"][guarantee] == "broken"
         };
-        // A bug strikes by chance, so the recording lasts until it has.
-        until(demo, is_broken);
-        signal("INT", recorder.id());
-        assert!(recorder.wait().is_ok_and(|status| status.success()) && is_broken(), "{demo}");
-    });
+        assert!((0..30).any(is_broken), "{demo}");
+    }
 }
 
 #[test]
@@ -217,7 +211,8 @@ fn a_node_that_ends_by_itself_is_reported() {
     let file = folder.path().join("pid").display().to_string();
     let (setting, crash) =
         (format!("pidfile={file}"), format!("kill -9 $(cat '{file}'); rm '{file}'"));
-    let begin = ["redis", "--nodes", "1", "--seconds", "3", "--faults", "command"];
+    let begin =
+        ["redis", "--nodes", "1", "--seconds", "3", "--faults", "command", "--deterministic"];
     let (_, report, made) =
         record(&[&begin[..], &["--set", &setting, "--fault-command", &crash]].concat());
     assert_eq!(

@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::stale_reads::{
     assert_linearizable_but_for_stale_reads, final_readers, nodes_that_logged,
 };
-use crate::common::record_command::{lines_of, record, require, run_of};
+use crate::common::record_command::{first_violation, lines_of, require, run_of};
 use crate::common::{json, quorate};
 
 const KEPT: &str =
@@ -84,21 +84,16 @@ fn lost_writes_do_not_pass_for_stale_reads() {
     assert_linearizable_but_for_stale_reads(unpacked().path());
 }
 
-/// A busy machine can miss the loss, so `record --demonstrations` measures how often it shows.
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]
-fn the_demonstration_loses_writes_only_after_the_death_of_the_thread() {
+fn the_demonstration_loses_writes_after_the_death_of_the_thread() {
     require("zookeeper");
-    let (code, report, folder) = record(&["zookeeper", "--demo", "lost-writes", "--validate"]);
+    let (report, folder) = first_violation(&["zookeeper", "--demo", "lost-writes"]);
     let run = folder.path().join("run");
     assert_eq!(run_of(&run)["object"], "set", "{report}");
     let schedule =
         |run: &Path| std::fs::read_to_string(run.join("schedule.json")).expect("a schedule");
     assert_eq!(schedule(&run), schedule(Path::new(KEPT)));
-    if lost_writes(&run).is_empty() {
-        assert_linearizable_but_for_stale_reads(&run);
-    } else {
-        assert!(code == 1 && report["validation"]["verdict"] == "not-linearizable", "{report}");
-        assert!(!nodes_that_logged(&run, NULL_SOCKET).is_empty(), "{report}");
-    }
+    assert!(!lost_writes(&run).is_empty(), "{report}");
+    assert!(!nodes_that_logged(&run, NULL_SOCKET).is_empty(), "{report}");
 }

@@ -117,6 +117,7 @@ fn the_account_of_a_recording_names_the_killed_leaders() {
         require(system);
         let (_, _, directory) = record(&[
             system,
+            "--deterministic",
             "--seconds",
             "12",
             "--rate",

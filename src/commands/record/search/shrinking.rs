@@ -48,6 +48,10 @@ impl<'a> Shrinker<'a> {
     }
 
     pub(super) fn shrink(&mut self, space: &Space<'_>) -> Result<(), Failure> {
+        // This makes all further runs cheaper. It changes the whole run, so it needs all chances of the faults.
+        for few in [1, 3] {
+            self.attempt(|recipe, attempt| space.with_nodes(recipe, few, attempt))?;
+        }
         self.end_at_symptom()?;
         if let all @ 2.. = self.best.recipe.fault_count() {
             self.attempt(|recipe, attempt| {
@@ -60,7 +64,6 @@ impl<'a> Shrinker<'a> {
             Ok::<_, Failure>(serves.then(|| self.best.recipe.fault_count()))
         })?;
         for few in [1, 3] {
-            self.attempt(|recipe, attempt| space.with_nodes(recipe, few, attempt))?;
             self.attempt(|recipe, attempt| recipe.with_clients(few, attempt))?;
         }
         self.end_at_symptom()?;

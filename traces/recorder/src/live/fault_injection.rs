@@ -357,7 +357,7 @@ impl<'a> FaultInjector<'a> {
             if leader.is_some() || self.clock.now() > until || self.output.watch.is_stopped() {
                 return leader;
             }
-            std::thread::sleep(Duration::from_millis(20));
+            std::thread::sleep(look_interval(20));
         }
     }
 

@@ -99,14 +99,14 @@ impl<'a> Space<'a> {
         recipe
     }
 
-    /// Returns another run with this number of nodes, if they are fewer, and a search could draw them for its faults.
+    /// Returns another run with this number of nodes, if they are fewer, and a search could draw them.
     #[must_use]
     pub fn with_nodes(&self, recipe: &Recipe, nodes: usize, attempt: u64) -> Option<Recipe> {
         let is_possible = self.is_free(Choice::Nodes)
             && nodes < recipe.nodes
-            && self.promises.nodes.contains(&nodes)
-            && recipe.schedule.faults().iter().all(|step| step.fault.fits(nodes));
-        is_possible.then(|| Recipe { nodes, ..recipe.clone() }.reseeded(0, attempt))
+            && self.promises.nodes.contains(&nodes);
+        let faults = recipe.schedule.faults().into_iter().filter(|step| step.fault.fits(nodes));
+        is_possible.then(|| Recipe { nodes, ..recipe.with_faults(faults) }.reseeded(0, attempt))
     }
 
     fn allows_backlog(&self) -> bool {

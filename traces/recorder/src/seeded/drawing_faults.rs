@@ -41,13 +41,15 @@ pub(super) struct Episodes {
     duration_ms: u64,
     target: Option<Target>,
     scale: u64,
+    /// Whether the faults are many and short.
+    is_dense: bool,
 }
 
 impl Episodes {
     /// `scale` stretches all times.
     pub(super) fn new(recipe: &Recipe, target: Option<Target>, scale: u64) -> Episodes {
         let (random, duration_ms) = (stream(recipe.seed, 1), recipe.duration_ms.into());
-        Episodes { random, nodes: recipe.nodes, duration_ms, target, scale }
+        Episodes { random, nodes: recipe.nodes, duration_ms, target, scale, is_dense: false }
     }
 
     pub(super) fn long_partition(self) -> Schedule {
@@ -61,6 +63,8 @@ impl Episodes {
     /// Returns a schedule with a few of the `allowed` kinds.
     pub(super) fn of_some(mut self, allowed: &[Fault]) -> Schedule {
         let (kinds, mut schedule) = (self.few_of(allowed), Schedule::of(Vec::new()));
+        // A single node has no election to wait for.
+        self.is_dense = self.nodes == 1 || self.random.u8(..6) == 0;
         let mut at_ms = self.duration_ms / 20;
         while at_ms < self.duration_ms * 85 / 100 && !kinds.is_empty() {
             let kind = pick(&mut self.random, &kinds);
@@ -72,9 +76,14 @@ impl Episodes {
                         .add(PlannedFault { target: self.target.unwrap_or(step.target), ..step });
                 }
             }
-            at_ms += self.random.u64(300..2500) * self.scale;
+            at_ms += self.random.u64(300..self.longest_ms()) * self.scale;
         }
         schedule
+    }
+
+    /// Returns the longest time between two episodes, and of a fault that is not meant to be long.
+    fn longest_ms(&self) -> u64 {
+        if self.is_dense { 900 } else { 2500 }
     }
 
     fn few_of(&mut self, allowed: &[Fault]) -> Vec<Fault> {
@@ -96,7 +105,7 @@ impl Episodes {
 
     fn one(&mut self, fault: Fault, at_ms: u64) -> PlannedFault {
         use Target::{All, Follower, Leader, Minority, Random};
-        let random = &mut self.random;
+        let (longest, random) = (self.longest_ms(), &mut self.random);
         let targets: &[Target] = match fault {
             _ if self.nodes == 1 || fault == Kind::Command => &[All],
             Fault::Network(_) | Fault::Basic(Kind::Wipe) => &[Leader, Follower],
@@ -105,11 +114,13 @@ impl Episodes {
         };
         let target = pick(random, targets);
         // While all nodes are down, nothing can happen.
-        let is_long = random.bool() && target != All;
+        let is_long = random.bool() && target != All && !self.is_dense;
         let length = match is_long {
             true => random.u64(LONG_MS..2 * LONG_MS),
-            false if is_sudden(fault) || fault.is_kill() => of_any_magnitude(random, 10..=1000),
-            false => random.u64(200..LONG_MS),
+            false if is_sudden(fault) || fault.is_kill() => {
+                of_any_magnitude(random, 10..=longest / 2)
+            }
+            false => random.u64(200..longest),
         };
         let for_ms = length * self.scale;
         let by_ms = fault.amounts().map(|usual| match random.u8(..3) {

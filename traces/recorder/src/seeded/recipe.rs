@@ -159,7 +159,7 @@ impl Recipe {
         let (passwords, commands) =
             (Credentials::default().passwords(&plan), self.commands(system).join(" "));
         let refusal = if system.is_embedded() {
-            "this system runs inside the program, and repeats by --seed without --deterministic"
+            "this system runs inside the program, and repeats by --seed without --deterministic or --search"
         } else if system.faults().is_empty() {
             "a deterministic recording must start its nodes; give --node-command"
         } else if passwords.masked(&commands) != commands

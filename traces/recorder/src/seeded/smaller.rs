@@ -47,7 +47,7 @@ impl Recipe {
             .then(|| Recipe { clients, sessions, ..self.clone() }.reseeded(0, attempt))
     }
 
-    fn with_faults(&self, faults: impl IntoIterator<Item = PlannedFault>) -> Recipe {
+    pub(super) fn with_faults(&self, faults: impl IntoIterator<Item = PlannedFault>) -> Recipe {
         let mut schedule = Schedule::of(Vec::new());
         faults.into_iter().for_each(|step| schedule.add(step));
         Recipe { schedule, ..self.clone() }
