@@ -30,6 +30,9 @@ use crate::runtime::{interrupt, waiting};
 /// With etcd, so many take about two minutes on two cores. A search needs them to pass, whatever its time limit.
 const DEFAULT_RUNS: u64 = 80;
 
+/// The folder of the first run without a verdict.
+const UNDECIDED: &str = "undecided";
+
 pub(super) fn run(
     context: &Context,
     args: &RecordArgs,
@@ -121,10 +124,14 @@ impl Search<'_> {
             Ok(run) => run,
             Err((failure, folder)) => {
                 let message = self.leave_undecided(&folder, &failure.message)?;
+                let kept =
+                    Some(self.examiner.directory.join(UNDECIDED)).filter(|path| path.exists());
+                let hint =
+                    kept.map(|path| format!("the logs of this run are in {}", path.display()));
                 self.report.runs += 1;
                 // If not even the first run works, the others will hardly do so.
                 return if self.report.runs == 1 {
-                    Err(Failure { message, ..failure })
+                    Err(Failure { message, hint: failure.hint.clone().or(hint), ..failure })
                 } else {
                     Ok(None)
                 };
@@ -134,8 +141,11 @@ impl Search<'_> {
         self.examiner.runner.show(self.report.progress());
         match (self.new_symptom(&run), &run.doubt) {
             (Some(symptom), _) => Ok(Some((run, symptom))),
-            (None, Some(doubt)) => self.leave_undecided(&run.folder, doubt).map(|_| None),
-            (None, None) => Ok(None),
+            // A run without writes counts towards too few successes.
+            (None, Some(doubt)) if run.watch.acknowledged_writes() > 0 => {
+                self.leave_undecided(&run.folder, doubt).map(|_| None)
+            }
+            (None, _) => Ok(None),
         }
     }
 
@@ -144,7 +154,7 @@ impl Search<'_> {
         let mut reason = reason.to_owned();
         self.report.undecided += 1;
         if self.report.undecided == 1 && folder.path().exists() {
-            let path = self.examiner.save(folder, "undecided")?;
+            let path = self.examiner.save(folder, UNDECIDED)?;
             reason = reason.replace(&*folder.path().to_string_lossy(), &path.to_string_lossy());
         }
         self.report.why_undecided.get_or_insert_with(|| reason.clone());

@@ -20,6 +20,10 @@ const BRIEF_MS: u64 = 100;
 /// Longest time for which a disk hangs before the fault.
 const LONGEST_HANG_MS: u64 = 300;
 
+/// Nanoseconds between two looks at whether a cluster serves again, and for all of them.
+const POSTPONEMENT: u64 = 200_000_000;
+const LONGEST_POSTPONEMENT: u64 = 3_000_000_000;
+
 impl FaultInjector<'_> {
     /// In a search, returns a stream for this fault alone, so that it draws the same if others are left out.
     pub(super) fn own_stream(&self, step: &PlannedFault) -> Option<Rng> {
@@ -35,6 +39,22 @@ impl FaultInjector<'_> {
             order(&Order::Reseed(*seed));
             self.reseeds += 1;
         }
+    }
+
+    /// In a search, waits for a write after the last fault, unless `step` is meant to follow at once. A cluster that never
+    /// gets to serve would show nothing. Returns the time by which all later faults are postponed.
+    pub(super) fn await_service(&mut self, step: PlannedFault) -> u64 {
+        let is_sequel = step.aim == Some(Aim::Recovery) || self.active.iter().any(Option::is_some);
+        let mut waited = 0;
+        while self.output.variation.is_some()
+            && !is_sequel
+            && self.output.watch.acknowledged_writes() == self.writes_at_healing
+            && waited < LONGEST_POSTPONEMENT
+            && self.wait(self.clock.now() + POSTPONEMENT)
+        {
+            waited += POSTPONEMENT;
+        }
+        waited
     }
 
     /// Returns the target of a fault. A random one becomes a node at which its aim can be met.

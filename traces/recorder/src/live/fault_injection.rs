@@ -105,6 +105,8 @@ pub(crate) struct FaultInjector<'a> {
     pub(super) recovered: u64,
     /// The nodes of the fault that has ended last.
     pub(super) last_healed: Vec<usize>,
+    /// Number of acknowledged writes at that moment.
+    pub(super) writes_at_healing: u64,
     /// Number of new seeds that the supervisor has got.
     pub(super) reseeds: usize,
     /// For each node that has ended by itself and is still down, how it has ended.
@@ -146,6 +148,7 @@ impl<'a> FaultInjector<'a> {
             down: vec![0; plan.nodes],
             recovered: 0,
             last_healed: Vec::new(),
+            writes_at_healing: 0,
             reseeds: 0,
             aborted: vec![None; plan.nodes],
             log: None,
@@ -169,7 +172,7 @@ impl<'a> FaultInjector<'a> {
             }
             if is_begin {
                 let Some(waited) = self.await_wiped_nodes() else { break };
-                late += waited;
+                late += waited + self.await_service(self.steps[step]);
             }
             if is_begin { self.begin(step, &mut random) } else { self.end(step) }
         }
@@ -312,7 +315,7 @@ impl<'a> FaultInjector<'a> {
         self.mark();
         self.recovered = now + RECOVERY;
         self.adjust(index, &nodes);
-        self.last_healed = nodes;
+        (self.last_healed, self.writes_at_healing) = (nodes, watch.acknowledged_writes());
     }
 
     fn mark(&self) {
@@ -327,7 +330,7 @@ impl<'a> FaultInjector<'a> {
 
     /// Waits until the time `at`. Meanwhile, tries to bring back nodes that have lost their data. Returns
     /// `false` if the recording ends before `at`.
-    fn wait(&mut self, at: u64) -> bool {
+    pub(super) fn wait(&mut self, at: u64) -> bool {
         let mut next_check = self.clock.now();
         loop {
             let now = self.clock.now();
