@@ -117,12 +117,18 @@ pub(crate) struct SearchReport {
 }
 
 impl Finding {
+    /// An abort in a run that does not repeat may be due to this machine, for example to a lack of memory.
+    fn is_certain(&self) -> bool {
+        self.origin.repeats != Some(false) || self.history.exit() == Exit::Violated
+    }
+
     fn check(&self) -> Check {
+        let verdict = if self.is_certain() { Exit::Violated } else { Exit::Inconclusive };
         Check {
             summary: one_line(&self.summary),
             names_subject: true,
             evidence: self.details(),
-            ..Check::new(SUITE, "finding", &self.name, Some(Exit::Violated))
+            ..Check::new(SUITE, "finding", &self.name, Some(verdict))
         }
     }
 
@@ -288,6 +294,9 @@ impl SearchReport {
             counted(names.len() as u64, "finding"),
             names.join(", ")
         );
+        if !self.findings.iter().any(Finding::is_certain) {
+            outcome.headline += "; inconclusive, because it does not repeat";
+        }
         for (number, finding) in (1..).zip(&self.findings) {
             outcome.details += &format!(
                 "\n{BAD}Finding {number}: {}{BAD:#}\n\n{}",

@@ -262,12 +262,15 @@ fn demonstrations_of_etcd_have_their_verdicts() {
 
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]
-fn demonstrations_of_zookeeper_have_their_verdicts() {
-    let demonstrations =
-        [("sync-reads", "5", "linearizable"), ("cut-off-follower", "7", "not-linearizable")];
-    demonstrations
-        .into_iter()
-        .for_each(|demonstration| assert_demonstration("zookeeper", demonstration));
+fn a_follower_of_zookeeper_that_is_cut_off_serves_stale_reads() {
+    assert_demonstration("zookeeper", ("cut-off-follower", "7", "not-linearizable"));
+}
+
+#[test]
+#[ignore = "needs the servers of `.ci/install`"]
+fn thorough_demonstrations_of_zookeeper_with_sync_have_their_verdicts() {
+    assert_demonstration("zookeeper", ("sync-reads", "5", "linearizable"));
+    assert_demonstration("zookeeper", ("paused-leader", "20", "not-linearizable"));
 }
 
 #[test]

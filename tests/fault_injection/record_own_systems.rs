@@ -48,11 +48,11 @@ fn record_in(program: &Path, directory: &Path, arguments: &[&str]) -> (Option<i3
 #[test]
 #[ignore = "starts live servers"]
 fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
-    let correct = format!("'{}' '{STORE}'", python());
+    let correct = format!("'{}' -S '{STORE}'", python());
     let mistaken = format!("{correct} --cache");
     let cases = [
-        (quorate(), vec!["command", "--node-command", &correct, "--", python(), CLIENT], 0),
-        (quorate(), vec!["command", "--node-command", &mistaken, "--", python(), CLIENT], 1),
+        (quorate(), vec!["command", "--node-command", &correct, "--", python(), "-S", CLIENT], 0),
+        (quorate(), vec!["command", "--node-command", &mistaken, "--", python(), "-S", CLIENT], 1),
         (example("own_system"), vec!["small-store"], 1),
     ];
     let schedule = schedule_of(STEPS);

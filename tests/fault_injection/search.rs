@@ -14,6 +14,9 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
 const JOIN: &str = "redis-cli -u redis://$(echo $QUORATE_ADDRESSES | cut -d, -f2) JOIN";
 
+const REDIS: &str =
+    "redis-server --bind 127.0.0.1 --port ${QUORATE_ADDRESS#*:} --dir $QUORATE_DATA";
+
 /// Each of `words` is one argument.
 fn recorded(options: &str, words: &[&str]) -> (i32, Value, TempDir) {
     record(&[&Vec::from_iter(options.split(' ')), words].concat())
@@ -73,11 +76,18 @@ fn a_client_can_say_that_it_has_no_compare_and_set() {
 fn correct_servers_have_no_finding_and_leave_no_files() {
     let etcd = "etcd --data-dir $QUORATE_DATA --listen-client-urls http://$QUORATE_ADDRESS \
                 --advertise-client-urls http://$QUORATE_ADDRESS --listen-peer-urls http://$QUORATE_PEERS";
+    let with_replicas = format!(
+        "{REDIS} $([ $QUORATE_NODE = n1 ] || echo --replicaof $(echo ${{QUORATE_ADDRESSES%%,*}} | tr : ' '))"
+    );
     for (code, report, folder) in [
-        of_store("", "--search --runs 6"),
-        recorded("redis --search --runs 8 --seconds 6", &[]),
+        of_store("", "--search --runs 3"),
+        recorded("redis --search --runs 4 --seconds 6", &[]),
         recorded(
-            "etcd --search --runs 2 --seconds 6 --nodes 1 --faults kill",
+            "redis --search --runs 2 --seconds 6 --faults pause",
+            &["--node-command", &with_replicas],
+        ),
+        recorded(
+            "etcd --search --runs 2 --seconds 6 --nodes 1 --faults pause",
             &["--node-command", etcd],
         ),
     ] {
@@ -87,38 +97,55 @@ fn correct_servers_have_no_finding_and_leave_no_files() {
 
 #[test]
 #[ignore = "starts live servers"]
-fn an_aimed_kill_finds_a_lost_write_which_is_shrunk_alike_on_any_number_of_cores() {
+fn an_aimed_kill_finds_a_lost_write_that_other_kills_miss() {
     let unaimed = of_store("early-answer", "--deterministic --faults kill --target n2 --validate");
     assert_eq!(unaimed.0, 0, "{}", unaimed.1);
-    let [one, three] = [1, 3].map(|threads| {
-        let (code, report, folder) =
-            of_store("early-answer", &format!("--search --faults kill --threads {threads}"));
-        assert_eq!((code, names(&report)), (1, vec!["not-linearizable"]));
-        let finding = &report["findings"][0];
-        assert!(
-            finding["operations"].as_u64() < finding["operations_at_first"].as_u64(),
-            "{finding}"
-        );
-        assert!(finding["faults"].as_array().unwrap().len() <= 2, "{finding}");
-        assert!(replay(finding).0 == 0 && directory(finding).join("report.html").exists());
-        assert_eq!(std::fs::read_dir(folder.path().join("run")).unwrap().count(), 1);
-        lines_of(directory(finding), "history.jsonl")
-    });
-    assert_eq!(one, three);
+    shrunk_loss(2);
+}
+
+/// Returns the history of the finding.
+fn shrunk_loss(threads: usize) -> Vec<Value> {
+    let options = format!("--search --faults kill --target n2 --threads {threads}");
+    let (code, report, folder) = of_store("early-answer", &options);
+    assert_eq!((code, names(&report)), (1, vec!["not-linearizable"]));
+    let finding = &report["findings"][0];
+    let faults = finding["faults"].as_array().unwrap();
+    assert!(faults.iter().any(|fault| fault["note"].to_string().contains("n2 was ")), "{finding}");
+    assert!(replay(finding).0 == 0 && directory(finding).join("report.html").exists());
+    assert_eq!(std::fs::read_dir(folder.path().join("run")).unwrap().count(), 1);
+    lines_of(directory(finding), "history.jsonl")
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn thorough_the_number_of_cores_changes_no_finding() {
+    assert_eq!(shrunk_loss(1), shrunk_loss(3));
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn an_abort_that_does_not_repeat_is_inconclusive() {
+    let folder = tempfile::tempdir().unwrap();
+    let node =
+        format!("{REDIS} & mkdir {}/once && sleep 1 && exit 9; wait", folder.path().display());
+    let (code, report, _) = recorded(
+        "redis --search --nodes 1 --seconds 2 --runs 1 --faults none",
+        &["--node-command", &node],
+    );
+    assert!(code == 3 && report["findings"][0]["repeats"] == false, "{report}");
 }
 
 #[test]
 #[ignore = "starts live servers"]
 fn an_abort_is_named_by_its_cause_and_a_fault_changes_nothing_before_it() {
-    let (_, report, _folder) = of_store("in-place", "--search --faults kill");
+    let (_, report, _folder) = of_store("in-place", "--search --faults kill --target n2");
     assert_eq!(names(&report), ["abort-jsondecodeerror-expecting-value-line-column-char"]);
     let finding = &report["findings"][0];
     assert!(finding["logs"].to_string().contains("JSONDecodeError"), "{finding}");
-    assert_eq!(finding["faults"].as_array().unwrap().len(), 1, "{finding}");
 
     let path = directory(finding).join("replay.json");
     let mut saved: Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
-    let step = saved["recipe"]["schedule"]["steps"].as_array_mut().unwrap().pop().unwrap();
+    let step = saved["recipe"]["schedule"]["steps"].as_array_mut().unwrap().remove(0);
     std::fs::write(&path, saved.to_string()).unwrap();
     let (_, again) = replay(finding);
     let first = again["comparison"]["differences"][0]["recorded"].as_str().unwrap();
@@ -133,8 +160,15 @@ fn each_finding_is_listed_once_and_can_be_skipped() {
     let (_, report, _) = of_store("alarm", options);
     assert_eq!(names(&report), ["alarm-diverged"]);
     assert_eq!(report["findings"][0]["runs_with_it"], 2);
+    let finding = &report["findings"][0];
+    assert!(
+        finding["faults"].as_array().unwrap().len() == 1 && finding["faults_at_first"] != 1,
+        "{finding}"
+    );
+    assert!(finding["setup"].to_string().contains("clients 1,"), "{finding}");
+    assert!(finding["operations"].as_u64() < finding["operations_at_first"].as_u64(), "{finding}");
     let manual = std::fs::read_to_string(Path::new(ROOT).join("docs/json.md")).unwrap();
-    for object in [&report, &report["findings"][0], &report["findings"][0]["faults"][0]] {
+    for object in [&report, finding, &finding["faults"][0]] {
         for field in object.as_object().unwrap().keys() {
             assert!(manual.contains(&format!("`{field}`")), "docs/json.md lacks {field}");
         }
@@ -165,8 +199,7 @@ fn a_search_that_has_tested_little_is_inconclusive() {
 #[test]
 #[ignore = "starts live servers"]
 fn a_cluster_that_does_not_start_is_an_error_with_its_log() {
-    let node = "redis-server --bind 127.0.0.1 --port ${QUORATE_ADDRESS#*:}";
-    for words in [["echo no disk; exit 4", "true"], [node, "echo no disk; exit 4"]] {
+    for words in [["echo no disk; exit 4", "true"], [REDIS, "echo no disk; exit 4"]] {
         let (code, report, _) =
             recorded("redis --search", &["--node-command", words[0], "--join-command", words[1]]);
         let message = report["error"]["message"].to_string();

@@ -93,7 +93,7 @@ pub(super) fn space<'a>(
             Choice::Reads,
             args.reads.is_some() || args.sessions.as_deref() == Some(Sessions::Split.name()),
         ),
-        (Choice::Object, args.object.is_some()),
+        (Choice::Object, args.object.is_some() || args.judging.level.is_some()),
         (Choice::Sessions, args.sessions.is_some()),
         (Choice::Timeout, args.timeout.is_some()),
         (Choice::Watchers, !args.watch.is_empty()),

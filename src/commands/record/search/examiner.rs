@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use checker::linearize::Attention;
 use recorder::seeded::{Recipe, SeededRun};
@@ -21,6 +22,9 @@ use crate::output::formatting::shell_word;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure};
 use crate::runtime::waiting;
+
+/// A finding gets so much time for its report even after the time limit.
+const LEAST_JUDGING_TIME: Duration = Duration::from_secs(2);
 
 /// A run that has reached its end.
 pub(super) struct Examined {
@@ -58,7 +62,8 @@ pub(super) struct Examiner<'a> {
 impl Examiner<'_> {
     fn plan(&self, directory: &Path) -> Result<validate::Plan<'_>, Failure> {
         let mut plan = judging(self.context, self.args, directory)?;
-        (plan.format, plan.time_limit) = (Format::Json, Some(JUDGING_TIME_LIMIT));
+        plan.format = Format::Json;
+        plan.time_limit = Some(waiting::at_most(JUDGING_TIME_LIMIT).max(LEAST_JUDGING_TIME));
         Ok(plan)
     }
 
@@ -81,7 +86,6 @@ impl Examiner<'_> {
     fn judge(&self, directory: &Path) -> Result<(Vec<Symptom>, Option<String>), Failure> {
         let mut plan = self.plan(directory)?;
         plan.attention = Arc::clone(&self.attention);
-        plan.time_limit = Some(waiting::at_most(JUDGING_TIME_LIMIT));
         let validation = validate(&plan)?;
         let (outcome, report) = validation.report();
         let mut checks = outcome.checks.iter();

@@ -111,6 +111,9 @@ impl Search<'_> {
             }
         }
         runner.finish();
+        if interrupt::is_requested() && self.report.runs < last {
+            self.report.needed_runs = self.report.needed_runs.max(self.report.runs + 1);
+        }
         (self.report.stopped, self.report.seconds) =
             (waiting::why_over(), began.elapsed().as_secs_f64());
         let page = || self.examiner.page(self.report.findings.first());

@@ -9,7 +9,8 @@ use crate::output::formatting::counted;
 use crate::runtime::error::Failure;
 
 /// Number of seeds for what follows a change.
-const ATTEMPTS: u64 = 2;
+const SEEDS: u64 = 2;
+const SEEDS_OF_SHORT_RUNS: u64 = 6;
 
 /// Number of runs after which shrinking ends.
 const MOST_RUNS: u64 = 60;
@@ -50,25 +51,38 @@ impl<'a> Shrinker<'a> {
     pub(super) fn shrink(&mut self, space: &Space<'_>) -> Result<(), Failure> {
         // This makes all further runs cheaper. It changes the whole run, so it needs all chances of the faults.
         for few in [1, 3] {
-            self.attempt(|recipe, attempt| space.with_nodes(recipe, few, attempt))?;
+            self.attempt(SEEDS, |recipe, attempt| space.with_nodes(recipe, few, attempt))?;
         }
         self.end_at_symptom()?;
-        if let all @ 2.. = self.best.recipe.fault_count() {
-            self.attempt(|recipe, attempt| {
-                (attempt == 0).then(|| recipe.without_faults(0..all, 0))
-            })?;
-        }
-        leave_out_steps(self.best.recipe.fault_count(), |stretch| {
-            let serves = self
-                .attempt(|recipe, attempt| Some(recipe.without_faults(stretch.clone(), attempt)))?;
-            Ok::<_, Failure>(serves.then(|| self.best.recipe.fault_count()))
-        })?;
+        self.leave_out_faults()?;
         for few in [1, 3] {
-            self.attempt(|recipe, attempt| recipe.with_clients(few, attempt))?;
+            self.attempt(SEEDS, |recipe, attempt| recipe.with_clients(few, attempt))?;
         }
         self.end_at_symptom()?;
         // The final reads may show a loss at once.
         self.end_at(self.best.recipe.end_of_faults()).map(drop)
+    }
+
+    fn leave_out_faults(&mut self) -> Result<(), Failure> {
+        let shown_at = self.symptom.at.unwrap_or(u64::MAX);
+        for kept in [self.best.injected().filter(|fault| fault.from_ns <= shown_at).count(), 0] {
+            let all = self.best.recipe.fault_count();
+            self.attempt(1, |recipe, _| {
+                (kept < all && all > 1).then(|| recipe.without_faults(kept..all, 0))
+            })?;
+        }
+        // The cause is mostly just before the symptom, but strikes only with some seeds.
+        for count in [2, 1] {
+            self.attempt(SEEDS_OF_SHORT_RUNS, |recipe, attempt| {
+                recipe.with_last_faults(count, attempt)
+            })?;
+        }
+        leave_out_steps(self.best.recipe.fault_count(), |stretch| {
+            let serves = self.attempt(SEEDS, |recipe, attempt| {
+                Some(recipe.without_faults(stretch.clone(), attempt))
+            })?;
+            Ok(serves.then(|| self.best.recipe.fault_count()))
+        })
     }
 
     /// A shorter history may show an earlier instance of the symptom.
@@ -78,12 +92,13 @@ impl<'a> Shrinker<'a> {
     }
 
     fn end_at(&mut self, at_ms: u64) -> Result<bool, Failure> {
-        self.attempt(|recipe, attempt| recipe.ending_at(at_ms + MARGIN_MS).filter(|_| attempt == 0))
+        self.attempt(1, |recipe, _| recipe.ending_at(at_ms + MARGIN_MS))
     }
 
     /// Tries a change with a few seeds, and returns whether one of them serves.
     fn attempt(
         &mut self,
+        seeds: u64,
         change: impl Fn(&Recipe, u64) -> Option<Recipe>,
     ) -> Result<bool, Failure> {
         if self.spent >= MOST_RUNS {
@@ -94,7 +109,7 @@ impl<'a> Shrinker<'a> {
         examiner
             .runner
             .show(format!("shrinking {name}: {faults} after {}", counted(self.runs, "run")));
-        let candidates = (0..ATTEMPTS).filter_map(|attempt| change(recipe, attempt));
+        let candidates = (0..seeds).filter_map(|attempt| change(recipe, attempt));
         let smaller = examiner.runner.first(candidates, |run| {
             self.runs += 1;
             self.spent += 1 + run.watch.counts().operations / OPERATIONS_OF_A_RUN;

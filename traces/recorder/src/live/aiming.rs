@@ -32,7 +32,7 @@ impl FaultInjector<'_> {
         Some(stream(last.map_or(self.plan.seed, |(_, seed)| *seed), 20_000 + step.at_ms))
     }
 
-    /// Gives the supervisor the seeds that are due.
+    /// Gives the supervisor the seeds that are due at this time of the schedule.
     pub(super) fn reseed(&mut self, now: u64) {
         let all = self.output.variation.iter().flat_map(|variation| &variation.reseeds);
         for (_, seed) in all.skip(self.reseeds).take_while(|(at_ms, _)| *at_ms <= now / 1_000_000) {

@@ -275,7 +275,12 @@ impl Reader for FinalReader<'_> {
             if !keeps && self.session.take().is_some() {
                 self.process = journal.process();
             }
-            std::thread::sleep(10 * SESSION_RETRY_WAIT);
+            // A search waits for minutes, so it asks ever more rarely.
+            let overtime =
+                Duration::from_nanos(self.now()).saturating_sub(self.client.plan.duration);
+            let pause =
+                if self.client.output.variation.is_some() { overtime / 10 } else { Duration::ZERO };
+            std::thread::sleep(pause.max(10 * SESSION_RETRY_WAIT));
             passwords.masked(&error.into_text())
         })
     }

@@ -107,6 +107,8 @@ pub(crate) struct FaultInjector<'a> {
     pub(super) last_healed: Vec<usize>,
     /// Number of acknowledged writes at that moment.
     pub(super) writes_at_healing: u64,
+    /// Time by which the rest of the schedule is postponed.
+    late: u64,
     /// Number of new seeds that the supervisor has got.
     pub(super) reseeds: usize,
     /// For each node that has ended by itself and is still down, how it has ended.
@@ -149,6 +151,7 @@ impl<'a> FaultInjector<'a> {
             recovered: 0,
             last_healed: Vec::new(),
             writes_at_healing: 0,
+            late: 0,
             reseeds: 0,
             aborted: vec![None; plan.nodes],
             log: None,
@@ -162,17 +165,16 @@ impl<'a> FaultInjector<'a> {
     /// that are still active.
     pub(crate) fn run(&mut self) {
         let mut random = stream(self.plan.seed, 3);
-        let mut late = 0;
         for Moment { at_ms, is_begin, step } in self.plan.schedule.moments() {
             // Lets a fault that began late, for example after a search for the leader, last its whole time.
             let length = self.steps[step].for_ms * 1_000_000;
             let full_length = self.active[step].as_ref().map_or(0, |active| active.since + length);
-            if !self.wait(full_length.max(at_ms * 1_000_000 + late)) {
+            if !self.wait(full_length.max(at_ms * 1_000_000 + self.late)) {
                 break;
             }
             if is_begin {
                 let Some(waited) = self.await_wiped_nodes() else { break };
-                late += waited + self.await_service(self.steps[step]);
+                self.late += waited + self.await_service(self.steps[step]);
             }
             if is_begin { self.begin(step, &mut random) } else { self.end(step) }
         }
@@ -337,7 +339,7 @@ impl<'a> FaultInjector<'a> {
             if self.output.watch.is_stopped() || now >= self.plan.duration.as_nanos() as u64 {
                 return false;
             }
-            self.reseed(now);
+            self.reseed(now.saturating_sub(self.late));
             if now >= at {
                 return true;
             }

@@ -249,6 +249,14 @@ mod tests {
     }
 
     #[test]
+    fn a_target_of_several_nodes_gets_only_faults_that_can_have_one() {
+        for mut space in servers().map(space) {
+            space.target = Some(Target::Minority);
+            assert!((0..300).all(|number| space.draw(number).plan(space.system).is_ok()));
+        }
+    }
+
+    #[test]
     fn what_the_user_sets_stays_fixed() {
         for mut space in servers().map(space) {
             let setting = (space.promises.settings[0].0.to_owned(), "77".to_owned());

@@ -89,6 +89,9 @@ impl Episodes {
     fn few_of(&mut self, allowed: &[Fault]) -> Vec<Fault> {
         let mut possible =
             Vec::from_iter(allowed.iter().copied().filter(|one| one.fits(self.nodes)));
+        if matches!(self.target, Some(Target::All | Target::Minority)) {
+            possible.retain(|fault| !matches!(fault, Fault::Network(_)));
+        }
         possible.sort_by_key(|fault| family(*fault));
         let mut kinds = Vec::new();
         while kinds.is_empty() && !possible.is_empty() {

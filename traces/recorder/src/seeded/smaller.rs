@@ -6,6 +6,9 @@ use super::recipe::Recipe;
 use crate::workload::stream;
 use crate::{PlannedFault, Schedule, Sessions};
 
+/// Time in which clients work before the first fault of a short run.
+const LEAD_MS: u64 = 1000;
+
 #[doc(hidden)]
 impl Recipe {
     /// Returns the number of planned faults.
@@ -26,6 +29,24 @@ impl Recipe {
         let mut faults = self.schedule.faults();
         let from_ms = faults.drain(stretch).map(|step| step.at_ms).min().unwrap_or(0);
         self.with_faults(faults).reseeded(from_ms, attempt)
+    }
+
+    /// Returns a short run with only the last few faults, or `None` if there are no more than these.
+    #[must_use]
+    pub fn with_last_faults(&self, count: usize, attempt: u64) -> Option<Recipe> {
+        let faults = self.schedule.faults();
+        let last = &faults[faults.len().checked_sub(count).filter(|before| *before > 0)?..];
+        // Each attempt meets other operations.
+        let saved = last.first()?.at_ms.saturating_sub(LEAD_MS + attempt * LEAD_MS / 7);
+        let moved = self.with_faults(
+            last.iter().map(|step| PlannedFault { at_ms: step.at_ms - saved, ..*step }),
+        );
+        Some(
+            moved
+                .ending_at(moved.end_of_faults() + 3 * LEAD_MS)
+                .unwrap_or(moved)
+                .reseeded(0, attempt),
+        )
     }
 
     /// Returns the same run with an earlier end, or `None` if this end is not earlier.

@@ -208,6 +208,23 @@ impl Servers {
         !self.are_own && !self.is_cluster.load(Ordering::Relaxed)
     }
 
+    /// Keeps clients from the replicas among the user's own servers, whose reads may be stale by design.
+    fn unless_replica(&self, mut router: Router) -> Result<Router, RequestError> {
+        if self.are_own && self.reads == PRIMARY && !self.is_cluster.load(Ordering::Relaxed) {
+            match router.first.ask(&["INFO", "replication"]) {
+                Ok(Reply::Text(Some(info))) if info.contains("role:slave") => {
+                    return Err(RequestError::Refused("the node is a replica".to_owned()));
+                }
+                // A late answer would be taken for that of the next request.
+                Err(error @ RequestError::UnknownOutcome(_)) if !is_not_understood(&error) => {
+                    return Err(error);
+                }
+                _ => {}
+            }
+        }
+        Ok(router)
+    }
+
     fn router(
         &self,
         node: usize,
@@ -298,7 +315,7 @@ impl Server for Servers {
         router.ask(&key, &["GET", &key], true).map_err(explained)?;
         if self.are_own {
             let answer = router.ask(&key, &["EVAL", "return 0", "1", &key], false);
-            let is_unknown = answer.is_err_and(|error| error.to_string().starts_with("ERR"));
+            let is_unknown = answer.is_err_and(|error| is_not_understood(&error));
             self.lacks_scripts.fetch_or(is_unknown, Ordering::Relaxed);
         }
         let is_cluster =
@@ -308,7 +325,7 @@ impl Server for Servers {
             let what = "in cluster mode, each key has replicas of its own, so --reads replica-wait is not possible";
             return Err(RequestError::Fatal(what.to_owned()));
         }
-        Ok(())
+        self.unless_replica(router).map(drop)
     }
 
     fn clean(&self, setup: &Setup) -> Result<(), RequestError> {
@@ -352,7 +369,12 @@ impl Server for Servers {
     ) -> Result<Box<dyn Session>, RequestError> {
         let reads_replica = self.reads != PRIMARY && self.is_cluster.load(Ordering::Relaxed);
         Ok(Box::new(Client {
-            router: self.router(node, setup, plan.timeout, reads_replica)?,
+            router: self.unless_replica(self.router(
+                node,
+                setup,
+                plan.timeout,
+                reads_replica,
+            )?)?,
             prefix: setup.prefix.clone(),
             waits_for: if self.reads == REPLICA_WAIT { plan.nodes - 1 } else { 0 },
             timeout: plan.timeout,
@@ -366,12 +388,17 @@ impl Server for Servers {
         setup: &Setup,
         plan: &Plan,
     ) -> Result<Box<dyn Session>, RequestError> {
-        let router = |node| self.router(node, setup, plan.timeout, false);
+        let router = |node| self.unless_replica(self.router(node, setup, plan.timeout, false)?);
         let is_replica = node > 0 && self.has_fixed_roles();
         let primary = if is_replica { Some(router(0)?.first) } else { None };
         let (prefix, timeout) = (setup.prefix.clone(), plan.timeout);
         Ok(Box::new(Client { router: router(node)?, prefix, waits_for: 0, timeout, primary }))
     }
+}
+
+/// Whether a server has answered as it does to a command that it lacks.
+fn is_not_understood(error: &RequestError) -> bool {
+    error.to_string().starts_with("ERR")
 }
 
 /// Makes an error of the first requests fatal if it will last, and says what the user can do.
