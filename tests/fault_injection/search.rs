@@ -26,7 +26,8 @@ fn of_store(bugs: &str, options: &str) -> (i32, Value, TempDir) {
     require("redis");
     let node =
         format!("/usr/bin/python3 -S '{ROOT}/tests/fault_injection/servers/leader_only.py' {bugs}");
-    let options = format!("redis --nodes 2 --seconds 6 --rate 20 --clients 2 {options}");
+    // At this rate, no round of operations falls on the planned time of the first fault.
+    let options = format!("redis --nodes 2 --seconds 6 --rate 21 --clients 2 {options}");
     recorded(&options, &["--node-command", &node, "--join-command", JOIN])
 }
 

@@ -42,19 +42,19 @@ impl FaultInjector<'_> {
     }
 
     /// In a search, waits for a write after the last fault, unless `step` is meant to follow at once. A cluster that never
-    /// gets to serve would show nothing. Returns the time by which all later faults are postponed.
-    pub(super) fn await_service(&mut self, step: PlannedFault) -> u64 {
+    /// gets to serve would show nothing. Returns the time by which all later faults are postponed, or `None` at the end.
+    pub(super) fn await_service(&mut self, step: PlannedFault) -> Option<u64> {
         let is_sequel = step.aim == Some(Aim::Recovery) || self.active.iter().any(Option::is_some);
         let mut waited = 0;
         while self.output.variation.is_some()
             && !is_sequel
             && self.output.watch.acknowledged_writes() == self.writes_at_healing
             && waited < LONGEST_POSTPONEMENT
-            && self.wait(self.clock.now() + POSTPONEMENT)
         {
+            self.wait(self.clock.now() + POSTPONEMENT).then_some(())?;
             waited += POSTPONEMENT;
         }
-        waited
+        Some(waited)
     }
 
     /// Returns the target of a fault. A random one becomes a node at which its aim can be met.

@@ -174,7 +174,8 @@ impl<'a> FaultInjector<'a> {
             }
             if is_begin {
                 let Some(waited) = self.await_wiped_nodes() else { break };
-                self.late += waited + self.await_service(self.steps[step]);
+                let Some(more) = self.await_service(self.steps[step]) else { break };
+                self.late += waited + more;
             }
             if is_begin { self.begin(step, &mut random) } else { self.end(step) }
         }
