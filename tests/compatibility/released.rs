@@ -248,6 +248,11 @@ fn reports_still_have_every_field_of_released_versions() {
             is_slow && !slow_test_sample::selects(&(&version, command), 4)
         };
         for (command, then) in reports.into_iter().filter(|(command, _)| !is_left_out(command)) {
+            // Other threads finish further runs by chance, which changes the kinds of entries in `never_fired`.
+            let command = match command.contains("--threads") {
+                true => command,
+                false => command.replacen(" simulate ", " simulate --threads 1 ", 1),
+            };
             compare(&command, &then, &report(&command, directory).1);
         }
         for (name, command) in [
