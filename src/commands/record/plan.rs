@@ -49,13 +49,19 @@ pub(super) fn prepare<'a>(
         .with_settings(settings))
 }
 
+/// A system may promise a weaker level only to clients that stay at their nodes.
+fn has_fixed_sessions(args: &RecordArgs) -> bool {
+    args.sessions.is_some()
+        || args.judging.level.as_deref().is_some_and(|level| level != "linearizable")
+}
+
 fn own_servers(system: &dyn System, args: &RecordArgs) -> OwnServers {
     let is_built_in = recorder::SYSTEMS.iter().any(|known| known.name() == system.name());
     let mut own = OwnServers::default();
     own.node_command.clone_from(&args.node_command);
     own.join_command.clone_from(&args.join_command);
     own.clients_move = (args.node_command.is_some() || !is_built_in)
-        && args.sessions.is_none()
+        && !has_fixed_sessions(args)
         && args.demo.is_none();
     own
 }
@@ -94,7 +100,7 @@ pub(super) fn space<'a>(
             args.reads.is_some() || args.sessions.as_deref() == Some(Sessions::Split.name()),
         ),
         (Choice::Object, args.object.is_some() || args.judging.level.is_some()),
-        (Choice::Sessions, args.sessions.is_some()),
+        (Choice::Sessions, has_fixed_sessions(args)),
         (Choice::Timeout, args.timeout.is_some()),
         (Choice::Watchers, !args.watch.is_empty()),
         (Choice::Settings, false),
