@@ -56,7 +56,10 @@ pub use runs::single_steps::SingleStep;
 pub use runs::timed_simulation::{Timed, Wait};
 // For the properties of built-in protocols.
 #[doc(hidden)]
-pub use runs::quiescence::{Quiesce, Restless};
+pub use runs::{
+    quiescence::{Quiesce, Restless},
+    run_without_faults::Calm,
+};
 pub use state::{Local, Running, SystemState};
 pub use violation_explanation::{Course, Piece, Place, Witness};
 

@@ -84,7 +84,7 @@ where
         }
     };
 
-    let mut storage = local.storage.clone();
+    let mut storage = None;
     let mut sent = Vec::new();
     for command in out {
         match command {
@@ -108,5 +108,6 @@ where
             }
         }
     }
+    let storage = storage.or_else(|| local.storage.clone());
     Some(Reaction { local: Local { running: Some(running), storage }, sent })
 }

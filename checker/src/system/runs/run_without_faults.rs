@@ -4,6 +4,8 @@
 //! how a state continues in a calm. The answer tells whether progress is prevented by the protocol itself, or
 //! only by faults that continue. The bounds of a scope do not apply in a calm.
 
+use std::sync::Arc;
+
 use rustc_hash::FxHashSet;
 use stateright::actor::{Actor, Id};
 
@@ -14,7 +16,7 @@ use crate::system::model::reaction::{Input, Reaction, react};
 use crate::system::network::Network;
 use crate::system::property::View;
 use crate::system::state::SystemState;
-use crate::system::{Envelope, Pending, Protocol};
+use crate::system::{Envelope, Pending, Protocol, client_id};
 
 /// Whether crashed actors start again before a calm, which is a run without further faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,13 +80,14 @@ impl<P: Protocol> View<'_, P> {
         fires: fn(&<P::Actor as Actor>::Timer) -> bool,
         is_over: &dyn Fn(&SystemState<P>) -> bool,
     ) -> SystemState<P> {
-        let actors = self.protocol.actors();
-        let state = self.state.clone();
-        let idle = FxHashSet::default();
-        let mut calm =
-            Calm { protocol: self.protocol, actors, state, fires, is_over, deliveries: 0, idle };
+        let mut calm = Calm::new(self.protocol, self.state.clone(), fires);
+        (calm.is_over, calm.has_history) = (is_over, true);
         if returning == Returning::Everybody {
-            calm.restart();
+            for id in (0..calm.actors.len()).map(Id::from) {
+                if calm.start(id) {
+                    let _ = calm.deliver();
+                }
+            }
         }
         // A run that does not end is judged by the state in which it was stopped.
         let _ = calm.quiesce();
@@ -106,65 +109,109 @@ fn answer<P: Protocol>(
 }
 
 /// A run without faults, while it is being executed.
-struct Calm<'a, P: Protocol> {
+pub struct Calm<'a, P: Protocol> {
     protocol: &'a P,
-    actors: Vec<P::Actor>,
-    state: SystemState<P>,
+    /// The actors, which a caller may configure anew.
+    pub actors: Vec<P::Actor>,
+    /// The present state.
+    pub state: SystemState<P>,
+    /// The messages to clients so far.
+    pub answers: Vec<Envelope<Message<P>>>,
     fires: fn(&<P::Actor as Actor>::Timer) -> bool,
     is_over: &'a dyn Fn(&SystemState<P>) -> bool,
+    /// Whether the steps are recorded in the auxiliary history.
+    has_history: bool,
     deliveries: usize,
     /// Messages in flight that would not change their receivers now.
     idle: FxHashSet<Envelope<Message<P>>>,
 }
 
-impl<P: Protocol> Calm<'_, P> {
-    fn restart(&mut self) {
-        for index in 0..self.actors.len() {
-            if self.state.locals[index].running.is_none() {
-                self.happens(Id::from(index), &Input::Start, Cause::Restart);
-            }
+impl<'a, P: Protocol> Calm<'a, P> {
+    /// Prepares a run that leaves the auxiliary history as it is. The timers that `fires` accepts fire by themselves.
+    pub fn new(
+        protocol: &'a P,
+        state: SystemState<P>,
+        fires: fn(&<P::Actor as Actor>::Timer) -> bool,
+    ) -> Self {
+        Calm {
+            protocol,
+            actors: protocol.actors(),
+            state,
+            answers: Vec::new(),
+            fires,
+            is_over: &|_| false,
+            has_history: false,
+            deliveries: 0,
+            idle: FxHashSet::default(),
         }
     }
 
-    /// Lets each actor in turn make its open random choices and fire its timers, each of them once.
+    /// Starts an actor if it is down, and returns whether it was.
+    pub fn start(&mut self, id: Id) -> bool {
+        self.state.state_of(id).is_none() && self.happens(id, &Input::Start, Cause::Restart)
+    }
+
+    /// Fires a timer if it is set, and returns whether that has changed anything.
+    pub fn fire(&mut self, id: Id, timer: &<P::Actor as Actor>::Timer) -> bool {
+        let running = self.state.locals[usize::from(id)].running.as_ref();
+        running.is_some_and(|running| running.timers.contains(timer))
+            && self.happens(id, &Input::Timeout(timer), Cause::Timeout(timer))
+    }
+
+    /// Gives an actor the message of a client.
+    pub fn ask(&mut self, id: Id, message: &Message<P>) {
+        let from = client_id(self.actors.len());
+        self.happens(id, &Input::Message(from, message), Cause::Message { from, message });
+    }
+
+    /// Runs to quiescence. Actors that never rest stay in the state in which they were stopped.
+    pub fn settle(&mut self) {
+        self.deliveries = 0;
+        let _ = self.quiesce();
+    }
+
+    /// Lets each actor in turn make its open random choices and fire its timers, each of them once, and delivers what
+    /// follows from each. `quiesce` notices if the messages have no end.
     fn fire_timers(&mut self) {
+        let fires = self.fires;
         for id in (0..self.actors.len()).map(Id::from) {
-            let Some(running) = self.state.locals[usize::from(id)].running.clone() else {
-                continue;
-            };
+            let local = Arc::clone(&self.state.locals[usize::from(id)]);
+            let Some(running) = &local.running else { continue };
             for (key, values) in &running.choices {
-                if let Some(value) = values.first() {
-                    self.happens(id, &Input::Random(key, value), Cause::Random(value));
+                if let Some(value) = values.first()
+                    && self.happens(id, &Input::Random(key, value), Cause::Random(value))
+                {
+                    let _ = self.deliver();
                 }
             }
-            let fires = self.fires;
             for timer in running.timers.iter().filter(|timer| fires(timer)) {
-                let now = self.state.locals[usize::from(id)].running.as_ref();
-                if now.is_some_and(|now| now.timers.contains(timer)) {
-                    self.happens(id, &Input::Timeout(timer), Cause::Timeout(timer));
+                if self.fire(id, timer) {
+                    let _ = self.deliver();
                 }
             }
         }
     }
 
-    /// Passes an input to an actor, and delivers all messages that follow from it.
-    fn happens(&mut self, id: Id, input: &Input<'_, P::Actor>, cause: Cause<'_, P>) {
-        let index = usize::from(id);
-        if let Some(reaction) = react(&self.actors, id, &self.state.locals[index], input) {
-            self.becomes(id, reaction, cause);
-            // `quiesce` notices if the messages have no end.
-            let _ = self.deliver();
-        }
+    /// Passes an input to an actor, and returns whether that has changed anything.
+    fn happens(&mut self, id: Id, input: &Input<'_, P::Actor>, cause: Cause<'_, P>) -> bool {
+        let reaction = react(&self.actors, id, &self.state.locals[usize::from(id)], input);
+        reaction.map(|reaction| self.becomes(id, reaction, cause)).is_some()
     }
 
     fn becomes(&mut self, id: Id, reaction: Reaction<P::Actor>, cause: Cause<'_, P>) {
         self.idle.retain(|envelope| envelope.to != id);
-        for envelope in System::becomes_by(self.protocol, &mut self.state, id, reaction, cause) {
-            // Skips messages to clients, which are not part of the system. A timer that fires in each turn can repeat a
-            // message that is ignored, until the network has no room for more copies.
-            if usize::from(envelope.to) < self.actors.len()
-                && !self.state.network.is_full_of(&envelope)
-            {
+        let sent = if self.has_history {
+            System::becomes_by(self.protocol, &mut self.state, id, reaction, cause)
+        } else {
+            self.state.locals[usize::from(id)] = Arc::new(reaction.local);
+            reaction.sent
+        };
+        for envelope in sent {
+            // A timer that fires in each turn can repeat a message that is ignored, until the network has no room for
+            // more copies.
+            if usize::from(envelope.to) >= self.actors.len() {
+                self.answers.push(envelope);
+            } else if !self.state.network.is_full_of(&envelope) {
                 self.state.network.send_or_close(envelope, |message| self.protocol.closes(message));
             }
         }

@@ -5,18 +5,14 @@
 //! that leaders would depose each other for ever. Here, time passes as in a real cluster: a server stands for election
 //! only if there is no leader that works.
 
-use std::borrow::Cow;
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use checker::system::{
-    Condition, Course, Local, Network, Property, Protocol, Quiesce, Restless, Spent, SystemState,
-    View, Witness,
+    Calm, Condition, Course, Local, Network, Property, Protocol, Running, Spent, SystemState, View,
+    Witness,
 };
-use stateright::actor::{Actor, Command, Id, Out};
 
 use crate::protocols::raft::Cluster;
-use crate::protocols::raft::algorithm::Server;
 use crate::protocols::raft::extensions::members::newest;
 use crate::protocols::raft::scopes::{Bounds, Effect};
 use crate::protocols::raft::state::{
@@ -45,131 +41,47 @@ enum Stuck {
     NoAnswer(Name),
 }
 
-/// Highest number of messages that are delivered, and of timers that fire, until all servers rest. Only servers with a
-/// mistake need more.
-const MOST_EVENTS: usize = 2_000;
-
 /// Number of a read that no client of a scope sends.
 const READ: u8 = u8::MAX;
 
 /// The servers of a cluster after a fault, without any further fault.
-struct Calm<'a> {
+struct Recovery<'a> {
     bounds: &'a Bounds,
-    server: Server,
-    /// The state of each running server, and the timers that it has set; `None` for a server that is lost.
-    servers: Vec<Option<(State, Vec<Timer>)>>,
-    /// Messages in flight, each with its sender and its receiver.
-    travelling: VecDeque<(Name, Name, Message)>,
-    deliveries: usize,
-    /// Servers that have answered the read [`READ`].
-    answered: Servers,
+    calm: Calm<'a, Cluster>,
 }
 
-impl Quiesce for Calm<'_> {
-    type Error = Restless;
-
-    const MOST_TURNS: usize = MOST_EVENTS;
-    const MOST_DELIVERIES: usize = MOST_EVENTS;
-
-    fn deliveries(&mut self) -> &mut usize {
-        &mut self.deliveries
-    }
-
-    fn deliver_next(&mut self) -> Result<usize, Restless> {
-        let Some((from, to, message)) = self.travelling.pop_front() else { return Ok(0) };
-        self.run(to, |server, state, out| server.on_msg(to.id(), state, from.id(), message, out));
-        Ok(1)
-    }
-
-    fn take_turn(&mut self) -> Result<bool, Restless> {
-        let timers = [Timer::Heal, Timer::Disk, Timer::Apply];
-        let mut names = (0..self.server.cluster).map(Name);
-        Ok(names.any(|name| timers.iter().any(|timer| self.fire(name, *timer))))
-    }
-}
-
-impl Calm<'_> {
-    fn after<'a>(view: &View<'a, Cluster>, fault: Fault) -> Calm<'a> {
-        let server = view.protocol.server();
-        let start = |name: Name, stored| {
-            let mut out = Out::new();
-            let state = server.on_start(name.id(), stored, &mut out);
-            let timers = out.into_iter().filter_map(|command| match command {
-                Command::SetTimer(timer, _) => Some(timer),
-                _ => None,
-            });
-            (state, timers.collect())
+impl Recovery<'_> {
+    /// Runs the servers to quiescence. They also write to their disks, apply entries and reconnect, which happens
+    /// without any message.
+    fn after<'a>(view: &View<'a, Cluster>, fault: Fault) -> Recovery<'a> {
+        let local =
+            |(name, local): (Name, &Arc<Local<_>>)| match [Fault::PowerFailure, Fault::Loss(name)]
+                .contains(&fault)
+            {
+                true => Arc::new(Local { running: None, storage: local.storage.clone() }),
+                false => Arc::clone(local),
+            };
+        let state = SystemState {
+            locals: (0..).map(Name).zip(&view.state.locals).map(local).collect(),
+            network: Network::Ordered(Vec::new()),
+            aux: Arc::clone(&view.state.aux),
+            spent: Spent::default(),
         };
-        let servers = (0..).map(Name).zip(&view.state.locals).map(|(name, local)| {
-            let running = local.running.as_ref().filter(|_| fault != Fault::PowerFailure);
-            let state = running.map(|running| (running.state.clone(), running.timers.clone()));
-            (fault != Fault::Loss(name))
-                .then(|| state.unwrap_or_else(|| start(name, &local.storage)))
-        });
-        let servers = servers.collect();
-        Calm {
-            bounds: &view.protocol.bounds,
-            server,
-            servers,
-            travelling: VecDeque::new(),
-            deliveries: 0,
-            answered: Servers::default(),
+        let fires = |timer: &Timer| matches!(timer, Timer::Heal | Timer::Disk | Timer::Apply);
+        let (bounds, mut calm) = (&view.protocol.bounds, Calm::new(view.protocol, state, fires));
+        for name in (0..bounds.servers).map(Name).filter(|name| fault != Fault::Loss(*name)) {
+            calm.start(name.id());
         }
+        calm.settle();
+        Recovery { bounds, calm }
     }
 
     fn state(&self, name: Name) -> Option<&State> {
-        self.servers.get(usize::from(name.0))?.as_ref().map(|(state, _)| state)
+        Some(&self.calm.state.locals.get(usize::from(name.0))?.running.as_ref()?.state)
     }
 
     fn running(&self) -> impl Iterator<Item = (Name, &State)> {
-        let names = (0..self.server.cluster).map(Name);
-        names.filter_map(|name| Some((name, self.state(name)?)))
-    }
-
-    /// Runs a handler of a server, and puts the messages that it sends on the network.
-    fn run(
-        &mut self,
-        name: Name,
-        handle: impl FnOnce(&Server, &mut Cow<'_, State>, &mut Out<Server>),
-    ) {
-        let Some((state, timers)) = &mut self.servers[usize::from(name.0)] else { return };
-        let (mut after, mut out) = (Cow::Borrowed(&*state), Out::new());
-        handle(&self.server, &mut after, &mut out);
-        if let Cow::Owned(changed) = after {
-            *state = changed;
-        }
-        for command in out {
-            match command {
-                Command::Send(to, message)
-                    if usize::from(to) < usize::from(self.server.cluster) =>
-                {
-                    self.travelling.push_back((name, Name::of(to), message));
-                }
-                Command::Send(_, Message::Answer { request: READ, .. }) => {
-                    self.answered = self.answered.with(name)
-                }
-                Command::SetTimer(timer, _) if !timers.contains(&timer) => timers.push(timer),
-                Command::CancelTimer(timer) => timers.retain(|set| *set != timer),
-                _ => {}
-            }
-        }
-    }
-
-    /// Lets a timer of a server fire. Returns false if the server has not set this timer.
-    fn fire(&mut self, name: Name, timer: Timer) -> bool {
-        let Some((_, timers)) = &mut self.servers[usize::from(name.0)] else { return false };
-        let Some(set) = timers.iter().position(|set| *set == timer) else { return false };
-        timers.swap_remove(set);
-        self.run(name, |server, state, out| server.on_timeout(name.id(), state, &timer, out));
-        true
-    }
-
-    /// Delivers all messages. Servers also write to their disks, apply entries and reconnect, which happens without
-    /// any message.
-    fn settle(&mut self) {
-        self.deliveries = 0;
-        // Servers that never rest are judged by the state in which they were stopped.
-        let _ = self.quiesce();
+        self.calm.state.running().map(|(id, state)| (Name::of(id), state))
     }
 
     /// Returns the leader of the latest term.
@@ -181,33 +93,32 @@ impl Calm<'_> {
     /// Lets a leader append an empty entry for a client, and send what its followers lack. An election timeout passes
     /// meanwhile.
     fn lead(&mut self, leader: Name) {
-        let client = Id::from(usize::from(self.server.cluster));
-        self.run(leader, |server, state, out| {
-            server.on_msg(leader.id(), state, client, Message::ClientCommand { command: 0 }, out);
-        });
-        self.settle();
+        self.calm.ask(leader.id(), &Message::ClientCommand { command: 0 });
+        self.calm.settle();
         for timer in [Timer::Heartbeat, Timer::Retry, Timer::Check] {
-            self.fire(leader, timer);
-            self.settle();
+            if self.calm.fire(leader.id(), &timer) {
+                self.calm.settle();
+            }
         }
     }
 
     /// An election timeout passes, in which no server hears a leader. Then `candidate` stands for election.
     fn elect(&mut self, candidate: Name) {
-        for name in (0..self.server.cluster).map(Name) {
+        for name in (0..self.bounds.servers).map(Name) {
             for timer in [Timer::Silence, Timer::Tick, Timer::Tick, Timer::Tick] {
-                self.fire(name, timer);
+                self.calm.fire(name.id(), &timer);
             }
         }
         // Lets a pre-candidate ask again. A search without atomic rounds leaves that out, because the first questions
         // can still arrive there. Here, they are lost.
-        if let Some((state, _)) = &mut self.servers[usize::from(candidate.0)]
-            && matches!(state.role, Role::PreCandidate { .. })
+        if let Some(running) =
+            &mut Arc::make_mut(&mut self.calm.state.locals[usize::from(candidate.0)]).running
+            && matches!(running.state.role, Role::PreCandidate { .. })
         {
-            state.role = Role::Follower;
+            running.state.role = Role::Follower;
         }
-        self.fire(candidate, Timer::Election);
-        self.settle();
+        self.calm.fire(candidate.id(), &Timer::Election);
+        self.calm.settle();
     }
 
     /// Returns the newest configuration in a server's log, even if the server does not act by it. This function and
@@ -245,7 +156,9 @@ impl Calm<'_> {
     /// not committed its last entry, if a membership change has not ended, if it allows no further change, or if it is
     /// a learner, which must not lead.
     fn behind(&self, leader: Name) -> Option<Name> {
-        let Some((state, timers)) = &self.servers[usize::from(leader.0)] else {
+        let Some(Running { state, timers, .. }) =
+            &self.calm.state.locals[usize::from(leader.0)].running
+        else {
             return Some(leader);
         };
         let (members, last) = (self.members(state), state.last_index());
@@ -254,7 +167,7 @@ impl Calm<'_> {
         let is_complete = |other: &State| {
             other.persistent.log == state.persistent.log
                 && (other.commit_index, other.last_applied) == (last, last)
-                && self.server.configuration(other) == members
+                && self.calm.actors[0].configuration(other) == members
         };
         let is_done = has_own_entry
             && members.outgoing.len() == 0
@@ -272,21 +185,21 @@ impl Calm<'_> {
     fn unanswered(&mut self) -> Option<Name> {
         let state = self.state(self.leader()?).filter(|state| !state.parts.is_absent())?;
         let members = Some(self.members(state)).filter(|members| self.has_majority(*members))?;
-        let (readers, client) = (members.everybody(), Name(self.bounds.servers).id());
-        self.server.parts.anywhere = true;
-        readers.iter().find(|&name| {
-            self.run(name, |server, state, out| {
-                server.on_msg(name.id(), state, client, Message::ClientRead { read: READ }, out);
-            });
-            self.settle();
-            self.state(name).is_some() && !self.answered.contains(name)
+        self.calm.actors.iter_mut().for_each(|server| server.parts.anywhere = true);
+        members.everybody().iter().find(|&name| {
+            self.calm.ask(name.id(), &Message::ClientRead { read: READ });
+            self.calm.settle();
+            let mut own = self.calm.answers.iter().filter(|sent| sent.from == name.id());
+            self.state(name).is_some()
+                && !own.any(|sent| matches!(sent.message, Message::Answer { request: READ, .. }))
         })
     }
 
     /// Returns whether an idle leader sends heartbeats to all other voters, which would otherwise depose it.
     fn is_heard_by_voters(&mut self, leader: Name) -> bool {
-        self.fire(leader, Timer::Heartbeat);
-        let hears = |voter| self.travelling.iter().any(|(_, to, _)| *to == voter);
+        self.calm.fire(leader.id(), &Timer::Heartbeat);
+        let travelling = self.calm.state.network.in_flight();
+        let hears = |voter: Name| travelling.iter().any(|sent| sent.to == voter.id());
         self.state(leader)
             .is_some_and(|state| self.members(state).voters.without(leader).iter().all(hears))
     }
@@ -296,7 +209,7 @@ impl Calm<'_> {
         // Gives each server two attempts in a row, because a candidate may first have to learn of a later term, or
         // to reach a term in which the others have not voted for themselves. Begins with the last servers, which may
         // be learners or no members yet, and must not win then.
-        let names = (0..self.server.cluster).rev().map(Name);
+        let names = (0..self.bounds.servers).rev().map(Name);
         let attempts = names.flat_map(|name| [name, name]);
         for candidate in attempts.clone().chain(attempts) {
             if let Some(leader) = self.leader() {
@@ -347,9 +260,8 @@ pub(crate) fn works_undisturbed(protocol: &Cluster, disks: Vec<Persistent>) -> b
         aux: Arc::new(protocol.initial_aux()),
         spent: Spent::default(),
     };
-    let mut calm = Calm::after(&View { protocol, state: &state }, Fault::PowerFailure);
-    calm.settle();
-    calm.recover().is_ok() && calm.leader().is_none_or(|leader| calm.is_heard_by_voters(leader))
+    let mut run = Recovery::after(&View { protocol, state: &state }, Fault::PowerFailure);
+    run.recover().is_ok() && run.leader().is_none_or(|leader| run.is_heard_by_voters(leader))
 }
 
 /// Finds a fault after which the cluster would not work again.
@@ -358,18 +270,18 @@ fn stuck(view: &View<'_, Cluster>) -> Option<(Fault, Stuck)> {
     let losses =
         (0..bounds.servers).filter(|_| survives_loss(bounds)).map(|name| Fault::Loss(Name(name)));
     [Fault::Losses, Fault::PowerFailure].into_iter().chain(losses).find_map(|fault| {
-        let mut calm = Calm::after(view, fault);
-        calm.settle();
-        let lacks_majority = |calm: &Calm<'_>| matches!(fault, Fault::Loss(_)) && !calm.can_elect();
-        if lacks_majority(&calm) {
+        let mut run = Recovery::after(view, fault);
+        let lacks_majority =
+            |run: &Recovery<'_>| matches!(fault, Fault::Loss(_)) && !run.can_elect();
+        if lacks_majority(&run) {
             return None;
         }
         // Asks again, because a leader whose members have no majority may meanwhile have made its log the newest.
-        let stuck = match calm.recover() {
-            Ok(()) if fault == Fault::Losses => Stuck::NoAnswer(calm.unanswered()?),
+        let stuck = match run.recover() {
+            Ok(()) if fault == Fault::Losses => Stuck::NoAnswer(run.unanswered()?),
             recovered => recovered.err()?,
         };
-        (stuck != Stuck::NoLeader || !lacks_majority(&calm)).then_some((fault, stuck))
+        (stuck != Stuck::NoLeader || !lacks_majority(&run)).then_some((fault, stuck))
     })
 }
 
@@ -380,9 +292,8 @@ fn is_without_leader(view: &View<'_, Cluster>) -> bool {
     let Some(lost) = lost.map(|index| Name(index as u8)) else { return false };
     let mut committed = view.state.aux.committed.iter().rev();
     let Some(members) = committed.find_map(|commit| commit.entry.members) else { return false };
-    let mut calm = Calm::after(view, Fault::Loss(lost));
-    calm.settle();
-    calm.has_majority(members) && calm.recover() == Err(Stuck::NoLeader)
+    let mut run = Recovery::after(view, Fault::Loss(lost));
+    run.has_majority(members) && run.recover() == Err(Stuck::NoLeader)
 }
 
 pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Cluster>> {
