@@ -11,17 +11,15 @@ use checker::search::stepping::{
 };
 use checker::search::{Path, SharedActor, guarded};
 use checker::{SearchError, Verdict, Watch};
-use fastrand::Rng;
-use registry::{Covered, SimulationHints};
 use stateright::actor::{
     Actor, ActorModel, ActorModelAction, ActorModelState, Envelope, LossyNetwork, Network,
 };
 use stateright::{Expectation, Model};
 
-use crate::family::{Bounds, Family, Member};
+use crate::family::OneModel;
 use crate::search::Search;
 use crate::settings::Settings;
-use crate::shrinking::replay::{follow, plan};
+use crate::shrinking::replay::events_of;
 use crate::shrinking::{Case, Goal};
 use crate::summary::Summary;
 
@@ -58,8 +56,8 @@ where
     let initial =
         guarded(|| model.init_states().pop().filter(|state| Model::within_boundary(model, state)))?;
     let initial = initial.ok_or(SearchError::NoInitialState)?;
-    let actors = Actors { model, initial, hints: SimulationHints::default() };
-    let (summary, found) = Search::new(&actors, settings, &Watch::new()).run()?;
+    let actors = Actors { model, initial };
+    let (summary, found) = Search::new(&OneModel::new(&actors), settings, &Watch::new()).run()?;
     let confirm =
         |case: &Case| guarded(|| actors.execute(case))?.ok_or_else(|| case.goal.unconfirmed());
     let counterexample = found.as_ref().map(|found| confirm(&found.case)).transpose()?;
@@ -97,59 +95,19 @@ impl<A: Actor, H> fmt::Display for ActorOutcome<A, H> {
 struct Actors<'m, A: SharedActor, C, H: Clone + Debug + Hash> {
     model: &'m ActorModel<A, C, H>,
     initial: ActorModelState<A, H>,
-    hints: SimulationHints,
 }
 
 impl<A: SharedActor + 'static, C, H: Clone + Debug + Hash> Actors<'_, A, C, H> {
     /// Executes a case again; `None` if it does not violate its invariant this time.
     fn execute(&self, case: &Case) -> Option<Counterexample<A, H>> {
-        let mut events = Vec::new();
-        follow(self, &plan(&case.steps), &mut |walk| {
-            events.extend(walk.steps.last().map(|_| walk.run.last_event()));
-            false
-        });
         let mut path = Path { initial: self.initial.clone(), steps: Vec::new() };
-        for event in events {
+        for event in events_of(self, &case.steps) {
             let action: &ActionOf<A> = event.downcast_ref()?;
             path.steps.push((action.clone(), self.model.next_state(path.last(), action.clone())?));
         }
         let mut named =
             self.model.properties.iter().filter(|one| Goal::Invariant(one.name) == case.goal);
         Some((named.find(|one| !(one.condition)(self.model, path.last()))?.name, path))
-    }
-}
-
-impl<A: SharedActor + 'static, C: Sync, H: Clone + Debug + Hash + Send + Sync> Family
-    for Actors<'_, A, C, H>
-{
-    fn hints(&self) -> &SimulationHints {
-        &self.hints
-    }
-
-    fn draw(&self, _: &mut Rng) -> (Bounds, Box<dyn Member + '_>) {
-        (Vec::new(), Box::new(self as &dyn Steppable))
-    }
-
-    fn member(&self, _: &[u8]) -> Option<Box<dyn Member + '_>> {
-        Some(Box::new(self as &dyn Steppable))
-    }
-
-    fn simpler(&self, _: &[u8], _: usize) -> Vec<Bounds> {
-        Vec::new()
-    }
-
-    fn looser(&self, _: &[u8]) -> Bounds {
-        Vec::new()
-    }
-}
-
-impl Member for &dyn Steppable {
-    fn model(&self) -> &dyn Steppable {
-        *self
-    }
-
-    fn coverage(&self, _: Vec<(TypedEvent, u64)>) -> Vec<Covered> {
-        Vec::new()
     }
 }
 

@@ -9,6 +9,10 @@ pub(crate) type Bounds = Vec<u8>;
 
 pub(crate) trait Family: Sync {
     fn hints(&self) -> &SimulationHints;
+    /// Whether some runs end with their faults healed.
+    fn heals(&self) -> bool {
+        true
+    }
     fn draw(&self, random: &mut Rng) -> (Bounds, Box<dyn Member + '_>);
     /// Returns `None` if the bounds are impossible together, or select a variant that is wrong on purpose.
     fn member(&self, bounds: &[u8]) -> Option<Box<dyn Member + '_>>;
@@ -26,4 +30,49 @@ pub(crate) trait Member {
     fn model(&self) -> &dyn Steppable;
     /// Lists the possible kinds of events, given examples of those that fired, each with its count.
     fn coverage(&self, fired: Vec<(TypedEvent, u64)>) -> Vec<Covered>;
+}
+
+/// A model without bounds to draw.
+pub(crate) struct OneModel<'m>(&'m (dyn Steppable + Sync), SimulationHints);
+
+impl<'m> OneModel<'m> {
+    pub(crate) fn new(model: &'m (dyn Steppable + Sync)) -> Self {
+        OneModel(model, SimulationHints::default())
+    }
+}
+
+impl Family for OneModel<'_> {
+    fn hints(&self) -> &SimulationHints {
+        &self.1
+    }
+
+    fn heals(&self) -> bool {
+        false
+    }
+
+    fn draw(&self, _: &mut Rng) -> (Bounds, Box<dyn Member + '_>) {
+        (Vec::new(), Box::new(self))
+    }
+
+    fn member(&self, _: &[u8]) -> Option<Box<dyn Member + '_>> {
+        Some(Box::new(self))
+    }
+
+    fn simpler(&self, _: &[u8], _: usize) -> Vec<Bounds> {
+        Vec::new()
+    }
+
+    fn looser(&self, _: &[u8]) -> Bounds {
+        Vec::new()
+    }
+}
+
+impl Member for &OneModel<'_> {
+    fn model(&self) -> &dyn Steppable {
+        self.0
+    }
+
+    fn coverage(&self, _: Vec<(TypedEvent, u64)>) -> Vec<Covered> {
+        Vec::new()
+    }
 }

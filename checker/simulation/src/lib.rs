@@ -1,6 +1,7 @@
 //! Finds violations by random runs, where no search can be exhaustive and nobody has written a scope.
 //!
-//! `bounds.rs` draws the bounds of a batch of runs, `runs/` chooses their events, `search.rs` spreads the batches over
+//! `bounds.rs` draws the bounds of a batch of runs, `rota.rs` its strategies, `runs/` chooses their events,
+//! `search.rs` spreads the batches over
 //! threads, and `shrinking/` makes a finding readable. These know a model only as a `Family`, which `protocol.rs` and
 //! `actor_model.rs` implement. `stages.rs` puts random runs and searches in a row, as every `check` does.
 //!
@@ -11,8 +12,10 @@
 mod actor_model;
 mod bounds;
 mod family;
+mod free_play;
 mod protocol;
 mod report;
+mod rota;
 mod runs;
 mod search;
 mod settings;
@@ -22,6 +25,8 @@ pub mod stages;
 mod summary;
 
 pub use actor_model::{ActorOutcome, simulate_actors};
+#[doc(hidden)]
+pub use free_play::search_from;
 pub use protocol::{Finding, Outcome, Simulation, Symptom};
 #[doc(hidden)]
 pub use report::Report;

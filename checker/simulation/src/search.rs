@@ -9,6 +9,7 @@ use checker::search::stepping::{NumberedRuns, Recovery, with_limits};
 use checker::{Limits, SearchError, Watch};
 
 use crate::family::Family;
+use crate::rota;
 use crate::runs::batch::{Batch, Ended};
 use crate::settings::{Settings, Strategy};
 use crate::shrinking::{Case, Goal, Shrinker};
@@ -124,10 +125,11 @@ impl<'a> Search<'a> {
 
     /// Takes the runs of a batch whose numbers are at most `last`.
     fn batch(&self, number: u64, last: u64) -> Result<(), SearchError> {
-        let mut random = self.batches.random(number);
+        let slot = rota::slot(number, self.family.hints().is_slow);
+        let mut random = self.batches.random(slot.key);
         let (bounds, member) = self.family.draw(&mut random);
         let strategies = match &*self.settings.strategies {
-            [] => &Strategy::mix(self.family.hints().is_slow),
+            [] => &slot.strategies,
             chosen => chosen,
         };
         let mut batch = Batch::new(member.model(), strategies);
@@ -138,10 +140,10 @@ impl<'a> Search<'a> {
                 let is_last = run % self.size.min(HEAL_EVERY) == 0;
                 let (is_due, is_cut) = match self.family.hints().heals_each_run {
                     true => (true, run.is_multiple_of(2)),
-                    false => (is_last, is_last && number.is_multiple_of(2)),
+                    false => (is_last, is_last && slot.number.is_multiple_of(2)),
                 };
                 let ended = batch.run(is_cut, &mut random, &is_over);
-                let heals = is_due && ended.violated.is_none() && !is_over();
+                let heals = is_due && self.family.heals() && ended.violated.is_none() && !is_over();
                 (if heals { self.heal(&ended) } else { ended.violated.map(Goal::Invariant) }, ended)
             });
             let (goal, Ended { walk, strategy, .. }) =

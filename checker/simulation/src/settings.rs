@@ -74,28 +74,13 @@ pub enum Strategy {
     Restart,
     /// One server after the other stands for election, and leads some of the others for a few messages.
     Reigns,
+    /// The cluster splits again and again, and one side works while the other stands still.
+    Splits,
+    /// Each message arrives or is lost before the next timeout, so that quiescence is frequent.
+    Losses,
 }
 
 impl Strategy {
-    /// The strategies with their shares of the runs, for a model and for real code. In real code, a return to a rare state
-    /// costs as much as the way there.
-    const SHARES: [(Strategy, [usize; 2]); 6] = [
-        (Self::Uniform, [1, 1]),
-        (Self::Swarm, [1, 1]),
-        (Self::Priorities, [1, 1]),
-        (Self::Partitions, [3, 1]),
-        (Self::Restart, [5, 1]),
-        (Self::Reigns, [9, 20]),
-    ];
-
-    /// Returns all strategies, each as often as its share.
-    pub(crate) fn mix(is_slow: bool) -> Vec<Strategy> {
-        Self::SHARES
-            .iter()
-            .flat_map(|(strategy, shares)| vec![*strategy; shares[usize::from(is_slow)]])
-            .collect()
-    }
-
     /// Returns the name in reports.
     pub fn name(self) -> &'static str {
         match self {
@@ -105,6 +90,8 @@ impl Strategy {
             Strategy::Priorities => "priorities",
             Strategy::Restart => "rare-states",
             Strategy::Reigns => "reigns",
+            Strategy::Splits => "splits",
+            Strategy::Losses => "losses",
         }
     }
 }

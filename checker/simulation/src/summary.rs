@@ -46,6 +46,8 @@ pub struct Summary {
     pub late_behaviours: usize,
     /// What became of the runs whose faults were healed.
     pub recoveries: Recoveries,
+    /// Number of steps in the longest run.
+    pub(crate) longest_run: usize,
     /// A reason against a pass that the counts do not show.
     pub(crate) objection: Option<&'static str>,
     /// Whether progress is among the properties, so that healed runs without any result are no pass.
@@ -167,6 +169,7 @@ impl Tally {
         let summary = &mut self.summary;
         summary.runs += runs;
         summary.steps += batch.steps;
+        summary.longest_run = summary.longest_run.max(batch.longest_run);
         summary.drawn.resize(bounds.len(), (u8::MAX, 0));
         for ((lowest, highest), value) in summary.drawn.iter_mut().zip(bounds) {
             (*lowest, *highest) = (*value.min(lowest), *value.max(highest));

@@ -23,6 +23,10 @@ pub enum Purpose {
     Disconnect,
     /// A sync completes, and the actor goes on with its step.
     Sync,
+    /// A moment passes, in which the actor may finish what its last step has begun.
+    Nap,
+    /// A part of what another timer does in one step. Random runs are not offered it.
+    Part,
 }
 
 /// Facts about the state of an actor.

@@ -8,7 +8,7 @@ use axum::Router;
 use axum::extract::State;
 use axum::routing::{get, post};
 use registry::find;
-use registry::play::{Effort, PLAY_SCOPE, PlayError, raised_bounds, run_on, search_from};
+use registry::play::{Effort, PLAY_SCOPE, PlayError, raised_bounds, run_on};
 use serde::{Deserialize, Serialize};
 
 use super::Shared;
@@ -126,7 +126,8 @@ async fn search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
             return Err(Problem::TooMuch("a search runs already; wait for its end".to_owned()));
         }
         let instance = Arc::from(subject.instance(all.config.registry)?);
-        let result = catch_panics(|| search_from(&instance, &path, effort).map_err(problem))?;
+        let result =
+            catch_panics(|| simulation::search_from(&instance, &path, effort).map_err(problem))?;
         json(&Answered { schema: SCHEMA, result, trace: None })
     })
     .await

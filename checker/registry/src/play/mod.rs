@@ -11,7 +11,7 @@ use checker::system::MOST_LINKED;
 
 pub use self::raised_bounds::raised_bounds;
 pub use self::schedule::{Continuation, Ending, Position, run_on};
-pub use self::search::{Effort, Findings, search_from};
+pub use self::search::{Effort, Findings, Future};
 use crate::instance::Instance;
 use crate::paths::walk::WalkError;
 pub use crate::protocol_description::free_play::{

@@ -1,29 +1,22 @@
-//! Searches for a violation after a path. Without bounds, a breadth-first search gets only a few steps far, so random
-//! runs follow it.
+//! Searches breadth-first for a violation after a path. Without bounds, that gets only a few steps far, so the crate
+//! `simulation` lets random runs follow.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use checker::fingerprint::Fingerprint;
-use checker::search::stepping::Act;
+use checker::search::stepping::{Act, Claim, Run, Steppable, TypedEvent};
 use checker::search::{Cut, search};
 use checker::{Limits, Options, Watch};
-use fastrand::Rng;
 use serde::Serialize;
-use stateright::{Model, Property};
+use stateright::{Expectation, Model, Property};
 
 use super::{Game, Invariants, PlayError};
 use crate::instance::Instance;
 use crate::paths::walk::states_along;
-use crate::systems::untyped_system::{AnyState, Move};
+use crate::systems::untyped_system::{AnyEvent, AnyState, Move};
 use crate::view::EventView;
-
-/// Largest number of steps in a random run.
-const RUN_STEPS: usize = 60;
-
-/// A random run chooses another slow actor about once in so many steps.
-const STEPS_PER_PHASE: usize = 10;
 
 /// Limits of a search.
 #[derive(Clone, Copy, Debug)]
@@ -65,69 +58,35 @@ pub struct Findings {
     pub steps: Vec<EventView>,
 }
 
-/// Searches the states after a path. Any message may arrive or stay in flight, which covers all losses and cut links.
-///
-/// # Errors
-/// See [`PlayError`].
-pub fn search_from(
-    instance: &Arc<dyn Instance>,
-    path: &[EventView],
-    effort: Effort,
-) -> Result<Findings, PlayError> {
-    let game = Game::of(&**instance)?;
-    let (_, start) = states_along(game.system, path)?;
-    let mut invariants = game.invariants();
-    invariants.retain(|(index, _)| game.system.satisfies(&start, *index));
-    let mut findings = Findings {
-        invariants: invariants.len(),
-        states: 1,
-        run_steps: RUN_STEPS,
-        ..Findings::default()
-    };
-    let future = Arc::new(Future { instance: Arc::clone(instance), start, invariants });
-    let began = Instant::now();
-    let mut found = future.deepen(effort, &mut findings)?;
-    let mut random = Rng::with_seed(effort.seed);
-    while found.is_none() && findings.runs < effort.runs && began.elapsed() < effort.time {
-        findings.runs += 1;
-        found = future.random_run(&mut random).map(|run| future.shrunk(run));
-    }
-    if let Some((run, violated)) = found.and_then(|run| future.violation(&run)) {
-        findings.violated = Some(violated);
-        findings.steps = run.iter().map(|one| game.system.event(&one.event)).collect();
-    }
-    Ok(findings)
-}
-
-/// The model of an instance, with another initial state.
-struct Future {
+/// The model of an instance from the end of a path on, with the invariants that still hold there. Any message may arrive
+/// or stay in flight, which covers all losses and cut links.
+pub struct Future {
     instance: Arc<dyn Instance>,
     start: AnyState,
     invariants: Invariants,
 }
 
 impl Future {
-    fn game(&self) -> Game<'_> {
-        Game::of(&*self.instance).expect("only a game is searched")
+    /// Follows a path.
+    ///
+    /// # Errors
+    /// See [`PlayError`].
+    pub fn after(instance: &Arc<dyn Instance>, path: &[EventView]) -> Result<Future, PlayError> {
+        let game = Game::of(&**instance)?;
+        let (_, start) = states_along(game.system, path)?;
+        let mut invariants = game.invariants();
+        invariants.retain(|(index, _)| game.system.satisfies(&start, *index));
+        Ok(Future { instance: Arc::clone(instance), start, invariants })
     }
 
-    fn node(&self, state: AnyState) -> Node {
-        Node { fingerprint: self.game().system.fingerprint(&state), state }
-    }
-
-    fn moves(&self, state: &AnyState) -> Vec<Move> {
-        let mut moves = self.game().rules.moves(state);
-        moves.retain(|one| one.act != Act::Drop);
-        moves
-    }
-
-    /// Searches one step deeper each time, so that only whole levels count. Returns a shortest run to a violation.
-    fn deepen(
-        self: &Arc<Self>,
-        effort: Effort,
-        findings: &mut Findings,
-    ) -> Result<Option<Vec<Move>>, PlayError> {
-        let began = Instant::now();
+    /// Searches one step deeper each time, so that only whole levels count. A violation has a shortest path.
+    ///
+    /// # Errors
+    /// The protocol panics.
+    pub fn search(self: &Arc<Self>, effort: Effort) -> Result<Findings, PlayError> {
+        let (began, model) = (Instant::now(), Arc::new(Searched(Arc::clone(self))));
+        let mut findings =
+            Findings { invariants: self.invariants.len(), states: 1, ..Findings::default() };
         while let Some(time) = (effort.time / 3).checked_sub(began.elapsed()) {
             let limits = Limits {
                 depth: Some(findings.depth + 1),
@@ -135,104 +94,70 @@ impl Future {
                 time: Some(time),
                 memory: None,
             };
-            let report = search(self, &Options { limits, ..Options::default() }, &Watch::new())?;
+            let report = search(&model, &Options { limits, ..Options::default() }, &Watch::new())?;
             if let Some(path) = report.properties.into_iter().find_map(|property| property.path) {
-                return Ok(Some(path.steps.into_iter().map(|(one, _)| one).collect()));
-            }
-            if report.cut != Some(Cut::Depth) {
+                self.confirm(path.steps.into_iter().map(|(one, _)| one.event.0), &mut findings);
+                break;
+            } else if report.cut != Some(Cut::Depth) {
                 break;
             }
             findings.depth += 1;
             findings.states = report.distinct;
         }
-        Ok(None)
+        Ok(findings)
     }
 
-    /// Takes random steps, and returns them if they violate an invariant.
-    fn random_run(&self, random: &mut Rng) -> Option<Vec<Move>> {
-        let game = self.game();
-        let mut state = self.start.clone();
-        let mut run = Vec::new();
-        let mut weights = Weights::draw(game.actors(), random);
-        while run.len() < RUN_STEPS {
-            if random.usize(..STEPS_PER_PHASE) == 0 {
-                weights = Weights::draw(game.actors(), random);
-            }
-            // Each move waits for an exponentially distributed time, and the first possible one happens.
-            let waiting = |one: Move| (-random.f64().ln() / weights.of(&one), one);
-            let mut moves: Vec<_> = self.moves(&state).into_iter().map(waiting).collect();
-            moves.sort_by(|one, other| one.0.total_cmp(&other.0));
-            let execute =
-                |(_, one): (f64, Move)| Some((game.system.next(&state, &one.event)?, one));
-            let (next, taken) = moves.into_iter().find_map(execute)?;
-            run.push(taken);
-            state = next;
-            if game.violated(&self.invariants, &state).is_some() {
-                return Some(run);
-            }
-        }
-        None
-    }
-
-    /// Executes those moves that are possible, up to a violation. Returns them with the violated invariant.
-    fn violation(&self, run: &[Move]) -> Option<(Vec<Move>, &'static str)> {
-        let game = self.game();
-        let mut state = self.start.clone();
-        let mut taken = Vec::new();
-        for one in run {
-            let next = game.system.next(&state, &one.event);
-            let Some(next) = next.filter(|_| game.system.may_happen(&state, &one.event)) else {
-                continue;
-            };
-            state = next;
-            taken.push(one.clone());
-            if let Some(name) = game.violated(&self.invariants, &state) {
-                return Some((taken, name));
-            }
-        }
-        None
-    }
-
-    fn shrunk(&self, mut run: Vec<Move>) -> Vec<Move> {
-        let Ok(_) = base::shrink::leave_out_steps(run.len(), |cut| {
-            let shorter = self.violation(&[&run[..cut.start], &run[cut.end..]].concat());
-            Ok::<_, std::convert::Infallible>(shorter.map(|(shorter, _)| {
-                run = shorter;
-                run.len()
-            }))
+    /// Executes events again on whole states, and notes them in the findings if they violate an invariant.
+    pub fn confirm(&self, events: impl IntoIterator<Item = TypedEvent>, findings: &mut Findings) {
+        let (game, events) = (self.game(), Vec::from_iter(events.into_iter().map(AnyEvent)));
+        let end = events.iter().try_fold(self.start.clone(), |state, event| {
+            game.system.next(&state, event).filter(|_| game.system.may_happen(&state, event))
         });
-        run
-    }
-}
-
-/// How likely each move is during a phase of a random run. With equal chances, timeouts and crashes would leave no
-/// time for an election.
-struct Weights {
-    /// The actor whose messages are late; none if the index is that of no actor.
-    slow: usize,
-    timeout: f64,
-    crash: f64,
-}
-
-impl Weights {
-    const USUAL: f64 = 1.0;
-    const OCCASIONAL: f64 = 0.2;
-    const RARE: f64 = 0.01;
-
-    fn draw(actors: usize, random: &mut Rng) -> Weights {
-        let slow = random.usize(..=actors);
-        let mut weight = || if random.bool() { Self::OCCASIONAL } else { Self::RARE };
-        Weights { slow, timeout: weight(), crash: weight() }
-    }
-
-    fn of(&self, one: &Move) -> f64 {
-        match one.act {
-            Act::Deliver if [one.from, one.actor].contains(&self.slow) => Self::RARE,
-            Act::Timeout => self.timeout,
-            Act::Crash => self.crash,
-            Act::Client => Self::OCCASIONAL,
-            _ => Self::USUAL,
+        findings.violated = end.and_then(|end| game.violated(&self.invariants, &end));
+        if findings.violated.is_some() {
+            findings.steps = events.iter().map(|event| game.system.event(event)).collect();
         }
+    }
+
+    fn game(&self) -> Game<'_> {
+        Game::of(&*self.instance).expect("only a game is searched")
+    }
+
+    fn whole(&self) -> &dyn Steppable {
+        self.game().system.steppable()
+    }
+
+    fn node(&self, state: AnyState) -> Node {
+        Node { fingerprint: self.game().system.fingerprint(&state), state }
+    }
+}
+
+impl Steppable for Future {
+    fn actors(&self) -> usize {
+        self.whole().actors()
+    }
+
+    fn keeps_order(&self) -> bool {
+        self.whole().keeps_order()
+    }
+
+    fn claims(&self) -> Vec<Claim> {
+        let mut claims = self.whole().claims();
+        for (index, claim) in claims.iter_mut().enumerate() {
+            // Random runs do not evaluate properties of this kind.
+            if !self.invariants.contains(&(index, claim.name)) {
+                claim.expectation = Expectation::Eventually;
+            }
+        }
+        claims
+    }
+
+    fn begin(&self) -> Box<dyn Run<'_> + '_> {
+        self.whole().begin_in(&*self.start.0).expect("the state is one of this system")
+    }
+
+    fn begin_anew(&self) -> Box<dyn Run<'_> + '_> {
+        self.whole().begin()
     }
 }
 
@@ -255,24 +180,28 @@ impl Hash for Node {
     }
 }
 
-impl Model for Future {
+/// A [`Future`] as the engines need it.
+struct Searched(Arc<Future>);
+
+impl Model for Searched {
     type State = Node;
     type Action = Move;
 
     fn init_states(&self) -> Vec<Node> {
-        vec![self.node(self.start.clone())]
+        vec![self.0.node(self.0.start.clone())]
     }
 
     fn actions(&self, node: &Node, actions: &mut Vec<Move>) {
-        actions.extend(self.moves(&node.state));
+        let moves = self.0.game().rules.moves(&node.state);
+        actions.extend(moves.into_iter().filter(|one| one.act != Act::Drop));
     }
 
     fn next_state(&self, node: &Node, action: Move) -> Option<Node> {
-        Some(self.node(self.game().system.next(&node.state, &action.event)?))
+        Some(self.0.node(self.0.game().system.next(&node.state, &action.event)?))
     }
 
-    fn properties(&self) -> Vec<Property<Future>> {
-        vec![Property::always("invariants", |future: &Future, node: &Node| {
+    fn properties(&self) -> Vec<Property<Searched>> {
+        vec![Property::always("invariants", |Searched(future): &Searched, node: &Node| {
             future.game().violated(&future.invariants, &node.state).is_none()
         })]
     }

@@ -36,6 +36,7 @@ pub(crate) struct Batch<'m> {
     rare: RareStates<'m>,
     cast: Rc<Cast>,
     pub(crate) steps: u64,
+    pub(crate) longest_run: usize,
 }
 
 /// A run that has ended.
@@ -64,6 +65,7 @@ impl<'m> Batch<'m> {
             fired,
             rare,
             steps: 0,
+            longest_run: 0,
         }
     }
 
@@ -76,8 +78,12 @@ impl<'m> Batch<'m> {
         is_over: &dyn Fn() -> bool,
     ) -> Ended<'m> {
         let mut strategy = pick(random, self.strategies);
-        // Reigns end by themselves.
-        let lengths = if strategy == Strategy::Reigns && !is_cut { &[80][..] } else { &LENGTHS };
+        // Reigns and splits end by themselves.
+        let lengths = if matches!(strategy, Strategy::Reigns | Strategy::Splits) && !is_cut {
+            &[80][..]
+        } else {
+            &LENGTHS
+        };
         let length = pick(random, lengths) * self.model.actors().clamp(3, 16);
         let restart = (strategy == Strategy::Restart).then(|| self.rare.restart(random)).flatten();
         if restart.is_none() && strategy == Strategy::Restart {
@@ -113,7 +119,7 @@ impl<'m> Batch<'m> {
         let is_first = self.steps == 0;
         let mut violated = self.evaluate(&walk, |claim| is_first || !claim.is_costly);
         if violated.is_none() && !is_over() {
-            let has_reigns = strategy == Strategy::Reigns
+            let has_reigns = matches!(strategy, Strategy::Reigns | Strategy::Splits)
                 || strategy == Strategy::Restart && choices.u8(..4) == 0;
             // Silent steps have a count of their own, so that they neither shorten a run nor make it endless.
             let mut left = [length; 2];
@@ -123,13 +129,19 @@ impl<'m> Batch<'m> {
                     self.count(step, walk);
                 }
                 self.rare.count(walk, (step, effect), &mut shapes, keeps);
-                let is_sampled = random.u8(..self.sample * if has_reigns { 4 } else { 1 }) == 0;
+                let is_sampled = random.u8(..self.sample * if has_reigns { 4 } else { 1 }) == 0
+                    || strategy == Strategy::Losses
+                        && walk.run.offers().iter().all(|offer| offer.act != Act::Deliver)
+                        && random.u8(..4) == 0;
                 violated = self.evaluate(walk, |claim| is_sampled || !claim.is_costly);
                 left[usize::from(effect.is_silent)] -=
-                    usize::from(step.offer.purpose != Purpose::Sync);
+                    usize::from(!matches!(step.offer.purpose, Purpose::Sync | Purpose::Nap));
                 violated.is_none() && !left.contains(&0) && !is_over()
             };
             match has_reigns {
+                true if strategy == Strategy::Splits => {
+                    reigns::split(&cast, &mut walk, choices, &mut goes_on)
+                }
                 true => reigns::run(&cast, &mut walk, choices, &mut goes_on),
                 false => Scheduler::new(&cast, strategy, &mut walk, choices).run(
                     &mut walk,
@@ -139,6 +151,7 @@ impl<'m> Batch<'m> {
             }
         }
         let violated = violated.or_else(|| self.evaluate(&walk, |claim| claim.is_costly));
+        self.longest_run = self.longest_run.max(walk.steps.len());
         Ended { walk, strategy, violated }
     }
 

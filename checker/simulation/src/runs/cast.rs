@@ -2,6 +2,8 @@
 
 use checker::search::stepping::{Act, Offer, Purpose, Steppable};
 
+use super::naps::Naps;
+
 pub(super) struct Cast {
     pub(super) actors: u16,
     pub(super) keeps_order: bool,
@@ -9,13 +11,15 @@ pub(super) struct Cast {
     pub(super) shows_leaders: bool,
     /// Whether there are own events, or may be.
     pub(super) has_own_events: bool,
+    /// `None` unless the actors have virtual clocks.
+    pub(super) naps: Option<Naps>,
     /// Variants of the timers that are set in the initial state.
     initial_timers: Vec<u32>,
 }
 
 impl Cast {
     pub(super) fn of(model: &dyn Steppable) -> Cast {
-        let mut run = model.begin();
+        let mut run = model.begin_anew();
         let shows_leaders = run.leads(0).is_some();
         let timers = run.offers().iter().filter(|offer| offer.act == Act::Timeout);
         Cast {
@@ -26,6 +30,7 @@ impl Cast {
             has_own_events: timers
                 .clone()
                 .any(|offer| matches!(offer.purpose, Purpose::Own | Purpose::Unknown)),
+            naps: timers.clone().any(|offer| offer.purpose == Purpose::Nap).then(Naps::default),
             initial_timers: timers.map(|offer| offer.variant).collect(),
         }
     }

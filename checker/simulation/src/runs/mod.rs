@@ -2,6 +2,7 @@
 
 pub(crate) mod batch;
 mod cast;
+mod naps;
 mod phase;
 mod rare_states;
 mod reigns;

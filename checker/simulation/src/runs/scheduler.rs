@@ -88,7 +88,7 @@ impl<'c> Scheduler<'c> {
                 return;
             };
             let actor = walk.steps[walk.steps.len() - 1].offer.actor;
-            if walk.run.is_syncing(actor) {
+            if walk.run.is_syncing(actor) || self.cast.naps.is_some() {
                 if syncs
                     .finish((actor, effect), self.cast, walk, &mut self.random, goes_on)
                     .is_break()
@@ -176,6 +176,7 @@ impl<'c> Scheduler<'c> {
         offer.weight = match offer.act {
             _ if offer.marks & (LATE | IDLE) != 0 => 0.0,
             Act::Crash if self.crashes == 0 => 0.0,
+            Act::Timeout if offer.purpose == Purpose::Nap => 0.0,
             _ if self.strategy == Strategy::Uniform => 1.0,
             Act::Deliver if self.strategy == Strategy::Priorities => {
                 weights.timeout * self.phase.priority(offer)
@@ -253,7 +254,9 @@ impl<'c> Scheduler<'c> {
         let mut timers = offers
             .iter()
             .filter(|offer| offer.act == Act::Timeout && offer.actor == actor)
-            .filter(|offer| !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect))
+            .filter(|offer| {
+                !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect | Purpose::Nap)
+            })
             .peekable();
         self.is_plain[usize::from(actor) % 64] =
             timers.peek().is_some() && timers.all(|timer| self.cast.is_initial(timer));

@@ -1,4 +1,4 @@
-//! Ends the steps in which an actor waits for its disk: by the sync, or sometimes by a crash.
+//! Ends the steps in which an actor waits: for its disk, by the sync or sometimes by a crash, and in a short sleep.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -6,6 +6,7 @@ use checker::search::stepping::{Act, Effect, Offer, Purpose};
 use fastrand::Rng;
 
 use super::cast::Cast;
+use super::naps::Naps;
 use super::pick;
 use super::walk::{GoesOn, Walk};
 
@@ -13,11 +14,50 @@ use super::walk::{GoesOn, Walk};
 pub(super) struct Syncs {
     /// Percentage of the syncs that a crash prevents. A run draws it at its first sync.
     risk: Option<u8>,
+    /// Percentage of the short sleeps in which other events may come.
+    drowsiness: Option<u8>,
 }
+
+/// Limit on the sleeps within one reaction.
+const MOST_NAPS: usize = 4;
 
 impl Syncs {
     /// Takes the rest of an actor's step, and adds its effects to `effect`. Breaks when the run has ended.
     pub(super) fn finish<'m>(
+        &mut self,
+        (actor, effect): (u16, Effect),
+        cast: &Cast,
+        walk: &mut Walk<'m>,
+        random: &mut Rng,
+        goes_on: GoesOn<'_, 'm>,
+    ) -> ControlFlow<(), Effect> {
+        let mut first = walk.steps.len();
+        let mut effect = self.finish_syncs((actor, effect), cast, walk, random, goes_on)?;
+        let Some(naps) = &cast.naps else { return Continue(effect) };
+        let drowsiness = *self.drowsiness.get_or_insert_with(|| pick(random, &[0, 0, 10, 40]));
+        let mut cause = Naps::cause(&walk.steps[first - 1].offer, effect.is_silent);
+        for _ in 0..MOST_NAPS {
+            let has_answered = walk.run.offers().iter().any(|offer| {
+                (offer.act, offer.from) == (Act::Deliver, actor) && offer.born as usize >= first
+            });
+            if has_answered || !naps.may_follow(cause) || random.u8(..100) < drowsiness {
+                break;
+            }
+            let is_nap = |offer: &Offer| (offer.purpose, offer.actor) == (Purpose::Nap, actor);
+            let Some(nap) = take(walk, goes_on, is_nap)? else { break };
+            first = walk.steps.len();
+            naps.note(cause, !nap.is_silent);
+            let nap = self.finish_syncs((actor, nap), cast, walk, random, goes_on)?;
+            if nap.is_silent {
+                break;
+            }
+            cause = Naps::cause(&walk.steps[first - 1].offer, false);
+            effect = Effect { history: effect.history || nap.history, ..nap };
+        }
+        Continue(effect)
+    }
+
+    fn finish_syncs<'m>(
         &mut self,
         (actor, mut effect): (u16, Effect),
         cast: &Cast,

@@ -41,11 +41,11 @@ impl Weights {
         let mut draw = |values: &[f32]| pick(random, values);
         let timeout = draw(&[0.002, 0.002, 0.02, 0.15]);
         let (delay, shift) = match strategy {
-            Strategy::Uniform => (0.0, (0.0, 0.0)),
+            Strategy::Uniform | Strategy::Losses => (0.0, (0.0, 0.0)),
             Strategy::Swarm => (draw(&[0.1, 0.2, 0.4]), (0.0, 0.0)),
             _ => (draw(&[0.0, 0.07, 0.2]), (draw(&[0.0, 0.03, 0.15]), draw(&[0.1, 0.4, 1.0]))),
         };
-        Weights {
+        let weights = Weights {
             seed,
             timeout,
             late: timeout * draw(&[0.02, 0.3, 3.0]),
@@ -59,6 +59,10 @@ impl Weights {
             shift,
             release: draw(&[0.0, 0.3]),
             aimed_crash: draw(&[0.0, 0.05, 0.25]),
+        };
+        match strategy {
+            Strategy::Losses => Weights { timeout: 0.002, drop: draw(&[0.1, 0.25]), ..weights },
+            _ => weights,
         }
     }
 

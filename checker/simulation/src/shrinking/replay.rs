@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use checker::search::stepping::{Act, Offer, Steppable};
+use checker::search::stepping::{Act, Offer, Steppable, TypedEvent};
 
 use crate::runs::walk::{Step, Walk};
 
@@ -36,6 +36,16 @@ pub(crate) fn follow<'m>(
             is_taken && ends(&walk)
         });
     (walk, has_ended)
+}
+
+/// Returns the events of steps that a run has taken.
+pub(crate) fn events_of(model: &dyn Steppable, steps: &[Step]) -> Vec<TypedEvent> {
+    let mut events = Vec::new();
+    follow(model, &plan(steps), &mut |walk| {
+        events.extend(walk.steps.last().map(|_| walk.run.last_event()));
+        false
+    });
+    events
 }
 
 fn best_match(offers: &[Offer], wanted: &Offer, numbers: &[u32]) -> Option<usize> {

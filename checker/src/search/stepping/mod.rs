@@ -3,6 +3,7 @@
 
 mod system_run;
 
+use std::any::Any;
 use std::hash::{BuildHasher, Hash};
 
 use rustc_hash::FxBuildHasher;
@@ -100,6 +101,15 @@ pub trait Steppable {
     fn claims(&self) -> Vec<Claim>;
     /// Begins a run in the initial state.
     fn begin(&self) -> Box<dyn Run<'_> + '_>;
+    /// Begins a run in a state of this model; `None` if that is not supported.
+    fn begin_in(&self, state: &dyn Any) -> Option<Box<dyn Run<'_> + '_>> {
+        let _ = state;
+        None
+    }
+    /// Begins a run with new actors, even if the model continues a path.
+    fn begin_anew(&self) -> Box<dyn Run<'_> + '_> {
+        self.begin()
+    }
 }
 
 /// A run in its current state.

@@ -1,6 +1,7 @@
 //! Steps a [`System`]. Each step is the system's own `execute`, but the list of events and the verdicts of properties are
 //! only updated where the step has changed something.
 
+use std::any::Any;
 use std::cell::OnceCell;
 use std::mem::discriminant;
 use std::sync::Arc;
@@ -43,18 +44,11 @@ impl<P: Protocol> Steppable for System<P> {
     }
 
     fn begin(&self) -> Box<dyn Run<'_> + '_> {
-        let mut run = SystemRun {
-            system: self,
-            state: self.init_states().remove(0),
-            whole: OnceCell::new(),
-            events: Vec::with_capacity(64),
-            offers: Vec::with_capacity(64),
-            steps: 0,
-            last: None,
-            has_new_history: true,
-        };
-        run.update(None);
-        Box::new(run)
+        Box::new(SystemRun::new(self, self.init_states().remove(0)))
+    }
+
+    fn begin_in(&self, state: &dyn Any) -> Option<Box<dyn Run<'_> + '_>> {
+        Some(Box::new(SystemRun::new(self, state.downcast_ref::<SystemState<P>>()?.clone())))
     }
 }
 
@@ -73,7 +67,22 @@ struct SystemRun<'m, P: Protocol> {
     has_new_history: bool,
 }
 
-impl<P: Protocol> SystemRun<'_, P> {
+impl<'m, P: Protocol> SystemRun<'m, P> {
+    fn new(system: &'m System<P>, state: SystemState<P>) -> Self {
+        let mut run = SystemRun {
+            system,
+            state,
+            whole: OnceCell::new(),
+            events: Vec::with_capacity(64),
+            offers: Vec::with_capacity(64),
+            steps: 0,
+            last: None,
+            has_new_history: true,
+        };
+        run.update(None);
+        run
+    }
+
     fn keeps_messages(&self) -> bool {
         !self.system.is_ordered() && !self.system.environment().rounds
     }
@@ -108,10 +117,10 @@ impl<P: Protocol> SystemRun<'_, P> {
             }
         }
         while let Some(event) = self.events.get(self.offers.len()) {
-            if self.is_spent(event) {
-                self.events.swap_remove(self.offers.len());
-            } else {
-                self.offers.push(self.offer(event));
+            let offer = (!self.is_spent(event)).then(|| self.offer(event));
+            match offer.filter(|offer| offer.purpose != Purpose::Part) {
+                Some(offer) => self.offers.push(offer),
+                None => drop(self.events.swap_remove(self.offers.len())),
             }
         }
     }

@@ -63,7 +63,7 @@ pub(super) struct Habits {
     pub(super) slow_replies: u8,
 }
 
-const CALM: Habits = Habits {
+pub(super) const CALM: Habits = Habits {
     reigns: 6,
     rivals: 2,
     tries: 3,

@@ -6,6 +6,7 @@
 
 mod habits;
 mod moves;
+mod splits;
 mod takeover;
 
 use std::ops::ControlFlow::{self, Continue};
@@ -14,6 +15,7 @@ use checker::search::stepping::{Act, Offer, Purpose};
 use fastrand::Rng;
 
 use self::habits::Habits;
+pub(super) use self::splits::split;
 use super::cast::Cast;
 use super::pick;
 use super::syncs::Syncs;
@@ -58,25 +60,7 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
     let (habits, mut rivals) = (Habits::draw(cast, &mut random), Vec::from_iter(0..cast.actors));
     random.shuffle(&mut rivals);
     rivals.truncate(habits.rivals.into());
-    let mut reigns = Reigns {
-        election_hops: pick(&mut random, &[2, 2, 2, 2, 2, 4, 6]),
-        favourite: random.u64(..),
-        eager: (random.u8(..4) == 0).then(|| random.u64(..)),
-        cast,
-        walk,
-        goes_on,
-        random,
-        habits,
-        leader: 0,
-        last_leader: None,
-        have_ruled: Vec::new(),
-        group: Vec::new(),
-        was_weak: false,
-        began: 0,
-        has_decided: false,
-        seen: Vec::new(),
-        syncs: Syncs::default(),
-    };
+    let mut reigns = Reigns::new(cast, walk, goes_on, random, habits);
     if cast.has_clocks && reigns.happens(60) {
         let _ = (0..pick(&mut reigns.random, &[1, 3])).try_for_each(|_| reigns.takeover());
         return;
@@ -88,7 +72,35 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
     });
 }
 
-impl Reigns<'_, '_> {
+impl<'a, 'm> Reigns<'a, 'm> {
+    fn new(
+        cast: &'a Cast,
+        walk: &'a mut Walk<'m>,
+        goes_on: GoesOn<'a, 'm>,
+        mut random: Rng,
+        habits: Habits,
+    ) -> Self {
+        Reigns {
+            election_hops: pick(&mut random, &[2, 2, 2, 2, 2, 4, 6]),
+            favourite: random.u64(..),
+            eager: (random.u8(..4) == 0).then(|| random.u64(..)),
+            cast,
+            walk,
+            goes_on,
+            random,
+            habits,
+            leader: 0,
+            last_leader: None,
+            have_ruled: Vec::new(),
+            group: Vec::new(),
+            was_weak: false,
+            began: 0,
+            has_decided: false,
+            seen: Vec::new(),
+            syncs: Syncs::default(),
+        }
+    }
+
     fn reign(&mut self, leader: u16) -> Flow {
         (self.leader, self.began) = (leader, self.walk.steps.len());
         self.take(|offer| offer.act == Act::Restart || offer.purpose == Purpose::Sync)?;

@@ -24,16 +24,7 @@ impl Reigns<'_, '_> {
                 let is_inward = offer.actor == leader && offer.from != leader;
                 is_within(&group, offer) && is_inward == (hop % 2 == 1)
             };
-            if !keeps_order {
-                for offer in self.walk.run.offers().iter_mut().filter(|offer| is_due(offer)) {
-                    let is_new = !self.seen.contains(&offer.variant);
-                    self.seen.extend(is_new.then_some(offer.variant));
-                    // The first election and its first entries are no novelty.
-                    let is_novel = is_new && self.seen.len() > 4;
-                    let chance = if is_novel { self.habits.novelty } else { self.habits.delay };
-                    offer.marks |= if self.random.u8(..100) < chance { LATE } else { 0 };
-                }
-            }
+            self.delay_some(is_due, (self.habits.novelty, self.habits.delay));
             while !is_done(self) && self.act(is_due)?.is_some() {
                 // The rest of the hop stays behind on its links.
                 if keeps_order && self.happens(5 + self.habits.delay) {
@@ -45,6 +36,18 @@ impl Reigns<'_, '_> {
             }
         }
         Continue(())
+    }
+
+    /// Makes messages late, with one chance in percent for the first of a new kind, and one for the others.
+    pub(super) fn delay_some(&mut self, is_due: impl Fn(&Offer) -> bool, chances: (u8, u8)) {
+        let offers = self.walk.run.offers().iter_mut().filter(|_| !self.cast.keeps_order);
+        for offer in offers.filter(|offer| is_due(offer)) {
+            let is_new = !self.seen.contains(&offer.variant);
+            self.seen.extend(is_new.then_some(offer.variant));
+            // The first election and its first entries are no novelty.
+            let chance = if is_new && self.seen.len() > 4 { chances.0 } else { chances.1 };
+            offer.marks |= if self.random.u8(..100) < chance { LATE } else { 0 };
+        }
     }
 
     pub(super) fn is_quiescent(&mut self) -> bool {
@@ -77,7 +80,7 @@ impl Reigns<'_, '_> {
         let is_wanted = |offer: &Offer| {
             (offer.act, offer.actor) == (Act::Timeout, actor)
                 && cast.is_initial(offer) == is_election
-                && !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect)
+                && !matches!(offer.purpose, Purpose::Own | Purpose::Disconnect | Purpose::Nap)
         };
         self.wait_for(is_wanted)?;
         // Without roles, a leader shows only in that it cannot stand.
