@@ -5,4 +5,5 @@ mod earned_pass;
 mod kits;
 mod optional_parts;
 pub mod real_code;
+mod recovery_and_reach;
 mod verdict_rule;

@@ -17,7 +17,8 @@ use crate::error::{Cause, Error};
 use crate::instance::Code;
 use crate::model::bounds::{Bounds, DEFAULT_SERVERS, SERVERS};
 use crate::model::description::{Description, HEALED};
-use crate::model::invariants::{Invariants, NO_ERROR, Unchecked};
+use crate::model::invariants::{Invariants, LEADER_CHANGES, NO_ERROR, ON_A_QUORUM, Unchecked};
+use crate::model::time_scale::TimeScale;
 use crate::model::timers::{CountedTimer, Timers};
 use crate::servers::node::Step;
 use crate::servers::session::Launcher;
@@ -175,6 +176,10 @@ impl Implementation {
             (servers.declaration.has_calls, "call timeouts"),
             (!invariants.across_servers.is_empty(), "own invariants across servers"),
             (!invariants.has_progress || has_healed, "progress"),
+            (
+                !invariants.has_progress || !has_healed || invariants.recovers_with_majority,
+                "progress with a minority down",
+            ),
             (!invariants.goals.is_empty() && has_healed, "goals"),
         ];
         all.into_iter().filter(|(is_used, _)| !is_used).map(|(_, what)| what).collect()
@@ -226,7 +231,7 @@ fn describe(
     let first = new[0].clone();
     let states: Vec<_> = new.iter().map(|node| Some(node.shown.whole().clone())).collect();
     let judged = if servers.declaration.judges { servers.judge(&states)? } else { Arc::default() };
-    let invariants = Invariants::of((&first.shown, &judged), &servers.declaration, skipped)?;
+    let mut invariants = Invariants::of((&first.shown, &judged), &servers.declaration, skipped)?;
     if first.shown.has(Field::Applied)
         && first.shown.log.is_none()
         && !servers.declaration.has_clients
@@ -237,9 +242,18 @@ fn describe(
     for node in &new {
         servers.hand_over(node, invariants.failure_of(node))?;
     }
+    let timers = Timers::of(&servers, &new, &invariants)?;
+    // Servers that elect leaders and commit on majorities do so in order to outlast a minority.
+    let is_like_raft = invariants.has(ON_A_QUORUM)
+        && timers.elections_for_change().is_some()
+        && !invariants.is_skipped(LEADER_CHANGES);
+    invariants.recovers_with_majority =
+        servers.declaration.recovers_with_majority.unwrap_or(is_like_raft);
+    let measure = || TimeScale::measure(&servers.live(), &invariants).map(Arc::new);
     Ok(Description {
         scope: "default",
-        timers: Arc::new(Timers::of(&servers, &new, &invariants)?),
+        timers: Arc::new(timers),
+        time_scale: servers.declaration.has_virtual_time.then(measure).transpose()?,
         clusters: Arc::new(Mutex::new([(count, Arc::new(servers))].into())),
         last_judged: Arc::default(),
         defaults,

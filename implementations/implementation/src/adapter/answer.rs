@@ -46,6 +46,7 @@ struct Fields<'a> {
     sent: Option<&'a RawValue>,
     timers: Option<&'a RawValue>,
     started_timers: Option<Value>,
+    waited: Option<Value>,
     state: Option<&'a RawValue>,
     invariants: Option<&'a RawValue>,
     dump: Option<&'a RawValue>,
@@ -138,6 +139,9 @@ impl Answer {
         timers.dedup();
         if let Some(started) = &fields.started_timers {
             effects.read_started(started, &timers)?;
+        }
+        if let Some(waited) = fields.waited.filter(|_| declaration.has_virtual_time) {
+            effects.read_waited(&waited)?;
         }
         if !effects.started.is_empty() && !declaration.has_clocks {
             return Err(

@@ -41,6 +41,10 @@ pub(crate) struct Declaration {
     pub(crate) is_at_most_once: bool,
     /// Whether the servers have threads or tasks, whose stacks no dump can show.
     pub(crate) has_threads: bool,
+    /// Whether each server has a virtual clock, which the request `wait` runs.
+    pub(crate) has_virtual_time: bool,
+    /// Whether a majority is enough to recover, or all servers are needed; `None` if the adapter does not say.
+    pub(crate) recovers_with_majority: Option<bool>,
     /// Whether the bound [`DRIFT`] exists, so that timers can have durations.
     pub(crate) has_clocks: bool,
     /// Whether the bound [`DOWN`] exists.
@@ -118,6 +122,10 @@ impl Declaration {
             is_at_most_once: value_of("at_most_once") == true,
             has_threads: value_of("threads") == true,
             has_key_order: value_of("key_order") == true,
+            has_virtual_time: value_of("virtual_time") == true,
+            recovers_with_majority: (value_of("recovers_with").is_string())
+                .then(|| choice("recovers_with", "majority".into(), "all".into()))
+                .transpose()?,
             has_clocks: false,
             limits_down: false,
             events: events.into_iter().map(event).collect::<Result<_, _>>()?,

@@ -24,6 +24,8 @@ pub(crate) struct Effects {
     /// What each sync has made durable.
     pub(crate) syncs: Vec<String>,
     pub(crate) started: Vec<(Json, Span)>,
+    /// Microseconds for which the server's virtual clock has run.
+    pub(crate) waited: i64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -149,6 +151,12 @@ impl Effects {
         Ok(())
     }
 
+    pub(super) fn read_waited(&mut self, waited: &Value) -> Result<(), String> {
+        let wrong = || format!("`waited` is {waited}, and not a number of milliseconds");
+        self.waited = microseconds(waited).ok_or_else(wrong)?;
+        Ok(())
+    }
+
     pub(crate) fn is_same(&self, other: &Effects) -> bool {
         (&self.sent, &self.syncs, &self.started) == (&other.sent, &other.syncs, &other.started)
     }
@@ -177,12 +185,13 @@ impl Effects {
     }
 }
 
+fn microseconds(milliseconds: &Value) -> Option<i64> {
+    let milliseconds = milliseconds.as_f64().filter(|number| (0.0..=LONGEST).contains(number))?;
+    Some((milliseconds * 1e3).round() as i64)
+}
+
 impl Span {
     fn read(duration: &Value) -> Option<Span> {
-        let microseconds = |value: &Value| {
-            let milliseconds = value.as_f64().filter(|number| (0.0..=LONGEST).contains(number))?;
-            Some((milliseconds * 1e3).round() as i64)
-        };
         let span = match duration.as_array().map(Vec::as_slice) {
             Some([shortest, longest]) => Span(microseconds(shortest)?, microseconds(longest)?),
             _ => Span(microseconds(duration)?, microseconds(duration)?),

@@ -29,6 +29,10 @@ pub(crate) enum Input {
     },
     Reply(Call, Json),
     CallTimeout(Call),
+    /// A virtual clock runs until the server does something, but for this many microseconds at least.
+    Wait(i64),
+    /// Likewise, but for this many at most.
+    Nap(i64),
 }
 
 /// A call for whose reply a server waits.
@@ -80,6 +84,7 @@ impl Input {
             Input::Timeout(_) => "timeout",
             Input::Deliver(..) | Input::Call { .. } | Input::Reply(..) => "deliver",
             Input::CallTimeout(_) => "call_timeout",
+            Input::Wait(_) | Input::Nap(_) => "wait",
             Input::Command(_) => "command",
             Input::Own(_) => "event",
             Input::Reconnect(_) => "reconnect",
@@ -105,6 +110,8 @@ impl Input {
             }
             Input::Reply(call, reply) => format!(r#"{},"reply":{id}"#, delivery(call.to, reply)),
             Input::CallTimeout(call) => format!(r#","peer":"{}","call":{id}"#, name(call.to)),
+            Input::Wait(time) => format!(r#","at_least":{}"#, *time as f64 / 1e3),
+            Input::Nap(time) => format!(r#","at_most":{}"#, *time as f64 / 1e3),
             Input::CrashWithin { lost_syncs } => format!(r#","lost_syncs":{lost_syncs}"#),
             Input::Command(operation) => format!(r#","message":{}"#, json!(operation)),
             Input::Own(event) => format!(r#","event":{}"#, json!(event)),

@@ -22,6 +22,7 @@ const OF_BEGIN: &[&str] = &[
     "several_leaders",
     "at_most_once",
     "threads",
+    "recovers_with",
 ];
 const OF_BOUNDS: &[&str] = &[
     "servers",

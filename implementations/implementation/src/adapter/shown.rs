@@ -164,6 +164,15 @@ impl Shown {
         self.is_leader == Some(true)
     }
 
+    pub(crate) fn may_vote(&self, server: usize) -> bool {
+        self.voters.is_empty() || self.voters.iter().any(|set| set.contains(&server))
+    }
+
+    /// Whether the term or the role has changed, as by an election.
+    pub(crate) fn has_other_standing(&self, before: &Shown) -> bool {
+        self.term != before.term || Field::Role.of(&self.state) != Field::Role.of(&before.state)
+    }
+
     /// Whether the role is one of a protocol with leaders.
     pub(crate) fn implies_leader(&self) -> bool {
         let role = Field::Role.of(&self.state).and_then(|role| role_name(role).ok());
@@ -244,6 +253,15 @@ impl Log {
     /// Iterates over the entries that are not compacted, each with its index.
     pub(crate) fn indexed(&self) -> impl Iterator<Item = (u64, &Entry)> {
         (self.snapshot_index + 1..).zip(&self.entries)
+    }
+
+    /// Returns the last term and index, by which Raft compares logs. A log without entries may have any term.
+    pub(crate) fn end(&self) -> (u64, u64) {
+        (self.entries.last().map_or(u64::MAX, |entry| entry.term), self.last_index())
+    }
+
+    pub(crate) fn last_index(&self) -> u64 {
+        self.snapshot_index + self.entries.len() as u64
     }
 
     pub(crate) fn get(&self, index: u64) -> Option<&Entry> {

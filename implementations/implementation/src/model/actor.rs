@@ -24,6 +24,8 @@ pub(crate) struct RealServer {
     pub(crate) error: Arc<Mutex<Option<Error>>>,
     pub(crate) timers: Arc<Timers>,
     pub(crate) may_disconnect: bool,
+    /// Whether virtual clocks may move between timeouts.
+    pub(crate) may_nap: bool,
     /// Whether the scope is [`HEALED`](super::description::HEALED).
     pub(crate) is_healed: bool,
     /// The adapter's own events whose bounds are not 0.
@@ -68,12 +70,20 @@ impl RealServer {
             *peer > state.server || *peer < state.server && servers.declaration.reconnects
         };
         let peers = (0..servers.count).filter(is_peer).filter(|_| self.may_disconnect);
-        let own = state.timers.iter().map(|timer| match self.timers.is_election(state, timer) {
-            true => Timer::Election(timer.clone()),
-            false => Timer::Heartbeat(timer.clone()),
+        let is_virtual = self.rules.time_scale.is_some();
+        // Ticks move all clocks together, so none may run ahead.
+        let waits = is_virtual && !servers.declaration.has_clocks;
+        let own = state.timers.iter().map(|timer| {
+            match (self.timers.is_election(state, timer), timer.clone()) {
+                (is_election, timer) if waits => Timer::Wait { timer, is_election },
+                (true, timer) => Timer::Election(timer),
+                (false, timer) => Timer::Heartbeat(timer),
+            }
         });
         let calls = state.tickets.open.iter().cloned();
-        own.chain(self.events.iter().copied().map(Timer::Event))
+        own.chain(state.timers.iter().filter(|_| waits).cloned().map(Timer::WakeUp))
+            .chain((is_virtual && (self.may_nap || self.is_healed)).then_some(Timer::Nap))
+            .chain(self.events.iter().copied().map(Timer::Event))
             .chain(peers.map(|peer| Timer::Disconnect(name(peer))))
             .chain(calls.map(|ticket| Timer::CallTimeout { ticket: ticket.into() }))
             .collect()
@@ -122,6 +132,9 @@ impl Actor for RealServer {
     fn on_start(&self, id: Id, down: &Option<ServerState>, out: &mut Out<Self>) -> ServerState {
         if self.is_healed && usize::from(id) == 0 {
             out.set_timer(Timer::Healed, Duration::ZERO..Duration::ZERO);
+        }
+        if self.is_healed {
+            out.set_timer(Timer::CutOff, Duration::ZERO..Duration::ZERO);
         }
         match down {
             Some(down) => self.take(down, Trigger::Restart, out),

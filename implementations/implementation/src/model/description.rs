@@ -12,11 +12,12 @@ use registry::{
 use serde_json::Value;
 
 use super::actor::RealServer;
-use super::bounds::{Bounds, ELECTIONS, NoBounds, STALE};
+use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, NoBounds, STALE};
 use super::events::{Message, Timer};
 use super::invariants::{Invariants, LEADER_CHANGES};
 use super::protocol::{LastJudged, RealCode};
 use super::server_state::ServerState;
+use super::time_scale::TimeScale;
 use super::timers::Timers;
 use super::transition::Rules;
 use crate::adapter::input::name;
@@ -41,6 +42,7 @@ pub(crate) struct Description {
     /// The clusters so far, by their sizes. There is always one.
     pub(crate) clusters: Arc<Mutex<BTreeMap<usize, Arc<Servers>>>>,
     pub(crate) timers: Arc<Timers>,
+    pub(crate) time_scale: Option<Arc<TimeScale>>,
     pub(crate) last_judged: LastJudged,
     pub(crate) defaults: Bounds,
     pub(crate) invariants: Arc<Invariants>,
@@ -76,7 +78,7 @@ impl Description {
     pub(crate) fn needs_new_leader(&self, servers: usize, elections: u64) -> bool {
         servers > 1
             && self.timers.elections_for_change().is_some_and(|needed| elections >= needed.into())
-            && self.invariants.unchecked.iter().all(|skipped| skipped.name != LEADER_CHANGES)
+            && !self.invariants.is_skipped(LEADER_CHANGES)
     }
 
     /// Returns the goals that the states so far have shown not to apply.
@@ -91,12 +93,12 @@ impl Description {
         let server = RealServer {
             error: Arc::clone(&self.error),
             timers: Arc::clone(&self.timers),
-
             may_disconnect: bounds.get("disconnects") > 0,
-
+            may_nap: bounds.get(ELECTIONS) > 0 && bounds.get(HEARTBEATS) > 0,
             is_healed: false,
             events: events.map(|event| event.name).collect(),
             rules: Rules {
+                time_scale: self.time_scale.clone().filter(|_| servers.is_live),
                 may_crash: bounds.get("crashes") > 0,
                 may_duplicate: bounds.get("duplicates") > 0,
                 is_ordered: bounds.is_ordered(),
@@ -161,9 +163,12 @@ impl Describe for Description {
 
     fn timeout_label(&self, server: &str, timer: &Timer) -> String {
         match timer {
-            Timer::Election(timer) | Timer::Heartbeat(timer) => {
-                format!("{server}: {} timeout", timer.title())
-            }
+            Timer::Election(timer)
+            | Timer::Heartbeat(timer)
+            | Timer::Wait { timer, .. }
+            | Timer::WakeUp(timer) => format!("{server}: {} timeout", timer.title()),
+            Timer::Nap => format!("a moment passes at {server}"),
+            Timer::CutOff => format!("{server} stays cut off"),
             Timer::Sync { of } => format!("{server} syncs `{of}`"),
             Timer::CallTimeout { ticket } => format!(
                 "{server}: the call {} to {} times out",

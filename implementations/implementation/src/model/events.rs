@@ -73,6 +73,12 @@ pub(crate) enum Timer {
     /// The faults end. The first server has this timer, and is not told of it.
     #[serde(rename = "quorate-healed")]
     Healed,
+    /// The server takes no part in the healed run, and is not told of it.
+    #[serde(rename = "quorate-cut-off")]
+    CutOff,
+    /// A virtual clock runs for a moment, or until the server does something.
+    #[serde(rename = "quorate-nap")]
+    Nap,
     #[serde(untagged)]
     Election(Json),
     #[serde(untagged)]
@@ -88,6 +94,17 @@ pub(crate) enum Timer {
         #[serde(rename = "quorate-call-timeout")]
         ticket: Box<Ticket>,
     },
+    /// A virtual clock runs to the next election or heartbeat, past any routine.
+    #[serde(untagged)]
+    Wait {
+        #[serde(rename = "quorate-wait")]
+        timer: Json,
+        #[serde(skip)]
+        is_election: bool,
+    },
+    /// It runs until the server does anything at all.
+    #[serde(untagged)]
+    WakeUp(Json),
 }
 
 impl Message {
@@ -105,8 +122,15 @@ impl Timer {
     /// Returns the timer as the adapter lists it, if it is one of the server's.
     pub(crate) fn listed(&self) -> Option<&Json> {
         match self {
-            Timer::Election(timer) | Timer::Heartbeat(timer) => Some(timer),
+            Timer::Election(timer)
+            | Timer::Heartbeat(timer)
+            | Timer::Wait { timer, .. }
+            | Timer::WakeUp(timer) => Some(timer),
             _ => None,
         }
+    }
+
+    pub(crate) fn is_election(&self) -> bool {
+        matches!(self, Timer::Election(_) | Timer::Wait { is_election: true, .. })
     }
 }

@@ -4,9 +4,14 @@ use checker::system::{Course, Envelope, Event, Protocol, SystemState, Witness};
 
 use super::actor::RealServer;
 use super::events::Message;
+use super::ghost::COMMITTED;
+use super::invariants::ON_A_QUORUM;
 use super::protocol::RealCode;
 use super::transition::{Transition, Trigger};
 use crate::adapter::input::name;
+
+const FLEXIBLE: &str =
+    ". With flexible quorums, that does no harm: use --skip 'committed entry on a quorum'";
 
 type State = SystemState<RealCode>;
 
@@ -29,7 +34,9 @@ impl RealCode {
         }
         let how = course.aux().violations.get(invariant)?;
         let place = course.made(how.clone(), |state| state.aux.violations.contains_key(invariant));
-        Some(Witness::of(place).say(format!(" {how}")))
+        let hint =
+            if invariant == ON_A_QUORUM && how.starts_with(COMMITTED) { FLEXIBLE } else { "" };
+        Some(Witness::of(place).say(format!(" {how}{hint}")))
     }
 
     /// Says where in a step an event begins or ends, and what it does to timers with durations.

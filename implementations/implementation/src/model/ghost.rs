@@ -18,6 +18,9 @@ use crate::json::Json;
 /// Added to the number of a read, to tell it from a command in a [`History`].
 const FIRST_READ: u8 = 100;
 
+/// The first words for an entry that was on too few servers from the beginning, so that nothing was lost.
+pub(super) const COMMITTED: &str = "committed the entry";
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(crate) struct Ghost {
     /// The leader of each term.
@@ -45,6 +48,9 @@ pub(crate) struct Ghost {
     /// Whether the last event was the end of the faults.
     #[serde(skip)]
     pub(crate) is_healed: bool,
+    /// A bit for each server that takes no part in the healed run.
+    #[serde(skip)]
+    pub(crate) cut_off: u16,
     /// The `state` of each running server; empty unless the adapter has invariants across servers.
     #[serde(skip)]
     pub(super) states: Vec<Option<Json>>,
@@ -84,6 +90,8 @@ pub(crate) struct Observer<'a, 'g> {
     /// unbounded faults. Leader completeness then needs [`Ghost::is_complete_leader`].
     pub(crate) is_quiet: bool,
     pub(crate) is_recovering: bool,
+    /// Set if the step has committed an entry that just half of the voters have.
+    pub(crate) has_committed_on_half: bool,
 }
 
 impl Observer<'_, '_> {
@@ -215,10 +223,17 @@ impl Observer<'_, '_> {
         }
         let log = Arc::clone(&held.log);
         self.ghost.to_mut().logs.insert(self.server, held);
+        let lost = self.ghost.entry_on_less(self.servers, 0);
+        self.has_committed_on_half |=
+            has_committed && lost.is_none() && self.ghost.entry_on_less(self.servers, 1).is_some();
+        let lost = lost.map(|(index, holders)| match has_committed {
+            true => format!("{COMMITTED} {index}, which is on {holders}"),
+            false => format!("left {holders} with the committed entry {index}"),
+        });
         let found = [
             (LOG_MATCHING, self.ghost.mismatch(&log)),
             (LEADER_COMPLETENESS, self.ghost.incomplete_leader(self.server)),
-            (ON_A_QUORUM, self.ghost.entry_without_quorum(self.servers)),
+            (ON_A_QUORUM, lost),
         ];
         for (invariant, how) in found {
             how.into_iter().for_each(|how| self.violates(invariant, || how));
@@ -345,6 +360,10 @@ impl Ghost {
         }
     }
 
+    pub(super) fn is_cut_off(&self, server: usize) -> bool {
+        self.cut_off >> server & 1 == 1
+    }
+
     /// Whether more has changed than `states` and `clocks`, which most steps change.
     pub(super) fn has_moved_on_from(&self, earlier: &Ghost) -> bool {
         let sizes = |ghost: &Ghost| (ghost.leaders.len(), ghost.committed.len(), ghost.progress);
@@ -403,28 +422,27 @@ impl Ghost {
         })
     }
 
-    /// Finds a committed entry that no majority has. A crashed server may have it, until its restart shows its disk.
-    fn entry_without_quorum(&self, servers: usize) -> Option<String> {
+    /// Finds a committed entry whose holders do not outnumber the other voters by this margin, and names them. Without a
+    /// margin, the others could elect a leader. A crashed server may have the entry, until its restart shows its disk.
+    fn entry_on_less(&self, servers: usize, margin: usize) -> Option<(u64, String)> {
         let all: Vec<usize> = (0..servers).collect();
         self.committed.iter().find_map(|(index, committed)| {
             let has_it = |server: &&usize| {
                 self.logs.get(server).is_none_or(|held| held.log.has(*index, &committed.entry))
             };
-            let is_majority = |set: &Vec<usize>| {
-                set.is_empty() || 2 * set.iter().filter(has_it).count() > set.len()
+            let is_enough = |set: &Vec<usize>| {
+                set.is_empty() || 2 * set.iter().filter(has_it).count() >= set.len() + margin
             };
             let is_quorum = |sets: &Vec<Vec<usize>>| {
-                if sets.is_empty() { is_majority(&all) } else { sets.iter().all(is_majority) }
+                if sets.is_empty() { is_enough(&all) } else { sets.iter().all(is_enough) }
             };
             (!committed.voters.iter().any(is_quorum)).then(|| {
                 let holders: Vec<_> =
                     all.iter().filter(has_it).map(|server| name(*server)).collect();
-                let holders = if holders.is_empty() {
-                    "no server".to_owned()
-                } else {
-                    format!("only {}", holders.join(" and "))
-                };
-                format!("left {holders} with the committed entry {index}")
+                match holders.is_empty() {
+                    true => (*index, "no server".to_owned()),
+                    false => (*index, format!("only {}", holders.join(" and "))),
+                }
             })
         })
     }

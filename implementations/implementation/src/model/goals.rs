@@ -1,9 +1,12 @@
-//! The `sometimes` properties that a pass needs. Without them, servers that do nothing would be correct.
+//! The properties without which servers that do nothing would be correct: `sometimes` properties, and those of healed
+//! runs.
 
-use checker::system::{Condition, Property};
+use checker::system::{Condition, Property, View};
 
 use super::ghost::Ghost;
-use super::invariants::{LEADER_CHANGES, LINEARIZABILITY};
+use super::invariants::{
+    LEADER_CHANGES, LINEARIZABILITY, MOST, OF_GOAL, PROGRESS, PROMPT_PROGRESS,
+};
 use super::protocol::RealCode;
 use super::server_state::ServerState;
 use crate::adapter::declaration::MOST_EVENTS;
@@ -17,7 +20,42 @@ fn has_had_effect<const INDEX: usize>(_: &RealCode, ghost: &Ghost) -> bool {
 const EFFECTS: [fn(&RealCode, &Ghost) -> bool; MOST_EVENTS] =
     for_each_index!(has_had_effect: 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15);
 
+/// Condition of the adapter's goal with this index.
+fn is_reachable<const INDEX: usize>(View { protocol, state }: &View<'_, RealCode>) -> bool {
+    protocol.lack_of(protocol.invariants.goals[INDEX], state).is_none()
+}
+
+const GOALS: [fn(&View<'_, RealCode>) -> bool; MOST] = for_each_index!(is_reachable);
+
 impl RealCode {
+    pub(super) fn progress_properties(&self) -> impl Iterator<Item = Property<RealCode>> {
+        let progress = Property::always(
+            PROGRESS,
+            "Once the faults end, some order of events applies something new",
+            Condition::System(|view: &View<'_, Self>| {
+                view.protocol.lack_of(PROGRESS, view.state).is_none()
+            }),
+        );
+        let says = match self.invariants.goals.is_empty() {
+            true => "Once the faults end, something new is applied within a few fair rounds",
+            false => "Once the faults end, a few fair rounds make progress and reach all goals",
+        };
+        let prompt = Property::always(
+            PROMPT_PROGRESS,
+            says,
+            Condition::System(|view: &View<'_, Self>| {
+                view.protocol.lack_of(PROMPT_PROGRESS, view.state).is_none()
+            }),
+        );
+        let goals = self.invariants.goals.iter().zip(GOALS);
+        goals
+            .map(|(name, is_reachable)| {
+                Property::always(name, OF_GOAL, Condition::System(is_reachable))
+            })
+            .chain(self.invariants.has_progress.then_some(progress))
+            .chain(self.invariants.judges_healed_runs().then_some(prompt))
+    }
+
     pub(super) fn goals(&self) -> Vec<Property<Self>> {
         let mut goals = self.goals_of_progress();
         if goals.is_empty() {

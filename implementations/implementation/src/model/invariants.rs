@@ -72,7 +72,7 @@ const ALL: [(&str, &[Field], &str); 13] = [
     ),
     (MONOTONIC_TERM, &[Term], "The term of a running server never falls"),
     (MONOTONIC_COMMIT, &[CommitIndex], "The commit index of a running server never falls"),
-    (ON_A_QUORUM, &[Term, Log, CommitIndex], "A majority of the voters has each committed entry"),
+    (ON_A_QUORUM, &[Term, Log, CommitIndex], "No majority of the voters lacks a committed entry"),
     (AGREEMENT, &[Applied], "At each position, all servers apply the same value"),
     (VALIDITY, &[Applied], "Only commands that a client has sent are applied"),
     (
@@ -105,6 +105,8 @@ pub struct Unchecked {
 pub(crate) struct Invariants {
     /// Whether healed runs have to apply something new.
     pub(crate) has_progress: bool,
+    /// Whether a majority has to be enough for that, and the others have to catch up without further commands.
+    pub(crate) recovers_with_majority: bool,
     /// The adapter's goals, which healed runs have to reach.
     pub(crate) goals: Vec<&'static str>,
     /// Those of `checked` that the adapter judges across servers.
@@ -206,6 +208,10 @@ impl Invariants {
             ));
         }
         Ok(name.to_owned().leak())
+    }
+
+    pub(crate) fn is_skipped(&self, name: &str) -> bool {
+        self.unchecked.iter().any(|skipped| skipped.name == name)
     }
 
     pub(crate) fn judges_healed_runs(&self) -> bool {

@@ -14,5 +14,6 @@ pub(crate) mod protocol;
 mod recording;
 pub(crate) mod server_state;
 mod tickets;
+pub(crate) mod time_scale;
 pub(crate) mod timers;
 pub(crate) mod transition;

@@ -18,6 +18,7 @@ use super::events::{Message, Timer};
 use super::ghost::Ghost;
 use super::invariants::{self, Invariants, LEADER_COMPLETENESS, LINEARIZABILITY};
 use super::server_state::ServerState;
+use super::time_scale::TimeScale;
 use super::transition::Trigger;
 use crate::adapter::declaration::{DOWN, DRIFT};
 use crate::adapter::input::Operation;
@@ -64,6 +65,15 @@ impl RealCode {
 
     pub(super) fn servers(&self) -> &Servers {
         &self.server.rules.servers
+    }
+
+    /// Whether the step to this state has done nothing that shows, beside the routine of a virtual clock.
+    pub(super) fn is_silent(&self, node: &Node) -> bool {
+        node.is_silent || self.time_scale().is_some_and(|scale| scale.was_routine(node))
+    }
+
+    pub(super) fn time_scale(&self) -> Option<&TimeScale> {
+        self.server.rules.time_scale.as_deref()
     }
 
     pub(super) fn holds(&self, invariant: &str, ghost: &Ghost) -> bool {
@@ -211,9 +221,12 @@ impl Protocol for RealCode {
         match timer {
             Timer::Disconnect(_) => Some(2),
             _ if self.server.is_healed => None,
-            Timer::Healed | Timer::Sync { .. } => None,
-            Timer::Election(_) => Some(0),
-            Timer::Heartbeat(_) => Some(1),
+            Timer::Healed | Timer::CutOff | Timer::Sync { .. } | Timer::Nap | Timer::WakeUp(_) => {
+                None
+            }
+            Timer::Election(_) | Timer::Heartbeat(_) | Timer::Wait { .. } => {
+                Some(usize::from(!timer.is_election()))
+            }
             Timer::Event(event) => Some(3 + self.servers().declaration.index_of(event)?),
             Timer::CallTimeout { .. } => Some(3 + self.servers().declaration.events.len()),
         }
@@ -292,20 +305,26 @@ impl Protocol for RealCode {
 
     fn timer_variant(timer: &Timer) -> Option<(&str, Purpose)> {
         match timer {
-            Timer::Election(timer) => Some((timer.kind(), Purpose::Election)),
-            Timer::Heartbeat(timer) => Some((timer.kind(), Purpose::Heartbeat)),
+            Timer::Election(timer) | Timer::Wait { timer, is_election: true } => {
+                Some((timer.kind(), Purpose::Election))
+            }
+            Timer::Heartbeat(timer) | Timer::Wait { timer, .. } => {
+                Some((timer.kind(), Purpose::Heartbeat))
+            }
+            Timer::WakeUp(timer) => Some((timer.kind(), Purpose::Part)),
+            Timer::Nap => Some(("a moment", Purpose::Nap)),
             Timer::Event(event) => Some((event, Purpose::Own)),
             Timer::Disconnect(_) => Some(("disconnect", Purpose::Disconnect)),
             Timer::Sync { .. } => Some(("sync", Purpose::Sync)),
             Timer::CallTimeout { .. } => Some(("call timeout", Purpose::Heartbeat)),
-            Timer::Healed => None,
+            Timer::Healed | Timer::CutOff => None,
         }
     }
 
     fn standing(&self, state: &ServerState) -> Standing {
         let (node, is_syncing) = (state.settled(), state.pause.is_some());
         let leads = node.shown.is_leader.filter(|_| self.server.timers.has_leaders);
-        Standing { leads, is_silent: node.is_silent, is_idle: node.is_idle, is_syncing }
+        Standing { leads, is_silent: self.is_silent(node), is_idle: node.is_idle, is_syncing }
     }
 
     fn recovers(&self, state: &SystemState<Self>) -> Option<Healing> {

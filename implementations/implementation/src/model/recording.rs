@@ -9,11 +9,13 @@ use checker::system::{Cause, Step};
 use super::clocks::Change;
 use super::events::{Message, Timer};
 use super::ghost::{Ghost, Observer};
-use super::invariants::NO_ERROR;
+use super::invariants::{NO_ERROR, ON_A_QUORUM};
 use super::protocol::RealCode;
 use crate::adapter::effects::Effects;
 use crate::adapter::shown::Shown;
 use crate::servers::node::Status;
+
+const ON_HALF: &str = "half of the voters have committed an entry; that is safe only as long as an election needs more than half";
 
 impl RealCode {
     /// Records what the invariants need.
@@ -37,6 +39,9 @@ impl RealCode {
                 observer.shows(before.map(|before| &*before.shown), &after.shown)
             }
             _ => {}
+        }
+        if observer.has_committed_on_half && self.invariants.has(ON_A_QUORUM) {
+            self.servers().launcher.note(ON_HALF);
         }
         for sent in step.sent.iter().filter(|sent| usize::from(sent.to) == servers) {
             if let Message::Sent(reply) = &sent.message {
@@ -101,6 +106,7 @@ impl RealCode {
             servers: self.servers().count,
             is_quiet: self.has_unbounded_faults,
             is_recovering,
+            has_committed_on_half: false,
         }
     }
 
@@ -109,11 +115,16 @@ impl RealCode {
         if ghost.is_healed != matches!(step.cause, Cause::Timeout(Timer::Healed)) {
             ghost.to_mut().is_healed ^= true;
         }
+        if matches!(step.cause, Cause::Timeout(Timer::CutOff)) {
+            ghost.to_mut().cut_off |= 1 << usize::from(step.actor);
+        }
         if matches!(step.cause, Cause::Timeout(Timer::Disconnect(_))) {
             self.server.timers.note_disconnect();
         }
         let Some(after) = step.after.filter(|after| !after.settled().is_idle) else { return };
-        if let Cause::Timeout(Timer::Election(timer) | Timer::Heartbeat(timer)) = step.cause {
+        if let Cause::Timeout(timer) = step.cause
+            && let Some(timer) = timer.listed()
+        {
             self.server.timers.note_timeout(timer);
         }
         if let Cause::Timeout(Timer::Event(event)) = step.cause

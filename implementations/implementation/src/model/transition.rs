@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::events::{Message, Sent, Timer};
 use super::server_state::{Crash, Messages, Pause, ServerState};
+use super::time_scale::TimeScale;
 use crate::adapter::effects::{Effects, Outgoing, Role};
 use crate::adapter::input::{Input, index_of, name};
 use crate::error::Error;
@@ -14,6 +15,8 @@ use crate::servers::{NoOutcome, Servers};
 #[derive(Clone)]
 pub(crate) struct Rules {
     pub(crate) servers: Arc<Servers>,
+    /// `None` unless the servers have virtual clocks.
+    pub(super) time_scale: Option<Arc<TimeScale>>,
     pub(super) may_crash: bool,
     pub(super) may_duplicate: bool,
     pub(super) is_ordered: bool,
@@ -106,9 +109,13 @@ impl Rules {
             Trigger::Message(_, Message::Reply { content, ticket }) => {
                 Input::Reply(state.tickets.end(ticket, self.may_duplicate)?, content.clone())
             }
-            Trigger::Timer(Timer::Election(timer) | Timer::Heartbeat(timer)) => {
-                Input::Timeout(timer.clone())
+            Trigger::Timer(
+                Timer::Election(timer) | Timer::Heartbeat(timer) | Timer::WakeUp(timer),
+            ) => Input::Timeout(timer.clone()),
+            Trigger::Timer(Timer::Wait { is_election, .. }) => {
+                self.time_scale.as_ref()?.wait(*is_election)
             }
+            Trigger::Timer(Timer::Nap) => self.time_scale.as_ref()?.nap(),
             Trigger::Timer(Timer::Event(event)) => Input::Own(event),
             Trigger::Timer(Timer::CallTimeout { ticket }) => {
                 Input::CallTimeout(state.tickets.end(ticket, true)?)
@@ -118,7 +125,7 @@ impl Rules {
                 sent.push((peer, Message::ConnectionClosed));
                 reconnect(peer)?
             }
-            Trigger::Timer(Timer::Healed | Timer::Sync { .. })
+            Trigger::Timer(Timer::Healed | Timer::CutOff | Timer::Sync { .. })
             | Trigger::Message(_, Message::Started(_)) => return None,
         })
     }

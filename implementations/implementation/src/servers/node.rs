@@ -164,6 +164,11 @@ impl Node {
         self.origin.as_ref().map_or(&[], |origin| &origin.effects.sent)
     }
 
+    /// Returns the microseconds of virtual time in the step that first led here.
+    pub(crate) fn waited(&self) -> i64 {
+        self.origin.as_ref().map_or(0, |origin| origin.effects.waited)
+    }
+
     /// Whether the step that first led here has started this timer.
     pub(crate) fn has_started(&self, timer: &Json) -> bool {
         self.origin.iter().flat_map(|origin| &origin.effects.started).any(|(one, _)| one == timer)
@@ -192,7 +197,7 @@ impl Node {
         std::iter::successors(Some(self), |node| Some(&node.origin.as_ref()?.from))
     }
 
-    pub(super) fn last_step(&self) -> Option<Step> {
+    pub(crate) fn last_step(&self) -> Option<Step> {
         let Origin { from, input, effects, .. } = self.origin.as_ref()?;
         let outcome = Outcome { node: self.clone(), effects: Arc::clone(effects) };
         Some(Step { from: from.clone(), input: input.clone(), outcome })

@@ -95,7 +95,7 @@ impl Launcher {
         }
     }
 
-    pub(super) fn note(&self, sentence: &str) {
+    pub(crate) fn note(&self, sentence: &str) {
         let mut notes = lock(&self.notes);
         if notes.len() < MOST_NOTES {
             notes.insert(sentence.to_owned());

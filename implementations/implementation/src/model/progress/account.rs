@@ -1,5 +1,6 @@
 //! Finds what repeats in a healed run without progress, and puts it into words.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use checker::system::{Event, variant_of};
@@ -20,7 +21,8 @@ pub(super) fn first_pass(run: &HealedRun<'_>, end: End) -> Range<usize> {
     if let End::Unmet(_) = end {
         let after_all =
             run.turns.get(run.state.locals.len()).map_or(run.steps.len(), |turn| turn.steps.end);
-        return run.revived..after_all.min(run.revived + LONGEST_LOOP);
+        let first = run.turns.first().map_or(0, |turn| turn.steps.start);
+        return first..after_all.min(first + LONGEST_LOOP);
     }
     let Some(turn) = run
         .turns
@@ -29,24 +31,18 @@ pub(super) fn first_pass(run: &HealedRun<'_>, end: End) -> Range<usize> {
     else {
         return first_period(&run.steps);
     };
-    let beat = turn.last_beat..turn.steps.end;
-    if run.steps[beat.clone()].iter().any(is_delivery) { beat } else { turn.steps.clone() }
+    let has_messages =
+        run.steps[turn.beat.clone()].iter().any(|step| matches!(step.event, Event::Deliver(_)));
+    if has_messages { turn.beat.clone() } else { turn.steps.clone() }
 }
 
-fn is_delivery(step: &Taken) -> bool {
-    matches!(step.event, Event::Deliver(_))
-}
-
-/// Returns the first period of the deliveries at the end; their first few if they have none.
+/// Returns the first pass through the kinds of steps with which an endless exchange of messages ends.
 fn first_period(steps: &[Taken]) -> Range<usize> {
-    let first = steps.iter().rposition(|step| !is_delivery(step)).map_or(0, |index| index + 1);
-    let kinds: Vec<_> = steps[first..].iter().map(kind).collect();
-    let pass = (1..=LONGEST_LOOP.min(kinds.len())).find_map(|period| {
-        let breaks = (period..kinds.len()).rfind(|index| kinds[*index] != kinds[index - period]);
-        let start = breaks.map_or(0, |index| index + 1 - period);
-        (start < kinds.len() / 2).then_some(first + start..first + start + period)
-    });
-    pass.unwrap_or(first..steps.len().min(first + LONGEST_LOOP))
+    let repeating = BTreeSet::from_iter(steps.iter().rev().take(LONGEST_LOOP).map(kind));
+    let first =
+        steps.iter().rposition(|step| !repeating.contains(&kind(step))).map_or(0, |at| at + 1);
+    let mut seen = BTreeSet::new();
+    first..first + steps[first..].iter().take_while(|step| seen.insert(kind(step))).count()
 }
 
 /// Describes a step without its values.
@@ -59,6 +55,7 @@ fn kind(step: &Taken) -> String {
         }
         Event::Client { .. } if step.node.is_idle => format!("{server} ignores {variant}"),
         Event::Client { .. } => format!("{server} gets {variant}"),
+        Event::Timeout { timer: Timer::Nap, .. } => format!("time passes at {server}"),
         _ => format!("{variant} fires at {server}"),
     }
 }
@@ -74,9 +71,17 @@ pub(super) fn symptom(run: &HealedRun<'_>, end: End) -> String {
         _ => "nothing new is committed",
     };
     let time = match end {
-        End::Unmet(_) if run.steps.len() == run.revived => return what.to_owned(),
+        End::Unmet(_) if run.turns.iter().all(|turn| turn.steps.is_empty()) => {
+            return what.to_owned();
+        }
         End::Unmet(_) => format!("{} steps", run.steps.len()),
+        End::Behind(_) => format!("{} rounds of timeouts", run.turns.len()),
         _ => format!("{} rounds of timeouts and commands", run.turns.len()),
+    };
+    let cut_off = (0..run.state.locals.len()).filter(|server| run.state.aux.is_cut_off(*server));
+    let time = match Vec::from_iter(cut_off.map(name)) {
+        all if all.is_empty() => time,
+        all => format!("{time} without {}", all.join(" and ")),
     };
     match run.distant.first().and_then(Timer::listed) {
         Some(timer) => {
@@ -84,6 +89,21 @@ pub(super) fn symptom(run: &HealedRun<'_>, end: End) -> String {
         }
         None => format!("{what} in {time}"),
     }
+}
+
+/// Says how certain a lack of progress is, and which declaration may be missing.
+pub(super) fn certainty(code: &RealCode, run: &HealedRun<'_>, end: End, is_proven: bool) -> String {
+    let is_promised = code.invariants.recovers_with_majority && matches!(end, End::Behind(_));
+    let advice = if is_proven {
+        return "No other order of events helps: all lead to the same few states, if the dumps are complete".to_owned();
+    } else if is_promised || run.state.aux.cut_off != 0 {
+        r#". If the protocol needs all servers or further commands, set `recovers_with` to "all""#
+    } else if !super::proof::tolerates_crashes(code.servers(), run) {
+        ". If only some servers may be down or recovering at once, set the bound `down`"
+    } else {
+        ""
+    };
+    format!("This is only a suspicion: no lasso proves it{advice}")
 }
 
 /// Names the events that repeat, and the states in which the servers are stuck.

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
 use checker::fingerprint::Fingerprint;
-use checker::system::{Envelope, Event, Protocol, Quiesce, Restless, System, SystemState};
+use checker::system::{Envelope, Event, Network, Protocol, System, SystemState};
 use stateright::actor::Id;
 
 use crate::adapter::input::{Input, Operation};
@@ -20,6 +20,7 @@ const MOST_HEARTBEATS: usize = 40;
 /// Limit on the timeouts without any message that count as one, because a timer may be the tick of a clock.
 const MOST_TICKS: usize = 32;
 const MOST_STEPS: usize = 5_000;
+const MOST_DELIVERIES: usize = 2_000;
 /// Limit on the timeouts that come before a timer with a long duration is due.
 const LONGEST_WAIT: usize = 256;
 /// How often [`TIMEOUTS`] repeats for a goal, because servers that talk to random peers take many rounds.
@@ -33,7 +34,7 @@ pub(super) const MOST_IN_FLIGHT: usize = 200;
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum End {
     Progress,
-    /// A limit was reached.
+    /// A limit was reached, or the connected servers are no majority.
     Undecided,
     Violation(&'static str),
     /// The servers answer each other without end.
@@ -46,12 +47,6 @@ pub(super) enum End {
     Unmet(&'static str),
 }
 
-impl From<Restless> for End {
-    fn from(_: Restless) -> End {
-        End::Storm
-    }
-}
-
 pub(super) struct Taken {
     pub(super) event: Event<RealServer>,
     /// The state of the event's server after it.
@@ -61,8 +56,8 @@ pub(super) struct Taken {
 /// An election timeout, a command, and heartbeats.
 pub(super) struct Turn {
     pub(super) steps: Range<usize>,
-    /// The first step of the last round of heartbeats.
-    pub(super) last_beat: usize,
+    /// The last round of heartbeats.
+    pub(super) beat: Range<usize>,
     pub(super) end: End,
     /// The [looks](crate::servers::node::Content::look) of all servers afterwards.
     pub(super) looks: Vec<Fingerprint>,
@@ -75,64 +70,73 @@ pub(super) struct HealedRun<'a> {
     pub(super) turns: Vec<Turn>,
     /// The progress that the servers have to exceed.
     pub(super) before: u64,
-    /// The messages of an unordered network, in the order in which they were sent.
-    in_flight: VecDeque<Envelope<Message>>,
-    /// Each leader with the servers to which it has written unasked in this turn. The others may have been removed.
-    followers: BTreeSet<(usize, usize)>,
-    reconfigurations: Vec<&'static str>,
-    deliveries: usize,
-    /// The steps of the last round of heartbeats.
-    beat: Range<usize>,
-    beats: usize,
     /// The goals that were not true yet. While there are any, the run seeks them in place of progress, without commands.
     goals: Vec<&'static str>,
+    /// The messages that arrive next; on an unordered network, in the order in which they were sent.
+    in_flight: VecDeque<Envelope<Message>>,
+    reconfigurations: Vec<&'static str>,
     /// The timers that were not due after the [longest wait](LONGEST_WAIT). The run does not wait for them again.
     pub(super) distant: Vec<Timer>,
-    /// The number of steps before the first turn.
-    pub(super) revived: usize,
+    beats: Beats,
+}
+
+/// What has happened since the last election timeout or command.
+#[derive(Default)]
+struct Beats {
+    count: usize,
+    last: Range<usize>,
+    /// Each leader with the servers to which it has written unasked. The others may have been removed.
+    followers: BTreeSet<(usize, usize)>,
+    /// For each server, the microseconds on its virtual clock.
+    waited: [i64; 9],
 }
 
 impl<'a> HealedRun<'a> {
-    pub(super) fn new(system: &'a System<RealCode>, state: SystemState<RealCode>) -> Self {
-        let (steps, turns, in_flight, followers) = Default::default();
-        HealedRun {
+    /// Restarts the servers that are down, and takes turns until each goal has been true, or without any, until there is
+    /// progress.
+    pub(super) fn of(
+        system: &'a System<RealCode>,
+        state: SystemState<RealCode>,
+        goals: &[&'static str],
+    ) -> (Self, End) {
+        let mut run = HealedRun {
             system,
             state,
-            steps,
-            turns,
+            steps: Vec::new(),
+            turns: Vec::new(),
             before: 0,
-            in_flight,
-            followers,
-            reconfigurations: Vec::new(),
-            deliveries: 0,
-            beat: 0..0,
-            beats: 0,
             goals: Vec::new(),
+            in_flight: VecDeque::new(),
+            reconfigurations: Vec::new(),
             distant: Vec::new(),
-            revived: 0,
-        }
+            beats: Beats::default(),
+        };
+        let end = match run.revive() {
+            // A token that goes round for ever is no obstacle to a goal.
+            Err(end) if end != End::Storm || goals.is_empty() => end,
+            _ => run.take_turns(goals).unwrap_or_else(|end| end),
+        };
+        (run, end)
     }
 
-    /// Restarts the servers that are down, and takes turns until there is progress.
-    pub(super) fn run(&mut self) -> End {
-        self.revive().and_then(|()| self.take_turns(1)).unwrap_or_else(|end| end)
+    /// Iterates over the servers that are connected.
+    pub(super) fn nodes(&self) -> impl Iterator<Item = &Node> + Clone {
+        let all = self.state.locals.iter().filter_map(|local| local.running.as_ref());
+        all.map(|up| &up.state.node).filter(|node| !self.state.aux.is_cut_off(node.server))
     }
 
-    /// Like [`HealedRun::run`], but ends once each of these goals has been true.
-    pub(super) fn seek(&mut self, goals: &[&'static str]) -> End {
-        // A token that goes round for ever is no obstacle to a goal.
-        if let Err(end @ (End::Undecided | End::Violation(_))) = self.revive() {
-            return end;
-        }
-        self.goals = goals.to_vec();
-        self.judge_goals().and_then(|()| self.take_turns(CYCLES)).unwrap_or_else(|end| end)
+    fn code(&self) -> &'a RealCode {
+        self.system.protocol()
     }
 
-    pub(super) fn nodes(&self) -> impl Iterator<Item = &Node> {
-        self.state.running().map(|(_, state)| &state.node)
+    fn leader(&self) -> Option<&Node> {
+        self.nodes().filter(|node| node.shown.is_leading()).max_by_key(|node| node.shown.term)
     }
 
-    /// Lets all servers run, and all messages arrive.
+    fn is_ahead(&self, node: &Node) -> bool {
+        node.shown.progress() > Some(self.before)
+    }
+
     fn revive(&mut self) -> Result<(), End> {
         for id in (0..self.state.locals.len()).map(Id::from) {
             if self.state.state_of(id).is_none() {
@@ -140,29 +144,29 @@ impl<'a> HealedRun<'a> {
             }
             self.finish_syncs(id, false)?;
         }
-        self.in_flight = self.state.network.in_flight().into();
+        self.lose_at_cut();
+        self.in_flight.clear();
         self.deliver()
     }
 
-    fn take_turns(&mut self, cycles: usize) -> Result<End, End> {
-        let servers = self.state.locals.len();
-        (self.before, self.revived) = (super::highest_progress(&self.state), self.steps.len());
-        let candidates = TIMEOUTS
-            .repeat(cycles)
-            .into_iter()
-            .flat_map(|times| (0..servers).flat_map(move |server| vec![Some(server); times]));
-        let commands = self.state.spent.commands;
+    fn take_turns(&mut self, goals: &[&'static str]) -> Result<End, End> {
+        (self.goals, self.before) = (goals.to_vec(), super::highest_progress(&self.state));
+        self.judge_goals()?;
+        let (servers, commands) =
+            (Vec::from_iter(self.nodes().map(|node| node.server)), self.state.spent.commands);
+        let timeouts = TIMEOUTS.repeat(if goals.is_empty() { 1 } else { CYCLES }).into_iter();
+        let candidates =
+            timeouts.flat_map(|times| servers.iter().flat_map(move |one| vec![Some(*one); times]));
         for candidate in [None].into_iter().chain(candidates) {
+            super::has_majority(&self.state).then_some(()).ok_or(End::Undecided)?;
             if self.steps.len() > MOST_STEPS || self.state.spent.commands - commands > MOST_COMMANDS
             {
                 break;
             }
             self.turn(candidate)?;
-            if self.is_at_rest() {
-                break;
-            }
         }
-        let later = self.turns.get(servers + 1..).filter(|turns| turns.len() >= servers);
+        let later =
+            self.turns.get(servers.len() + 1..).filter(|turns| turns.len() >= servers.len());
         let mut ends = later.ok_or(self.at_limit())?.iter().map(|turn| turn.end);
         Ok(ends.rfind(|end| *end != End::NoLeader).unwrap_or(End::NoLeader))
     }
@@ -172,29 +176,23 @@ impl<'a> HealedRun<'a> {
         self.goals.first().map_or(End::Undecided, |goal| End::Unmet(goal))
     }
 
-    /// Whether no dump has changed in a whole cycle of timeouts.
-    fn is_at_rest(&self) -> bool {
-        let cycle = TIMEOUTS.iter().sum::<usize>() * self.state.locals.len();
-        let equal = self.turns.chunk_by(|one, other| one.looks == other.looks).next_back();
-        equal.is_some_and(|turns| turns.len() > cycle) && self.nodes().all(|node| node.has_dump)
-    }
-
     fn turn(&mut self, candidate: Option<usize>) -> Result<(), End> {
         let (first, servers) = (self.steps.len(), self.state.locals.len());
-        if let Some(candidate) = candidate {
-            self.fire(candidate, |timer| matches!(timer, Timer::Election(_)))?;
-        }
-        if self.is_thorough() {
+        candidate.into_iter().try_for_each(|server| self.fire(server, Timer::is_election))?;
+        // Voters with virtual clocks may sleep before they answer.
+        if self.is_thorough() || self.leader().is_none() && self.code().time_scale().is_some() {
             self.settle()?;
         }
-        self.followers.clear();
-        let leaders = self.nodes().filter(|node| node.shown.is_leading());
-        let leader = leaders.max_by_key(|node| node.shown.term).map(|node| node.server);
-        let lacks_leader = leader.is_none() && self.system.protocol().server.timers.has_leaders;
+        self.beats = Beats::default();
+        let leader = self.leader().map(|node| node.server);
+        let lacks_leader = leader.is_none() && self.code().server.timers.has_leaders;
         // Without roles, the leader shows only in that it takes the command.
         let tries = if leader.is_some() || lacks_leader { 1 } else { servers };
         for server in (leader.or(candidate).unwrap_or(0)..).take(tries) {
-            if !self.goals.is_empty() || self.command(server % servers)? {
+            if !self.goals.is_empty()
+                || self.decider().is_some()
+                || self.command(server % servers)?
+            {
                 break;
             }
         }
@@ -203,55 +201,64 @@ impl<'a> HealedRun<'a> {
             End::NothingNew if lacks_leader => End::NoLeader,
             end => end,
         };
+        let (steps, beat) = (first..self.steps.len(), self.beats.last.clone());
         let looks = self.nodes().map(|node| node.look).collect();
-        self.turns.push(Turn {
-            steps: first..self.steps.len(),
-            last_beat: self.beat.start,
-            end,
-            looks,
-        });
+        self.turns.push(Turn { steps, beat, end, looks });
         Ok(())
+    }
+
+    /// Returns the leader that has decided something new, if the others have to catch up without further commands.
+    fn decider(&self) -> Option<&Node> {
+        let is_promised = self.code().invariants.recovers_with_majority && self.goals.is_empty();
+        let leader = self.leader().filter(|leader| is_promised && self.is_ahead(leader))?;
+        // A learner cannot stand, so only an election of the others brings them up to its term.
+        let mut learners = self.nodes().filter(|node| !leader.shown.may_vote(node.server));
+        learners.all(|node| node.shown.term <= leader.shown.term).then_some(leader)
     }
 
     /// Whether own events happen too. They wait for each server's first turn, because few servers need them.
     fn is_thorough(&self) -> bool {
-        self.turns.len() > self.state.locals.len()
+        self.turns.len() > self.nodes().count()
     }
 
     fn standing(&self) -> End {
-        if let Some(goal) = self.goals.first() {
-            return End::Unmet(goal);
-        }
-        let is_ahead = |node: &Node| node.shown.progress() > Some(self.before);
+        let ahead = self.nodes().filter(|node| self.is_ahead(node));
+        let Some(top) = ahead.clone().max_by_key(|node| node.shown.progress()) else {
+            return self.goals.first().map_or(End::NothingNew, |goal| End::Unmet(goal));
+        };
+        let is_member = |node: &Node| top.shown.may_vote(node.server) && !node.timers.is_empty();
         // A removed leader may still write to other removed servers.
         let follows = |node: &Node| {
-            self.nodes().any(|leader| {
-                is_ahead(leader) && self.followers.contains(&(leader.server, node.server))
-            })
+            self.code().invariants.recovers_with_majority && is_member(node)
+                || ahead
+                    .clone()
+                    .any(|one| self.beats.followers.contains(&(one.server, node.server)))
         };
-        let behind = self.nodes().find(|node| follows(node) && !is_ahead(node));
-        match self.nodes().any(is_ahead) {
-            true => behind.map_or(End::Progress, |node| End::Behind(node.server)),
-            false => End::NothingNew,
-        }
+        let behind = self.nodes().find(|node| !self.is_ahead(node) && follows(node));
+        let end = behind.map_or(End::Progress, |node| End::Behind(node.server));
+        self.goals.first().map_or(end, |goal| End::Unmet(goal))
     }
 
     fn settle(&mut self) -> Result<(), End> {
-        (self.beat, self.beats, self.deliveries) = (0..0, 0, 0);
-        self.quiesce()
+        let followers = std::mem::take(&mut self.beats.followers);
+        self.beats = Beats { followers, ..Beats::default() };
+        self.deliver()?;
+        while self.beat()? {}
+        Ok(())
     }
 
     /// Gives a server the next command, after the reads that come before it. Returns whether anything shows.
     fn command(&mut self, server: usize) -> Result<bool, End> {
-        loop {
+        while !self.state.aux.is_cut_off(server) {
             let number = self.state.spent.commands.saturating_add(1);
             let node = self.take(Event::Client { actor: server.into(), number })?;
             if let Some(Message::Command(Operation::ClientCommand { .. })) =
-                self.system.protocol().command(number)
+                self.code().command(number)
             {
                 return Ok(!node.is_silent);
             }
         }
+        Ok(false)
     }
 
     fn timers(&self, server: usize) -> &[Timer] {
@@ -263,16 +270,14 @@ impl<'a> HealedRun<'a> {
         let mut wanted = self.timers(server).to_vec();
         wanted.retain(is_wanted);
         for timer in wanted {
-            if self.is_reconfiguration(server, &timer) || self.may_get_reply(&timer) {
-                continue;
-            }
             for _ in 0..MOST_TICKS {
-                if !self.wait_for(server, &timer)? {
+                if self.is_unfair(server, &timer) || !self.wait_for(server, &timer)? {
                     break;
                 }
                 let node =
                     self.take(Event::Timeout { actor: server.into(), timer: timer.clone() })?;
                 let may_tick = match timer {
+                    Timer::Wait { .. } => self.code().is_silent(&node),
                     Timer::Election(_) => node.sent().is_empty(),
                     Timer::Heartbeat(_) => node.is_silent && node.shown.is_leader != Some(false),
                     _ => false,
@@ -282,7 +287,6 @@ impl<'a> HealedRun<'a> {
                     break;
                 }
             }
-            self.deliveries = 0;
             self.deliver()?;
         }
         Ok(())
@@ -293,16 +297,13 @@ impl<'a> HealedRun<'a> {
     fn wait_for(&mut self, server: usize, timer: &Timer) -> Result<bool, End> {
         for _ in 0..LONGEST_WAIT {
             let is_set = self.timers(server).contains(timer);
-            if !is_set || self.system.protocol().is_due(&self.state.aux, server.into(), timer) {
+            if !is_set || self.code().is_due(&self.state.aux, server.into(), timer) {
                 return Ok(is_set);
             } else if self.distant.contains(timer) {
                 return Ok(false);
             }
             let first = self.steps.len();
-            self.take(
-                self.most_urgent().filter(|_| first < 2 * MOST_STEPS).ok_or(self.at_limit())?,
-            )?;
-            self.deliveries = 0;
+            self.take(self.most_urgent().ok_or(self.at_limit())?)?;
             self.deliver()?;
             let mut own = self.steps[first..].iter().filter(|step| step.node.server == server);
             if own.any(|step| timer.listed().is_some_and(|timer| step.node.has_started(timer))) {
@@ -319,36 +320,45 @@ impl<'a> HealedRun<'a> {
         Some(Event::Timeout { actor: server.into(), timer: timer.clone() })
     }
 
-    /// Whether this is the timeout of a call on which its callee may still work. Such calls time out so seldom that all
-    /// timers fire in between.
-    fn may_get_reply(&self, timer: &Timer) -> bool {
-        let Timer::CallTimeout { ticket } = timer else { return false };
-        let callee = self.state.state_of(ticket.to.into());
-        let is_overdue =
-            self.beats == 0 && (self.turns.len() + 1).is_multiple_of(4 * self.state.locals.len());
-        !is_overdue && callee.is_some_and(|callee| callee.tickets.holds(ticket))
-    }
-
-    /// Whether an own event makes a leader propose other voters. No cluster may rely on its operator for progress.
-    fn is_reconfiguration(&mut self, server: usize, timer: &Timer) -> bool {
-        let Timer::Event(event) = timer else { return false };
-        let end = |node: &Node| {
-            node.shown.log.as_ref().map(|log| log.snapshot_index + log.entries.len() as u64)
-        };
-        if !self.reconfigurations.contains(event)
-            && let Some(node) = self.state.state_of(server.into())
-            && node.shown.is_leading()
-            && !node.shown.voters.is_empty()
-            && let Some(after) = self.system.protocol().server.next(node, &Input::Own(event))
-            && end(&after.node) > end(node)
-        {
-            self.reconfigurations.push(event);
+    /// Whether a timer would not fire now in a real cluster, so that it may neither help nor disturb.
+    fn is_unfair(&mut self, server: usize, timer: &Timer) -> bool {
+        let Some(node) = self.state.state_of(server.into()) else { return true };
+        let after = |input| self.system.protocol().server.next(node, &input).map(|to| to.node);
+        let hears_leader = self.decider().is_some_and(|leader| {
+            leader.shown.term == node.shown.term
+                && self.beats.followers.contains(&(leader.server, server))
+        });
+        match timer {
+            // A follower does not stand against a leader that it hears, but its timer may be a mere tick.
+            Timer::Wait { .. } => hears_leader,
+            Timer::Election(timer) if hears_leader && !self.code().has_clocks() => {
+                after(Input::Timeout(timer.clone()))
+                    .is_some_and(|after| after.shown.has_other_standing(&node.shown))
+            }
+            // A call on which its callee still works times out so seldom that all timers fire in between.
+            Timer::CallTimeout { ticket } => {
+                let turn = (self.turns.len() + 1) % (4 * self.state.locals.len());
+                let callee = self.state.state_of(ticket.to.into());
+                (self.beats.count, turn) != (0, 0)
+                    && !self.state.aux.is_cut_off(ticket.to)
+                    && callee.is_some_and(|callee| callee.tickets.holds(ticket))
+            }
+            // No cluster may rely on its operator for progress, so a leader is not asked to change the voters.
+            Timer::Event(event) if !self.reconfigurations.contains(event) => {
+                let end = |node: &Node| node.shown.log.as_ref().map(|log| log.last_index());
+                let changes = node.shown.is_leading()
+                    && !node.shown.voters.is_empty()
+                    && after(Input::Own(event)).is_some_and(|after| end(&after) > end(node));
+                self.reconfigurations.extend(changes.then_some(*event));
+                changes
+            }
+            timer => matches!(timer, Timer::Event(_)),
         }
-        self.reconfigurations.contains(event)
     }
 
     /// Takes a whole step, and returns the new state of its server.
     fn take(&mut self, event: Event<RealServer>) -> Result<Node, End> {
+        (self.steps.len() < 2 * MOST_STEPS).then_some(()).ok_or(self.at_limit())?;
         let (server, is_unasked) = (event.actor(), !matches!(event, Event::Deliver(_)));
         let node = self.execute(event, is_unasked)?;
         self.finish_syncs(server, is_unasked)?;
@@ -358,10 +368,8 @@ impl<'a> HealedRun<'a> {
 
     fn finish_syncs(&mut self, actor: Id, is_unasked: bool) -> Result<(), End> {
         while let Some(pause) = self.state.state_of(actor).and_then(|state| state.pause.as_ref()) {
-            self.execute(
-                Event::Timeout { actor, timer: Timer::Sync { of: pause.sync.clone() } },
-                is_unasked,
-            )?;
+            let timer = Timer::Sync { of: pause.sync.clone() };
+            self.execute(Event::Timeout { actor, timer }, is_unasked)?;
         }
         Ok(())
     }
@@ -372,19 +380,32 @@ impl<'a> HealedRun<'a> {
         let node = self.state.state_of(event.actor()).ok_or(End::Undecided)?.settled().clone();
         let replicates = node.shown.is_leading() && node.shown.commit_index.is_some() && is_unasked;
         for sent in next.sent.into_iter().filter(|sent| sent.arrives.is_none()) {
-            self.followers.extend(replicates.then_some((node.server, sent.envelope.to.into())));
-            self.in_flight.push_back(sent.envelope);
+            let link = (node.server, sent.envelope.to.into());
+            self.beats.followers.extend(replicates.then_some(link));
+            self.in_flight.extend((!self.code().bounds.is_ordered()).then_some(sent.envelope));
+        }
+        self.lose_at_cut();
+        if matches!(event, Event::Timeout { timer: Timer::WakeUp(_) | Timer::Nap, .. }) {
+            self.beats.waited[node.server] += node.waited();
         }
         self.steps.push(Taken { event, node: node.clone() });
-        let (code, ghost) = (self.system.protocol(), &self.state.aux);
+        let (code, ghost) = (self.code(), &self.state.aux);
         let denied =
             code.invariants.across_servers.iter().filter(|name| code.is_denied(name, ghost));
-        ghost
-            .violations
-            .keys()
-            .chain(denied)
-            .next()
-            .map_or(Ok(node), |name| Err(End::Violation(name)))
+        let violated = ghost.violations.keys().chain(denied).next();
+        violated.map_or(Ok(node), |name| Err(End::Violation(name)))
+    }
+
+    /// Removes the messages from and to the servers that are cut off.
+    fn lose_at_cut(&mut self) {
+        let ghost = &self.state.aux;
+        let works =
+            |from: Id, to: Id| !ghost.is_cut_off(from.into()) && !ghost.is_cut_off(to.into());
+        self.in_flight.retain(|sent| works(sent.from, sent.to));
+        match &mut self.state.network {
+            Network::Unordered(all) => all.retain(|(sent, _)| works(sent.from, sent.to)),
+            Network::Ordered(links) => links.retain(|((from, to), _)| works(*from, *to)),
+        }
     }
 
     /// Ends the run if the last of its goals is true.
@@ -392,66 +413,61 @@ impl<'a> HealedRun<'a> {
         if self.goals.is_empty() {
             return Ok(());
         }
-        let (code, states) =
-            (self.system.protocol(), self.nodes().map(|node| Some(node.shown.whole().clone())));
-        let verdicts = code
-            .server
-            .answered(code.servers().judge(&Vec::from_iter(states)))
-            .ok_or(End::Undecided)?;
+        let states = Vec::from_iter(self.nodes().map(|node| Some(node.shown.whole().clone())));
+        let verdicts = self.code().server.answered(self.code().servers().judge(&states));
+        let verdicts = verdicts.ok_or(End::Undecided)?;
         self.goals.retain(|goal| verdicts.denies(goal));
         if self.goals.is_empty() { Err(End::Progress) } else { Ok(()) }
     }
-}
 
-impl Quiesce for HealedRun<'_> {
-    type Error = End;
-
-    const MOST_TURNS: usize = MOST_HEARTBEATS;
-    const MOST_DELIVERIES: usize = 2_000;
-
-    fn deliveries(&mut self) -> &mut usize {
-        &mut self.deliveries
-    }
-
-    fn deliver_next(&mut self) -> Result<usize, End> {
-        let mut next = Vec::from(std::mem::take(&mut self.in_flight));
-        if self.system.protocol().bounds.is_ordered() {
-            next = self.state.network.deliverable();
-        }
-        for envelope in &next {
-            // The network has removed a reply whose call has ended.
-            if matches!(envelope.message, Message::Reply { .. })
-                && !self.state.network.deliverable().contains(envelope)
-            {
-                continue;
+    /// Delivers messages until none is left. Ordered links take turns.
+    fn deliver(&mut self) -> Result<(), End> {
+        for _ in 0..MOST_DELIVERIES {
+            if self.in_flight.is_empty() {
+                self.in_flight = self.state.network.deliverable().into();
             }
-            self.take(Event::Deliver(envelope.clone()))?;
+            let Some(envelope) = self.in_flight.pop_front() else { return Ok(()) };
+            // The network has removed a reply whose call has ended.
+            if !matches!(envelope.message, Message::Reply { .. })
+                || self.state.network.deliverable().contains(&envelope)
+            {
+                self.take(Event::Deliver(envelope))?;
+            }
             let copies = self.in_flight.iter().filter(|one| Some(*one) == self.in_flight.back());
             if copies.count() > MOST_IN_FLIGHT / 2 {
-                return Err(End::Storm);
+                break;
             }
         }
-        Ok(next.len())
+        Err(End::Storm)
     }
 
-    /// Fires all timers but those of elections. Nothing has changed if the same events follow twice.
-    fn take_turn(&mut self) -> Result<bool, End> {
+    /// Fires all timers but those of elections. Virtual clocks keep up with that of the leader, for an election timeout
+    /// at least. Returns whether to go on, which is of no use after that once the same events follow twice.
+    fn beat(&mut self) -> Result<bool, End> {
         let (first, is_thorough) = (self.steps.len(), self.is_thorough());
-        for server in 0..self.state.locals.len() {
-            self.fire(server, |timer| {
-                matches!(timer, Timer::Heartbeat(_) | Timer::CallTimeout { .. })
-                    || is_thorough && matches!(timer, Timer::Event(_))
+        let has_ticks = self.code().has_clocks();
+        let leader = self.leader().map(|node| node.server).filter(|_| !has_ticks);
+        let now = leader.map_or(i64::MAX, |leader| self.beats.waited[leader]);
+        for node in Vec::from_iter(self.nodes().cloned()) {
+            let (leads, lags) = (node.shown.is_leading(), self.beats.waited[node.server] <= now);
+            self.fire(node.server, |timer| match timer {
+                Timer::Heartbeat(_) | Timer::CallTimeout { .. } => true,
+                Timer::WakeUp(_) => leads,
+                Timer::Nap => has_ticks || !leads && lags,
+                Timer::Event(_) => is_thorough,
+                _ => false,
             })?;
         }
         if self.standing() == End::Progress {
             return Err(End::Progress);
         }
-        let last = std::mem::replace(&mut self.beat, first..self.steps.len());
+        let last = std::mem::replace(&mut self.beats.last, first..self.steps.len());
         let seen = |steps: Range<usize>| {
             self.steps[steps].iter().map(|step| (&step.event, &step.node.shown.state))
         };
-        let repeats = seen(last).eq(seen(self.beat.clone()));
-        self.beats += 1;
-        Ok(!repeats && self.beats < MOST_HEARTBEATS)
+        let repeats = seen(last).eq(seen(self.beats.last.clone()));
+        self.beats.count += 1;
+        let is_early = self.code().time_scale().is_some_and(|scale| now < scale.timeout());
+        Ok(is_early && first < self.steps.len() || !repeats && self.beats.count < MOST_HEARTBEATS)
     }
 }

@@ -1,4 +1,4 @@
-//! Judges whether real servers apply something new, and reach the goals of their adapter, once the faults are healed.
+//! Judges whether real servers recover, and reach the goals of their adapter, once the faults are healed.
 //!
 //! In the scope [`HEALED`](super::description::HEALED), no bound applies, and a path can end with the event "no more
 //! faults". Invariants judge the state after it, so that a livelock is saved, replayed and explored like any other
@@ -11,34 +11,37 @@ mod proof;
 use std::sync::Arc;
 
 use checker::fingerprint::fingerprint;
-use checker::system::{
-    Condition, Event, Healing, Network, Property, Stall, System, SystemState, TypedEvent, View,
-};
+use checker::system::{Event, Healing, Network, Stall, System, SystemState, TypedEvent};
 use stateright::Model;
 
 use self::healed_run::{End, HealedRun, MOST_IN_FLIGHT, Taken};
-use super::actor::RealServer;
 use super::events::Timer;
-use super::invariants::{MOST, OF_GOAL, PROGRESS, PROMPT_PROGRESS};
+use super::invariants::{PROGRESS, PROMPT_PROGRESS};
 use super::protocol::RealCode;
+use crate::adapter::declaration::DOWN;
 use crate::servers::lock;
 
 const SINGLE_VALUE: &str = "the servers decide a single value, even without faults";
 
 type State = SystemState<RealCode>;
 
+/// The result of a healed run, and the explanation of a lack of progress.
+type Judged = (Healing, Option<String>);
+
 impl RealCode {
-    /// Loses all messages on an unordered network, and then heals the faults.
+    /// Loses all messages on an unordered network, and then heals the faults: for all servers, and for a majority.
     pub(super) fn lose_and_heal(&self, state: &State) -> Option<Healing> {
         let (mut state, mut lost) = (state.clone(), Vec::new());
         if !self.bounds.is_ordered() {
             lost = std::mem::replace(&mut state.network, Network::Unordered(Default::default()))
                 .in_flight();
         }
-        if lost.len() > MOST_IN_FLIGHT {
-            return None;
-        }
+        (lost.len() <= MOST_IN_FLIGHT).then_some(())?;
         let (mut healing, _) = self.heal(&state)?;
+        if let (Healing::Progress, cut_off @ 1..) = (&healing, self.minority(&state)) {
+            Arc::make_mut(&mut state.aux).cut_off = cut_off;
+            healing = self.heal(&state).map_or(healing, |(healing, _)| healing);
+        }
         if let Healing::Stall(stall) = &mut healing {
             for ending in &mut stall.endings {
                 ending.splice(..0, lost.iter().cloned().map(Event::Drop).map(typed));
@@ -47,53 +50,50 @@ impl RealCode {
         Some(healing)
     }
 
-    /// Returns the result of a healed run, and the explanation of a lack of progress.
-    fn heal(&self, state: &State) -> Option<(Healing, Option<String>)> {
-        let has_failed = state.running().any(|(_, node)| node.error().is_some());
-        if !self.invariants.judges_healed_runs() || has_failed {
-            return None;
-        }
-        let system = System::new(self.clone().healed()).ok()?;
-        if !self.invariants.goals.is_empty() {
-            let mut run = HealedRun::new(&system, state.clone());
-            match run.seek(&self.invariants.goals) {
-                End::Progress => {}
-                End::Undecided => return None,
-                end @ End::Unmet(goal) => {
-                    return Some(self.stall(
-                        state,
-                        &run,
-                        end,
-                        proof::never_reaches(&self.server, &run, goal),
-                    ));
-                }
-                end => return Some(self.stall(state, &run, end, false)),
-            }
-        }
-        match self.invariants.has_progress {
-            true => self.seek_progress(&system, state),
-            false => Some((Healing::Progress, None)),
-        }
+    /// Returns the servers to cut off, as bits. The term chooses them, or none, so that shrinking seldom changes them.
+    fn minority(&self, state: &State) -> u16 {
+        let (servers, count) = (self.servers(), self.servers().count);
+        let term = state.running().filter_map(|(_, node)| node.shown.term).max();
+        let first = (term.unwrap_or(state.aux.progress) % (2 * count as u64)) as usize;
+        let size = match servers.declaration.limits_down {
+            _ if first >= count || !self.invariants.recovers_with_majority => 0,
+            true => ((count - 1) / 2).min(self.bounds.get(DOWN).into()),
+            false => (count - 1) / 2,
+        };
+        (first..first + size).fold(0, |all, server| all | 1 << (server % count))
     }
 
-    fn seek_progress(
-        &self,
-        system: &System<RealCode>,
-        state: &State,
-    ) -> Option<(Healing, Option<String>)> {
-        let mut run = HealedRun::new(system, state.clone());
-        let (end, is_proven) = match run.run() {
+    fn heal(&self, state: &State) -> Option<Judged> {
+        let has_failed = state.running().any(|(_, node)| node.error().is_some());
+        (self.invariants.judges_healed_runs() && !has_failed).then_some(())?;
+        let system = System::new(self.clone().healed()).ok()?;
+        let is_whole = state.aux.cut_off == 0;
+        if !self.invariants.goals.is_empty() && is_whole {
+            match HealedRun::of(&system, state.clone(), &self.invariants.goals) {
+                (_, End::Progress) => {}
+                (_, End::Undecided) => return None,
+                (run, end) => {
+                    let is_proven = matches!(end, End::Unmet(goal) if proof::never_reaches(&self.server, &run, goal));
+                    return Some(self.stall(state, &run, end, is_proven));
+                }
+            }
+        }
+        if !self.invariants.has_progress {
+            return Some((Healing::Progress, None));
+        }
+        let (run, end) = HealedRun::of(&system, state.clone(), &[]);
+        let is_proven = match end {
             End::Progress => return Some((Healing::Progress, None)),
             End::Undecided => return None,
-            end @ (End::Violation(_) | End::Storm | End::Behind(_)) => (end, false),
-            end => match reach_without_faults(system, run.before)? {
-                reach if reach > run.before => (end, proof::is_hopeless(&self.server, &run)),
+            End::NoLeader | End::NothingNew if is_whole => {
+                let reach = reach_without_faults(&system, run.before)?;
                 // Some protocols decide only once. One with a commit index or a second value is meant to go on.
-                1 if run.before == 1 && self.first.shown.commit_index.is_none() => {
+                if (reach, run.before, self.first.shown.commit_index) == (1, 1, None) {
                     return Some((Healing::Excused(SINGLE_VALUE), None));
                 }
-                _ => (end, false),
-            },
+                reach > run.before && proof::is_hopeless(&self.server, &run)
+            }
+            _ => false,
         };
         Some(self.stall(state, &run, end, is_proven))
     }
@@ -118,41 +118,7 @@ impl RealCode {
             .map(|(_, explanation)| explanation)
     }
 
-    pub(super) fn progress_properties(&self) -> impl Iterator<Item = Property<RealCode>> {
-        let progress = Property::always(
-            PROGRESS,
-            "Once the faults end, some order of events applies something new",
-            Condition::System(|view: &View<'_, Self>| {
-                view.protocol.lack_of(PROGRESS, view.state).is_none()
-            }),
-        );
-        let says = match self.invariants.goals.is_empty() {
-            true => "Once the faults end, something new is applied within a few fair rounds",
-            false => "Once the faults end, a few fair rounds make progress and reach all goals",
-        };
-        let prompt = Property::always(
-            PROMPT_PROGRESS,
-            says,
-            Condition::System(|view: &View<'_, Self>| {
-                view.protocol.lack_of(PROMPT_PROGRESS, view.state).is_none()
-            }),
-        );
-        let goals = self.invariants.goals.iter().zip(GOALS);
-        goals
-            .map(|(name, is_reachable)| {
-                Property::always(name, OF_GOAL, Condition::System(is_reachable))
-            })
-            .chain(self.invariants.has_progress.then_some(progress))
-            .chain(self.invariants.judges_healed_runs().then_some(prompt))
-    }
-
-    fn stall(
-        &self,
-        start: &State,
-        run: &HealedRun<'_>,
-        end: End,
-        is_proven: bool,
-    ) -> (Healing, Option<String>) {
+    fn stall(&self, start: &State, run: &HealedRun<'_>, end: End, is_proven: bool) -> Judged {
         if let End::Violation(property) = end {
             let endings = vec![events(&run.steps).collect()];
             return (Healing::Stall(Stall { property, suspicion: None, endings }), None);
@@ -164,39 +130,41 @@ impl RealCode {
             shown.iter().collect(),
             run.steps.iter().take_while(|step| matches!(step.event, Event::Restart(_))).collect(),
         ];
-        let last = typed(Event::Timeout { actor: 0.into(), timer: Timer::Healed });
-        let endings =
-            candidates.map(|steps| events(steps).chain([last.clone()]).collect()).to_vec();
-        let (property, certainty) = match is_proven {
-            true => (
-                if let End::Unmet(goal) = end { goal } else { PROGRESS },
-                "No other order of events helps: all lead to the same few states, if the dumps are complete",
-            ),
-            false if !proof::tolerates_crashes(self.servers(), run) => (
-                PROMPT_PROGRESS,
-                "This is only a suspicion: no lasso proves it. If only some servers may be down or recovering at once, \
-                 set the bound `down`",
-            ),
-            false => (PROMPT_PROGRESS, "This is only a suspicion: no lasso proves it"),
+        let cut_off = (0..start.locals.len()).filter(|server| start.aux.is_cut_off(*server));
+        let last = cut_off.map(|server| (server, Timer::CutOff)).chain([(0, Timer::Healed)]);
+        let last = last.map(|(actor, timer)| typed(Event::Timeout { actor: actor.into(), timer }));
+        let endings = candidates.map(|steps| events(steps).chain(last.clone()).collect()).to_vec();
+        let property = match end {
+            _ if !is_proven => PROMPT_PROGRESS,
+            End::Unmet(goal) => goal,
+            _ => PROGRESS,
         };
         let details =
             account::details(&run.steps[pass], start.running().map(|(_, state)| state.settled()));
+        let certainty = account::certainty(self, run, end, is_proven);
         let explanation = format!(
             "If all messages arrive from here on, and timers are fair, {seen}. {details}. {certainty}"
         );
-        (
-            Healing::Stall(Stall { property, suspicion: (!is_proven).then_some(seen), endings }),
-            Some(explanation),
-        )
+        let suspicion = (!is_proven).then_some(seen);
+        (Healing::Stall(Stall { property, suspicion, endings }), Some(explanation))
     }
 }
 
-/// Condition of the adapter's goal with this index.
-fn is_reachable<const INDEX: usize>(View { protocol, state }: &View<'_, RealCode>) -> bool {
-    protocol.lack_of(protocol.invariants.goals[INDEX], state).is_none()
+/// Whether the connected servers that have their state are a majority, in the view of those that know most.
+fn has_majority(state: &State) -> bool {
+    let counts = |server: &&usize| {
+        let node = state.state_of((**server).into());
+        !state.aux.is_cut_off(**server) && node.is_some_and(|node| !node.is_recovering)
+    };
+    let connected = || state.running().filter(|(id, _)| !state.aux.is_cut_off((*id).into()));
+    let by_commit = connected().max_by_key(|(_, node)| node.shown.commit_index);
+    let by_log = connected().max_by_key(|(_, node)| node.shown.log.as_ref().map(|log| log.end()));
+    let voters =
+        by_commit.into_iter().chain(by_log).flat_map(|(_, node)| node.shown.voters.clone());
+    let mut sets = voters.chain([Vec::from_iter(0..state.locals.len())]);
+    state.aux.cut_off == 0
+        || sets.all(|set| set.is_empty() || 2 * set.iter().filter(counts).count() > set.len())
 }
-
-const GOALS: [fn(&View<'_, RealCode>) -> bool; MOST] = for_each_index!(is_reachable);
 
 /// Returns the highest progress of any server, even if a restart has made it forget some.
 fn highest_progress(state: &State) -> u64 {
@@ -208,8 +176,8 @@ fn highest_progress(state: &State) -> u64 {
 fn reach_without_faults(system: &System<RealCode>, wanted: u64) -> Option<u64> {
     let mut state = system.init_states().pop()?;
     loop {
-        let mut run = HealedRun::new(system, state);
-        let (end, reach) = (run.run(), highest_progress(&run.state));
+        let (run, end) = HealedRun::of(system, state, &[]);
+        let reach = highest_progress(&run.state);
         match end {
             _ if reach > wanted => return Some(reach),
             End::Undecided => return None,
@@ -224,6 +192,6 @@ fn events<'a>(steps: impl IntoIterator<Item = &'a Taken>) -> impl Iterator<Item 
     steps.into_iter().map(|step| typed(step.event.clone()))
 }
 
-fn typed(event: Event<RealServer>) -> TypedEvent {
+fn typed(event: Event<super::actor::RealServer>) -> TypedEvent {
     Arc::new(event)
 }
