@@ -16,8 +16,8 @@ use crate::commands::explore;
 #[cfg(feature = "record")]
 use crate::commands::record;
 use crate::commands::{
-    check, compare, completions, design, drive, generate, list, manual, measure, replay, simulate,
-    skeleton, telling, validate,
+    check, compare, completions, design, drive, generate, kit, list, manual, measure, replay,
+    simulate, skeleton, telling, validate,
 };
 use crate::output::style::trusted;
 use crate::runtime::command_context::{Context, Registry, Systems};
@@ -86,13 +86,23 @@ fn run_main(
 
 fn run(context: &Context) -> Result<Exit, Failure> {
     missing_features::refuse_verb(&context.command)?;
-    let cli = match args::parse(context.registry, context.systems, context.suite, &context.command)
-    {
+    let typed = args::kit_layers::merged(&context.command)?;
+    let cli = match args::parse(context.registry, context.systems, context.suite, &typed) {
         Ok(cli) => cli,
         Err(error) => return unparsed(context, &error),
     };
     waiting::limit_to(time_limit(&cli.verb));
-    design::around(context, cli.verb, run_verb)
+    let for_kit = match &cli.verb {
+        Verb::Check(args) => Some(args.kit.clone()),
+        Verb::Simulate(args) => Some(args.kit.clone()),
+        _ => None,
+    };
+    let result = design::around(context, cli.verb, run_verb);
+    let Some(for_kit) = for_kit else { return result };
+    let cause = result.as_ref().err().and_then(|failure| failure.cause);
+    let exit = result.unwrap_or_else(|failure| telling::tell_failure(context, failure));
+    kit::advise(&for_kit, cause);
+    Ok(exit)
 }
 
 fn run_verb(context: &Context, verb: Verb) -> Result<Exit, Failure> {

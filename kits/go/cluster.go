@@ -33,6 +33,8 @@ type request struct {
 	Peer      string   `json:"peer"`
 	Event     string   `json:"event"`
 	LostSyncs int      `json:"lost_syncs"`
+	AtLeast   float64  `json:"at_least"`
+	AtMost    *float64 `json:"at_most"`
 	Servers   []string `json:"servers"`
 	States    wire.Raw `json:"states"`
 

@@ -53,7 +53,7 @@
 // # Time
 //
 // Each server has a virtual clock of testing/synctest. A step gives it one event, and waits until all of its
-// goroutines are idle. The clock moves only in a timeout, until the server sends, writes or shows something else.
+// goroutines are idle. The clock moves in a timeout, to the next election or heartbeat, and to end a short sleep.
 // So the clocks of servers are unrelated; code with leases needs Options.Tick.
 //
 // # Messages

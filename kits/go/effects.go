@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"quorate/internal/wire"
 )
@@ -19,6 +20,7 @@ type effect struct {
 	body     wire.Raw
 	result   chan wire.Raw // where a call waits
 	answers  *int          // the call of a reply
+	time     time.Time
 }
 
 type callID struct {
@@ -28,6 +30,7 @@ type callID struct {
 
 // record adds an effect to this step. The caller holds the mutex.
 func (n *Node) record(e effect) {
+	e.time = time.Now()
 	n.effects = append(n.effects, e)
 	select {
 	case n.activity <- struct{}{}:
@@ -35,10 +38,36 @@ func (n *Node) record(e effect) {
 	}
 }
 
-func (n *Node) hasEffects() bool {
+// effectsSoFar tells whether this step has any effect, and whether it has written or failed.
+func (n *Node) effectsSoFar() (hasAny, isUrgent bool) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	return len(n.effects) > 0 || n.failure != nil
+	isWrite := func(e effect) bool { return e.to == "" }
+	return len(n.effects) > 0, n.failure != nil || slices.ContainsFunc(n.effects, isWrite)
+}
+
+// loseRepetitions loses each message that was sent again later, but for its numbers. Such a call times out.
+func (n *Node) loseRepetitions() {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	withoutDigits := func(c rune) rune {
+		if '0' <= c && c <= '9' {
+			return -1
+		}
+		return c
+	}
+	form := func(e effect) string { return e.to + e.kind + string(bytes.Map(withoutDigits, e.body)) }
+	latest := map[string]time.Time{}
+	for _, e := range n.effects {
+		latest[form(e)] = e.time
+	}
+	n.effects = slices.DeleteFunc(n.effects, func(e effect) bool {
+		isLost := slices.Contains(n.Names, e.to) && e.answers == nil && e.time.Before(latest[form(e)])
+		if isLost && e.result != nil {
+			e.result <- nil
+		}
+		return isLost
+	})
 }
 
 func (n *Node) beginStep() {

@@ -23,6 +23,8 @@ const (
 	firstLook = 10 * time.Millisecond
 	// stopTime is the virtual time that goroutines get to notice Stop.
 	stopTime = 10 * time.Second
+	// momentsInTick limits how far a clock gets ahead of the others between two ticks.
+	momentsInTick = 10
 )
 
 // A life runs a server from a start to a crash, in a bubble of synctest, which has its own clock.
@@ -31,7 +33,8 @@ type life struct {
 	node   *Node
 	server Server
 	clock  time.Time
-	state  []byte // as shown last
+	state  []byte        // as shown last
+	ahead  time.Duration // of the last tick
 	leads  bool
 	leaks  bool
 
@@ -78,6 +81,7 @@ func newNode(name string, names []string, disk map[string][]byte) *Node {
 
 // step injects an event, and answers when all goroutines are idle.
 func (l *life) step(r *request) []byte {
+	began := time.Now()
 	l.node.beginStep()
 	l.inject(r)
 	synctest.Wait()
@@ -87,6 +91,9 @@ func (l *life) step(r *request) []byte {
 		return adapterError(err.Error())
 	}
 	text = append(append(text, `],"state":`...), l.state...)
+	if r.Do == "timeout" || r.Do == "wait" {
+		text = fmt.Appendf(text, `,"waited":%.3f`, time.Since(began).Seconds()*1000)
+	}
 	switch {
 	case l.options.Tick > 0 && r.starts():
 		text = fmt.Appendf(text, `,"timers":["Tick"],"started_timers":{"Tick":%d}}`, l.options.Tick.Milliseconds())
@@ -112,9 +119,16 @@ func (l *life) inject(r *request) {
 	case r.Do == "call_timeout" && r.Call != nil:
 		l.node.endCall(callID{r.Peer, *r.Call}, nil)
 	case r.Do == "timeout" && l.options.Tick > 0:
-		time.Sleep(l.options.Tick)
+		time.Sleep(l.options.Tick - l.ahead)
+		l.ahead = 0
 	case r.Do == "timeout":
-		l.runClock()
+		l.runClock(0, l.longestTimeout())
+	case r.Do == "wait":
+		l.wait(r)
+	case r.Do == "reconnect":
+		if l.server.Reconnect != nil {
+			go l.server.Reconnect(r.Peer)
+		}
 	case r.Do == "command":
 		go l.serveClient(r)
 	case r.Do == "event" && l.server.Events[r.Event] != nil:
@@ -149,25 +163,53 @@ func (l *life) boot() {
 	}
 }
 
-// runClock lets time pass until the server sends, writes or shows something else. A loop that only polls does not
-// end the timeout.
-func (l *life) runClock() {
+func milliseconds(count float64) time.Duration {
+	return time.Duration(count * float64(time.Millisecond))
+}
+
+func (l *life) wait(r *request) {
+	began, most := time.Now(), l.longestTimeout()
+	if r.AtMost != nil {
+		most = min(most, milliseconds(*r.AtMost))
+	}
+	if l.options.Tick > 0 {
+		most = min(most, l.options.Tick/momentsInTick-l.ahead)
+	}
+	l.node.hasWaited.Store(true)
+	l.runClock(milliseconds(r.AtLeast), most)
+	l.ahead += time.Since(began)
+	if r.AtLeast > 0 && !l.options.Ordered {
+		synctest.Wait()
+		l.node.loseRepetitions()
+	}
+}
+
+// runClock lets time pass until the server writes or shows something else, or has sent something and the least time is
+// over. A loop that only polls does not end the timeout.
+func (l *life) runClock(least, most time.Duration) {
 	before := bytes.Clone(l.state)
-	timer := time.NewTimer(firstLook)
+	timer := time.NewTimer(min(firstLook, most))
 	defer timer.Stop()
-	for began := l.clock; ; {
+	for began := time.Now(); ; {
 		select {
 		case <-l.node.activity:
-			return
+			if time.Since(began) >= least {
+				return
+			}
 		case <-timer.C:
 		}
 		synctest.Wait()
 		l.look()
 		passed := time.Since(began)
-		if l.node.hasEffects() || !bytes.Equal(before, l.state) || passed >= l.longestTimeout() {
+		hasSent, isUrgent := l.node.effectsSoFar()
+		if isUrgent || hasSent && passed >= least || !bytes.Equal(before, l.state) || passed >= most {
 			return
 		}
-		timer.Reset(min(3*passed, l.longestTimeout()-passed))
+		pause := min(max(firstLook, 3*passed), most-passed)
+		if hasSent {
+			pause = min(pause, least-passed)
+		}
+		timer.Reset(pause)
 	}
 }
 

@@ -10,8 +10,10 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"quorate/internal/private"
 	"quorate/internal/wire"
 )
 
@@ -32,6 +34,17 @@ type Node struct {
 	failure  error
 	activity chan struct{} // wakes a timeout at the first effect
 	crashed  chan struct{}
+
+	hasWaited atomic.Bool
+}
+
+func init() {
+	private.Linger = func(node any) {
+		// Saved counterexamples without the request `wait` have no step in which the work could go on.
+		if node.(*Node).hasWaited.Load() {
+			time.Sleep(time.Millisecond)
+		}
+	}
 }
 
 type handler func(from string, body wire.Raw) (reply any)

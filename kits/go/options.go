@@ -9,9 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
-	"unicode"
 )
 
 const (
@@ -27,6 +25,8 @@ func (o *Options) validate() error {
 		return fmt.Errorf("Options.Tick must be whole milliseconds, but is %v", o.Tick)
 	case o.Drift != 0 && o.Tick == 0:
 		return errors.New("Options.Drift needs Options.Tick")
+	case o.Reconnects && !o.Ordered:
+		return errors.New("Options.Reconnects needs Options.Ordered")
 	}
 	return nil
 }
@@ -47,7 +47,9 @@ func (o *Options) declaration() map[string]any {
 	}
 	declared := map[string]any{
 		"threads":         true,
+		"virtual_time":    true,
 		"calls":           true,
+		"reconnects":      o.Reconnects,
 		"bounds":          bounds,
 		"events":          events,
 		"several_leaders": o.SeveralLeaders,
@@ -60,88 +62,21 @@ func (o *Options) declaration() map[string]any {
 	if o.Reads {
 		declared["clients"] = "register"
 	}
+	if o.RecoversWith != "" {
+		declared["recovers_with"] = o.RecoversWith
+	}
 	return declared
 }
 
-// An argument is an option of the program, with its value behind "=".
-type argument string
-
-func (a argument) name() string {
-	name, _, _ := strings.Cut(string(a), "=")
-	return name
-}
-
-// subject is equal for arguments of which one replaces the other.
-func (a argument) subject() string {
-	switch a.name() {
-	case "--runs", "--run", "--time-limit":
-		return "end"
-	case "--set":
-		return argument(strings.TrimPrefix(string(a), "--set=")).name()
-	case "--skip":
-		return string(a)
-	}
-	return a.name()
-}
-
-// arguments returns the options of `quorate simulate`. Those from the environment replace those of the test.
-func (o *Options) arguments(environment string) ([]argument, error) {
-	words, err := splitWords(environment)
-	if err != nil {
-		return nil, err
-	}
-	all := []argument{argument("--runs=" + strconv.Itoa(cmp.Or(o.Runs, defaultRuns)))}
+// arguments returns the options of `quorate simulate`. The program lets later ones replace earlier ones.
+func (o *Options) arguments() []string {
+	all := []string{"--runs=" + strconv.Itoa(cmp.Or(o.Runs, defaultRuns))}
 	// Of the bounds in the declaration, a simulation keeps only some.
 	for _, name := range slices.Sorted(maps.Keys(o.Bounds)) {
-		all = append(all, argument(fmt.Sprintf("--set=%s=%d", name, o.Bounds[name])))
+		all = append(all, fmt.Sprintf("--set=%s=%d", name, o.Bounds[name]))
 	}
 	for _, name := range o.Skip {
-		all = append(all, argument("--skip="+name))
+		all = append(all, "--skip="+name)
 	}
-	for _, layer := range [][]argument{joinValues(o.Arguments), joinValues(words)} {
-		for _, later := range layer {
-			all = slices.DeleteFunc(all, func(earlier argument) bool { return earlier.subject() == later.subject() })
-		}
-		all = append(all, layer...)
-	}
-	return all, nil
-}
-
-func joinValues(words []string) (all []argument) {
-	for _, word := range words {
-		last := len(all) - 1
-		if last < 0 || strings.HasPrefix(word, "-") || strings.Contains(string(all[last]), "=") {
-			all = append(all, argument(word))
-		} else {
-			all[last] += argument("=" + word)
-		}
-	}
-	return all
-}
-
-// splitWords understands the quotes and backslashes of a shell.
-func splitWords(text string) (words []string, err error) {
-	var word []rune
-	var quote rune
-	isEscaped := false
-	for _, c := range text + " " {
-		switch {
-		case isEscaped:
-			word, isEscaped = append(word, c), false
-		case c == '\\' && quote != '\'':
-			isEscaped = true
-		case c == quote:
-			quote = 0
-		case quote == 0 && (c == '"' || c == '\''):
-			quote = c
-		case quote != 0 || !unicode.IsSpace(c):
-			word = append(word, c)
-		case word != nil:
-			words, word = append(words, string(word)), nil
-		}
-	}
-	if word != nil {
-		return nil, fmt.Errorf("%s ends within quotes: %s", optionsVariable, text)
-	}
-	return words, nil
+	return append(append(all, "--then"), o.Arguments...)
 }

@@ -4,7 +4,6 @@ package quorate
 
 import (
 	"errors"
-	"fmt"
 	"reflect"
 	"testing"
 	"time"
@@ -25,6 +24,7 @@ func TestOptionsChangeTheVerdict(t *testing.T) {
 		"Ordered": {needsOrder, Options{Bounds: noCrashes}, Options{Bounds: noCrashes, Ordered: true}, "overtaken"},
 		"Leaders": {allLead, Options{}, Options{SeveralLeaders: true}, "`election safety` is violated"},
 		"Once":    {appliesTwice, Options{AtMostOnce: true}, Options{}, "`at most once` is violated"},
+		"Broken":  {countsOnOrder, Options{Bounds: noCrashes, Ordered: true, Reconnects: true}, Options{Bounds: noCrashes, Ordered: true}, "a gap"},
 		"Events":  {canWipe, Options{Events: []string{"wipe"}}, Options{}, "is violated.*: wipe"},
 		"Types":   {sendsDuration, Options{}, Options{Types: []any{time.Second}}, "Options.Types"},
 		"Tick":    {correct, Options{Tick: 1}, Options{Tick: time.Second, Drift: 5}, "whole milliseconds"},
@@ -48,6 +48,19 @@ func needsOrder(s *toy) {
 			panic("overtaken")
 		}
 		received = count
+	})
+	onCommand(func(s *toy) {
+		sent++
+		s.Send(s.Names[1-s.Index], "Count", sent)
+	})(s)
+}
+
+func countsOnOrder(s *toy) {
+	var sent, received int
+	Receive(s.Node, "Count", func(_ string, count int) {
+		if received++; count != received {
+			panic("a gap")
+		}
 	})
 	onCommand(func(s *toy) {
 		sent++
@@ -97,17 +110,8 @@ func TestOptionsThatFail(t *testing.T) {
 	}
 }
 
-func TestEnvironmentReplacesArguments(t *testing.T) {
-	options := Options{Bounds: map[string]int{"c": 2}, Skip: []string{"validity"},
-		Arguments: []string{"--seed", "1", "--set=a=1", "--set", "b=1"}}
-	for environment, expected := range map[string]string{
-		"":                             "[--runs=300 --set=c=2 --skip=validity --seed=1 --set=a=1 --set=b=1] <nil>",
-		"--run 3 --set a=2 --seed=2":   "[--set=c=2 --skip=validity --set=b=1 --run=3 --set=a=2 --seed=2] <nil>",
-		`--runs 1 --skip 'a b'\ "c'd"`: "[--set=c=2 --skip=validity --seed=1 --set=a=1 --set=b=1 --runs=1 --skip=a b c'd] <nil>",
-		"'open":                        "[] QUORATE_OPTIONS ends within quotes: 'open",
-	} {
-		if found := fmt.Sprint(options.arguments(environment)); found != expected {
-			t.Errorf("%q gives %s", environment, found)
-		}
-	}
+func TestLaterArgumentsReplaceEarlierOnes(t *testing.T) {
+	options := Options{Servers: 2, Runs: 500, Bounds: map[string]int{"commands": 2},
+		Arguments: []string{"--runs", "9", "--set", "commands=3"}}
+	try(t, correct, options).Passes("no violation in 9 runs.*commands.3")
 }

@@ -5,7 +5,6 @@ package quorate
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"net/url"
@@ -59,20 +58,7 @@ func newTest(t *testing.T, options Options) test {
 
 func (t test) simulate() {
 	t.Helper()
-	// The program keeps old results if it refuses its arguments.
-	requests := filepath.Join(t.folder, "requests.jsonl")
-	_ = os.Remove(requests)
-	report, err := t.run([]string{"simulate", "--kit", t.folder}, func(argument) bool { return true })
-	if err == nil {
-		t.Log("\n" + report)
-		return
-	}
-	if _, err := os.Stat(requests); err == nil {
-		report += "\nTo replay these steps under a debugger:\n  " + t.replayLine()
-	} else if cause := t.takeCause(); cause == "not-deterministic" || cause == "sporadic-failure" {
-		report += "\n" + nondeterminismAdvice
-	}
-	t.Fatalf("quorate: %v\n%s", err, report)
+	t.run("simulate", "--kit="+t.folder, "--kit-debugger="+t.replayLine(), "--kit-nondeterminism="+nondeterminismAdvice)
 }
 
 // replay executes a counterexample in this process, and then asks the program whether it still is one.
@@ -88,41 +74,31 @@ func (t test) replay(folder string, cluster *cluster) {
 		fmt.Printf("← %s\n", cluster.answer(parseRequest(line)))
 	}
 	restore()
-	words := []string{"replay", filepath.Join(folder, "counterexample.json"), "--kit", folder}
-	report, err := t.run(words, func(a argument) bool { return a.name() == "--skip" || a.name() == "--answer-time" })
-	if err != nil {
-		t.Fatalf("quorate: %v\n%s", err, report)
-	}
-	t.Log("\n" + report)
+	t.run("replay", filepath.Join(folder, "counterexample.json"), "--kit="+folder)
 }
 
-// run runs the program with these words, and those of the user's arguments that apply.
-func (t test) run(words []string, applies func(argument) bool) (string, error) {
+// run runs the program with these words and the user's arguments, and fails the test unless it passes.
+func (t test) run(words ...string) {
+	t.Helper()
 	program, err := exec.LookPath(cmp.Or(os.Getenv(programVariable), "quorate"))
 	if err != nil {
-		return "Put the program quorate into PATH, or set QUORATE_PROGRAM; docs/your-code.md says how to install it.", err
-	}
-	arguments, err := t.options.arguments(os.Getenv(optionsVariable))
-	if err != nil {
-		return "", err
-	}
-	for _, argument := range arguments {
-		if applies(argument) {
-			words = append(words, string(argument))
-		}
+		t.Fatalf("quorate: %v\nPut the program quorate into PATH, or set QUORATE_PROGRAM; docs/your-code.md says how to install it.", err)
 	}
 	executable, err := os.Executable()
 	if err != nil {
-		return "", err
+		t.Fatalf("quorate: %v", err)
 	}
-	command := exec.Command(program, slices.Concat(words, []string{"--", executable}, t.selection())...)
+	command := exec.Command(program, slices.Concat(words, t.options.arguments(), []string{"--", executable}, t.selection())...)
 	command.Dir = packageFolder
 	command.Env = append(os.Environ(), adapterVariable+"="+strconv.Itoa(t.number), testVariable+"="+t.Name())
 	// Adapters end without their cleanups, so their temporary files go where this test removes them.
 	temporary := t.TempDir()
 	command.Env = append(command.Env, "TMPDIR="+temporary, "GOTMPDIR="+temporary)
 	report, err := command.CombinedOutput()
-	return string(report), err
+	if err != nil {
+		t.Fatalf("quorate: %v\n%s", err, report)
+	}
+	t.Log("\n" + string(report))
 }
 
 // selection returns the flags that make the executable repeat this test.
@@ -179,15 +155,4 @@ func quote(word string) string {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
-// takeCause returns the cause of the program's error, or "" if it has named none.
-func (t test) takeCause() string {
-	path := filepath.Join(t.folder, "cause.json")
-	defer os.Remove(path)
-	var file struct{ Cause string }
-	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &file) != nil {
-		return ""
-	}
-	return file.Cause
 }

@@ -53,6 +53,8 @@ type Server struct {
 	// Stop ends the goroutines after a crash, when they can neither send nor write any more. Without it, they
 	// are frozen, and the process is replaced now and then.
 	Stop func()
+	// Reconnect is told that a new connection to a peer has replaced a broken one. See Options.Reconnects.
+	Reconnect func(peer string)
 }
 
 // A State may have any fields. Invariants read "current_term", "role", "log", "commit_index", "snapshot_index",
@@ -93,4 +95,9 @@ type Options struct {
 	Drift int
 	// AtMostOnce promises that no command is applied twice, so that this is a violation, and not only a remark.
 	AtMostOnce bool
+	// Reconnects lets the connections of an Ordered network break, and lose their messages.
+	Reconnects bool
+	// RecoversWith says which servers have to be up for progress: "majority" or "all". By default, it is a majority
+	// if they show the fields of Raft.
+	RecoversWith string
 }

@@ -24,11 +24,17 @@ pub(crate) struct AdapterArgs {
     pub(crate) command: Vec<OsString>,
 }
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct KitArg {
     /// Set by the kits: the adapter is a test, whose counterexample goes into this directory
     #[arg(id = "kit", long = "kit", value_name = "DIR", requires = "command")]
     pub(crate) folder: Option<PathBuf>,
+    /// Set by the kits: the command that replays a counterexample under a debugger
+    #[arg(long = "kit-debugger", hide = true, requires = "kit")]
+    pub(crate) debugger: Option<String>,
+    /// Set by the kits: the usual causes of nondeterminism in their language
+    #[arg(long = "kit-nondeterminism", hide = true, requires = "kit")]
+    pub(crate) nondeterminism: Option<String>,
 }
 
 #[derive(Debug, Args)]

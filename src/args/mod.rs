@@ -12,6 +12,7 @@ mod explore;
 mod front_page;
 pub(crate) mod guesses;
 mod history_conventions;
+pub(crate) mod kit_layers;
 mod list;
 mod liveness;
 mod parser_with_help_examples;

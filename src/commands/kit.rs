@@ -4,9 +4,11 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use implementation::Cause;
 use models::registry::{Instance, SavedCounterexample};
 use serde_json::json;
 
+use crate::args::KitArg;
 use crate::files::{self, ResultFile, html_report};
 use crate::output;
 use crate::output::outcome::Outcome;
@@ -70,6 +72,17 @@ pub(super) fn write_cause(folder: &Path, failure: &Failure) {
     if let Err(error) = file.and_then(|mut file| writeln!(file, "{}", json!({"cause": cause}))) {
         output::note(&files::unwritable(&path, error).message);
     }
+}
+
+/// Ends a report with what the kit has said of its language, as far as that applies.
+pub(crate) fn advise(kit: &KitArg, cause: Option<Cause>) {
+    let has_steps = kit.folder.as_ref().is_some_and(|folder| folder.join(REQUESTS).exists());
+    let is_random = matches!(cause, Some(Cause::NotDeterministic | Cause::SporadicFailure));
+    let causes = kit.nondeterminism.clone().filter(|_| is_random);
+    let debugger = kit.debugger.as_ref().filter(|_| has_steps);
+    let debugger =
+        debugger.map(|line| format!("To replay these steps under a debugger:\n  {line}"));
+    causes.into_iter().chain(debugger).for_each(|advice| output::help(&format!("\n{advice}\n")));
 }
 
 fn create(folder: &Path) -> io::Result<()> {

@@ -10,7 +10,7 @@ pub(crate) mod drive;
 #[cfg(feature = "explore")]
 pub(crate) mod explore;
 pub(crate) mod generate;
-mod kit;
+pub(crate) mod kit;
 pub(crate) mod list;
 pub(crate) mod manual;
 pub(crate) mod measure;

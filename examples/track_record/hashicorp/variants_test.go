@@ -18,6 +18,7 @@ var (
 	trailingLogs   = flag.Uint64("trailing-logs", raft.DefaultConfig().TrailingLogs, "entries that a snapshot leaves")
 	batch          = flag.Int("batch", raft.DefaultConfig().MaxAppendEntries, "most entries in a message")
 	reads          = flag.Bool("reads", false, "read after VerifyLeader")
+	noCopy         = flag.Bool("no-copy", false, "a planted mistake: a snapshot shares the state with later calls of Apply")
 	fastHeartbeats = flag.Bool("fast-heartbeats", false, "handle heartbeats as the library's TCP transport does")
 )
 
@@ -32,7 +33,11 @@ func startVariant(node *quorate.Node) quorate.Server {
 	config.TrailingLogs = *trailingLogs
 	config.MaxAppendEntries = *batch
 	var applied list
-	server := hashicorp.Start(node, config, &applied)
+	var machine raft.FSM = &applied
+	if *noCopy {
+		machine = uncopied{&applied}
+	}
+	server := hashicorp.Start(node, config, machine)
 	server.Transport.FastHeartbeats = *fastHeartbeats
 
 	var read func() (int, error)
@@ -54,6 +59,10 @@ func startVariant(node *quorate.Node) quorate.Server {
 		},
 	}
 }
+
+type uncopied struct{ *list }
+
+func (u uncopied) Snapshot() (raft.FSMSnapshot, error) { return u.list, nil }
 
 // verifiedReads reads after a Barrier in each term, and VerifyLeader for each read.
 func verifiedReads(server *hashicorp.Raft, applied *list) func() (int, error) {

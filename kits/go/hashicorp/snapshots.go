@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/hashicorp/raft"
+	"quorate/internal/private"
 )
 
 const snapshotsKey = "snapshots"
@@ -19,9 +20,11 @@ type snapshot struct {
 	Data []byte
 }
 
+// Create takes a moment, so that Persist runs beside later calls of Apply, as it does with a real disk.
 func (s *Store) Create(
 	version raft.SnapshotVersion, index, term uint64, voters raft.Configuration, votersIndex uint64, _ raft.Transport,
 ) (raft.SnapshotSink, error) {
+	private.Linger(s.node)
 	return &sink{store: s, meta: raft.SnapshotMeta{
 		Version:            version,
 		ID:                 fmt.Sprintf("%d-%d", term, index),

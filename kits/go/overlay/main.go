@@ -34,11 +34,15 @@ func run() (string, error) {
 	if len(os.Args) > 1 {
 		return "", errors.New("usage: go test -overlay $(go run quorate/overlay)")
 	}
-	output, err := exec.Command("go", "env", "GOVERSION", "GOROOT").Output()
+	output, err := exec.Command("go", "env", "GOVERSION", "GOROOT", "GOMODCACHE").Output()
 	if err != nil {
 		return "", fmt.Errorf("go env: %w", err)
 	}
-	version, root, _ := strings.Cut(strings.TrimSpace(string(output)), "\n")
+	version, paths, _ := strings.Cut(strings.TrimSpace(string(output)), "\n")
+	root, modules, _ := strings.Cut(paths, "\n")
+	if err := checkRoot(root, modules); err != nil {
+		return "", err
+	}
 	texts, err := patch(version, root)
 	if err != nil {
 		return "", err
@@ -49,6 +53,15 @@ func run() (string, error) {
 	}
 	name := fmt.Sprintf("overlay-%08x", crc32.ChecksumIEEE(fmt.Append(nil, texts)))
 	return write(filepath.Join(cache, "quorate", name), texts)
+}
+
+// checkRoot refuses a toolchain that GOTOOLCHAIN has put among the modules, where Go allows no overlay.
+func checkRoot(root, modules string) error {
+	if modules == "" || !strings.HasPrefix(root, modules+string(filepath.Separator)) {
+		return nil
+	}
+	return fmt.Errorf("Go allows no overlay for a toolchain in its module cache; copy it elsewhere, and run that copy:\n"+
+		"  cp -R %q ~/go-toolchain && chmod -R u+w ~/go-toolchain && export PATH=~/go-toolchain/bin:$PATH", root)
 }
 
 // patch returns the new texts by the paths of the originals.

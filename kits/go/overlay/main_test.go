@@ -46,3 +46,12 @@ func TestUnknownSourcesAreRefused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAToolchainAmongTheModulesIsRefusedWithTheCure(t *testing.T) {
+	if err := checkRoot("/go/mod/toolchain", "/go/mod"); err == nil || !strings.Contains(err.Error(), "cp -R") {
+		t.Error(err)
+	}
+	if err := checkRoot("/go/modern", "/go/mod"); err != nil {
+		t.Error(err)
+	}
+}

@@ -8,16 +8,13 @@ from typing import Any
 
 from ._life import Json, Life, tolerated
 from ._loop import Loop, Task, where
+from ._node import TIMEOUTS
 from ._options import Options
 from ._sandbox import Refusal
 from ._server import overrides
 
 # Any other exception of a task may be a result for which somebody asks later, such as a failed call.
 BUGS = (AssertionError, ArithmeticError, AttributeError, LookupError, NameError, RecursionError, TypeError)
-
-# They are one class only from Python 3.11 on.
-TIMEOUTS = tuple(dict.fromkeys([TimeoutError, asyncio.TimeoutError]))
-NoReply = type("NoReply", TIMEOUTS, {})
 
 # Tasks that have survived their server. The collector would wake them up.
 leaked: list[Task] = []
@@ -30,8 +27,8 @@ class AsyncLife(Life):
 
     def take(self, request: Json) -> None:
         with self.running():
-            if request["do"] == "timeout":
-                return self.run_clock()
+            if request["do"] in ("timeout", "wait"):
+                return self.run_clock(request)
             task = self.loop.create_task(self.guarded(self.method(request)))
             self.wake()
         if request["do"] in ("start", "restart") and not task.done():
@@ -66,13 +63,10 @@ class AsyncLife(Life):
         self.node.send(request["from"], reply, reply=request["call"])
 
     def end_call(self, request: Json) -> None:
-        reply = self.node.open_calls.pop(request.get("reply") or request["call"], None)
-        if reply is None or reply.done():  # The server has given the call up.
-            return
-        if "reply" in request:
+        if "reply" not in request:
+            self.node.fail_call(request["call"], request["peer"])
+        elif reply := self.node.end_call(request["reply"]):
             reply.set_result(self.message(request))
-        else:
-            reply.set_exception(NoReply(f"no reply from {request['peer']}"))
 
     def next_deadline(self) -> float:
         return self.loop.next_deadline()

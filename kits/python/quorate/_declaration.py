@@ -32,6 +32,8 @@ def declaration(server: type[BaseServer], options: Options) -> dict[str, Any]:
         "reconnects": overrides(server, "reconnect"),
         "calls": is_async and overrides(server, "handle"),
         "threads": is_async,
+        "virtual_time": is_async or "poll_interval" in options,
+        "recovers_with": options.get("recovers_with"),
         "key_order": True,
         "copies": not is_async,
     }

@@ -16,6 +16,8 @@ from ._shown import fields_of, shown
 Json = dict[str, Any]
 # Virtual seconds for which a timeout waits until the server does something.
 PATIENCE = 60
+# Between ticks, a clock gets ahead of the others by this part of a tick at most.
+MOMENTS_IN_TICK = 10
 # Processor time of a timeout. After 10 s, Quorate would say that the server hangs.
 MOST_SECONDS = 3
 KNOWN_NAMES = ["current_term", "term", "commit_index", "commit", "applied"]
@@ -79,23 +81,41 @@ class Life(abc.ABC):
         except Exception as error:
             raise Refusal(f"a message cannot be built again: {describe(error)}") from error
 
-    def run_clock(self) -> None:
+    def run_clock(self, request: Json) -> None:
         """Lets a tick pass, or else as much time as the server needs to send or to show something new."""
-        sandbox = self.node.sandbox
-        tick = self.options.get("tick")
-        end = self.last_tick = self.last_tick + tick if tick else sandbox.now + PATIENCE
-        before = None if tick else self.show("state")
-        began = time.process_time()
+        sandbox, began = self.node.sandbox, time.process_time()
+        is_tick = request["do"] == "timeout" and "tick" in self.options
+        start, before = sandbox.now, None if is_tick else self.show("state")
+        earliest, end = start + request.get("at_least", 0) / 1000, self.end_of(request)
+        times: list[float] = []  # Of the items in `sent`.
         while self.next_deadline() <= end:
             if time.process_time() - began > MOST_SECONDS:
                 raise Refusal("the server wakes up too often without doing anything; give it longer intervals")
             sandbox.now = max(sandbox.now, self.next_deadline())
             sandbox.readings = 0
             self.wake()
-            if not tick and (self.node.sent or self.show("state") != before):
-                return
-        sandbox.now = max(sandbox.now, end)
-        self.wake()
+            new = self.node.sent[len(times) :]
+            times += [sandbox.now] * len(new)
+            if is_tick:
+                continue
+            if new and sandbox.now >= earliest or any("sync" in item for item in new) or self.show("state") != before:
+                break
+            end = min(end, earliest) if times else end
+        else:
+            sandbox.now = max(sandbox.now, end)
+            self.wake()
+        if earliest > start and not self.options.get("ordered") and self.node.lose_repetitions(times):
+            self.wake()
+        self.node.waited = sandbox.now - start
+
+    def end_of(self, request: Json) -> float:
+        """Returns the time beyond which a request may not move the clock."""
+        now, tick = self.node.sandbox.now, self.options.get("tick")
+        if tick and request["do"] == "timeout":
+            self.last_tick += tick
+            return self.last_tick
+        end: float = now + request.get("at_most", PATIENCE * 1000) / 1000
+        return min(end, self.last_tick + tick / MOMENTS_IN_TICK) if tick else end
 
     def show(self, method: str, convert: Callable[[Any], Any] = shown) -> Any:
         """Calls a method that only looks at the server, so that its failure is no violation."""
@@ -121,6 +141,8 @@ class Life(abc.ABC):
             answer["timers"] = ["Heartbeat" if leads else "Election"]
         if started := {name: span for name, span in self.node.started_timers.items() if name in answer["timers"]}:
             answer["started_timers"] = started
+        if self.node.waited:
+            answer["waited"] = round(self.node.waited * 1000, 3)
         if invariants := self.show("invariants", claims):
             answer["invariants"] = invariants
         return answer
@@ -128,8 +150,8 @@ class Life(abc.ABC):
 
 class PlainLife(Life):
     def take(self, request: Json) -> None:
-        if request["do"] == "timeout" and self.has_clock():
-            return self.run_clock()
+        if request["do"] in ("timeout", "wait") and self.has_clock():
+            return self.run_clock(request)
         is_timeout = request["do"] == "timeout"
         method = self.show("timers", dict).get(request["timer"]) if is_timeout else self.method(request)
         if not callable(method):

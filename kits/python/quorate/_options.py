@@ -21,6 +21,8 @@ class Options(TypedDict, total=False):
     """Whether a term may have several leaders."""
     at_most_once: bool
     """Whether a command that is applied twice is a violation, and not only a remark."""
+    recovers_with: Literal["majority", "all"]
+    """Which servers have to be up for progress. By default, a majority if they show the fields of Raft."""
     events: Mapping[str, int]
     """Methods that can be called at any moment, each with its bound: `{"snapshot": 1}`."""
     invariants: Mapping[str, Callable[[States], object]]

@@ -36,14 +36,17 @@ def cleaning_up_at_sigterm() -> Iterator[None]:
 
 
 def run_to_end(
-    command: Sequence[str], environment: Mapping[str, str], directory: Path | None = None
+    command: Sequence[str],
+    environment: Mapping[str, str] | None = None,
+    directory: Path | None = None,
+    source: int = subprocess.DEVNULL,
 ) -> tuple[int, str]:
     """Returns the exit code and all output. At Ctrl-C, `subprocess.run` would kill only the program."""
     with subprocess.Popen(
         command,
         cwd=directory,
         env=environment,
-        stdin=subprocess.DEVNULL,
+        stdin=source,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         encoding="utf-8",

@@ -29,7 +29,7 @@ RUNS = 300
 ANSWERS = 3
 OUTCOMES = "QUORATE_EARLIER_CALLS"
 REACHED = "reached"
-NONDETERMINISM = """
+NONDETERMINISM = """\
 In Python, the usual causes are a variable of a module or a class, which all servers share; a set of objects that are
 hashed by their address; `id`; a clock in C; and a generator of random numbers that was made before `start`."""
 
@@ -63,7 +63,7 @@ def check(
     `skip` switches invariants off. `args` go to `quorate check`, such as `["--time-limit", "30s"]`.
     """
     words = ["--set=servers=3", *pinned_bounds(server, options)] if exactly else []
-    return run("check", server, options, [*words, *skipping(skip), *args])
+    return run("check", server, options, [*words, *skipping(skip), "--then", *args])
 
 
 def simulate(
@@ -75,10 +75,8 @@ def simulate(
     **options: Unpack[Options],
 ) -> str:
     """Like `check`, but only tries random runs, which are the same each time."""
-    words = pinned_bounds(server, options)
-    if not {"--runs", "--run", "--time-limit"} & by_option([*args, *words_of_environment()]).keys():
-        words.append(f"--runs={runs}")
-    return run("simulate", server, options, [*words, *skipping(skip), *args])
+    words = [f"--runs={runs}", *pinned_bounds(server, options), *skipping(skip)]
+    return run("simulate", server, options, [*words, "--then", *args])
 
 
 def serve(server: type[Server | AsyncServer], **options: Unpack[Options]) -> None:
@@ -98,7 +96,6 @@ def run(verb: str, server: type[BaseServer], options: Options, words: list[str])
     if not caller:
         raise SetupError("Quorate has to start this code again, so put it into a test or a script")
     folder = caller.folder()
-    chosen = by_option([*words, *words_of_environment()]).values()
     if OUTCOMES in os.environ:
         earlier = json.loads(Path(os.environ[OUTCOMES]).read_text())
         if len(caller.outcomes) == len(earlier):
@@ -110,10 +107,9 @@ def run(verb: str, server: type[BaseServer], options: Options, words: list[str])
         code, report = earlier[len(caller.outcomes)]
     elif (saved := caller.directory / os.environ.get("QUORATE_REPLAY", "")).name == folder.name:
         _serving.replay(server, options, saved / "requests.jsonl")
-        skips = [word for option in chosen if option[0] == "--skip" for word in option]
-        code, report = run_program(caller, saved, ["replay", str(saved / "counterexample.json"), *skips])
+        code, report = run_program(caller, saved, ["replay", str(saved / "counterexample.json"), *words])
     else:
-        code, report = run_program(caller, folder, [verb, *(word for option in chosen for word in option)])
+        code, report = run_program(caller, folder, [verb, *words])
     caller.outcomes.append((code, report))
     return conclude(code, report)
 
@@ -131,16 +127,12 @@ def run_program(caller: _caller.Caller, folder: Path, words: list[str]) -> tuple
         outcomes = Path(scratch, "outcomes.json")
         outcomes.write_text(json.dumps(caller.outcomes))
         own = {OUTCOMES: str(outcomes), "TMPDIR": scratch, "PYTHONHASHSEED": "0", "PYTHONBREAKPOINT": "0"}
-        command = [program(), *words, "--kit", str(folder), "--", *caller.command]
+        line = f"QUORATE_REPLAY={shlex.quote(str(folder))} PYTHONHASHSEED=0 {shlex.join(caller.debugger)}"
+        kit = [f"--kit={folder}", f"--kit-debugger={line}", f"--kit-nondeterminism={NONDETERMINISM}"]
+        command = [program(), *words, *kit, "--", *caller.command]
         code, report = run_to_end(command, os.environ | caller.environment | own, caller.directory)
         is_reached = outcomes.with_name(REACHED).exists()
-    cause = take_cause(folder)
-    if code in (1, 3) and (folder / "requests.jsonl").exists():
-        line = f"QUORATE_REPLAY={shlex.quote(str(folder))} PYTHONHASHSEED=0 {shlex.join(caller.debugger)}"
-        report += f"\nTo replay these steps under a debugger:\n  {line}"
-    elif cause in ("not-deterministic", "sporadic-failure"):
-        report += NONDETERMINISM
-    elif cause == "no-start" and not is_reached:
+    if take_cause(folder) == "no-start" and not is_reached:
         report += "\nQuorate starts the test again, which has to keep its name, and reach this call in its main thread."
     return code, report
 
@@ -170,18 +162,3 @@ def pinned_bounds(server: type[BaseServer], options: Options) -> list[str]:
 
 def skipping(invariants: Sequence[str]) -> list[str]:
     return [f"--skip={name}" for name in ([invariants] if isinstance(invariants, str) else invariants)]
-
-
-def words_of_environment() -> list[str]:
-    return shlex.split(os.environ.get("QUORATE_OPTIONS", ""))
-
-
-def by_option(words: list[str]) -> dict[str, list[str]]:
-    """Groups each option with its value. A later one replaces an earlier one that is about the same thing."""
-    groups: list[list[str]] = []
-    for word in words:
-        if word.startswith("--") or not groups:
-            groups.append(word.split("=", 1))
-        else:
-            groups[-1].append(word)
-    return {" ".join(one[: 2 if one[0] in ("--set", "--skip") else 1]).partition("=")[0]: one for one in groups}

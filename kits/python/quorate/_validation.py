@@ -5,7 +5,6 @@ import ctypes
 import json
 import os
 import socket
-import subprocess
 import sys
 import tempfile
 import threading
@@ -16,6 +15,7 @@ from typing import Any
 from . import _caller
 from ._history import UNKNOWN, Operation
 from ._model import Answerer, Numbered
+from ._process import cleaning_up_at_sigterm, run_to_end
 from ._runner import SetupError, conclude, program
 
 __tracebackhide__ = True
@@ -39,8 +39,9 @@ def validate(history: Iterable[Operation] | str | os.PathLike[str], model: Any, 
     caller = _caller.find()
     words = [*args, *(["--kit", str(caller.folder())] if caller else [])]
     if isinstance(history, str | os.PathLike):
-        return conclude(*run_program([os.fspath(history), *words], Answerer(model)))
-    with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
+        with cleaning_up_at_sigterm():
+            return conclude(*run_program([os.fspath(history), *words], Answerer(model)))
+    with cleaning_up_at_sigterm(), tempfile.TemporaryDirectory(prefix="quorate-") as folder:
         calls = Numbered()
         path = Path(folder, "history")
         path.write_text("".join(line_of(operation, calls) for operation in list(history)))
@@ -82,9 +83,9 @@ def run_program(words: list[str], answerer: Answerer) -> tuple[int, str]:
     thread = threading.Thread(target=serve, name="quorate-model", daemon=True)
     thread.start()
     with theirs:
-        result = subprocess.run(command, stdin=theirs.fileno(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        result = run_to_end(command, source=theirs.fileno())
     thread.join(0.1)
     if thread.is_alive() and hasattr(ctypes, "pythonapi"):
         # An endless loop would slow all later tests.
         ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread.ident or 0), ctypes.py_object(SystemExit))
-    return result.returncode, result.stdout.decode(errors="replace")
+    return result

@@ -28,6 +28,8 @@ pub(crate) struct Request {
     pub reply: Option<u64>,
     pub event: String,
     pub lost_syncs: usize,
+    pub at_least: f64,
+    pub at_most: Option<f64>,
     pub repeated: bool,
     pub states: States,
 }
@@ -43,6 +45,7 @@ pub(crate) struct Answer {
     pub timer: &'static str,
     /// The duration of the timer, if this step has started it.
     pub started: Option<Duration>,
+    pub waited: Duration,
     pub state: Json,
     pub remark: Option<&'static str>,
     pub retire: bool,
@@ -54,6 +57,9 @@ impl fmt::Display for Answer {
         write!(out, r#"{{"state":{},"timers":["{}"]"#, self.state, self.timer)?;
         if let Some(duration) = self.started {
             write!(out, r#","started_timers":{{"{}":{}}}"#, self.timer, duration.as_millis())?;
+        }
+        if !self.waited.is_zero() {
+            write!(out, r#","waited":{}"#, self.waited.as_millis())?;
         }
         if let Some(remark) = self.remark {
             write!(out, r#","remark":{}"#, encode(remark))?;
@@ -82,6 +88,15 @@ impl Effect {
             Self::Message { to, .. } | Self::Call { to, .. } | Self::Reply { to, .. } => Some(to),
             Self::Sync { .. } => None,
         }
+    }
+
+    /// Returns the receiver and the text without numbers, for a message that a server may repeat by itself.
+    pub fn form(&self) -> Option<(String, String)> {
+        let (Self::Message { to, message } | Self::Call { to, message, .. }) = self else {
+            return None;
+        };
+        let text = message.get().replace(|letter: char| letter.is_ascii_digit(), "");
+        (to != "client").then(|| (to.clone(), text))
     }
 }
 

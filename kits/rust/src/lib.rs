@@ -64,8 +64,8 @@
 //! # Time
 //!
 //! Each life of a server, from a start to a crash, has its own runtime with one thread and a paused clock. A step
-//! gives it one event, and ends when all tasks wait. Only a timeout moves the clock: until the server sends, writes or
-//! shows something else. So the clocks of two servers are unrelated, and reads under a lease need [`Options::tick`].
+//! gives it one event, and ends when all tasks wait. The clock moves in a timeout, to the next election or heartbeat,
+//! and to end a short sleep. So the clocks of two servers are unrelated, and reads under a lease need [`Options::tick`].
 //!
 //! # What your code must avoid
 //!

@@ -1,5 +1,6 @@
 //! One life of a server, from a start to a crash: turns events into tasks, and their effects into answers.
 
+use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,10 +18,15 @@ use crate::{Node, Options, Server};
 const START_WAITS: &str = "the function that starts a server does not return. It must not wait for other servers, \
     nor sleep under `Options::tick`: move that part into `tokio::spawn`";
 
+/// Between ticks, a clock gets ahead of the others by this part of a tick at most.
+const MOMENTS_IN_TICK: u32 = 10;
+
 pub(crate) struct Life<S> {
     pub node: Node,
     server: Arc<S>,
     clock: Clock,
+    /// How far the clock is beyond the last tick.
+    ahead: Cell<Duration>,
     runtime: Runtime,
 }
 
@@ -43,7 +49,9 @@ impl<S: Server> Life<S> {
         });
         match started.and_then(|server| server.ok_or_else(|| Failure::Adapter(START_WAITS.into())))
         {
-            Ok(server) => Ok(Self { node, server: Arc::new(server), clock, runtime }),
+            Ok(server) => {
+                Ok(Self { node, server: Arc::new(server), clock, ahead: Cell::default(), runtime })
+            }
             Err(failure) => {
                 let _ = failure::in_server(|| runtime.shutdown_background());
                 Err(failure)
@@ -54,9 +62,15 @@ impl<S: Server> Life<S> {
     pub fn step(&self, request: Request, options: &Options) -> Result<Answer, Failure> {
         let starts_timer = matches!(request.action.as_str(), "start" | "restart");
         self.node.world().has_turn = true;
-        let state = failure::in_server(|| self.runtime.block_on(self.execute(request, options)));
+        let result = failure::in_server(|| {
+            self.runtime.block_on(async {
+                let began = Instant::now();
+                (self.execute(request, options).await, began.elapsed())
+            })
+        });
         self.node.world().has_turn = false;
-        let state = state??;
+        let (state, waited) = result?;
+        let state = state?;
         let timer = match options.tick {
             Some(_) => "Tick",
             None if shows_leader(&state) => "Heartbeat",
@@ -68,6 +82,7 @@ impl<S: Server> Life<S> {
             timer,
             state,
             started,
+            waited,
             remark: None,
             retire: false,
         })
@@ -89,9 +104,10 @@ impl<S: Server> Life<S> {
         match request.action.as_str() {
             "start" | "restart" => {}
             "timeout" => match options.tick {
-                Some(tick) => tokio::time::sleep(tick).await,
+                Some(tick) => tokio::time::sleep(tick.saturating_sub(self.ahead.take())).await,
                 None => return self.wait_for_change(options.patience).await,
             },
+            "wait" => return self.wait(&request, options).await,
             "deliver" => self.deliver(request)?,
             "call_timeout" => {
                 let call =
@@ -114,6 +130,32 @@ impl<S: Server> Life<S> {
         }
         self.clock.settle().await;
         self.state()
+    }
+
+    async fn wait(&self, request: &Request, options: &Options) -> Result<Json, Failure> {
+        // The timers of tokio have whole milliseconds.
+        let duration = |milliseconds: f64| Duration::from_millis(milliseconds as u64);
+        let mut most = request.at_most.map_or(options.patience, duration).min(options.patience);
+        if let Some(tick) = options.tick {
+            let moment = duration((tick / MOMENTS_IN_TICK).as_secs_f64() * 1e3);
+            most = most.min(moment.saturating_sub(self.ahead.get()));
+        }
+        let (began, before) = (Instant::now(), self.state()?);
+        let least = duration(request.at_least).min(most);
+        let mut state =
+            if most.is_zero() { self.state()? } else { self.wait_for_change(most).await? };
+        let has_written = || self.node.world().effects.iter().any(|one| one.receiver().is_none());
+        while began.elapsed() < least && state.get() == before.get() && !has_written() {
+            let known = self.node.world().effects.len();
+            self.clock.advance(began + least).await;
+            if !options.ordered {
+                self.node.lose_repetitions(known);
+                self.clock.settle().await;
+            }
+            state = self.state()?;
+        }
+        self.ahead.set(self.ahead.get() + began.elapsed());
+        Ok(state)
     }
 
     async fn wait_for_change(&self, limit: Duration) -> Result<Json, Failure> {

@@ -121,6 +121,24 @@ impl Node {
         effects
     }
 
+    /// Loses each message that a later one repeats, among the effects from this index on. Such a call times out.
+    pub(crate) fn lose_repetitions(&self, first_new: usize) {
+        let mut world = self.world();
+        let mut effects = mem::take(&mut world.effects);
+        let new = effects.split_off(first_new);
+        let forms: Vec<_> = new.iter().filter_map(Effect::form).collect();
+        for effect in effects {
+            if effect.form().is_none_or(|form| !forms.contains(&form)) {
+                world.effects.push(effect);
+            } else if let Effect::Call { to, call, .. } = effect {
+                world
+                    .open_calls
+                    .retain(|(peer, open), _| (&self.names()[*peer], *open) != (&to, call));
+            }
+        }
+        world.effects.extend(new);
+    }
+
     pub(crate) fn has_clones(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }

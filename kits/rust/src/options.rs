@@ -6,7 +6,6 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use crate::failure::{self, Failure};
-use crate::program::overlay;
 
 pub(crate) const PAUSE: &str = "pause";
 
@@ -26,7 +25,8 @@ pub struct Options {
     pub(crate) step_limit: Duration,
     bounds: BTreeMap<String, u64>,
     events: Vec<String>,
-    ordered: bool,
+    pub(crate) ordered: bool,
+    recovers_with: Option<&'static str>,
     several_leaders: bool,
     at_most_once: bool,
     invariants: Conditions,
@@ -52,6 +52,7 @@ impl Options {
             bounds: BTreeMap::new(),
             events: Vec::new(),
             ordered: false,
+            recovers_with: None,
             several_leaders: false,
             at_most_once: false,
             invariants: Conditions::new(),
@@ -94,6 +95,12 @@ impl Options {
     /// Makes a command that is applied twice a violation, and not only a remark.
     pub fn at_most_once(self) -> Self {
         Self { at_most_once: true, ..self }
+    }
+
+    /// Says whether a majority is enough for progress, or all servers have to be up. By default, it is enough if they
+    /// show the fields of Raft.
+    pub fn recovers_with_majority(self, is_enough: bool) -> Self {
+        Self { recovers_with: Some(if is_enough { "majority" } else { "all" }), ..self }
     }
 
     /// Checks that commands and [reads](crate::Server::read) are linearizable, where command N writes N to a register.
@@ -168,8 +175,8 @@ impl Options {
 
     /// Adds arguments of `quorate simulate`, such as `["--seed", "7"]`. They replace earlier ones of their kind.
     pub fn arguments(mut self, arguments: impl IntoIterator<Item = impl Into<String>>) -> Self {
-        let arguments: Vec<String> = arguments.into_iter().map(Into::into).collect();
-        self.arguments = overlay(&self.arguments, &arguments);
+        self.arguments.push("--then".into());
+        self.arguments.extend(arguments.into_iter().map(Into::into));
         self
     }
 
@@ -187,6 +194,8 @@ impl Options {
         }
         let mut answer = json!({
             "threads": true,
+            "virtual_time": true,
+            "recovers_with": self.recovers_with,
             "calls": true,
             "bounds": bounds,
             "events": events,

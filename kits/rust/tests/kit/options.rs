@@ -208,3 +208,23 @@ fn random_numbers_differ_between_servers() {
         no_crashes().invariant("differ", |states| states["S1"]["id"] != states["S2"]["id"]);
     probe::run(options, async |node| node.disk().set("id", &node.random()));
 }
+
+#[test]
+fn short_sleeps_and_fast_timers_use_up_no_timeouts() {
+    let one_timeout = never("answered", json!(true)).bound("elections", 1).bound("heartbeats", 1);
+    assert_reached(one_timeout, async |node| {
+        let (pinging, peer) = (node.clone(), 1 - node.index());
+        tokio::spawn(async move {
+            loop {
+                sleep(SECOND / 100).await;
+                pinging.send(peer, &1);
+            }
+        });
+        sleep(SECOND).await;
+        node.disk().set("awake", &true);
+        if node.call::<u64>(peer, &2).await.is_ok() {
+            sleep(SECOND / 500).await;
+            node.disk().set("answered", &true);
+        }
+    });
+}

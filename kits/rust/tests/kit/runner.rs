@@ -54,7 +54,7 @@ fn environment_replaces_options() {
 fn bad_variables_are_named() {
     for (variable, value, message) in [
         ("QUORATE_PROGRAM", "./missing", "docs/your-code.md says how to install it"),
-        ("QUORATE_OPTIONS", "'", "QUORATE_OPTIONS: missing closing quote"),
+        ("QUORATE_OPTIONS", "'", "QUORATE_OPTIONS ends within quotes"),
         ("QUORATE_REPLAY", "missing", "cannot read requests.jsonl"),
         ("QUORATE_ADAPTER", "yes", "must be a number"),
     ] {
