@@ -47,6 +47,7 @@ def etcd(library: Library) -> list[str]:
     if not (DEBIAN_GO / package).exists():
         sys.exit(f"{DEBIAN_GO / package} is missing: install Debian's package golang-etcd-server-dev, version 3.4")
     edit_copy(library, DEBIAN_GO / package, BUILT / "go" / package, GO)
+    (BUILT / "go" / package / "tracker" / GO.file).write_text(GO.appended.replace("package raft", "package tracker"))
     sources = sorted(TRACK_RECORD.glob("etcd/*.go"))
     run("go", "build", "-o", BUILT / "etcd", *sources, GO111MODULE="off", GOPATH=f"{BUILT / 'go'}:{DEBIAN_GO}")
     return [str(BUILT / "etcd")]

@@ -6,6 +6,9 @@ the condition that PLANTED_BUG names this bug. A `repair` is an edit that always
 
 A bug in the code around the library has no edits, but a `mistake`: the further argument by which the adapter plants it.
 Bugs with a `group` are counted apart, so that the figure of the others stays comparable.
+
+The groups `put back` and `set aside` have real bugs from the history of their library, which the commit `repaired_by`
+has repaired there. Nothing was tuned on those that are set aside.
 """
 
 import sys
@@ -31,6 +34,7 @@ class Bug(NamedTuple):
     arguments: str = ""
     mistake: str = ""
     group: str = ""
+    repaired_by: str = ""
 
 
 class Library(NamedTuple):

@@ -107,11 +107,11 @@ def measure(cases: list[Case], seeds: int) -> bool:
 def measure_bug(case: Case, seeds: int) -> float:
     """Prints a row with the most frequent property, and returns the median of the requests."""
     reports = [simulate(case.planted(), f"--seed={seed}", f"--runs={RUNS}") for seed in range(seeds)]
-    found = [report for report in reports if report["verdict"] == "violated"]
+    found = [report for report in reports if report.get("finding")]
     # Older versions of Quorate count only steps.
     requests = [float(report.get("requests", report["steps"])) for report in found]
     median = statistics.median(requests + [math.inf] * (seeds - len(found)))
-    violated = statistics.mode(report["counterexample"]["property"] for report in found) if found else ""
+    violated = statistics.mode(report["finding"]["property"] or "a suspicion" for report in found) if found else ""
     cost = "∞" if math.isinf(median) else f"{median:,.0f}"
     print_row(case.library, f"`{case.bug.name}`", case.bug.kind, violated, cost)
     return median

@@ -2,6 +2,7 @@
 //
 //	GO111MODULE=off GOPATH=/usr/share/gocode go build -o etcd-adapter ./examples/track_record/etcd
 //	quorate check -- ./etcd-adapter [-events | -any-member] [-reads] [-one-entry] [-must-sync] [-forget-vote]
+//	quorate simulate -- ./etcd-adapter [-learners | -joint] [-window N]
 //	quorate simulate -- ./etcd-adapter [-syncs] [-leases [-lease-based]]
 //
 // The two events together have millions of states. `--set snapshot=0` or `--set membership=0` checks one of them.
@@ -26,6 +27,7 @@ var events = flag.Bool("events", false, "take snapshots, and remove or add the l
 var anyMember = flag.Bool("any-member", false, "take snapshots, and remove or add any server, also with crashes")
 var reads = flag.Bool("reads", false, "serve a register, with reads by ReadIndex")
 var oneEntry = flag.Bool("one-entry", false, "send at most one entry in a message")
+var window = flag.Int("window", 256, "the most messages with entries that are in flight to a follower")
 var mustSync = flag.Bool("must-sync", false, "sync only if the library asks for it; a crash loses later writes")
 var forgetVote = flag.Bool("forget-vote", false, "a planted mistake: do not write the vote to the disk")
 
@@ -71,6 +73,7 @@ type server struct {
 
 func main() {
 	flag.Parse()
+	*anyMember = *anyMember || *learners || *joint
 	if (*syncs || *leases) && (*events || *anyMember || *mustSync || *forgetVote) {
 		log.Fatal("-syncs and -leases do not work with -events, -any-member, -must-sync or -forget-vote")
 	}
@@ -152,7 +155,7 @@ func start(id uint64, disk *raft.MemoryStorage) *server {
 	}
 	config := raft.Config{
 		ID: id, Storage: disk, ElectionTick: 10, HeartbeatTick: 1,
-		MaxSizePerMsg: size, MaxInflightMsgs: 256, DisableProposalForwarding: true,
+		MaxSizePerMsg: size, MaxInflightMsgs: *window, DisableProposalForwarding: true,
 	}
 	if *leases {
 		config.ElectionTick, config.CheckQuorum, config.ReadOnlyOption = electionTicks, true, raft.ReadOnlyLeaseBased
@@ -173,10 +176,8 @@ func (s *server) step(q question) {
 		s.node.Campaign()
 	case q.Timer == "Heartbeat":
 		// A leader waits for ever for a lost snapshot, unless it hears that the transfer is over.
-		if *anyMember {
-			for _, id := range s.conf.Voters {
-				s.node.ReportSnapshot(id, raft.SnapshotFinish)
-			}
+		for _, name := range names {
+			s.node.ReportSnapshot(ids[name], raft.SnapshotFinish)
 		}
 		s.node.Tick()
 	case q.Message["ClientRead"] != nil:
@@ -202,21 +203,6 @@ func (s *server) step(q question) {
 	}
 }
 
-// changeAnyMember removes or adds another server. The length of the log picks it, so that runs differ.
-func (s *server) changeAnyMember() {
-	if len(names) == 1 {
-		return
-	}
-	last, _ := s.disk.LastIndex()
-	count := uint64(len(names))
-	id := (s.node.BasicStatus().ID+last%(count-1))%count + 1
-	change := pb.ConfChange{Type: pb.ConfChangeAddNode, NodeID: id}
-	if contains(s.conf.Voters, id) {
-		change.Type = pb.ConfChangeRemoveNode
-	}
-	s.node.ProposeConfChange(change)
-}
-
 // handleReady is the loop that the library prescribes: write, send, apply.
 func (s *server) handleReady() (sent []object) {
 	s.beforeSyncs = nil
@@ -229,14 +215,8 @@ func (s *server) handleReady() (sent []object) {
 		}
 		s.clients.Reads = append(s.clients.Reads, ready.ReadStates...)
 		for _, entry := range ready.CommittedEntries {
-			if entry.Type == pb.EntryConfChange {
-				var change pb.ConfChange
-				must(change.Unmarshal(entry.Data))
-				s.conf = *s.node.ApplyConfChange(change)
-				// A server refuses a snapshot that was taken while it was no member.
-				if first, _ := s.disk.FirstIndex(); first > 2 && change.Type == pb.ConfChangeAddNode {
-					s.compact(entry.Index)
-				}
+			if entry.Type != pb.EntryNormal {
+				s.applyChange(entry)
 			} else if len(entry.Data) > 0 {
 				s.applied = append(s.applied, json.Number(entry.Data))
 			}
@@ -331,10 +311,6 @@ func (s *server) show(sent []object) object {
 	if status.RaftState == raft.StateLeader {
 		timer = "Heartbeat"
 	}
-	var voters []string
-	for _, id := range s.conf.Voters {
-		voters = append(voters, names[id-1])
-	}
 	var entries []object
 	for _, entry := range entriesOf(s.disk) {
 		entries = append(entries, object{"term": entry.Term, "data": string(entry.Data)})
@@ -343,7 +319,7 @@ func (s *server) show(sent []object) object {
 	state := object{
 		"current_term": status.Term, "role": strings.ToLower(strings.TrimPrefix(status.RaftState.String(), "State")),
 		"snapshot_index": first - 1, "log": entries, "commit_index": status.Commit,
-		"vote": status.Vote, "voters": voters, "applied": s.applied,
+		"vote": status.Vote, "voters": s.voters(), "applied": s.applied,
 	}
 	// Status lacks two fields that influence later steps.
 	private := s.private()
