@@ -1,5 +1,6 @@
 //! One fair run without faults: all messages arrive, and the servers take turns at standing for election.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
@@ -85,8 +86,8 @@ pub(super) struct HealedRun<'a> {
 struct Beats {
     count: usize,
     last: Range<usize>,
-    /// Each leader with the servers to which it has written unasked. The others may have been removed.
-    followers: BTreeSet<(usize, usize)>,
+    /// Who has written to whom. A leader counts only if it was not asked, because it also answers removed servers.
+    links: BTreeSet<(usize, usize)>,
     /// For each server, the microseconds on its virtual clock.
     waited: [i64; 9],
 }
@@ -144,8 +145,8 @@ impl<'a> HealedRun<'a> {
             }
             self.finish_syncs(id, false)?;
         }
-        self.lose_at_cut();
         self.in_flight.clear();
+        self.lose_at_cut();
         self.deliver()
     }
 
@@ -177,22 +178,21 @@ impl<'a> HealedRun<'a> {
     }
 
     fn turn(&mut self, candidate: Option<usize>) -> Result<(), End> {
-        let (first, servers) = (self.steps.len(), self.state.locals.len());
+        let first = self.steps.len();
         candidate.into_iter().try_for_each(|server| self.fire(server, Timer::is_election))?;
         // Voters with virtual clocks may sleep before they answer.
         if self.is_thorough() || self.leader().is_none() && self.code().time_scale().is_some() {
             self.settle()?;
         }
         self.beats = Beats::default();
-        let leader = self.leader().map(|node| node.server);
-        let lacks_leader = leader.is_none() && self.code().server.timers.has_leaders;
+        let has_leaders = self.code().server.timers.has_leaders;
+        let lacks_leader = has_leaders && self.leader().is_none();
         // Without roles, the leader shows only in that it takes the command.
-        let tries = if leader.is_some() || lacks_leader { 1 } else { servers };
-        for server in (leader.or(candidate).unwrap_or(0)..).take(tries) {
-            if !self.goals.is_empty()
-                || self.decider().is_some()
-                || self.command(server % servers)?
-            {
+        let takers = self.nodes().filter(|node| node.shown.is_leading() || !has_leaders);
+        let mut takers = Vec::from_iter(takers.cloned());
+        takers.sort_by_key(|node| (Reverse(node.shown.leads()), Some(node.server) < candidate));
+        for node in takers {
+            if !self.goals.is_empty() || self.decider().is_some() || self.command(node.server)? {
                 break;
             }
         }
@@ -228,11 +228,10 @@ impl<'a> HealedRun<'a> {
         };
         let is_member = |node: &Node| top.shown.may_vote(node.server) && !node.timers.is_empty();
         // A removed leader may still write to other removed servers.
+        let leaders = ahead.filter(|node| node.shown.is_leading());
         let follows = |node: &Node| {
             self.code().invariants.recovers_with_majority && is_member(node)
-                || ahead
-                    .clone()
-                    .any(|one| self.beats.followers.contains(&(one.server, node.server)))
+                || leaders.clone().any(|one| self.beats.links.contains(&(one.server, node.server)))
         };
         let behind = self.nodes().find(|node| !self.is_ahead(node) && follows(node));
         let end = behind.map_or(End::Progress, |node| End::Behind(node.server));
@@ -240,8 +239,7 @@ impl<'a> HealedRun<'a> {
     }
 
     fn settle(&mut self) -> Result<(), End> {
-        let followers = std::mem::take(&mut self.beats.followers);
-        self.beats = Beats { followers, ..Beats::default() };
+        self.beats = Beats { links: std::mem::take(&mut self.beats.links), ..Beats::default() };
         self.deliver()?;
         while self.beat()? {}
         Ok(())
@@ -249,7 +247,7 @@ impl<'a> HealedRun<'a> {
 
     /// Gives a server the next command, after the reads that come before it. Returns whether anything shows.
     fn command(&mut self, server: usize) -> Result<bool, End> {
-        while !self.state.aux.is_cut_off(server) {
+        loop {
             let number = self.state.spent.commands.saturating_add(1);
             let node = self.take(Event::Client { actor: server.into(), number })?;
             if let Some(Message::Command(Operation::ClientCommand { .. })) =
@@ -258,7 +256,6 @@ impl<'a> HealedRun<'a> {
                 return Ok(!node.is_silent);
             }
         }
-        Ok(false)
     }
 
     fn timers(&self, server: usize) -> &[Timer] {
@@ -325,11 +322,12 @@ impl<'a> HealedRun<'a> {
         let Some(node) = self.state.state_of(server.into()) else { return true };
         let after = |input| self.system.protocol().server.next(node, &input).map(|to| to.node);
         let hears_leader = self.decider().is_some_and(|leader| {
+            let both_ways = [(leader.server, server), (server, leader.server)];
             leader.shown.term == node.shown.term
-                && self.beats.followers.contains(&(leader.server, server))
+                && both_ways.iter().all(|link| self.beats.links.contains(link))
         });
         match timer {
-            // A follower does not stand against a leader that it hears, but its timer may be a mere tick.
+            // A follower does not stand against a leader that it answers, but its timer may be a mere tick.
             Timer::Wait { .. } => hears_leader,
             Timer::Election(timer) if hears_leader && !self.code().has_clocks() => {
                 after(Input::Timeout(timer.clone()))
@@ -378,10 +376,9 @@ impl<'a> HealedRun<'a> {
         let next = self.system.transition(&self.state, &event).ok_or(End::Undecided)?;
         self.state = next.state;
         let node = self.state.state_of(event.actor()).ok_or(End::Undecided)?.settled().clone();
-        let replicates = node.shown.is_leading() && node.shown.commit_index.is_some() && is_unasked;
+        let counts = node.shown.commit_index.is_some() && (is_unasked || !node.shown.is_leading());
         for sent in next.sent.into_iter().filter(|sent| sent.arrives.is_none()) {
-            let link = (node.server, sent.envelope.to.into());
-            self.beats.followers.extend(replicates.then_some(link));
+            self.beats.links.extend(counts.then_some((node.server, sent.envelope.to.into())));
             self.in_flight.extend((!self.code().bounds.is_ordered()).then_some(sent.envelope));
         }
         self.lose_at_cut();
@@ -446,8 +443,8 @@ impl<'a> HealedRun<'a> {
     fn beat(&mut self) -> Result<bool, End> {
         let (first, is_thorough) = (self.steps.len(), self.is_thorough());
         let has_ticks = self.code().has_clocks();
-        let leader = self.leader().map(|node| node.server).filter(|_| !has_ticks);
-        let now = leader.map_or(i64::MAX, |leader| self.beats.waited[leader]);
+        let leader = self.leader().filter(|_| !has_ticks);
+        let now = leader.map_or(i64::MAX, |leader| self.beats.waited[leader.server]);
         for node in Vec::from_iter(self.nodes().cloned()) {
             let (leads, lags) = (node.shown.is_leading(), self.beats.waited[node.server] <= now);
             self.fire(node.server, |timer| match timer {

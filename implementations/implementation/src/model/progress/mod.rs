@@ -50,13 +50,15 @@ impl RealCode {
         Some(healing)
     }
 
-    /// Returns the servers to cut off, as bits. The term chooses them, or none, so that shrinking seldom changes them.
+    /// Returns the servers to cut off, as bits: from the leader on, from the next server on, or none. The term chooses,
+    /// so that shrinking seldom changes them.
     fn minority(&self, state: &State) -> u16 {
         let (servers, count) = (self.servers(), self.servers().count);
-        let term = state.running().filter_map(|(_, node)| node.shown.term).max();
-        let first = (term.unwrap_or(state.aux.progress) % (2 * count as u64)) as usize;
+        let top = state.running().max_by_key(|(_, node)| (node.shown.leads(), node.shown.term));
+        let term = top.and_then(|(_, node)| node.shown.term).unwrap_or(state.aux.progress);
+        let first = top.map_or(0, |(id, _)| id.into()) + usize::from(term % 4 == 1);
         let size = match servers.declaration.limits_down {
-            _ if first >= count || !self.invariants.recovers_with_majority => 0,
+            _ if term % 4 == 3 || !self.invariants.recovers_with_majority => 0,
             true => ((count - 1) / 2).min(self.bounds.get(DOWN).into()),
             false => (count - 1) / 2,
         };
@@ -168,8 +170,7 @@ fn has_majority(state: &State) -> bool {
 
 /// Returns the highest progress of any server, even if a restart has made it forget some.
 fn highest_progress(state: &State) -> u64 {
-    let present = state.running().filter_map(|(_, node)| node.shown.progress());
-    present.max().unwrap_or(0).max(state.aux.progress)
+    state.running().filter_map(|(_, node)| node.shown.progress()).fold(state.aux.progress, u64::max)
 }
 
 /// Returns how far new servers get without any fault, or some progress beyond `wanted`. A run that fails counts for nothing.
