@@ -26,6 +26,7 @@ const OPTIONS: &[(&[&str], &str, &str)] = &[
         "example",
         "all invariants are checked; `--example PROPERTY` shows the path for one property",
     ),
+    (&["scenario", "lesson"], "scope", "`explore PROTOCOL --scenario NAME` shows a scenario"),
     (&["workers", "jobs"], "threads", "did you mean `--threads`?"),
     (&["duration"], "seconds", "did you mean `--seconds`?"),
     (&["timeout", "duration"], "time-limit", "did you mean `--time-limit`?"),
@@ -39,6 +40,13 @@ const OPTIONS: &[(&[&str], &str, &str)] = &[
     (&["isolation", "consistency", "consistency-models"], "level", "did you mean `--level`?"),
 ];
 
+/// Guessed verbs, and the one that does what they say.
+const VERBS: [(&[&str], &str); 3] = [
+    (&["play", "serve", "ui", "view", "show"], "explore"),
+    (&["verify", "test", "run"], "check"),
+    (&["fuzz"], "simulate"),
+];
+
 /// Returns a better hint than clap's for an unknown word. clap suggests any option with a few equal letters.
 pub(crate) fn hint(context: &Context, error: &clap::Error) -> Option<String> {
     let words = context.command.iter().skip(1).take_while(|word| *word != "--");
@@ -46,6 +54,10 @@ pub(crate) fn hint(context: &Context, error: &clap::Error) -> Option<String> {
     let protocol = words.iter().find_map(|word| find(context.registry, word).ok());
     let (program, first) = (context.program(), *words.first()?);
     if error.kind() == ErrorKind::InvalidSubcommand {
+        if let Some((_, verb)) = VERBS.iter().find(|(guesses, _)| guesses.contains(&first)) {
+            let name = protocol.map(|protocol| format!(" {}", protocol.name()));
+            return Some(format!("did you mean `{program} {verb}{}`?", name.unwrap_or_default()));
+        }
         let name = protocol?.name();
         return (name == first).then(|| format!("did you mean `{program} check {name}`?"));
     }

@@ -20,6 +20,7 @@ mod parser_with_help_examples;
 mod record;
 mod scale;
 mod shared;
+mod short_help;
 mod simulate;
 
 use std::ffi::OsString;
@@ -212,7 +213,7 @@ pub(crate) struct CompareArgs {
     #[arg(required = true, value_name = "SCOPE")]
     pub(crate) scopes: Vec<String>,
     /// Change one bound of every scope; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
+    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, value_delimiter = ',')]
     pub(crate) set: Vec<(String, String)>,
     #[command(flatten)]
     pub(crate) time: TimeArg,

@@ -7,7 +7,7 @@ use clap::{Args, Command, CommandFactory, FromArgMatches};
 
 #[cfg(feature = "record")]
 use super::record;
-use super::{Cli, EXIT_CODES, ValidateArgs, Verb, front_page};
+use super::{Cli, EXIT_CODES, ValidateArgs, Verb, front_page, short_help};
 use crate::runtime::command_context::{Registry, Systems, program};
 use crate::runtime::missing_features;
 use crate::suite::Suite;
@@ -52,9 +52,13 @@ pub(crate) fn command(
     let mut parser = parser.help_template(template).after_help(ending);
     let shown = parser.get_subcommands().filter(|verb| !verb.is_hide_set());
     let verbs: Vec<String> = shown.map(|verb| verb.get_name().to_owned()).collect();
+    let is_short = super::without_adapter(typed).iter().any(|word| word == "-h");
     for verb in verbs {
-        let about = about(&verb);
-        parser = parser.mut_subcommand(verb, |command| command.after_help(about));
+        let (about, examples) = (about(&verb), examples(&verb, &program, registry, suite));
+        parser = parser.mut_subcommand(verb, |command| match command.after_help(about) {
+            command if is_short => short_help::shortened(command, &examples),
+            command => command,
+        });
     }
     for (is_missing, arguments) in [
         (suite.names().next().is_none(), &["only", "quick"][..]),

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use checker::{Limits, Options};
 use clap::Args;
-use models::registry::Request;
+use models::registry::{Listed, Request};
 
 use super::{Format, parse_bound, parse_size, parse_threads};
 use crate::runtime::memory;
@@ -16,7 +16,7 @@ pub(crate) struct InstanceArgs {
     #[arg(long, value_name = "SCOPE")]
     pub(crate) scope: Option<String>,
     /// Change one bound of the scope; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
+    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, value_delimiter = ',')]
     pub(crate) set: Vec<(String, String)>,
     /// Switch on a seeded bug: a mutant of the protocol that the check should catch
     #[arg(long, value_name = "BUG")]
@@ -26,6 +26,17 @@ pub(crate) struct InstanceArgs {
 impl InstanceArgs {
     pub(crate) fn request(&self) -> Request {
         Request { scope: self.scope.clone(), set: self.set.clone(), bug: self.bug.clone() }
+    }
+
+    /// Like [`InstanceArgs::request`], but `restarts` follows `crashes` if it is not set, and would be more.
+    pub(crate) fn request_for(&self, protocol: &'static dyn Listed) -> Request {
+        let (asked, mut following) = (self.request(), self.request());
+        let Some((_, crashes)) = self.set.iter().find(|(name, _)| name == "crashes") else {
+            return asked;
+        };
+        following.set.push(("restarts".to_owned(), crashes.clone()));
+        let helps = protocol.instance(&asked).is_err() && protocol.instance(&following).is_ok();
+        if helps { following } else { asked }
     }
 }
 

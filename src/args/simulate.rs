@@ -17,7 +17,7 @@ pub(crate) struct SimulateArgs {
     #[arg(required_unless_present = "command", conflicts_with_all = ["command", "skip", "export", "transcript"])]
     pub(crate) protocol: Option<String>,
     /// Pin one bound, which is otherwise drawn at random; can be repeated
-    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound)]
+    #[arg(long, value_name = "BOUND=VALUE", value_parser = parse_bound, value_delimiter = ',')]
     pub(crate) set: Vec<(String, String)>,
     /// Switch on a seeded bug, of which the search knows nothing
     #[arg(long, value_name = "BUG")]

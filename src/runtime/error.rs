@@ -168,14 +168,18 @@ impl From<RequestError> for Failure {
             } if known.split(", ").count() > SHORT_LIST => {
                 Some(format!("`list PROTOCOL --{what}s` shows all"))
             }
+            RequestError::Impossible { reason } if reason.starts_with("unbounded faults") => Some(
+                "`check` without --unbounded-faults searches within bounds, and `simulate` samples many faults"
+                    .to_owned(),
+            ),
             _ => error.hint(),
         };
         Failure { hint, ..Failure::new(kind, error.to_string()) }
     }
 }
 
-const NO_MODEL: &str = "no such model is built in. You can write one in Rust (docs/first-protocol.md), or check an \
-                        implementation without a model: `check -- ./my-adapter`";
+const NO_MODEL: &str = "no such model is built in. You can write one in Python (docs/designs-in-python.md) or Rust \
+                        (docs/first-protocol.md), or check an implementation without a model: `check -- ./my-adapter`";
 
 /// Names the command for a file that was given instead of a protocol.
 fn hint_for_a_file(name: &str) -> Option<String> {
@@ -183,7 +187,7 @@ fn hint_for_a_file(name: &str) -> Option<String> {
     Some(match path.extension().and_then(|extension| extension.to_str()) {
         None if !name.contains('/') && !path.exists() => return None,
         Some("tla" | "cfg" | "rs") => {
-            "models are written in Rust, and compiled into the program (docs/first-protocol.md)"
+            "models are written in Rust (docs/first-protocol.md), or in Python (docs/designs-in-python.md)"
                 .to_owned()
         }
         Some("py") => format!("an adapter stands behind two hyphens: `check -- python3 {name}`"),

@@ -1,5 +1,7 @@
 //! Tests the names and options that newcomers try: each works, or gets the hint that leads to the right command.
 
+use std::path::Path;
+
 use serde_json::Value;
 
 use crate::common;
@@ -40,6 +42,13 @@ fn a_wrong_guess_gets_the_right_hint() {
         ("check history.jsonl", "`validate history.jsonl`"),
         ("check adapter.py", "`check -- python3 adapter.py`"),
         ("check Raft.tla", "written in Rust"),
+        ("check Raft.tla", "in Python"),
+        ("check raft --scenario split-vote", "`explore PROTOCOL --scenario NAME`"),
+        ("check zab --unbounded-faults", "`simulate`"),
+        ("explore raft split-vote --port 0", "`explore raft --scenario split-vote`"),
+        ("play raft", "`quorate explore raft`"),
+        ("serve", "`quorate explore`"),
+        ("verify raft", "`quorate check raft`"),
         ("raft", "`quorate check raft`"),
         ("record etcd --nemesis kill", "`--faults`"),
         ("validate h.edn --model register", "`--object`"),
@@ -67,6 +76,24 @@ fn bounds_answer_to_their_usual_names_and_are_reported_by_their_own() {
     }
     let (_, twice) = report("check raft --set nodes=3 --set servers=5");
     assert_eq!(twice["error"]["message"], "the bound `servers` is set twice");
+}
+
+#[test]
+fn bounds_can_share_an_option_and_restarts_follow_the_crashes() {
+    let bounds = report("check raft --max-depth 1 --set servers=2,crashes=0").1["bounds"].take();
+    assert_eq!(["servers", "crashes", "restarts"].map(|name| &bounds[name]), [2, 0, 0]);
+    assert_eq!(report("check raft --set crashes=0 --set restarts=1").0, 2);
+}
+
+#[test]
+fn a_short_help_fits_one_screen_and_has_an_example() {
+    for verb in ["check", "simulate", "validate", "record", "explore", "drive", "bench", "generate"]
+    {
+        let help = common::shell::shell(&format!("quorate {verb} -h"), Path::new(".")).stdout;
+        let options = help.lines().filter(|line| line.trim_start().starts_with("--")).count();
+        assert!(help.lines().count() <= 30 && (9..=10).contains(&options), "{help}");
+        assert!(help.contains(&format!("Example:\n  quorate {verb}")), "{help}");
+    }
 }
 
 #[test]

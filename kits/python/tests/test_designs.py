@@ -167,6 +167,7 @@ def test_random_runs_go_beyond_the_bounds_and_their_finding_is_replayed_until_th
         ("--unbounded-faults", {}, "2 .*no unbounded faults"),
         ("", {"text": "def"}, "2 .*SyntaxError"),
         ("", {"text": "pass"}, "2 .*has no `quorate.Design`"),
+        ("", {"text": "def test_it(): pass"}, "2 .*run a test by `pytest "),
     ],
 )
 def test_limits_hold_and_bad_input_is_named(run, options, parts, expected):

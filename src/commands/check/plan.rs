@@ -64,7 +64,7 @@ impl<'a> Plan<'a> {
                 None => task(context, args, options.engine)?,
             },
             asked: Asked {
-                request: request(args, options.engine)?,
+                request: request(context, args, options.engine)?,
                 example: args.example.clone(),
                 coverage: args.coverage,
                 has_page: args.reports.report.is_some(),
@@ -132,8 +132,9 @@ impl<'a> Plan<'a> {
 }
 
 /// Returns the instance that the user asks for. Fails if unbounded faults are not possible with the other options.
-fn request(args: &CheckArgs, engine: Engine) -> Result<Request, Failure> {
-    let request = args.instance.request();
+fn request(context: &Context, args: &CheckArgs, engine: Engine) -> Result<Request, Failure> {
+    let protocol = args.protocol.as_ref().and_then(|name| find(context.registry, name).ok());
+    let request = protocol.map_or(args.instance.request(), |one| args.instance.request_for(one));
     if !args.unbounded_faults {
         return Ok(request);
     }

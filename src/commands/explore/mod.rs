@@ -45,7 +45,19 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
     let has_files = judging.witness.is_some() || judging.reports != ReportArgs::default();
     if !is_recording && (has_files || judging.protocol.is_some() || args.what.len() > 1) {
         let message = "--protocol, --report, --junit, --witness and several files need a recording";
-        return Err(Failure::new(Kind::Usage, message).hint("the page has a menu for exports"));
+        let hint = match (&args.what[..], &judging.reports.report) {
+            ([protocol, name], _) if find(context.registry, protocol).is_ok() => {
+                format!("did you mean `explore {protocol} --scenario {name}`?")
+            }
+            ([saved], Some(page)) if saved.ends_with(".json") => {
+                format!(
+                    "`replay {saved} --report {}` writes the page of a counterexample",
+                    page.display()
+                )
+            }
+            _ => "the page has a menu for exports".to_owned(),
+        };
+        return Err(Failure::new(Kind::Usage, message).hint(hint));
     }
     if is_recording || args.adapter.command.is_empty() {
         if !args.skip.invariants.is_empty() || args.adapter.transcript.is_some() {
@@ -222,7 +234,8 @@ fn no_protocol(args: &ExploreArgs, why: &str) -> Result<(), Failure> {
 }
 
 fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened, Failure> {
-    let (protocol, request) = (find(context.registry, name)?, args.instance.request());
+    let protocol = find(context.registry, name)?;
+    let request = args.instance.request_for(protocol);
     let instance = match &args.network {
         Some(network) => instance_in_network(protocol, &request, network)?.0,
         None => protocol.instance(&request)?,

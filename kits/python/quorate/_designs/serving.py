@@ -26,7 +26,9 @@ def load(file: Path) -> Design:
     exec(compile(file.read_bytes(), file, "exec"), vars(module))
     designs = {value for value in vars(module).values() if isinstance(value, Design)}
     if not designs:
-        raise Refusal(f"{file} has no `quorate.Design`; if it is an adapter, name it as `-- python3 {file}`")
+        is_test = any(name.startswith(("test", "Test")) for name in vars(module))
+        advice = f"run a test by `pytest {file}`" if is_test else f"if it is an adapter, name it as `-- python3 {file}`"
+        raise Refusal(f"{file} has no `quorate.Design`; {advice}")
     if len(designs) > 1:
         raise Refusal(f"{file} has several designs, but each needs a file of its own")
     return designs.pop()
