@@ -33,6 +33,6 @@ pub(super) fn shortened(verb: Command, examples: &str) -> Command {
 }
 
 fn first_clause(help: &str) -> &str {
-    let ends = ["; ", ". ", ": ", " [", ", which ", ", for example ", ", such as "];
+    let ends = ["; ", ". ", ": ", " [", ", which ", ", one of ", ", for example ", ", such as "];
     &help[..ends.iter().filter_map(|end| help.find(end)).min().unwrap_or(help.len())]
 }

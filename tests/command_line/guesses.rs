@@ -90,7 +90,7 @@ fn a_short_help_fits_one_screen_and_has_an_example() {
     for verb in ["check", "simulate", "validate", "record", "explore", "drive", "bench", "generate"]
     {
         let help = common::shell::shell(&format!("quorate {verb} -h"), Path::new(".")).stdout;
-        let options = help.lines().filter(|line| line.trim_start().starts_with("--")).count();
+        let options = help.lines().filter(|line| line.starts_with("      --")).count();
         assert!(help.lines().count() <= 30 && (9..=10).contains(&options), "{help}");
         assert!(help.contains(&format!("Example:\n  quorate {verb}")), "{help}");
     }

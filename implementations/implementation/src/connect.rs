@@ -244,11 +244,11 @@ fn describe(
     }
     let timers = Timers::of(&servers, &new, &invariants)?;
     // Servers that elect leaders and commit on majorities do so in order to outlast a minority.
-    let is_like_raft = invariants.has(ON_A_QUORUM)
+    let has_majorities = invariants.has(ON_A_QUORUM)
         && timers.elections_for_change().is_some()
         && !invariants.is_skipped(LEADER_CHANGES);
     invariants.recovers_with_majority =
-        servers.declaration.recovers_with_majority.unwrap_or(is_like_raft);
+        servers.declaration.recovers_with_majority.unwrap_or(has_majorities);
     let measure = || TimeScale::measure(&servers.live(), &invariants).map(Arc::new);
     Ok(Description {
         scope: "default",

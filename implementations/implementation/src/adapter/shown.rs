@@ -255,7 +255,7 @@ impl Log {
         (self.snapshot_index + 1..).zip(&self.entries)
     }
 
-    /// Returns the last term and index, by which Raft compares logs. A log without entries may have any term.
+    /// Returns the last term and index, by which elections compare logs. A log without entries may have any term.
     pub(crate) fn end(&self) -> (u64, u64) {
         (self.entries.last().map_or(u64::MAX, |entry| entry.term), self.last_index())
     }
