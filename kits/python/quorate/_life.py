@@ -114,7 +114,7 @@ class Life(abc.ABC):
         if tick and request["do"] == "timeout":
             self.last_tick += tick
             return self.last_tick
-        end: float = now + request.get("at_most", PATIENCE * 1000) / 1000
+        end = now + float(request.get("at_most", PATIENCE * 1000)) / 1000
         return min(end, self.last_tick + tick / MOMENTS_IN_TICK) if tick else end
 
     def show(self, method: str, convert: Callable[[Any], Any] = shown) -> Any:
