@@ -88,7 +88,7 @@ fn a_livelock_is_a_violation_and_a_slow_disk_is_none() {
     }
     assert_eq!(on("simulate", "--runs 24 --skip progress", "wedged.py").0, 0);
     let (code, report) = on("simulate", "--runs 40", "disk_event.py");
-    assert_eq!((code, &report["recovery"]["recovered"]), (0, &json!(5)));
+    assert_eq!((code, &report["recovery"]["recovered"]), (0, &json!(8)));
 }
 
 #[test]

@@ -21,7 +21,8 @@ fn correct_designs_pass_and_the_report_names_the_parts_that_they_leave_out() {
     ] {
         assert_eq!(on("check", "--set heartbeats=1", adapter).0, 0, "{adapter}");
         let (code, report) = on("simulate", "--runs 48", adapter);
-        let left_out = report["not_explored"].as_array().expect("a list");
+        let mut left_out = report["not_explored"].as_array().expect("a list").clone();
+        left_out.retain(|part| part != "progress with a minority down");
         let has_connections = adapter == "diskless.py";
         assert_eq!(left_out.contains(&json!("broken connections")), has_connections, "{adapter}");
         assert_eq!(

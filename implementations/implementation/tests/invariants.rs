@@ -92,6 +92,15 @@ fn each_violation_of_a_log_with_terms_has_its_invariant() {
                 ["S1", {"commit_index": 2}],
             ]),
         ),
+        (
+            "committed entry on a quorum",
+            json!([
+                ["S1", {"voters": ["S1", "S2"], "log": log("a1 b1")}],
+                ["S2", {"log": log("a1 b1")}],
+                ["S1", {"commit_index": 2}],
+                ["S2", {"log": log("a1")}],
+            ]),
+        ),
     ] {
         let steps = 3 + lines.as_array().expect("lines").len();
         assert_eq!(verdict(after_a_commit(lines.clone())), (invariant, steps), "{lines}");

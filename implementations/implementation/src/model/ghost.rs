@@ -78,6 +78,9 @@ struct Committed {
     /// That server's voters before and after its step. Either may have decided, so a quorum of one is enough.
     #[serde(skip)]
     voters: Vec<Vec<Vec<usize>>>,
+    /// Whether just half of the voters may have had it then, as flexible quorums allow.
+    #[serde(skip)]
+    is_on_half: bool,
 }
 
 /// One step of a server, as it changes the ghost variables.
@@ -138,7 +141,7 @@ impl Observer<'_, '_> {
         } else if let Some(log) = &after.log {
             let has_committed = self.commit(before, after, log);
             let leads = after.leads().filter(|_| !self.is_quiet);
-            self.hold(Held { leads, log: Arc::clone(log) }, has_committed);
+            self.hold(Held { leads, log: Arc::clone(log) }, after.term, has_committed);
         }
         self.apply(after);
         after.machine.iter().for_each(|machine| self.compare_machine(machine));
@@ -204,8 +207,16 @@ impl Observer<'_, '_> {
                     if !after.voters.is_empty() && is_followed && before.is_some_and(is_new) {
                         voters.push(vec![vec![self.server]]);
                     }
-                    let committed =
-                        Committed { entry: entry.clone(), term: after.term.unwrap_or(0), voters };
+                    let logs = &self.ghost.logs;
+                    let has_it = |server: usize| {
+                        server == self.server
+                            || logs.get(&server).is_some_and(|held| held.log.has(index, entry))
+                    };
+                    let is_on_half = !is_quorum(&voters, self.servers, &|set| {
+                        set.len() % 2 == 1 || 2 * count(set, has_it) > set.len()
+                    });
+                    let (entry, term) = (entry.clone(), after.term.unwrap_or(0));
+                    let committed = Committed { entry, term, voters, is_on_half };
                     self.ghost.to_mut().committed.insert(index, Arc::new(committed));
                 }
             }
@@ -214,7 +225,7 @@ impl Observer<'_, '_> {
     }
 
     /// Records the log of a server, and checks the invariants about all logs.
-    fn hold(&mut self, held: Held, has_committed: bool) {
+    fn hold(&mut self, held: Held, term: Option<u64>, has_committed: bool) {
         let is_needed = [LOG_MATCHING, LEADER_COMPLETENESS, ON_A_QUORUM]
             .iter()
             .any(|name| self.invariants.has(name));
@@ -222,10 +233,18 @@ impl Observer<'_, '_> {
             return;
         }
         let log = Arc::clone(&held.log);
-        self.ghost.to_mut().logs.insert(self.server, held);
-        let lost = self.ghost.entry_on_less(self.servers, 0);
-        self.has_committed_on_half |=
-            has_committed && lost.is_none() && self.ghost.entry_on_less(self.servers, 1).is_some();
+        let before = self.ghost.to_mut().logs.insert(self.server, held);
+        // Where half of the voters commit, a leader of an earlier term may still overwrite a further copy.
+        let has_lost = |index, committed: &Committed| {
+            !committed.is_on_half
+                && term >= Some(committed.term)
+                && !log.has(index, &committed.entry)
+                && before.as_ref().is_none_or(|before| before.log.has(index, &committed.entry))
+        };
+        let lost = self.ghost.entry_without_quorum(self.servers, has_lost);
+        self.has_committed_on_half |= has_committed
+            && lost.is_none()
+            && self.ghost.entry_without_quorum(self.servers, |_, _| true).is_some();
         let lost = lost.map(|(index, holders)| match has_committed {
             true => format!("{COMMITTED} {index}, which is on {holders}"),
             false => format!("left {holders} with the committed entry {index}"),
@@ -422,28 +441,41 @@ impl Ghost {
         })
     }
 
-    /// Finds a committed entry whose holders do not outnumber the other voters by this margin, and names them. Without a
-    /// margin, the others could elect a leader. A crashed server may have the entry, until its restart shows its disk.
-    fn entry_on_less(&self, servers: usize, margin: usize) -> Option<(u64, String)> {
-        let all: Vec<usize> = (0..servers).collect();
-        self.committed.iter().find_map(|(index, committed)| {
-            let has_it = |server: &&usize| {
-                self.logs.get(server).is_none_or(|held| held.log.has(*index, &committed.entry))
+    /// Finds a committed entry that less than half of the voters have, or just half if it needs a majority, and names
+    /// them. A crashed server may have it, until its restart shows its disk.
+    fn entry_without_quorum(
+        &self,
+        servers: usize,
+        needs_majority: impl Fn(u64, &Committed) -> bool,
+    ) -> Option<(u64, String)> {
+        self.committed.iter().find_map(|(&index, committed)| {
+            let has_it = |server: usize| {
+                self.logs.get(&server).is_none_or(|held| held.log.has(index, &committed.entry))
             };
-            let is_enough = |set: &Vec<usize>| {
-                set.is_empty() || 2 * set.iter().filter(has_it).count() >= set.len() + margin
-            };
-            let is_quorum = |sets: &Vec<Vec<usize>>| {
-                if sets.is_empty() { is_enough(&all) } else { sets.iter().all(is_enough) }
-            };
-            (!committed.voters.iter().any(is_quorum)).then(|| {
-                let holders: Vec<_> =
-                    all.iter().filter(has_it).map(|server| name(*server)).collect();
-                match holders.is_empty() {
-                    true => (*index, "no server".to_owned()),
-                    false => (*index, format!("only {}", holders.join(" and "))),
+            let margin = usize::from(needs_majority(index, committed));
+            let is_enough = |set: &[usize]| 2 * count(set, has_it) >= set.len() + margin;
+            (!is_quorum(&committed.voters, servers, &is_enough)).then(|| {
+                match Vec::from_iter((0..servers).filter(|server| has_it(*server)).map(name)) {
+                    holders if holders.is_empty() => (index, "no server".to_owned()),
+                    holders => (index, format!("only {}", holders.join(" and "))),
                 }
             })
         })
     }
+}
+
+fn count(set: &[usize], has_it: impl Fn(usize) -> bool) -> usize {
+    set.iter().filter(|server| has_it(**server)).count()
+}
+
+/// Whether all sets of voters have enough in one of these configurations. Without sets, all servers vote.
+fn is_quorum(
+    configurations: &[Vec<Vec<usize>>],
+    servers: usize,
+    has_enough: &dyn Fn(&[usize]) -> bool,
+) -> bool {
+    configurations.iter().any(|sets| match &sets[..] {
+        [] => has_enough(&Vec::from_iter(0..servers)),
+        sets => sets.iter().all(|set| set.is_empty() || has_enough(set)),
+    })
 }

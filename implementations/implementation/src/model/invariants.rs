@@ -72,7 +72,7 @@ const ALL: [(&str, &[Field], &str); 13] = [
     ),
     (MONOTONIC_TERM, &[Term], "The term of a running server never falls"),
     (MONOTONIC_COMMIT, &[CommitIndex], "The commit index of a running server never falls"),
-    (ON_A_QUORUM, &[Term, Log, CommitIndex], "No majority of the voters lacks a committed entry"),
+    (ON_A_QUORUM, &[Term, Log, CommitIndex], "A majority of the voters has each committed entry"),
     (AGREEMENT, &[Applied], "At each position, all servers apply the same value"),
     (VALIDITY, &[Applied], "Only commands that a client has sent are applied"),
     (
