@@ -18,7 +18,7 @@ fn a_counterexample_of_real_code_has_its_logs_and_other_steps() {
         );
         let explorer = Explorer::start(&[&[&*file][..], &adapter].concat());
         open_trace(browser, &explorer).await;
-        assert!(browser.text("h1").await.ends_with("with the committed entry 1."));
+        assert!(browser.text("h1").await.ends_with("the entry 1, which is on only S2."));
         let headings = texts(browser, "h2").await;
         assert!(headings.iter().any(|heading| heading.starts_with("Logs")), "{headings:?}");
 

@@ -34,8 +34,11 @@ impl RealCode {
         }
         let how = course.aux().violations.get(invariant)?;
         let place = course.made(how.clone(), |state| state.aux.violations.contains_key(invariant));
-        let hint =
-            if invariant == ON_A_QUORUM && how.starts_with(COMMITTED) { FLEXIBLE } else { "" };
+        // A small quorum may be a design, but the loss of a copy is none.
+        let copy = course.made("", |state| course.aux().lacks_a_copy_of(&state.aux));
+        let may_be_flexible =
+            invariant == ON_A_QUORUM && how.starts_with(COMMITTED) && copy.state >= place.state;
+        let hint = if may_be_flexible { FLEXIBLE } else { "" };
         Some(Witness::of(place).say(format!(" {how}{hint}")))
     }
 

@@ -441,6 +441,15 @@ impl Ghost {
         })
     }
 
+    /// Whether a server lacks a committed entry that it had in an earlier state.
+    pub(super) fn lacks_a_copy_of(&self, earlier: &Self) -> bool {
+        self.committed.iter().any(|(&index, committed)| {
+            let has_it = |held: &Held| held.log.has(index, &committed.entry);
+            let had_it = |server| earlier.logs.get(server).is_some_and(has_it);
+            self.logs.iter().any(|(server, held)| had_it(server) && !has_it(held))
+        })
+    }
+
     /// Finds a committed entry that less than half of the voters have, or just half if it needs a majority, and names
     /// them. A crashed server may have it, until its restart shows its disk.
     fn entry_without_quorum(
