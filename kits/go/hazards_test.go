@@ -123,6 +123,8 @@ func TestOnePreemptionIsNoNondeterminism(t *testing.T) {
 	if once == "" {
 		once = t.TempDir()
 	}
+	// With few kinds of events, a later run takes the same step again.
+	options := Options{Servers: 2, Runs: 16, Bounds: map[string]int{"elections": 0, "crashes": 0}}
 	try(t, showing(func(*toy) string {
 		isSlow := os.Remove(once) == nil
 		var isOvertaken atomic.Bool
@@ -130,7 +132,7 @@ func TestOnePreemptionIsNoNondeterminism(t *testing.T) {
 		for isSlow && !isOvertaken.Load() {
 		}
 		return fmt.Sprint(isOvertaken.Load())
-	}), few, variable+"="+once).Passes("no violation", "a rare result")
+	}), options, variable+"="+once).Passes("no violation", "a rare result")
 }
 
 func TestNondeterminismNeedsOverlay(t *testing.T) {

@@ -46,6 +46,7 @@ func pinging(t *testing.T, options Options) func(fields string) string {
 }
 
 func TestWaits(t *testing.T) {
+	t.Cleanup(tameRuntime())
 	short := `"do":"wait","at_most":4`
 	for name, test := range map[string]struct {
 		options Options

@@ -54,7 +54,7 @@ fn subject(option: &[OsString]) -> String {
 mod tests {
     fn merged(line: &str) -> String {
         let words: Vec<_> = line.split(' ').map(Into::into).collect();
-        let merged = super::merged(&words).ok().expect("no open quotes");
+        let Ok(merged) = super::merged(&words) else { panic!("a quote is open") };
         Vec::from_iter(merged.iter().map(|word| word.to_string_lossy())).join(" ")
     }
 

@@ -139,7 +139,7 @@ impl<'a> Search<'a> {
             let ended = guarded(|| {
                 let is_last = run % self.size.min(HEAL_EVERY) == 0;
                 // A split leaves servers behind, of which only a healed run shows whether they catch up.
-                let is_split = strategies == &[Strategy::Splits] && run.is_multiple_of(2);
+                let is_split = *strategies == [Strategy::Splits] && run.is_multiple_of(2);
                 let (is_due, is_cut) = match self.family.hints().heals_each_run {
                     true => (true, run.is_multiple_of(2)),
                     false if is_split => (true, run.is_multiple_of(4)),

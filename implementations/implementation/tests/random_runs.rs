@@ -85,7 +85,7 @@ fn a_server_that_commits_nothing_after_a_restart_is_only_suspected() {
         simulate(check.set("servers", 1).set("crashes", 1).set("commands", 2))
     };
     let correct = server(false);
-    assert_eq!((correct.verdict, correct.summary.recoveries.recovered), (Verdict::Holds, 8));
+    assert_eq!((correct.verdict, correct.summary.recoveries.recovered), (Verdict::Holds, 14));
     let faulty = server(true);
     assert_eq!(faulty.verdict, Verdict::Inconclusive);
     let finding = faulty.finding.expect("a suspicion");
@@ -123,7 +123,7 @@ fn pair(is_deaf: bool) -> Outcome {
 #[test]
 fn a_timer_may_be_a_tick_and_followers_have_to_catch_up() {
     let correct = pair(false).summary;
-    assert_eq!(correct.recoveries.recovered, 8);
+    assert_eq!(correct.recoveries.recovered, 14);
     assert_eq!(correct.doubt(), Some("a `sometimes` property was not reached"));
     let symptom = pair(true).finding.expect("a suspicion").symptom;
     assert!(

@@ -30,7 +30,7 @@ class Life(abc.ABC):
         self.node: Node = server._quorate
         self.options = options
         self.remarks = remarks
-        self.last_tick = self.node.sandbox.now
+        self.last_tick: float = self.node.sandbox.now
 
     @abc.abstractmethod
     def take(self, request: Json) -> None:
