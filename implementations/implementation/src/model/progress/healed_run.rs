@@ -10,6 +10,7 @@ use stateright::actor::Id;
 
 use crate::adapter::input::{Input, Operation};
 use crate::model::actor::RealServer;
+use crate::model::bounds::SERVERS;
 use crate::model::events::{Message, Timer};
 use crate::model::protocol::RealCode;
 use crate::servers::node::Node;
@@ -89,7 +90,7 @@ struct Beats {
     /// Who has written to whom. A leader counts only if it was not asked, because it also answers removed servers.
     links: BTreeSet<(usize, usize)>,
     /// For each server, the microseconds on its virtual clock.
-    waited: [i64; 9],
+    waited: [i64; SERVERS.max as usize],
 }
 
 impl<'a> HealedRun<'a> {
