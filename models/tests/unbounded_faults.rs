@@ -55,7 +55,7 @@ fn tiny_scopes_agree_with_both_oracles() {
     compare_with_oracles(&basic_paxos::BasicPaxos, "small acceptors=1");
     compare_with_oracles(&multi_paxos::MultiPaxos, "small servers=2");
     compare_with_oracles(&two_phase_commit::TwoPhaseCommit, "small");
-    compare_with_oracles(&byzantine_generals::ByzantineGenerals, "small");
+    compare_with_oracles(&byzantine_generals::ByzantineGenerals, "three");
     compare_with_oracles(&redis_cluster::RedisCluster, "small");
 }
 

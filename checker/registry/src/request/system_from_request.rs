@@ -1,9 +1,10 @@
 //! Creates the system of actors that a request describes, with the protocol's types, for programs that know the
 //! protocol by name. All other code uses [`Instance`](crate::Instance), which hides the types.
 
-use checker::system::System;
+use checker::system::{Kind, Protocol, System};
 
 use super::{FullScope, Request, RequestError, protocol, resolve};
+use crate::protocol_description::free_play::PLAY_SCOPE;
 use crate::protocol_description::{Bug, Describe};
 
 /// Creates the system of actors that a request describes. The system is a [`stateright::Model`], so that
@@ -26,15 +27,31 @@ pub(crate) fn build<D: Describe>(
     scope: &FullScope<D>,
     bug: Option<Bug>,
 ) -> Result<System<D::Protocol>, RequestError> {
-    let protocol = protocol(description, &scope.bounds, bug).map_err(impossible)?;
+    let mut protocol = protocol(description, &scope.bounds, bug).map_err(impossible)?;
+    if let Some(play) = description.free_play().filter(|_| scope.name == PLAY_SCOPE) {
+        play.adapt(&mut protocol);
+    }
     let mut system = System::new(protocol).map_err(impossible)?;
     if scope.bounds.keeps_obsolete {
         system = system.without_purge();
     }
     if scope.bounds.is_unbounded {
         system = system.with_unbounded_faults().map_err(impossible)?;
+        if leaves_out_every_invariant(&system) {
+            return Err(impossible(
+                "unbounded faults cannot check invariants that read the messages in flight, and these all do",
+            ));
+        }
     }
     system.behind(&scope.script).map_err(impossible)
+}
+
+/// A pass of such a search would say nothing.
+fn leaves_out_every_invariant<P: Protocol>(system: &System<P>) -> bool {
+    let left_out = system.unbounded_faults().map_or(&[][..], |unbounded| &unbounded.left_out);
+    let mut invariants = system.protocol().properties();
+    invariants.retain(|property| property.kind == Kind::Always);
+    !invariants.is_empty() && invariants.iter().all(|invariant| left_out.contains(&invariant.name))
 }
 
 fn impossible(reason: impl ToString) -> RequestError {

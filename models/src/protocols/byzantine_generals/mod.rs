@@ -75,12 +75,10 @@ impl Protocol for Army {
     }
 
     fn reads_network(&self, property: &str) -> Option<bool> {
-        match property {
-            "every loyal lieutenant decides" => Some(true),
-            // With signed messages, lieutenants decide when none is in flight. A pass without agreement would say nothing.
-            _ if self.actor.bounds.messages == scopes::Messages::Signed => None,
-            _ => Some(property == "a traitor keeps an order to itself"),
-        }
+        // With signed messages, lieutenants decide when none is in flight.
+        let is_signed = self.actor.bounds.messages == scopes::Messages::Signed;
+        let of_messages = ["every loyal lieutenant decides", "a traitor keeps an order to itself"];
+        Some(is_signed || of_messages.contains(&property))
     }
 
     fn witness(&self, property: &str, course: &Course<'_, Army>) -> Option<Witness> {
