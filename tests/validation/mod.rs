@@ -1,5 +1,6 @@
 //! The command `validate`, on histories, transactions and the logs of servers.
 
+mod anomalies;
 mod counters;
 mod external_recordings;
 mod faulty_recordings;

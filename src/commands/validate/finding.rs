@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use checker::linearize::Reason;
 use conformance::Listed;
@@ -17,6 +19,8 @@ use crate::runtime::waiting;
 /// A protocol with its logs, or with the reason why the search for them has stopped.
 pub(super) type Logs = (&'static dyn Listed, Result<conformance::Found, Reason>);
 
+const ADVICE_TIME: Duration = Duration::from_secs(2);
+
 /// Finds the files, and checks that the plan is possible for them.
 pub(super) fn find(plan: &Plan<'_>) -> Result<(Found, Option<Logs>), Failure> {
     let Some(protocol) = plan.protocol else {
@@ -25,8 +29,13 @@ pub(super) fn find(plan: &Plan<'_>) -> Result<(Found, Option<Logs>), Failure> {
         return Ok((histories(plan, &plan.paths)?, None));
     };
     let (began, paths) = (Instant::now(), plan.paths.clone());
-    let mut logs = match waiting::until(|| plan.stops_reading(began), move || protocol.find(&paths))
-    {
+    // Ends the thread that is left behind at a limit, which would go on reading in a server.
+    let is_over = Arc::new(AtomicBool::new(false));
+    let stop = Arc::clone(&is_over);
+    let search = move || protocol.find_until(&paths, &|| stop.load(Ordering::Relaxed));
+    let found = waiting::until(|| plan.stops_reading(began), search);
+    is_over.store(true, Ordering::Relaxed);
+    let mut logs = match found {
         Ok(logs) => logs.map_err(|error| Failure::new(Kind::File, error.to_string()))?,
         Err(reason) => return Ok((Found::default(), Some((protocol, Err(reason))))),
     };
@@ -152,12 +161,15 @@ fn no_logs(protocol: &dyn Listed, paths: &[PathBuf]) -> Failure {
 }
 
 /// Event lines do not say to which protocol they belong, so there may be several.
-pub(super) fn protocols_with_logs(paths: &[PathBuf]) -> Vec<&'static str> {
+pub(super) fn protocols_with_logs(
+    paths: &[PathBuf],
+    stop: &(dyn Fn() -> bool + Sync),
+) -> Vec<&'static str> {
     // Leaves out streams, which have been read already, and large trees of directories, such as stores of Jepsen.
     let paths = paths.iter().filter(|path| path.is_file() || path.join("run.json").is_file());
     let paths = Vec::from_iter(paths.cloned());
     let has_logs = |protocol: &&&dyn Listed| {
-        protocol.find(&paths).is_ok_and(|found| found.logs().next().is_some())
+        protocol.find_until(&paths, stop).is_ok_and(|found| found.logs().next().is_some())
     };
     conformance::PROTOCOLS.iter().filter(has_logs).map(|protocol| protocol.name()).collect()
 }
@@ -165,7 +177,10 @@ pub(super) fn protocols_with_logs(paths: &[PathBuf]) -> Vec<&'static str> {
 /// Returns the advice to use `--protocol`, if there are logs of servers at some paths.
 pub(super) fn advice(paths: &[PathBuf]) -> Option<String> {
     let paths = paths.to_vec();
-    let names = waiting::unless_interrupted(Instant::now(), move || protocols_with_logs(&paths))?;
+    let began = Instant::now();
+    // Advice is not worth reading a large history once more for each protocol.
+    let search = move || protocols_with_logs(&paths, &|| began.elapsed() > ADVICE_TIME);
+    let names = waiting::unless_interrupted(began, search)?;
     let names = names.join(" or --protocol ");
     (!names.is_empty()).then(|| {
         format!("there are logs of servers, which --protocol {names} checks against the model")

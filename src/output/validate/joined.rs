@@ -75,8 +75,12 @@ impl Joined {
         versions.into_iter().collect()
     }
 
-    /// Returns a sentence for each operation whose entries are among `commits`.
-    pub(crate) fn sentences(&self, commits: &[Commit]) -> Vec<String> {
+    /// Returns a sentence for each operation whose entries are among `commits`. `label` names a server of the logs.
+    pub(crate) fn sentences(
+        &self,
+        commits: &[Commit],
+        label: &dyn Fn(&str) -> String,
+    ) -> Vec<String> {
         let commit = |version: u64| commits.iter().find(|commit| commit.version == version);
         let place = |commit: &Commit| match commit.version == commit.index {
             true => format!("index {}", commit.index),
@@ -91,11 +95,10 @@ impl Joined {
             };
             let other = commit(operation.missed.unwrap_or(operation.version))?;
             let first = other.known.first()?;
-            let by = format!("in term {}, by {} at {}", first.term, first.server, first.at);
-            let own =
-                other.known.iter().find(|known| Some(&known.server) == operation.node.as_ref());
+            let by = format!("in term {}, by {} at {}", first.term, label(&first.server), first.at);
+            let own = other.known.iter().find(|known| Some(label(&known.server)) == operation.node);
             let learned = own.map_or(String::new(), |own| {
-                format!("; {} learned of it at {}", own.server, own.at)
+                format!("; {} learned of it at {}", label(&own.server), own.at)
             });
             let name = &operation.name;
             Some(match operation.missed {

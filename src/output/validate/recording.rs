@@ -20,6 +20,8 @@ use crate::output::outcome::{Check, Outcome};
 use crate::runtime::error::Exit;
 use crate::runtime::memory;
 
+const ABOUT_REVISIONS: &str = ", which are about revisions, and allow stale reads";
+
 pub(crate) struct Recording {
     pub(crate) files: RecordingFiles,
     pub(crate) judged: Box<dyn Judged>,
@@ -48,14 +50,21 @@ impl Recording {
             _ => format!("{file}: {}{}", verdict.words, verdict.because),
         };
         let values = if worst.level == level.level { "" } else { &level.words };
-        let mut outcome = Outcome::new(headline(worst), fact("values", values) + &self.details())
-            .with(Check {
-                took: self.judged.work().1,
-                ..check(worst.level, &file, Some(worst.exit))
-            });
+        let evidence = self.judged.evidence() + &self.survey.evidence();
+        // The names of the guarantees sound as if they contradicted a stale read.
+        let keeps_guarantees = self.survey.verdict().is_some_and(|one| one.exit == Exit::Holds);
+        let proviso =
+            if keeps_guarantees && level.exit == Exit::Violated { ABOUT_REVISIONS } else { "" };
+        let outcome =
+            Outcome::new(headline(worst), fact("values", values) + &self.details(proviso));
+        let mut outcome = Outcome { evidence, ..outcome }.with(Check {
+            took: self.judged.work().1,
+            ..check(worst.level, &file, Some(worst.exit))
+        });
         for other in &verdicts[1..] {
             let check = check(other.level, &file, Some(other.exit));
-            outcome.checks.push(Check { summary: headline(other), ..check });
+            let proviso = if other.exit == Exit::Holds { proviso } else { "" };
+            outcome.checks.push(Check { summary: headline(other) + proviso, ..check });
         }
         outcome.not_checked =
             [self.missing.evidence.clone(), self.survey.not_checked(history)].concat();
@@ -79,7 +88,8 @@ impl Recording {
         all_clients.into_iter().chain(self.judged.notes())
     }
 
-    fn details(&self) -> String {
+    /// `proviso` follows the guarantees that are kept.
+    fn details(&self, proviso: &str) -> String {
         let (history, (engines, took, other_levels)) = (self.judged.history(), self.judged.work());
         let cost = format!(
             "{engines} in {}; {} in all, peak memory {}{}",
@@ -88,12 +98,12 @@ impl Recording {
             bytes(memory::peak()),
             self.memory_limit.map_or(String::new(), |limit| format!(" (limit {})", bytes(limit))),
         );
-        let mut text = self.judged.facts() + &self.survey.facts(history);
+        let mut text = self.judged.facts() + &self.survey.facts(history, proviso);
         text += &(fact("judged by", cost.trim_start()) + &other_levels);
         text.extend(self.notes().map(|note| fact("note", &note)));
         text.extend(warnings(history).iter().map(|warning| fact("warning", warning)));
         text.extend(self.judged.undone().map(|undone| fact("undone", &undone)));
-        text + &self.judged.evidence() + &self.survey.evidence()
+        text
     }
 
     fn json(&self, worst: &Verdict, warnings: &[Warning], outcome: &Outcome) -> Value {

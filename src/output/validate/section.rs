@@ -59,7 +59,7 @@ pub(super) fn joined(mut parts: Vec<Outcome>) -> Outcome {
     let mut parts = parts.into_iter();
     let mut all = Outcome { checks, ..parts.next().unwrap_or_default() };
     for part in parts {
-        all.details += &format!("\n{}\n\n{}", part.title(), part.details);
+        all.details += &format!("\n{}\n{}\n{}", part.title(), part.evidence, part.details);
         all.warnings.extend(part.warnings);
         all.not_checked.extend(part.not_checked);
     }

@@ -15,6 +15,7 @@ use super::section::{Section, check, why_stopped};
 use crate::output::formatting::{
     BOLD, and, bytes, counted, fact, listed, paragraph, seconds, table, thousands, width,
 };
+use crate::output::next_steps::commands;
 use crate::output::outcome::{Check, Outcome};
 use crate::runtime::error::Exit;
 use crate::runtime::memory;
@@ -24,6 +25,9 @@ const MOST_OTHER_SUSPECTS: usize = 3;
 
 /// Greatest number of reports in the terminal and on the page. A store of TiKV has thousands of regions.
 pub(super) const MOST_SHOWN: usize = 10;
+
+/// Shorter names can be read, and would also match parts of other words.
+const SHORTEST_ID: usize = 12;
 
 pub(super) const NO_INVARIANT: &str =
     "This alone breaks no invariant: it may be a bug, or a safe design that the model lacks.";
@@ -82,8 +86,10 @@ impl ServerLogs {
             };
             let [class, name] = self.class_and_name(report);
             let took = self.took / self.reports.len() as u32;
-            let details = if rank < MOST_SHOWN { self.details(report) } else { String::new() };
-            let outcome = Outcome::new(self.headline(report), details);
+            let mut outcome = Outcome::new(self.headline(report), String::new());
+            if rank < MOST_SHOWN {
+                (outcome.evidence, outcome.details) = (self.evidence(report), self.details(report));
+            }
             Outcome { not_checked: report.missing.clone(), ..outcome }
                 .with(Check { took, ..check(&class, &name, verdict) })
         };
@@ -138,8 +144,19 @@ impl ServerLogs {
         let all = self
             .joined
             .iter()
-            .flat_map(|joined| self.reports.iter().map(|report| joined.sentences(&report.commits)));
+            .flat_map(|joined| self.reports.iter().map(move |report| (joined, &report.commits)))
+            .map(|(joined, commits)| joined.sentences(commits, &|server| self.labelled(server)));
         all.max_by_key(Vec::len).unwrap_or_default()
+    }
+
+    /// Replaces the IDs of servers, such as etcd's, by the names that their logs or their clients give them.
+    pub(super) fn labelled(&self, text: &str) -> String {
+        let lanes =
+            self.reports.iter().flat_map(|report| &report.account).flat_map(|one| &one.lanes);
+        let is_id =
+            |name: &str| name.len() >= SHORTEST_ID && name.bytes().all(|c| c.is_ascii_hexdigit());
+        let named = lanes.filter(|lane| is_id(&lane.server) && !lane.label.contains(&lane.server));
+        named.fold(text.to_owned(), |text, lane| text.replace(&lane.server, &lane.label))
     }
 
     /// Returns a name for the files.
@@ -186,24 +203,33 @@ impl ServerLogs {
         format!("{}{format}: {verdict}", self.name())
     }
 
-    /// Returns the report on the logs in one format.
+    /// Returns the alarms of the logs in one format, and the line that was refused.
+    fn evidence(&self, report: &Report) -> String {
+        let mut text = account::quotes("Alarms", &Vec::from_iter(&report.alarms));
+        let Some(refusal) = &report.refusal else { return text };
+        text += &refused(refusal, report.unit, &|sentence| self.labelled(sentence));
+        let diagnosis = diagnosis(report);
+        text += if diagnosis.is_empty() { "" } else { "\n" };
+        text.extend(diagnosis.iter().map(|sentence| paragraph("  ", sentence, width())));
+        text
+    }
+
+    /// Returns the rest of the report on the logs in one format.
     fn details(&self, report: &Report) -> String {
-        let servers: Vec<_> = report
-            .servers
-            .iter()
-            .filter(|server| server.lines > 0)
-            .map(|server| &*server.name)
-            .collect();
+        let servers = report.servers.iter().filter(|server| server.lines > 0);
+        let servers = servers.map(|server| match self.labelled(&server.name) {
+            label if label == server.name => label,
+            label => format!("{label} ({})", server.name),
+        });
+        let servers = Vec::from_iter(servers);
+        let servers = Vec::from_iter(servers.iter().map(String::as_str));
         let explained = if report.explained == report.lines {
             "all".to_owned()
         } else {
             thousands(report.explained)
         };
         let of = if servers.is_empty() { String::new() } else { format!(" of {}", and(&servers)) };
-        let alarms = account::quotes("Alarms", &Vec::from_iter(&report.alarms));
-        let mut text =
-            alarms.strip_prefix('\n').map(|alarms| format!("{alarms}\n")).unwrap_or_default();
-        text += &fact("format", report.format);
+        let mut text = fact("format", report.format);
         let logs = match report.lines {
             0 => format!("no {} was checked", report.unit),
             lines => format!("{}{of}; {explained} explained", counted(lines, report.unit)),
@@ -223,19 +249,6 @@ impl ServerLogs {
             "took",
             &format!("{}, peak memory {}", seconds(self.took.as_secs_f64()), bytes(memory::peak())),
         );
-        if let Some(refusal) = &report.refusal {
-            text += &refused(refusal, report.unit);
-            let diagnosis = diagnosis(report);
-            text += if diagnosis.is_empty() { "" } else { "\n" };
-            diagnosis.iter().for_each(|sentence| text += &paragraph("  ", sentence, width()));
-            if let Some(best) = report.suspects.first() {
-                let command =
-                    format!("{} check {} --bug {}", self.program, self.protocol, best.bug);
-                text += &format!(
-                    "\n  {BOLD}To see what this mistake can lead to:{BOLD:#}\n    {command}\n"
-                );
-            }
-        }
         let check = format!("{} check {}", self.program, self.protocol);
         let (told, cited) =
             report.account.as_ref().map(|told| account::text(told, &check)).unwrap_or_default();
@@ -246,7 +259,11 @@ impl ServerLogs {
             })
         };
         let errors = Vec::from_iter(report.errors.iter().filter(|error| !is_cited(error)));
-        text + &told + &account::quotes("Errors and warnings that may matter", &errors)
+        text += &(told + &account::quotes("Errors and warnings that may matter", &errors));
+        let suspect = report.refusal.as_ref().and(report.suspects.first());
+        let command = suspect.map(|best| [format!("{check} --bug {}", best.bug)]);
+        text.extend(command.map(|one| commands("To see what this mistake can lead to", &one)));
+        text
     }
 }
 
@@ -289,15 +306,20 @@ pub(super) fn charge(refusal: &Refusal, unit: &str) -> String {
     }
 }
 
-fn refused(refusal: &Refusal, unit: &str) -> String {
+/// `labelled` replaces the IDs of servers in a sentence.
+fn refused(refusal: &Refusal, unit: &str, labelled: &dyn Fn(&str) -> String) -> String {
     let mut text = format!("\n  {BOLD}{}:{BOLD:#}\n    {}\n", charge(refusal, unit), refusal.at);
     text += &paragraph(
         "    ",
-        &format!("{} {}", conformance::subject(&refusal.server), refusal.label),
+        &labelled(&format!(
+            "{} {}",
+            conformance::subject(&labelled(&refusal.server)),
+            refusal.label
+        )),
         width(),
     );
     text += "\n";
-    text += &paragraph("  ", &format!("Reason: {}.", refusal.reason), width());
+    text += &paragraph("  ", &format!("Reason: {}.", labelled(&refusal.reason)), width());
     text.extend(refusal.earlier.iter().map(|earlier| format!("  Compare {earlier}.\n")));
     if refusal.invariant.is_none() {
         text += &paragraph("  ", NO_INVARIANT, width());

@@ -1,8 +1,8 @@
 //! Turns the lines around a verdict on the logs of servers into a trace for the explorer.
 
-use conformance::{Refusal, Report, ShownLine, Snapshot, Verdict};
+use conformance::{Excerpt, Refusal, Report, ShownLine, Snapshot, Verdict};
 use explorer::trace::{ObservedLine, ObservedRun};
-use models::registry::{ActorView, EventView, MessageView, StateView, compact};
+use models::registry::{ActorView, EventView, LogOf, MessageView, Picture, StateView, compact};
 use serde_json::{Value, json};
 
 use super::server_logs::{MOST_SHOWN, NO_INVARIANT, ServerLogs, charge, diagnosis};
@@ -19,7 +19,7 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         )
     };
     let report = logs.reports.iter().max_by_key(merit)?;
-    let excerpt = report.excerpt.as_ref()?;
+    let excerpt = labelled(logs, report.excerpt.clone()?);
     let (mut details, explanations) = (verdict(logs, report), logs.explanations());
     details.extend(explanations.iter().map(|sentence| format!("{sentence}.")));
     details.push(format!(
@@ -49,7 +49,7 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         headline: report
             .refusal
             .as_ref()
-            .map_or_else(|| logs.headline(report), |refusal| format!("{}.", refusal.reason)),
+            .map_or_else(|| logs.headline(report), |refusal| logs.labelled(&refusal.reason) + "."),
         details,
         initial: state(&excerpt.servers, &excerpt.initial),
         lines: lines.collect(),
@@ -67,6 +67,27 @@ pub(crate) fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
     trace.initial["observed"]["check"] = json!({ "class": class, "name": name });
     trace.initial["observed"]["explanations"] = explanations.into();
     Some(trace)
+}
+
+/// Gives the servers of an excerpt the names that the rest of the page has for them.
+fn labelled(logs: &ServerLogs, mut excerpt: Excerpt) -> Excerpt {
+    let mut texts = Vec::from_iter(&mut excerpt.servers);
+    let mut snapshots = vec![&mut excerpt.initial];
+    for ShownLine { server, label, message, after, .. } in &mut excerpt.lines {
+        texts.extend([server, label]);
+        texts.extend(message.iter_mut().flat_map(|one| [&mut one.from, &mut one.to]));
+        snapshots.push(after);
+    }
+    for Snapshot { fields, picture, .. } in snapshots {
+        texts.extend(fields.iter_mut().flatten().flatten().map(|(_, value)| value));
+        if let Picture::Logs { servers } = picture {
+            for LogOf { name, vote, votes, .. } in servers {
+                texts.extend([name].into_iter().chain(vote).chain(votes));
+            }
+        }
+    }
+    texts.into_iter().for_each(|text| *text = logs.labelled(text));
+    excerpt
 }
 
 /// Returns the sentences on alarms and on a refusal.

@@ -76,8 +76,8 @@ impl Survey {
         others.map(str::to_owned).chain(untested).collect()
     }
 
-    /// Returns lines for the facts at the top of a report.
-    pub(super) fn facts(&self, history: &History) -> String {
+    /// Returns lines for the facts of a report. `proviso` follows the guarantees.
+    pub(super) fn facts(&self, history: &History, proviso: &str) -> String {
         let broken: Vec<_> =
             self.guarantees.findings.iter().map(|one| one.guarantee.name()).collect();
         let kept: Vec<_> = self.guarantees.kept.iter().map(|one| one.name()).collect();
@@ -103,7 +103,7 @@ impl Survey {
             self.outage.map(|outage| fact("outage", &self.outage_in_words(history, outage))),
         );
         text += &fact("writes", &writes.unwrap_or_default());
-        text += &fact("guarantees", &verdicts.join("; "));
+        text += &fact("guarantees", &(verdicts.join("; ") + proviso));
         if !history.events.is_empty() {
             let events = counted(history.events.len() as u64, "event");
             let ignored =

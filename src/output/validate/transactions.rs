@@ -131,7 +131,7 @@ impl Judged for Transactions {
 
     fn evidence(&self) -> String {
         let main = self.report.main_finding(self.options.level);
-        self.levels() + &main.map(|one| self.argument(one) + &self.further(one)).unwrap_or_default()
+        main.map(|one| self.argument(one) + &self.further(one)).unwrap_or_default() + &self.levels()
     }
 
     fn json(&self) -> serde_json::Value {

@@ -99,9 +99,9 @@ impl Validation {
         let mut parts = logs.outcomes();
         parts.extend(self.histories.iter().map(|history| history.outcome.clone()));
         if let (Some(history), sentences @ [_, ..]) = (parts.last_mut(), &logs.explanations()[..]) {
-            history.details += &format!("\n  {BOLD}What the servers did:{BOLD:#}\n");
+            history.evidence += &format!("\n  {BOLD}What the servers did:{BOLD:#}\n");
             history
-                .details
+                .evidence
                 .extend(sentences.iter().map(|one| paragraph("  ", &format!("{one}."), width())));
         }
         for check in self.failed() {

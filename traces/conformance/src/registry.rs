@@ -39,6 +39,15 @@ pub trait Listed: Sync {
     /// A file that the user has named cannot be read.
     fn find(&self, paths: &[PathBuf]) -> Result<Found, Error>;
 
+    /// Like [`Listed::find`], which may have to read a whole file to recognise it, but ends once `stop` is true.
+    ///
+    /// # Errors
+    /// Also [`Error::Stopped`].
+    fn find_until(&self, paths: &[PathBuf], stop: Stop<'_>) -> Result<Found, Error> {
+        let _ = stop;
+        self.find(paths)
+    }
+
     /// Judges the logs of each format separately, because each format tells the same run in its own way.
     ///
     /// # Errors
@@ -144,10 +153,15 @@ impl<P: Protocol> Listed for P {
     }
 
     fn find(&self, paths: &[PathBuf]) -> Result<Found, Error> {
+        self.find_until(paths, &|| false)
+    }
+
+    fn find_until(&self, paths: &[PathBuf], stop: Stop<'_>) -> Result<Found, Error> {
         let (mut files, mut unreadable) = (Vec::new(), Vec::new());
         for mut file in files::find(paths)? {
-            match recognise::<P>(&mut file) {
+            match recognise::<P>(&mut file, stop) {
                 Ok(format) => files.push((file, format)),
+                Err(Error::Stopped) => return Err(Error::Stopped),
                 // A directory may contain files of any kind besides the logs, such as archives.
                 Err(error) if !file.is_named && file.bytes().is_ok() => {
                     unreadable.push(error.to_string())
@@ -236,7 +250,7 @@ fn clusters<'a, L: Serialize + DeserializeOwned>(
     all
 }
 
-fn recognise<P: Protocol>(file: &mut File) -> Result<Option<usize>, Error> {
+fn recognise<P: Protocol>(file: &mut File, stop: Stop<'_>) -> Result<Option<usize>, Error> {
     let mut bytes = Vec::new();
     file.bytes()?
         .take(64)
@@ -253,7 +267,7 @@ fn recognise<P: Protocol>(file: &mut File) -> Result<Option<usize>, Error> {
     let is_binary = text.trim_start_matches('\0').bytes().take(1024).any(|byte| byte == 0);
     let (mut found, mut attempts) = (format(&text), 0..MOST_ATTEMPTS);
     if found.is_none() && !is_binary && text.len() >= 64 << 10 {
-        file.first_known = Marks::new(&P::marks()).scan(file, &|| false, &mut |line| {
+        file.first_known = Marks::new(&P::marks()).scan(file, stop, &mut |line| {
             found = format(line.text);
             if found.is_none() && attempts.next().is_some() {
                 ControlFlow::Continue(())

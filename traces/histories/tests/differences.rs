@@ -118,5 +118,5 @@ fn long_texts_are_quoted_where_they_differ() {
             answer("read", old.clone() + "y"),
         ],
     );
-    assert!(found.starts_with(r#"The read in line 4 lacks "x""#), "{found}");
+    assert!(found.contains(r#"The read in line 4 lacks "x""#), "{found}");
 }

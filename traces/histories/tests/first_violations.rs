@@ -77,7 +77,7 @@ fn the_named_line_is_the_first_one_without_an_order() {
         assert!(is_violated(&lines[..line]) && !is_violated(&lines[..line - 1]), "seed {seed}");
         let begin =
             format!("Up to line {} there is an order; with line {line} there is none: ", line - 1);
-        assert!(reason.sentence.starts_with(&begin), "seed {seed}: {}", reason.sentence);
+        assert!(reason.sentence.contains(&begin), "seed {seed}: {}", reason.sentence);
         assert!(reason.rows.len() <= 5 && reason.rows[reason.rows.len() - 1].operations == [first]);
         of_reads += usize::from(reason.sentence.contains("operations that wrote"));
         of_failures += usize::from(reason.sentence.contains("the failure of"));
@@ -101,7 +101,8 @@ fn earlier_writes_of_a_value_are_counted_in_one_row() {
     let reason = decision.reason.expect("the core is large");
     assert_eq!(
         reason.sentence,
-        "Up to line 243 there is an order; with line 244 there is none: `read` (line 243) needs the value 0, \
+        "Stale read: process 0 saw 0 after 9 was acknowledged. \
+         Up to line 243 there is an order; with line 244 there is none: `read` (line 243) needs the value 0, \
          but `write` (line 241) had returned before, and all 60 operations that wrote 0 had returned before \
          that one was called."
     );

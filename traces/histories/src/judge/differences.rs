@@ -6,7 +6,7 @@ use traces::{Function, History, Operation, Value};
 use super::translate::{found_by, has_failed, has_result, written_by};
 
 /// Number of characters from which a value may be shortened.
-pub(super) const LONG: usize = 60;
+const LONG: usize = 60;
 
 /// Largest number of elements that a clause names.
 const MOST_NAMED: usize = 5;
@@ -248,4 +248,10 @@ fn joined(mut texts: impl Iterator<Item = String>) -> Option<String> {
         more => format!("{more} more"),
     };
     Some(if named.is_empty() { last } else { format!("{} and {last}", named.join(", ")) })
+}
+
+/// Formats a value, without the end of a long one.
+pub(super) fn shortened(history: &History, value: Value) -> String {
+    let shown = history.names.show(value).to_string();
+    shown.char_indices().nth(LONG).map_or(shown.clone(), |(end, _)| format!("{}…", &shown[..end]))
 }

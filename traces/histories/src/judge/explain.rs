@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 use traces::History;
 
 use super::first_violation;
-use super::short_reason::{Describe, Narrator, ShortReason, Sources, is_of_register};
+use super::short_reason::{Describe, Narrator, ShortReason};
+use super::sources::{Sources, is_of_register};
 use super::{Answer, Decision, Judge, JudgeOptions, has_failed};
 use crate::linearize::{Contradiction, Core, Engine};
 
@@ -53,8 +54,9 @@ impl Decision {
             }
         }
         if is_large(history, core) {
-            self.reason =
+            let reason =
                 Narrator { history, describe }.reason(core, first, &contradiction.suspects);
+            self.reason = reason.map(|reason| reason.with_anomaly(history, core));
         }
     }
 
@@ -65,6 +67,7 @@ impl Decision {
             _ if self.reason.is_some() => self.reason.clone(),
             Answer::NotLinearizable(core) if !is_large(history, core) => {
                 ShortReason::of_few(history, (&core.operations, core.is_minimal), describe)
+                    .map(|reason| reason.with_anomaly(history, core))
             }
             Answer::NotLinearizable(Core { operations, .. }) | Answer::Broken(operations) => {
                 ShortReason::naming(history, operations, describe)

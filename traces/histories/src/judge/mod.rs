@@ -3,6 +3,7 @@
 //!
 //! Objects implement [`Recorded`]. The rest of the program uses [`Judge`], which has no type parameters.
 
+mod anomalies;
 mod choose_object;
 mod differences;
 mod explain;
@@ -14,6 +15,7 @@ mod object_states;
 pub mod own_model;
 mod restore_ignored_operations;
 mod short_reason;
+mod sources;
 mod translate;
 mod vacuous_verdicts;
 mod weaker_levels;
