@@ -4,6 +4,7 @@ Needs `quorate` on the PATH or in QUORATE_PROGRAM, and `.ci/install go`.
 Fails unless nine bugs of ten, and every bug of Figure 8, are found within 50,000 requests.
 Bugs with a `group` have their own row in the summary, and do not count for that.
 With --check, fails unless plain `quorate check` finds nine bugs of ten.
+With --marks, fails unless the report marks the step in which the bug first shows, for eight bugs of ten.
 """
 
 import argparse
@@ -14,6 +15,7 @@ import shlex
 import statistics
 import subprocess
 import sys
+import tempfile
 from typing import Any, NamedTuple
 
 from build import adapter
@@ -22,6 +24,7 @@ from corpus import Bug, libraries
 BUDGET = 50_000
 SMALL_BUDGET = 10_000
 REQUIRED_PERCENT = 90
+REQUIRED_PERCENT_MARKED = 80
 RUNS = 1000
 
 
@@ -51,6 +54,8 @@ def main() -> bool:
         return True
     if options.check:
         return measure_check(cases)
+    if options.marks:
+        return measure_marks(cases)
     return check_baselines(cases, options.correct) if options.correct else measure(cases, options.seeds)
 
 
@@ -64,6 +69,7 @@ def parse_options() -> argparse.Namespace:
     modes = parser.add_mutually_exclusive_group()
     modes.add_argument("--correct", metavar="TIME", help="simulate each configuration without a bug for this time")
     modes.add_argument("--check", action="store_true", help="run `quorate check` without options on each bug")
+    modes.add_argument("--marks", action="store_true", help="compare the marked steps with where each bug shows")
     modes.add_argument("--commands", action="store_true", help="only build, and print the commands of the adapters")
     options = parser.parse_intermixed_args()
     if options.seeds < 1:
@@ -128,6 +134,39 @@ def measure_check(cases: list[Case]) -> bool:
         found += report["outcome"]["verdict"] == "violated"
     print(f"\nfound {found} of {len(cases)}")
     return 100 * found >= REQUIRED_PERCENT * len(cases)
+
+
+def measure_marks(cases: list[Case]) -> bool:
+    """Counts only violated invariants, because the bug of a livelock may act after the last step."""
+    print_head("library", "bug", "shows in step", "marks", "violation")
+    marked, last, count = 0, 0, 0
+    for case in cases:
+        saved = simulate(case.planted(), f"--runs={RUNS}")["counterexample"]
+        if not saved or saved["scope"] == "healed":
+            continue
+        step, marks = first_difference(case, saved), [mark["step"] for mark in saved["witness"].get("marks", [])]
+        print_row(case.library, f"`{case.bug.name}`", str(step), str(marks), str(len(saved["steps"])))
+        count += 1
+        marked += step in marks
+        last += step not in marks and step == len(saved["steps"])
+    print(f"\nof {count} bugs, {marked} show in a marked step, and {last} more in the violating step")
+    return 100 * (marked + last) >= REQUIRED_PERCENT_MARKED * count
+
+
+def first_difference(case: Case, saved: dict[str, Any]) -> int:
+    """Returns the first step after which the library without the bug shows or sends something else."""
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        json.dump(saved, file)
+        file.flush()
+        report = report_of(["replay", file.name], case.unplanted())
+
+    def visible(step: dict[str, Any]) -> object:
+        state = step["state"]
+        return step["action"].get("answers"), [actor["state"] for actor in state["actors"]], state["network"]
+
+    right = report.get("executed") or report["counterexample"]["steps"]
+    same = [visible(one) == visible(other) for one, other in zip(saved["steps"], right, strict=False)]
+    return [*same, False].index(False) + 1
 
 
 def within(budget: int, medians: list[float]) -> int:

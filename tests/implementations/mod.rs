@@ -1,5 +1,6 @@
 //! The commands that run real code behind an adapter.
 
+mod causes;
 mod drive;
 mod earned_pass;
 mod kits;

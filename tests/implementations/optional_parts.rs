@@ -45,7 +45,7 @@ fn a_counterexample_is_found_replayed_shown_and_exported_until_the_repair() {
         ),
         ("lease.py", ["long", ""], "linearizability", "if the clock of S2 is 10% slow"),
         ("lease.py", ["forgets", ""], "linearizability", "starts Grant (10 s)"),
-        ("one_holder.py", ["two", ""], "one holder", "shows `holds true`"),
+        ("one_holder.py", ["two", ""], "one holder", "set `holds true`"),
         ("diverges.py", ["", "tie-break"], "convergence", "No other order of events helps"),
         ("diskless.py", ["hasty", ""], "state machine safety", "receives Recover() from S1"),
     ] {

@@ -5,7 +5,7 @@ use std::fmt;
 use std::io::{self, BufRead, Write};
 
 use checker::{Options, Verdict, Watch};
-use registry::{CheckReport, Request, compact};
+use registry::{CheckReport, Request, WitnessView, compact};
 use serde_json::{Value, json};
 
 use crate::adapter::in_process::{self, NewAdapter};
@@ -35,7 +35,7 @@ pub struct Outcome {
     /// What was not checked, and how often the servers were asked.
     pub facts: Facts,
     not_reached: Vec<&'static str>,
-    explanation: Option<String>,
+    witness: Option<WitnessView>,
 }
 
 impl Check {
@@ -137,13 +137,12 @@ impl Check {
                 &path.steps.iter().map(|(event, _)| event.clone()).collect::<Vec<_>>(),
             )
         });
-        let explanation = witness.map(|witness| witness.sentence);
         Ok(Outcome {
             verdict: judgement.verdict,
             checked,
             facts,
             not_reached: judgement.not_reached,
-            explanation,
+            witness,
         })
     }
 
@@ -214,6 +213,11 @@ impl fmt::Display for Outcome {
                 .try_for_each(|field| write!(text, "; `{}` has the most values", field.name));
         };
         writeln!(text, "`{name}` is violated after {} steps", path.len())?;
+        self.witness.iter().try_for_each(|witness| writeln!(text, "{}.", witness.sentence))?;
+        for mark in self.witness.iter().flat_map(|witness| &witness.marks) {
+            let actor = mark.actor.as_deref().unwrap_or_default();
+            writeln!(text, "In step {}, {actor} {}.", mark.step, mark.what)?;
+        }
         for (number, (event, state)) in (1..).zip(&path.steps) {
             writeln!(text, "{number:4}  {}", event.lines().join("\n      "))?;
             let actor =
@@ -222,6 +226,7 @@ impl fmt::Display for Outcome {
                 .iter()
                 .try_for_each(|actor| writeln!(text, "        {}", compact(&actor.state)))?;
         }
-        self.explanation.iter().try_for_each(|sentence| write!(text, "{sentence}."))
+        let mut hint = self.witness.iter().flat_map(|witness| &witness.hint);
+        hint.try_for_each(|hint| write!(text, "{hint}."))
     }
 }

@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
-use checker::search::Path;
+use checker::search::{Path, guarded};
 use checker::system::{Environment, UnboundedFaults};
 use checker::{Options, SearchError, Watch};
 use registry::{
     BoundSetting, Bug, CheckReport, EventView, Instance, Judgement, Minimised, PropertyInfo,
     ReplayError, Replayed, SavedCounterexample, Simulated, StateView, Walk, WalkError, WitnessView,
 };
+
+use crate::marks::marks;
 
 pub(crate) struct Guarded<G> {
     pub(crate) guard: G,
@@ -39,8 +41,8 @@ pub(crate) trait Guard: Sized + Send + Sync {
         actions: &[EventView],
     ) -> Option<Result<String, String>>;
 
-    /// Returns a sentence that follows the witness of a path.
-    fn advice(&self, _property: &str, _actions: &[EventView]) -> Option<&'static str> {
+    /// Returns the [hint](WitnessView::hint) for a path that has this witness.
+    fn hint(&self, _: &str, _: &[EventView], _: &WitnessView) -> Option<&'static str> {
         None
     }
 }
@@ -133,8 +135,11 @@ impl<G: Guard> Instance for Guarded<G> {
 
     fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
         let mut witness = self.inner.witness(property, actions)?;
-        let advice = self.guard.advice(property, actions);
-        witness.sentence.extend(advice.map(|advice| format!(". {advice}")));
+        witness.hint = self.guard.hint(property, actions, &witness).map(str::to_owned);
+        if witness.bug_effect.is_none() {
+            // Code that fails now only costs the marks, and not the counterexample.
+            witness.marks = guarded(|| marks(&*self.inner, property, actions)).unwrap_or_default();
+        }
         Some(witness)
     }
 

@@ -10,7 +10,8 @@ use checker::search::{Cut, Path, PropertyVerdict, guarded};
 use checker::{Options, SearchError, Verdict, Watch};
 use registry::{
     BoundSpec, Bug, CheckReport, EventView, Instance, Judgement, Listed, PropertyInfo, Request,
-    RequestError, SavedCounterexample, ScopeInfo, SimulationHints, StateView, shrink_paths,
+    RequestError, SavedCounterexample, ScopeInfo, SimulationHints, StateView, WitnessView,
+    shrink_paths,
 };
 use stateright::Expectation;
 
@@ -345,8 +346,13 @@ impl Guard for Adapted {
         }))
     }
 
-    fn advice(&self, property: &str, actions: &[EventView]) -> Option<&'static str> {
+    fn hint(
+        &self,
+        property: &str,
+        actions: &[EventView],
+        witness: &WitnessView,
+    ) -> Option<&'static str> {
         let Description { invariants, first, .. } = &self.code.description;
-        advice((property, actions), &self.servers, invariants, &first.shown)
+        advice((property, actions, witness), &self.servers, invariants, &first.shown)
     }
 }

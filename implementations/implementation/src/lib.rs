@@ -64,6 +64,7 @@ mod exported_test;
 mod guarded;
 mod instance;
 mod json;
+mod marks;
 mod model;
 mod replay;
 mod saved_steps;

@@ -227,7 +227,7 @@ fn a_stale_read_is_not_linearizable() {
     assert_eq!(verdict(register("S3", 0).skip("no-error")), ("linearizability", 3));
     assert_eq!(verdict(register("S1", 1)), ("linearizability", 3));
     let text = register("S2", 0).run().expect("a verdict").to_string();
-    assert!(text.ends_with("no order of the operations explains these answers."), "{text}");
+    assert!(text.contains("no order of the operations explains these answers.\n"), "{text}");
 }
 
 #[test]

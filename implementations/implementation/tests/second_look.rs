@@ -140,7 +140,7 @@ fn an_error_or_a_hang_that_repeats_is_a_counterexample() {
         )
     };
     let text = failing().run().expect("a verdict").to_string();
-    assert!(text.ends_with("S1 (step 2) failed: out of range."), "{text}");
+    assert!(text.contains("S1 (step 2) failed: out of range.\n"), "{text}");
     assert_eq!(verdict(failing().skip("no error")).0, "holds");
 
     let traceback =
@@ -149,7 +149,7 @@ fn an_error_or_a_hang_that_repeats_is_a_counterexample() {
         .run()
         .expect("a verdict")
         .to_string();
-    assert!(text.ends_with("failed: KeyError: 3 (File \"a.py\", line 7, in f)."), "{text}");
+    assert!(text.contains("failed: KeyError: 3 (File \"a.py\", line 7, in f).\n"), "{text}");
 
     let gate = Arc::new(Mutex::new(()));
     let (_closed, waiting) = (gate.lock().expect("no panic"), Arc::clone(&gate));

@@ -29,8 +29,7 @@ pub(crate) fn find(
             }
         };
         let step = with.steps();
-        let place =
-            |actor: &str, what| Some(PlaceView { actor: Some(actor.to_owned()), step, what });
+        let place = |actor: &str, what| Some(PlaceView::new(actor, step, what));
         let Some((_, expected)) = expected else {
             return place(&event.actor, only_with_bug(without.hindrance(&event)));
         };

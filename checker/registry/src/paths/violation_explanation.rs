@@ -41,7 +41,14 @@ impl WitnessView {
     }
 
     fn saying(sentence: String) -> WitnessView {
-        WitnessView { sentence, places: Vec::new(), is_default: false, bug_effect: None }
+        WitnessView {
+            sentence,
+            places: Vec::new(),
+            is_default: false,
+            bug_effect: None,
+            marks: Vec::new(),
+            hint: None,
+        }
     }
 }
 

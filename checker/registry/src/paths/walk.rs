@@ -71,9 +71,10 @@ pub struct Minimised {
 }
 
 /// Saved position of a walk, to which [`Walk::resume`] returns.
+#[derive(Clone)]
 pub struct Mark {
     steps: usize,
-    state: AnyState,
+    pub(crate) state: AnyState,
     after_faults: Option<AfterFaults>,
 }
 

@@ -162,6 +162,13 @@ pub struct WitnessView {
     /// in "S1 has forgotten its vote". `None` without a bug, or if no step shows a difference.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bug_effect: Option<PlaceView>,
+    /// Without a seeded bug, at most three steps that matter for a violation, in their order. Each text continues the
+    /// name of the actor, and states a fact of the path, which need not be the cause.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub marks: Vec<PlaceView>,
+    /// What to declare if the violation is a part of the design, in a sentence without a full stop.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hint: Option<String>,
 }
 
 /// Actor that the sentence of a [`WitnessView`] names, with a statement about the actor.
@@ -175,6 +182,13 @@ pub struct PlaceView {
     pub step: usize,
     /// Statement about the actor in a few words, such as "became leader of term 2".
     pub what: String,
+}
+
+impl PlaceView {
+    /// Creates a statement about an actor.
+    pub fn new(actor: &str, step: usize, what: String) -> PlaceView {
+        PlaceView { actor: Some(actor.to_owned()), step, what }
+    }
 }
 
 /// Formats the number of a step for people: `s1`, `s2`… in the scope's script, and `1`, `2`… after it.

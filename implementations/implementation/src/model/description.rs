@@ -285,7 +285,7 @@ fn log_of(name: String, shown: Option<&Shown>) -> LogOf {
 }
 
 /// Describes an entry without its term. A command alone needs no key.
-fn entry_label(entry: &Entry) -> String {
+pub(crate) fn entry_label(entry: &Entry) -> String {
     let Value::Object(mut fields) = entry.content.value() else { return entry.content.label() };
     fields.retain(|name, value| !is_same(name, "term") && value != "");
     match fields.iter().next() {

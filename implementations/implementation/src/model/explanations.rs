@@ -8,10 +8,6 @@ use super::ghost::COMMITTED;
 use super::invariants::ON_A_QUORUM;
 use super::protocol::RealCode;
 use super::transition::{Transition, Trigger};
-use crate::adapter::input::name;
-
-const FLEXIBLE: &str =
-    ". With flexible quorums, that does no harm: use --skip 'committed entry on a quorum'";
 
 type State = SystemState<RealCode>;
 
@@ -22,24 +18,19 @@ impl RealCode {
             return Some(Witness::default().say(explanation));
         }
         if self.is_denied(invariant, course.aux()) {
-            let states = (0..).zip(&course.aux().states).map(|(server, state)| match state {
-                Some(state) => format!("{} shows `{}`", name(server), state.label()),
-                None => format!("{} is down", name(server)),
-            });
             let place = course.made("made it false", |state| self.is_denied(invariant, &state.aux));
-            return Some(
-                Witness::of(place)
-                    .say(format!(" made it false: {}", Vec::from_iter(states).join("; "))),
-            );
+            return Some(Witness::of(place).say(format!(" made `{invariant}` false")));
         }
         let how = course.aux().violations.get(invariant)?;
         let place = course.made(how.clone(), |state| state.aux.violations.contains_key(invariant));
-        // A small quorum may be a design, but the loss of a copy is none.
-        let copy = course.made("", |state| course.aux().lacks_a_copy_of(&state.aux));
-        let may_be_flexible =
-            invariant == ON_A_QUORUM && how.starts_with(COMMITTED) && copy.state >= place.state;
-        let hint = if may_be_flexible { FLEXIBLE } else { "" };
-        Some(Witness::of(place).say(format!(" {how}{hint}")))
+        let copy = course.made("stored a copy", |state| course.aux().lacks_a_copy_of(&state.aux));
+        let is_after_loss =
+            invariant == ON_A_QUORUM && how.starts_with(COMMITTED) && copy.state < place.state;
+        let witness = Witness::of(place).say(format!(" {how}"));
+        Some(match is_after_loss {
+            true => witness.say("; ").and(copy).say(" had stored a copy, and lost it later"),
+            false => witness,
+        })
     }
 
     /// Says where in a step an event begins or ends, and what it does to timers with durations.

@@ -19,7 +19,7 @@ use crate::json::Json;
 const FIRST_READ: u8 = 100;
 
 /// The first words for an entry that was on too few servers from the beginning, so that nothing was lost.
-pub(super) const COMMITTED: &str = "committed the entry";
+pub(crate) const COMMITTED: &str = "committed the entry";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(crate) struct Ghost {

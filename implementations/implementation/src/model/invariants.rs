@@ -31,6 +31,8 @@ pub(crate) const LEADER_CHANGES: &str = "the leader changes";
 pub(crate) const PROGRESS: &str = "progress";
 /// The property with which a suspected livelock is saved. Its violation proves nothing.
 pub const PROMPT_PROGRESS: &str = "prompt progress";
+/// The statement of each invariant of an adapter, of which Quorate knows only the name.
+const OWN: &str = "";
 /// The statement of each goal of an adapter.
 pub(crate) const OF_GOAL: &str =
     "Once the faults end, some order of events reaches this goal of the adapter";
@@ -125,12 +127,11 @@ impl Invariants {
     ) -> Result<Invariants, Error> {
         let mut all = Invariants::built_in(first, declaration);
         for (name, _) in &first.invariants {
-            all.checked.push((all.unused(name)?, "The adapter defines this invariant"));
+            all.checked.push((all.unused(name)?, OWN));
         }
         for (name, _) in &judged.invariants {
             let name = all.unused(name)?;
-            all.checked
-                .push((name, "The adapter defines this invariant over the states of all servers"));
+            all.checked.push((name, OWN));
             all.across_servers.push(name);
         }
         for (name, _) in &judged.goals {

@@ -6,7 +6,7 @@ mod clocks;
 pub(crate) mod description;
 pub(crate) mod events;
 mod explanations;
-mod ghost;
+pub(crate) mod ghost;
 mod goals;
 pub(crate) mod invariants;
 mod progress;
