@@ -1,8 +1,10 @@
 //! Tests of free play, and of raising the bounds of a path.
 
+use std::time::Duration;
+
 use checker::fingerprint::fingerprint;
 use checker::system::Kind;
-use models::registry::play::{Ending, PLAY_SCOPE, PlayMenu, run_on};
+use models::registry::play::{Adopted, Ending, PLAY_SCOPE, PlayMenu, run_on};
 use models::registry::{EventView, Listed, Request};
 use serde_json::{Value, json};
 
@@ -97,6 +99,100 @@ fn a_cluster_replaces_a_crashed_or_isolated_leader_which_then_catches_up() {
         assert_eq!(game.leaders(), [third], "{protocol}");
         assert_eq!(game.answer["ending"], "quiescent", "{protocol}");
         assert_eq!(game.position()["limits"], json!([]), "{protocol}");
+    }
+}
+
+#[test]
+fn a_server_of_zab_that_was_cut_off_finds_the_leader_by_votes() {
+    let mut game = Game::new(json!({ "protocol": "zab", "set": { "election": "votes" } }));
+    let first = game.leaders()[0];
+    game.isolate(&[first]);
+    game.isolate(&[]);
+    assert_eq!(game.position()["badges"][first]["role"], "following");
+}
+
+#[test]
+fn the_steps_after_a_known_moment_are_the_end_of_the_whole_answer() {
+    let mut game = Game::new(json!({ "protocol": "raft", "bug": "votes-twice" }));
+    game.take("client", game.leaders()[0]);
+    let path = list(&game.request["path"]);
+    let ask = |mut request: Value| {
+        (request["protocol"], request["bug"]) = (json!("raft"), json!("votes-twice"));
+        game.server.client.post("/play", request.to_string())
+    };
+    let whole = ask(json!({ "path": path[..9] })).json();
+    for known in 0..=9 {
+        let handle = ask(json!({ "path": path[..known] })).json()["handle"].take();
+        let rest = ask(json!({ "after": handle, "path": path[known..9] })).json();
+        assert_eq!(rest["positions"], whole["positions"]);
+        let (rest, whole) = (&rest["trace"], &whole["trace"]);
+        assert_eq!(list(&rest["steps"]), &list(&whole["steps"])[known..]);
+        assert_eq!(rest["properties"], whole["properties"]);
+        let is_settled = |message: &&Value| {
+            message["ends"][0]["step"].as_u64().is_some_and(|end| end < known as u64)
+        };
+        let open = list(&whole["messages"]).iter().filter(|message| !is_settled(message));
+        assert_eq!(rest["messages"], open.cloned().collect::<Value>());
+    }
+    assert_eq!(ask(json!({ "after": "forgotten" })).status, 404);
+}
+
+/// Returns the fields of all actors after a path.
+fn fields_after(listed: &'static dyn Listed, request: &Request, path: &[EventView]) -> Value {
+    let instance = listed.instance(request).expect("an instance");
+    let mut walk = instance.begin();
+    while walk.script().is_some() {}
+    path.iter().for_each(|event| drop(walk.take(event).expect("a step of the model")));
+    // A game cuts its links itself.
+    let fields = |mut fields: Vec<(String, String)>| {
+        fields.retain(|(name, _)| name != "link" && name != "unsent");
+        json!(fields)
+    };
+    walk.state().actors.into_iter().map(|actor| fields(actor.fields)).collect()
+}
+
+fn request_of(game: &Adopted, bug: Option<&str>) -> Request {
+    Request {
+        set: game.set.clone().into_iter().collect(),
+        bug: bug.map(str::to_owned),
+        ..in_play()
+    }
+}
+
+#[test]
+fn a_game_goes_on_from_each_note_of_each_scenario_with_the_same_servers() {
+    for listed in models::PROTOCOLS {
+        for scenario in listed.teaching_scenarios() {
+            let lesson = listed.instance(&scenario.request()).expect("an instance");
+            let events = scenario.events(&*lesson).expect("a path");
+            for (steps, _) in (1..).zip(&scenario.steps).filter(|(_, step)| !step.note.is_empty()) {
+                let game = Adopted::from_scenario(*listed, &scenario, steps).expect("a game");
+                assert_eq!(
+                    fields_after(*listed, &request_of(&game, None), &game.path),
+                    fields_after(*listed, &scenario.request(), &events[..steps]),
+                    "{} {}, step {steps}",
+                    listed.name(),
+                    scenario.name
+                );
+                let is_split = scenario.name == "split-brain" && (5..13).contains(&steps);
+                assert_eq!(game.cut, if is_split { vec![(0, 1), (0, 2)] } else { vec![] });
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn each_bug_of_the_menu_has_a_game_that_ends_in_a_violation() {
+    for listed in models::PROTOCOLS {
+        for (bug, _) in listed.play_menu().into_iter().flat_map(|menu| menu.bugs) {
+            let found =
+                Adopted::from_bug(*listed, bug, Duration::from_secs(600)).expect("a search");
+            let (violated, game) = found.unwrap_or_else(|| panic!("no game shows {bug}"));
+            let instance = listed.instance(&request_of(&game, Some(bug))).expect("an instance");
+            assert!(instance.witness(violated, &game.path).is_some(), "{bug}");
+            assert!(game.path.len() <= 40, "{bug} needs {} steps", game.path.len());
+        }
     }
 }
 
@@ -246,12 +342,10 @@ fn play_at_random(listed: &'static dyn Listed, menu: &PlayMenu, seed: u64, turns
     let now = run_on(&*instance, &path, &[], 0).expect("a game").positions.remove(0);
     path.extend(now.moves.into_iter().filter(|one| one.kind == "restart"));
     let healed = run_on(&*instance, &path, &[], 2_000).expect("a game");
-    // The model does not repeat a lost vote, as the advice on the page says.
-    if request.set.iter().all(|(_, value)| value != "votes") {
-        assert_eq!(healed.ending, Ending::Quiescent, "{what}");
-        let badges = json!(healed.positions.last().expect("a position").badges);
-        assert!(list(&badges).iter().any(|badge| badge["leads"] == true), "{what}");
-    }
+    assert_eq!(healed.ending, Ending::Quiescent, "{what}");
+    let badges = json!(healed.positions.last().expect("a position").badges);
+    assert!(list(&badges).iter().any(|badge| badge["leads"] == true), "{what}");
+    assert!(list(&badges).iter().all(|badge| badge["role"] != "looking"), "{what}");
     let properties = instance.properties();
     let mut walk = instance.begin();
     for action in path.iter().chain(&healed.steps) {

@@ -3,20 +3,25 @@
 //! A game is an ordinary path in the scope [`PLAY_SCOPE`]. A cut link is no part of a state: it only decides which of
 //! the model's steps `schedule.rs` takes.
 
+mod adoption;
+mod cluster;
 mod raised_bounds;
 mod schedule;
 mod search;
 
 use checker::system::MOST_LINKED;
 
+pub use self::adoption::Adopted;
+pub use self::cluster::{Cluster, cluster_along};
 pub use self::raised_bounds::raised_bounds;
-pub use self::schedule::{Continuation, Ending, Position, run_on};
+pub use self::schedule::{Continuation, Ending, Position, REMEMBERED_STATES, run_on, run_on_from};
 pub use self::search::{Effort, Findings, Future};
 use crate::instance::Instance;
 use crate::paths::walk::WalkError;
 pub use crate::protocol_description::free_play::{
     Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, PLAY_SCOPE, PlayMenu, Settings,
 };
+use crate::request::RequestError;
 use crate::systems::untyped_system::{AnyState, Playable, UntypedSystem};
 
 /// Reason why a game cannot go on.
@@ -34,6 +39,9 @@ pub enum PlayError {
     /// A step of the path is impossible.
     #[error(transparent)]
     Path(#[from] WalkError),
+    /// The instance of a game cannot be built.
+    #[error(transparent)]
+    Request(#[from] RequestError),
     /// The search has failed.
     #[error(transparent)]
     Search(#[from] checker::SearchError),

@@ -8,9 +8,9 @@ use checker::search::stepping::Act;
 use checker::system::{Links, Pace};
 use serde::Serialize;
 
-use super::{Badge, Game, PlayError};
+use super::{Badge, Game, PlayError, cluster};
 use crate::instance::Instance;
-use crate::paths::walk::states_along;
+use crate::paths::walk::{Mark, states_along};
 use crate::systems::untyped_system::{AnyState, Move};
 use crate::view::{EventView, MessageView};
 
@@ -18,7 +18,7 @@ use crate::view::{EventView, MessageView};
 const MOST_ATTEMPTS: usize = 3;
 
 /// Number of past states that are read to find the oldest message. Messages from before them count as equally old.
-const REMEMBERED_STATES: usize = 48;
+pub const REMEMBERED_STATES: usize = 48;
 
 /// The steps that a cluster takes after a path.
 #[derive(Debug, Serialize)]
@@ -74,8 +74,33 @@ pub fn run_on(
     most_steps: usize,
 ) -> Result<Continuation, PlayError> {
     let game = Game::of(instance)?;
-    let pairs = Links::full(game.actors()).pairs();
-    let links: Vec<_> = pairs.filter(|(one, other)| game.rules.are_linked(*one, *other)).collect();
+    let (earlier, state) = states_along(game.system, path)?;
+    continuation(game, (&earlier, state), cut, most_steps)
+}
+
+/// Like [`run_on`], after a path of which `recent` has the last state and the [`REMEMBERED_STATES`] before it.
+///
+/// # Errors
+/// See [`PlayError`].
+pub fn run_on_from(
+    instance: &dyn Instance,
+    recent: &[Mark],
+    cut: &[(usize, usize)],
+    most_steps: usize,
+) -> Result<Continuation, PlayError> {
+    let game = Game::of(instance)?;
+    let mut earlier = Vec::from_iter(recent.iter().map(|mark| mark.state.clone()));
+    let state = earlier.pop().filter(|state| game.system.is_state(state));
+    continuation(game, (&earlier, state.ok_or(PlayError::NotPlayable)?), cut, most_steps)
+}
+
+fn continuation(
+    game: Game<'_>,
+    (earlier, mut state): (&[AnyState], AnyState),
+    cut: &[(usize, usize)],
+    most_steps: usize,
+) -> Result<Continuation, PlayError> {
+    let links = cluster::links(game.rules, game.actors());
     if let Some(&(one, other)) = cut.iter().find(|link| !links.contains(link)) {
         return Err(PlayError::NoSuchLink(one, other));
     }
@@ -86,7 +111,6 @@ pub fn run_on(
         attempts: HashMap::new(),
         unheard: HashSet::new(),
     };
-    let (earlier, mut state) = states_along(game.system, path)?;
     for state in &earlier[earlier.len().saturating_sub(REMEMBERED_STATES)..] {
         schedule.age(&game.rules.moves(state));
     }

@@ -1,10 +1,12 @@
 //! Searches breadth-first for a violation after a path. Without bounds, that gets only a few steps far, so the crate
 //! `simulation` lets random runs follow.
 
+use std::convert::Infallible;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use base::shrink::leave_out_steps;
 use checker::fingerprint::Fingerprint;
 use checker::search::stepping::{Act, Claim, Run, Steppable, TypedEvent};
 use checker::search::{Cut, search};
@@ -12,7 +14,7 @@ use checker::{Limits, Options, Watch};
 use serde::Serialize;
 use stateright::{Expectation, Model, Property};
 
-use super::{Game, Invariants, PlayError};
+use super::{Adopted, Game, Invariants, PlayError};
 use crate::instance::Instance;
 use crate::paths::walk::states_along;
 use crate::systems::untyped_system::{AnyEvent, AnyState, Move};
@@ -56,6 +58,9 @@ pub struct Findings {
     pub violated: Option<&'static str>,
     /// The steps from the end of the path to the violation.
     pub steps: Vec<EventView>,
+    /// If only another game leads to `violated`: that game.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_beginning: Option<Adopted>,
 }
 
 /// The model of an instance from the end of a path on, with the invariants that still hold there. Any message may arrive
@@ -107,16 +112,36 @@ impl Future {
         Ok(findings)
     }
 
-    /// Executes events again on whole states, and notes them in the findings if they violate an invariant.
+    /// Executes events again on whole states. If they violate an invariant, notes those that it needs in the findings.
     pub fn confirm(&self, events: impl IntoIterator<Item = TypedEvent>, findings: &mut Findings) {
-        let (game, events) = (self.game(), Vec::from_iter(events.into_iter().map(AnyEvent)));
-        let end = events.iter().try_fold(self.start.clone(), |state, event| {
-            game.system.next(&state, event).filter(|_| game.system.may_happen(&state, event))
+        let events = Vec::from_iter(events.into_iter().map(AnyEvent));
+        let Some((violated, mut events)) = self.violation(&events) else { return };
+        let Ok(()) = leave_out_steps::<Infallible>(events.len(), |cut| {
+            let shorter = self.violation(&[&events[..cut.start], &events[cut.end..]].concat());
+            let shorter = shorter.filter(|(name, _)| *name == violated);
+            Ok(shorter.map(|(_, shorter)| {
+                events = shorter;
+                events.len()
+            }))
         });
-        findings.violated = end.and_then(|end| game.violated(&self.invariants, &end));
-        if findings.violated.is_some() {
-            findings.steps = events.iter().map(|event| game.system.event(event)).collect();
+        findings.violated = Some(violated);
+        findings.steps = events.iter().map(|event| self.game().system.event(event)).collect();
+    }
+
+    /// Takes those events that are possible, up to a violation. Returns the invariant and these events.
+    fn violation(&self, events: &[AnyEvent]) -> Option<(&'static str, Vec<AnyEvent>)> {
+        let (game, mut state, mut taken) = (self.game(), self.start.clone(), Vec::new());
+        for event in events {
+            let next =
+                game.system.may_happen(&state, event).then(|| game.system.next(&state, event));
+            let Some(Some(next)) = next else { continue };
+            taken.push(event.clone());
+            if let Some(violated) = game.violated(&self.invariants, &next) {
+                return Some((violated, taken));
+            }
+            state = next;
         }
+        None
     }
 
     fn game(&self) -> Game<'_> {

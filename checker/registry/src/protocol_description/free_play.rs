@@ -22,6 +22,11 @@ pub trait FreePlay<P: Protocol, B> {
     /// Returns the bounds of [`PLAY_SCOPE`], which may exceed the ranges of `--set`.
     fn bounds(&self) -> B;
 
+    /// Switches on what only a cluster needs that runs for ever, such as timers that repeat a message.
+    fn adapt(&self, protocol: &mut P) {
+        let _ = protocol;
+    }
+
     /// Returns the bounds that a player chooses, each with its values. The protocol is correct with all of them.
     fn choices(&self) -> &'static [(&'static str, &'static [&'static str])];
 
@@ -60,12 +65,20 @@ pub struct Badge {
     role: &'static str,
     counter: (&'static str, u8),
     leads: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_cut_off: bool,
 }
 
 impl Badge {
     /// Creates a badge from a role in one word, and the name and value of a counter such as the term.
     pub fn new(role: &'static str, counter: (&'static str, u8), leads: bool) -> Badge {
-        Badge { role, counter, leads }
+        Badge { role, counter, leads, is_cut_off: false }
+    }
+
+    /// Says whether the model itself has cut all links of the actor, as it may in a scenario.
+    #[must_use]
+    pub fn cut_off(self, is_cut_off: bool) -> Badge {
+        Badge { is_cut_off, ..self }
     }
 }
 

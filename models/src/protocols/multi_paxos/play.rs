@@ -29,8 +29,8 @@ impl FreePlay<Cluster, Bounds> for Play {
 
     fn advice(&self) -> &'static str {
         "Send two commands, drop the Accepts of the first, and crash the leader once the second is chosen: its \
-         successor fills the gap. The model sends nothing twice, so a message waits until it can arrive, and only a \
-         takeover makes up for one that you drop."
+         successor fills the gap. The model sends nothing twice, so a message waits until it can arrive. A server \
+         whose Chosen you drop stays behind until it takes over itself."
     }
 
     fn settings_for(&self, bug: &str, _: &Bounds) -> Option<Settings> {

@@ -3,6 +3,7 @@
 use checker::system::{Linked, Pace};
 use stateright::actor::Id;
 
+use super::extensions::network_partition::is_cut_off;
 use super::state::{Role, State, Timer};
 use super::{Bounds, Cluster};
 use crate::registry::play::{Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, Settings};
@@ -83,5 +84,6 @@ impl FreePlay<Cluster, Bounds> for Play {
             Role::Leader { .. } => "leader",
         };
         Badge::new(role, ("term", state.persistent.current_term), state.is_leader())
+            .cut_off(is_cut_off(state))
     }
 }

@@ -4,12 +4,20 @@
 //! The Zab paper leaves elections to an oracle; these rules are ZooKeeper's (Medeiros 2012). ZooKeeper sends
 //! votes over separate connections. If such a connection breaks, it is opened again, and the last vote is
 //! repeated. In this model, two servers have only one connection, and a vote that is lost when the connection
-//! closes is repeated only after the faults have ended (`liveness.rs`).
+//! closes is repeated only after the faults have ended (`liveness.rs`), and in free play.
 
 use super::bugs::SeededBug;
 use super::scopes::Elections;
 use super::server::Handler;
-use super::state::{Election, Epoch, Message, Name, Role, Settled, Standing, Timer, Vote};
+use super::state::{Election, Epoch, Message, Name, Role, Settled, Standing, State, Timer, Vote};
+
+impl State {
+    /// Returns the timers that repeat a vote and end a wait for followers, each with whether the server needs it now.
+    pub(super) fn retry_timers(&self) -> [(Timer, bool); 2] {
+        let waits_for_followers = self.is_leading() && !self.is_established();
+        [(Timer::Repeat, self.role == Role::Looking), (Timer::GiveUp, waits_for_followers)]
+    }
+}
 
 impl Handler<'_> {
     /// Starts a new election round, in which the server first votes for itself.
@@ -38,6 +46,16 @@ impl Handler<'_> {
             return;
         }
         self.others().for_each(|other| self.send_vote(other));
+    }
+
+    /// Keeps the timers set by which an election that hangs goes on.
+    pub(super) fn set_retry_timers(&mut self) {
+        if !self.server.retries_elections {
+            return;
+        }
+        for (timer, is_due) in self.state.retry_timers() {
+            if is_due { self.set_timer(timer) } else { self.out.cancel_timer(timer) }
+        }
     }
 
     fn own_vote(&self) -> Vote {

@@ -46,7 +46,7 @@ impl Liveness<Ensemble> for Ensemble {
             } else {
                 server.elections
             };
-            Server { elections, repeats_votes: true, ..server }
+            Server { elections, repeats_votes: true, retries_elections: false, ..server }
         };
         Some(Protocol::actors(self).into_iter().map(voting).collect())
     }
@@ -56,8 +56,8 @@ impl Liveness<Ensemble> for Ensemble {
             state.election = Some(first_election(Name::of(server), state, self.bounds.servers));
         }
         timers.retain(|timer| !matches!(timer, Timer::Follow(_) | Timer::Repeat | Timer::GiveUp));
-        timers.extend((state.role == Role::Looking).then_some(Timer::Repeat));
-        timers.extend((state.is_leading() && !state.is_established()).then_some(Timer::GiveUp));
+        let due = state.retry_timers().into_iter().filter(|(_, is_due)| *is_due);
+        timers.extend(due.map(|(timer, _)| timer));
     }
 
     fn log_length(&self, state: &State) -> Option<usize> {

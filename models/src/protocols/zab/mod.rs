@@ -64,7 +64,7 @@
 //! - *The delay before a leader without a quorum gives up.* Here it gives up as soon as it reads the end of
 //!   the connection. To all other servers this looks like a connection that ends earlier.
 //! - *Repetitions.* A message is lost only when its connection breaks, so nothing needs to be sent again.
-//!   Only `liveness.rs`, where links fail for ever, lets servers repeat their votes.
+//!   Only `liveness.rs` and free play, where links fail for long, let servers repeat their votes.
 //! - *Observers, sessions, reads, reconfiguration* are no part of this model.
 //!
 //! The models of most other protocols have fewer states, because they remove messages without any effect from the
@@ -131,6 +131,7 @@ pub struct Ensemble {
     bounds: Bounds,
     bug: Option<SeededBug>,
     has_database: bool,
+    retries_elections: bool,
 }
 
 impl Protocol for Ensemble {
@@ -140,7 +141,9 @@ impl Protocol for Ensemble {
     fn actors(&self) -> Vec<Server> {
         (0..self.bounds.servers)
             .map(|index| {
-                Server::new(&self.bounds, index, self.bug).with_database(self.has_database)
+                let server = Server::new(&self.bounds, index, self.bug);
+                Server { retries_elections: self.retries_elections, ..server }
+                    .with_database(self.has_database)
             })
             .collect()
     }
@@ -294,6 +297,7 @@ impl Describe for Zab {
             bounds: bounds.clone(),
             bug: bug.and_then(SeededBug::named),
             has_database: false,
+            retries_elections: false,
         }
     }
 

@@ -4,7 +4,7 @@ use checker::system::{Linked, Liveness, Pace};
 use stateright::actor::Id;
 
 use super::state::{Role, State, Timer};
-use super::{Bounds, Ensemble};
+use super::{Bounds, Elections, Ensemble};
 use crate::protocols::shared::majority;
 use crate::registry::play::{Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, Settings};
 
@@ -23,6 +23,10 @@ impl FreePlay<Ensemble, Bounds> for Play {
         }
     }
 
+    fn adapt(&self, ensemble: &mut Ensemble) {
+        ensemble.retries_elections = ensemble.bounds.election != Elections::Oracle;
+    }
+
     fn choices(&self) -> &'static [(&'static str, &'static [&'static str])] {
         &[
             ("servers", &["3", "4", "5"]),
@@ -33,8 +37,7 @@ impl FreePlay<Ensemble, Bounds> for Play {
 
     fn advice(&self) -> &'static str {
         "Send a command, and crash the leader before its proposal arrives. As over TCP, messages keep their order and \
-         are lost only with their connection, which the timer Silence closes. If an election by votes hangs, restart \
-         its servers: the model does not repeat a lost vote."
+         are lost only with their connection, which the timer Silence closes."
     }
 
     fn settings_for(&self, bug: &str, _: &Bounds) -> Option<Settings> {
@@ -54,6 +57,10 @@ impl FreePlay<Ensemble, Bounds> for Play {
             Timer::Follow(leader) if oracle(cluster, server) == Some(leader.id()) => Pace::Early,
             Timer::Silence(peer) if !cluster.reaches(server, peer.id()) => Pace::Early,
             Timer::Silence(_) if cluster.protocol.expires(cluster, server, timer) => Pace::Patient,
+            Timer::Repeat if cluster.reached_by(server).any(|(peer, _)| peer != server) => {
+                Pace::Patient
+            }
+            Timer::GiveUp => Pace::Patient,
             _ => Pace::Never,
         }
     }

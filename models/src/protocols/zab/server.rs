@@ -28,6 +28,8 @@ pub struct Server {
     pub initial: Persistent,
     /// Whether a server that looks for a leader sends its vote again and again.
     pub repeats_votes: bool,
+    /// Whether the server itself sets the timers that repeat its vote, and that end its wait for followers.
+    pub(super) retries_elections: bool,
     /// The seeded bug that is switched on; `None` for the correct protocol.
     pub bug: Option<SeededBug>,
 }
@@ -59,6 +61,7 @@ impl Actor for Server {
         let mut handler = Handler { server: self, me: Name::of(id), state: &mut state, out };
         if handler.ext_starts() {
             handler.start_looking();
+            handler.set_retry_timers();
         }
         state
     }
@@ -129,6 +132,7 @@ impl Server {
             has_database: false,
             initial,
             repeats_votes: false,
+            retries_elections: false,
             bug,
         }
     }
@@ -158,6 +162,7 @@ impl Server {
             let mut handler = Handler { server: self, me, state, out };
             handle(&mut handler);
             handler.ext_apply();
+            handler.set_retry_timers();
         });
     }
 }
