@@ -28,7 +28,11 @@ let opened = null;
 async function loadTrace(parts, form, original) {
   const query = formQuery(form);
   if (parts[0] === 'run') return get(`/runs/${encodeURIComponent(parts[1])}/traces/${encodeURIComponent(parts[2])}${query}`);
-  if (parts[0] === 'path') return post(`/traces/follow${query}`, await decode(parts[1] ?? ''));
+  if (parts[0] === 'path') {
+    const { remarks, ...path } = await decode(parts[1] ?? '');
+    // Another form has other rows.
+    return { ...await post(`/traces/follow${query}`, path), remarks: query ? undefined : remarks };
+  }
   if (!query) return original;
   const whole = new Trace(original);
   return post(`/traces/follow${query}`, { ...whole.instance, path: whole.path() });

@@ -9,17 +9,18 @@ import { HistoryData } from './history/data.js';
 import { historyForReport } from './history/export.js';
 import { leadersOnAxis } from './history/leaders.js';
 import { HistoryPage, historyLook } from './history/page.js';
+import { LessonPage } from './lesson-page.js';
 import { MeasuredReport, pageKeys } from './measure-page.js';
 import { TracePage, placeIn } from './trace/page.js';
 
-const PART_NAMES = { history: 'History', leaders: 'Leaders', steps: 'Steps' };
+const PART_NAMES = { history: 'History', lesson: 'Lesson', leaders: 'Leaders', steps: 'Steps' };
 
 /** Shows `content`, the JSON of a report. `tabs` and `first` are for its trace, `columns` and `isLasting` for its
  * history. */
 export function ResultPage({ content, tabs, first, columns, isLasting, hasServer }) {
   const { query } = readRoute(location.hash);
   const [history] = useState(() => historyIn(content, columns));
-  const parts = [history && 'history', accountsIn(content).length > 0 && 'leaders', tabs && 'steps'].filter(Boolean);
+  const parts = [history && 'history', content.trace?.initial.scenario && 'lesson', accountsIn(content).length > 0 && 'leaders', tabs && 'steps'].filter(Boolean);
   const [part, setPart] = useState([query.get('view'), firstPart(content), ...parts].find((one) => parts.includes(one)));
   const [hasSwitched, setSwitched] = useState(false);
   const showPart = (to) => {
@@ -36,6 +37,7 @@ export function ResultPage({ content, tabs, first, columns, isLasting, hasServer
     asReport: hasServer && ((view) => reportOf(content, history, view)),
   };
   if (part === 'history') return html`<${HistoryPage} history=${history} result=${result} look=${historyLook(query)} isLasting=${isLasting} hasServer=${hasServer} />`;
+  if (part === 'lesson') return html`<${LessonPage} trace=${tabs.known(0, 'found')} start=${placeIn(query).row} partsSwitch=${result.partsSwitch} hasServer=${hasServer} />`;
   if (tabs) return html`<${TracePage} tabs=${tabs} result=${result} first=${hasSwitched ? placeIn(query) : first} hasServer=${hasServer} />`;
   if (content.measured) return html`<${MeasuredReport} data=${content.measured} outcome=${content.outcome} />`;
   return html`<${OutcomePage} outcome=${content.outcome} hasServer=${hasServer} />`;
@@ -54,6 +56,7 @@ function accountsIn({ trace }) {
 
 function firstPart({ kind, trace }) {
   if (kind === 'history') return 'history';
+  if (trace?.initial.scenario) return 'lesson';
   return trace?.violation === null && accountsIn({ trace }).length > 0 ? 'leaders' : 'steps';
 }
 
@@ -64,7 +67,7 @@ async function reportOf(content, history, view) {
 }
 
 function PartsSwitch({ parts, part, showPart }) {
-  return html`<div class="tabs parts-switch" role="group" aria-label="View of the recording">${parts.map((one) => html`<span class=${classes('tab', one === part && 'on')} key=${one}>
+  return html`<div class="tabs parts-switch" role="group" aria-label="View">${parts.map((one) => html`<span class=${classes('tab', one === part && 'on')} key=${one}>
     <button type="button" data-part=${one} aria-pressed=${String(one === part)} onClick=${() => showPart(one)}>${PART_NAMES[one]}</button></span>`)}</div>`;
 }
 

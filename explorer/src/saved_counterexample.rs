@@ -5,6 +5,13 @@ use registry::{SavedCounterexample, find, missing_bound};
 use crate::trace::{TraceRequest, trace};
 use crate::{Problem, Registry, Subject, Trace};
 
+fn needs_code(what: &str, arguments: &str) -> Problem {
+    Problem::Malformed(format!(
+        "this is a counterexample of {what}, and a saved file never starts a command; open it with `quorate explore \
+         {arguments}`"
+    ))
+}
+
 /// Executes a saved counterexample and describes it as a [`Trace`]. The states in the file are ignored: each
 /// state is computed again from the actions.
 ///
@@ -24,7 +31,11 @@ pub fn saved_trace(
         );
         return Err(Problem::Malformed(message));
     }
-    let protocol = find(registry, &saved.protocol)?;
+    let protocol = find(registry, &saved.protocol).map_err(|error| match &*saved.protocol {
+        "implementation" => needs_code("real code", "FILE -- ADAPTER"),
+        design if design.ends_with(".py") => needs_code("a design", &format!("FILE {design}")),
+        _ => error.into(),
+    })?;
     if let Some(bound) = missing_bound(protocol, saved) {
         let message = format!("the `bounds` of the counterexample lack `{bound}`");
         return Err(Problem::Malformed(message));

@@ -1,6 +1,7 @@
 //! Converts a scenario of a protocol to a trace with notes.
 
-use registry::find;
+use registry::play::cluster_along;
+use registry::{Listed, Scenario, find};
 use serde_json::json;
 
 use crate::trace::{TraceRequest, trace};
@@ -17,15 +18,14 @@ pub fn scenario_trace(
     with_next: bool,
 ) -> Result<Trace, Problem> {
     let protocol = find(registry, protocol)?;
-    let all = protocol.teaching_scenarios();
-    let unknown = || Problem::unknown("scenario", name, all.iter().map(|one| one.name));
-    let scenario = all.iter().find(|one| one.name == name).ok_or_else(unknown)?;
+    let (scenario, next) = find_scenario(protocol, name)?;
     let instance = protocol.instance(&scenario.request())?;
+    let actions = scenario.events(&*instance)?;
     let mut trace = trace(&TraceRequest {
         instance: &*instance,
         subject: &Subject::of(registry, &*instance),
         property: None,
-        actions: &scenario.events(&*instance)?,
+        actions: &actions,
         fingerprints: &[],
         with_next,
     })?;
@@ -33,5 +33,19 @@ pub fn scenario_trace(
     // `Trace` cannot get a field for this, because programs construct that type.
     trace.initial["scenario"] = json!(scenario);
     trace.initial["scenario"]["notes"] = scenario.steps.iter().map(|step| &*step.note).collect();
+    trace.initial["scenario"]["next"] = json!(next);
+    // A protocol without free play has no ring.
+    trace.initial["scenario"]["cluster"] = json!(cluster_along(&*instance, &actions).ok());
     Ok(trace)
+}
+
+/// Returns the scenario with this name, and the one after it.
+pub(crate) fn find_scenario(
+    protocol: &dyn Listed,
+    name: &str,
+) -> Result<(Scenario, Option<Scenario>), Problem> {
+    let all = protocol.teaching_scenarios();
+    let unknown = || Problem::unknown("scenario", name, all.iter().map(|one| one.name));
+    let index = all.iter().position(|one| one.name == name).ok_or_else(unknown)?;
+    Ok((all[index].clone(), all.get(index + 1).cloned()))
 }

@@ -3,6 +3,9 @@
 /** Largest body of a request that the server accepts, in bytes. */
 export const MOST_SENT = 67108864;
 
+// Milliseconds between two questions whether the server still runs.
+const ASKED_EVERY = 2000;
+
 /** An error that the server has returned, with its kind, message and hint. */
 export class ApiError extends Error {
   constructor(status, error) {
@@ -71,30 +74,12 @@ export async function postForText(path, body) {
   return { name, type: response.headers.get('content-type'), text: await response.text() };
 }
 
-/** Calls `onChange` with true when a connection to the server opens, and with false when it breaks, until the
- * returned function is called. Hidden pages close the connection, because browsers allow few connections to
- * one server. */
+/** Calls `onChange` again and again with whether the server answers, until the returned function is called. It keeps no
+ * connection open, because a browser allows only six to one server, for all its windows. */
 export function watchServer(onChange) {
-  let source = null;
-  const begin = () => {
-    if (source || document.hidden) return;
-    source = new EventSource('/api/v1/alive');
-    source.addEventListener('open', () => onChange(true));
-    source.addEventListener('error', () => onChange(false));
-  };
-  const end = () => {
-    source?.close();
-    source = null;
-  };
-  const onVisibility = () => (document.hidden ? end() : begin());
-  document.addEventListener('visibilitychange', onVisibility);
-  addEventListener('pagehide', end);
-  begin();
-  return () => {
-    document.removeEventListener('visibilitychange', onVisibility);
-    removeEventListener('pagehide', end);
-    end();
-  };
+  const ask = () => document.hidden || fetch('/', { method: 'HEAD' }).then(() => onChange(true), () => onChange(false));
+  const timer = setInterval(ask, ASKED_EVERY);
+  return () => clearInterval(timer);
 }
 
 /** Follows the progress of a check, until it ends or the returned function is called. */

@@ -22,6 +22,7 @@ export function linkContent(trace) {
     ...trace.instance,
     path: steps.map((step) => step.action),
     fingerprints: steps.map((step) => step.fingerprint),
+    remarks: trace.data.remarks,
   };
 }
 

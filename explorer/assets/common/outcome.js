@@ -17,12 +17,16 @@ export function VerdictHead({ outcome, own, kind, children }) {
   const verdict = outcome?.verdict ?? own.verdict;
   const isOwn = verdict === own.verdict;
   const isUntold = (check) => (isOwn ? check !== own.check : !check.in_headline);
+  const beside = outcome && html`<${BesideVerdict} checks=${checkLines(outcome.checks.filter(isUntold))} gaps=${outcome.not_checked} />`;
+  // What was not checked limits a pass, but must not stand between a violation and its cause.
+  const isCauseFirst = verdict === 'violated' && isOwn;
   return html`${outcome?.warnings.length > 0 && html`<${Notice} kind="warning" text=${outcome.warnings.map(outcomeText)} />`}
     <section class=${classes('verdict', kind, OUTCOME_COLOURS[verdict])} data-verdict=${verdict}>
       ${isOwn ? own.headline : html`<h1>${icon(OUTCOME_ICONS[verdict])} ${outcomeText(outcome.headline)}</h1>`}
-      ${outcome && html`<${BesideVerdict} checks=${checkLines(outcome.checks.filter(isUntold))} gaps=${outcome.not_checked} />`}
+      ${!isCauseFirst && beside}
       ${!isOwn && own.reason && html`<p class="statement">${own.reason}</p>`}
       ${children}
+      ${isCauseFirst && beside}
     </section>`;
 }
 

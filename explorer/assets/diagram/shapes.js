@@ -1,12 +1,13 @@
 // Computes the shapes of the space-time diagram as SVG paths: lanes, messages and events. Both the page
 // and the SVG export use them, each with its own colours.
 
+import { PARTITION_TIMERS } from '../trace/data.js';
 import { isRouteShown } from './filter.js';
 import { MOST_WITHIN, WITHIN, eventY, laneX } from './layout.js';
 
 const MOST_ARROWS = 320;
 
-/** Returns the lines of the lanes between two heights, with a band wherever a server is down. */
+/** Returns the lines of the lanes between two heights, with a band wherever a server is down or cut off. */
 export function laneShapes(trace, geometry, top, bottom, hidden = null) {
   const { lanes, offsets } = geometry;
   const shapes = [];
@@ -15,10 +16,11 @@ export function laneShapes(trace, geometry, top, bottom, hidden = null) {
     if (hidden?.lanes.has(lane)) return;
     const x = laneX(lanes, lane);
     shapes.push({ kind: 'life', d: `M${x} ${top}V${end}` });
-    for (const [from, to] of spans) {
+    const bands = [...trace.cuts[lane].map((span) => ['cut-off', 9, span]), ...spans.map((span) => ['down', 5, span])];
+    for (const [kind, half, [from, to]] of bands) {
       const y0 = Math.max(top, eventY(offsets, from));
       const y1 = Math.min(end, to === Infinity ? end : eventY(offsets, to));
-      if (y1 > y0) shapes.push({ kind: 'down', d: `M${x - 5} ${y0}h10V${y1}h-10z` });
+      if (y1 > y0) shapes.push({ kind, d: `M${x - half} ${y0}h${2 * half}V${y1}h${-2 * half}z` });
     }
   });
   return shapes;
@@ -40,7 +42,7 @@ function arrow(route, { lanes, offsets }, view) {
   const length = Math.hypot(to[0] - from[0], to[1] - from[1]) || 1;
   const unit = [(to[0] - from[0]) / length, (to[1] - from[1]) / length];
   const start = along(from, unit, 5);
-  const isLost = route.how === 'lost' || route.how === 'ignored';
+  const isLost = route.how === 'lost';
   const end = along(to, unit, isLost ? -lanes.pitch * 0.28 : -6);
   let d = `M${point(start)}L${point(end)}`;
   if (isLost) d += cross(end);
@@ -111,6 +113,7 @@ export function eventShapes(trace, geometry, first, last, view) {
       const lane = trace.names.indexOf(actor);
       if (lane >= 0 && !view?.hidden?.lanes.has(lane)) shapes.push({ kind: 'culprit', d: circle(laneX(lanes, lane), eventY(offsets, row), 10) });
     }
+    if (kind === 'timeout' && PARTITION_TIMERS.includes(step.action.detail)) continue;
     if (step.lane === null || step.lane === undefined || step.how === 'lost' || view?.hidden?.lanes.has(step.lane)) continue;
     const [x, y] = [laneX(lanes, step.lane), eventY(offsets, row)];
     const state = !view ? '' : row === view.at ? 'now' : view.past && !view.past.has(row) ? 'aside' : 'past';
@@ -146,12 +149,13 @@ export const LEGEND = [
   ['event client', GLYPHS.client(9, 9), 'a client’s command'],
   ['event random', GLYPHS.random(9, 9), 'a random choice'],
   ['event crash', GLYPHS.crash(9, 9), 'crash; the lane is grey until the restart'],
+  ['cut-off', 'M2 1h14v16H2z', 'cut off from the other servers'],
   ['event restart', GLYPHS.restart(9, 9), 'restart'],
   ['event round', GLYPHS.round(9, 9), 'a round: several servers exchange messages in one step'],
   ['culprit', circle(9, 9, 7.5), 'an actor that the verdict names'],
   ['message delivered', `M1 3L16 13${chevron([16, 13], [0.83, 0.55])}`, 'a message, from its send to its delivery'],
   ['message copied', `M1 3L16 13${chevron([16, 13], [0.83, 0.55])}${chevron([11, 9.7], [0.83, 0.55])}`, 'delivered, and a copy stays in flight'],
   ['message lost', `M1 3L12 11${cross([12, 11])}`, 'lost'],
-  ['message ignored', `M1 3L12 11${cross([12, 11])}`, 'removed, because it has no effect any more'],
+  ['message ignored', `M1 3L16 13${chevron([16, 13], [0.83, 0.55])}`, 'has no effect any more, whenever it arrives'],
   ['message flying', `${dashes([1, 3], [16, 13])}${chevron([16, 13], [0.83, 0.55])}`, 'in flight at the end'],
 ];

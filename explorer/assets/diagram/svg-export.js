@@ -12,7 +12,7 @@ const STYLE = `
 text{font:13px Inter,Arial,sans-serif;fill:#1b2129}
 .note{fill:#0b5394;font-style:italic}.name{font-weight:600}.number{fill:#56606b;text-anchor:end}.title{font-size:15px;font-weight:600}
 path{fill:none;stroke:#3d4854;stroke-width:1.3}
-.life{stroke:#b9c1ca}.down{fill:#d5dae0;stroke:none}
+.life{stroke:#b9c1ca}.down{fill:#d5dae0;stroke:none}.cut-off{fill:#fbeae3;stroke:#a8330e;stroke-dasharray:3 3}
 .culprit{stroke:#a8330e;stroke-width:2}.event{fill:#fff}.deliver,.duplicate{fill:#3d4854}.crash{fill:#f6ddd4;stroke:#a8330e}.reach{stroke-dasharray:2 2}
 .lost{stroke:#a8330e}.ignored{stroke:#b9c1ca}
 .violation{fill:#f6ddd4;stroke:none}.reached{fill:#dcebd9;stroke:none}`;

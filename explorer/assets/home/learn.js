@@ -16,5 +16,5 @@ function Lessons({ protocol }) {
     <a href=${`#/scenario/${encodeURIComponent(protocol.name)}/${encodeURIComponent(name)}`} title=${summary}>${title}</a></li>`;
   const play = html`<li class="to-play"><a href=${`#/play/${encodeURIComponent(protocol.name)}`} title="A running cluster that you disturb">Free play</a></li>`;
   return html`<div class="lessons"><h3>${protocol.name}</h3>
-    <ul aria-label=${`Learn ${protocol.name}`}>${protocol.free_play && play}${protocol.scenarios.map(link)}</ul></div>`;
+    <ul aria-label=${`Learn ${protocol.name}`}>${protocol.scenarios.map(link)}${protocol.free_play && play}</ul></div>`;
 }

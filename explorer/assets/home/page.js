@@ -1,5 +1,4 @@
-// The home page: three ways in, which are to start a check, to open a file and to measure, and below them the checks
-// and the scenarios.
+// The home page: the lessons, then the ways to start a check, to open a file and to measure, and below them the checks.
 
 import { html, useEffect, useKeys, useRef, useState } from '../common/preact-helpers.js';
 import { ApiError, MOST_SENT, get, post } from '../common/api.js';
@@ -42,10 +41,12 @@ export function HomePage({ wanted, openTrace, openResult }) {
     setNotice({ kind: 'busy', text: `Reading and judging ${shorten(files.map((file) => file.name).join(', '), 80)}…` });
     await openFiles(files, openTrace, openResult).catch(say);
   };
+  // The lessons make way only for a check that the command line has asked for.
+  const lessons = models && html`<${Learn} protocols=${models.protocols} />`;
   return html`
-    <${TopBar} place="checks of protocols, and their results" hasServer=${true} help=${() => setDialog('help')} />
+    <${TopBar} place="lessons, and checks of protocols" hasServer=${true} help=${() => setDialog('help')} />
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
-    <main class="home first"><div class="ways">
+    <main class="home first">${!wanted && lessons}<div class="ways">
       <section class="start" aria-labelledby="start-title"><h1 id="start-title">Check a protocol</h1>
         ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} simulate=${(request) => { setNotice(null); simulate(request); }} />` : html`<p class="quiet">Loading…</p>`}</section>
       <section aria-labelledby="open-title"><h2 id="open-title">Open a file</h2><${OpenFile} open=${open} first=${first} /></section>
@@ -56,7 +57,7 @@ export function HomePage({ wanted, openTrace, openResult }) {
         ${runs.list.length === 0 && !simulation && html`<p class="empty quiet">No check was started yet. Choose a protocol. To see a counterexample, also choose one of its seeded bugs.</p>`}
         ${runs.list.slice(0, 12).map((run) => html`<${Run} key=${run.id} run=${run} samples=${runs.samples.get(run.id) ?? []} stop=${stop} isNew=${run.id === newest} />`)}
       </section>
-      ${models && html`<${Learn} protocols=${models.protocols} />`}
+      ${wanted && lessons}
     </main>
     ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}`;
 }

@@ -57,7 +57,7 @@ export function GameMenus({ setup: { menus, menu, chosen, needed }, game }) {
     location.hash = name === 'protocol' ? `#/play/${value}` : `#/play/${menu.protocol}?${new URLSearchParams(all)}`;
   };
   const select = (name, current, values) => html`<label key=${name}>${name} <select name=${name} value=${current} disabled=${needed.some(([bound]) => bound === name)}
-    onChange=${(event) => choose(name, event.target.value)}>${values.map((value) => html`<option value=${value}>${value || 'none'}</option>`)}</select></label>`;
+    onChange=${(event) => choose(name, event.target.value)}>${[...new Set([...values, current])].map((value) => html`<option value=${value}>${value || 'none'}</option>`)}</select></label>`;
   return html`<div class="game-menus">
     ${select('protocol', menu.protocol, menus.map(({ protocol }) => protocol))}
     ${menu.choices.map(([bound, values]) => select(bound, String(bounds[bound]), values))}

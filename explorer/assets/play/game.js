@@ -10,18 +10,24 @@ const MOST_UNDONE = 50;
 
 /** One moment of a game. Methods that change something return a new game. */
 class Game {
-  /** `answer` continues the path of `request`. Its first `at` steps have happened. */
+  /** `answer` continues the path of `request`. Its first `at` steps have happened. The request's `remarks` tell when the
+   * player has cut or healed links. */
   constructor(request, answer, at) {
     this.request = request;
     this.answer = answer;
     this.at = at;
-    this.trace = new Trace(revealed(answer.trace, at));
+    this.trace = new Trace({ ...revealed(answer.trace, at), remarks: request.remarks });
     this.state = this.trace.state(at);
     this.position = answer.positions[at - request.path.length];
   }
 
-  static async load(request) {
-    return new Game(request, await post('/play', request), request.path.length);
+  /** Asks how a game goes on. It shares its first `shared` steps with an `earlier` answer, if there is one. */
+  static async load(request, earlier = null, shared = 0) {
+    const remarks = request.remarks.map(([row, text]) => [Math.min(row, request.path.length), text]);
+    const moments = (earlier?.moments ?? []).filter(({ steps }) => steps <= shared);
+    const answer = await continued({ ...request, remarks: undefined }, earlier, moments.at(-1));
+    const own = { handle: answer.handle, steps: request.path.length };
+    return new Game({ ...request, remarks }, { ...answer, moments: [...moments, own].slice(-MOST_UNDONE) }, own.steps);
   }
 
   /** The request that leads to this moment. */
@@ -65,22 +71,61 @@ class Game {
   async stepped() {
     if (this.rests) return this;
     if (this.upcoming) return new Game(this.request, this.answer, this.at + 1);
-    return (await Game.load(this.moment)).stepped();
+    return (await this.changed({})).stepped();
+  }
+
+  changed(changes, shared = this.at) {
+    return Game.load({ ...this.moment, ...changes }, this.answer, shared);
   }
 
   after(steps) {
-    return Game.load({ ...this.request, path: [...this.trace.path(), ...steps] });
+    return this.changed({ path: [...this.trace.path(), ...steps] });
   }
 
   rewound(row = this.at) {
     if (row >= this.request.path.length) return new Game(this.request, this.answer, row);
-    return Game.load({ ...this.request, path: this.trace.path(row) });
+    return this.changed({ path: this.trace.path(row) }, row);
   }
 
   withLinks(links, areCut) {
     const others = this.request.cut.filter((link) => !links.some((one) => String(one) === String(link)));
-    return Game.load({ ...this.moment, cut: areCut ? [...others, ...links] : others });
+    const names = links.map((link) => link.map((lane) => this.trace.names[lane]).join('–')).join(', ');
+    const remark = [this.at, `Then the player ${areCut ? 'cuts' : 'heals'} ${names}.`];
+    return this.changed({ cut: areCut ? [...others, ...links] : others, remarks: [...this.request.remarks, remark] });
   }
+}
+
+// Sends only the steps after a `moment` of the `earlier` answer, so that a click costs the same in a long game.
+async function continued(request, earlier, moment) {
+  if (!moment) return post('/play', request);
+  try {
+    const answer = await post('/play', { ...request, after: moment.handle, path: request.path.slice(moment.steps) });
+    return { ...answer, trace: joinedTrace(earlier.trace, moment.steps, answer.trace) };
+  } catch (error) {
+    // The server forgets old moments.
+    if (error.status !== 404) throw error;
+    return post('/play', request);
+  }
+}
+
+// Returns the first `steps` of a trace, followed by the `rest`, which has only what is new.
+function joinedTrace(old, steps, rest) {
+  const messages = old.messages.filter(({ sent }) => sent < steps);
+  for (const message of rest.messages) messages[message.id] = message;
+  const keyframes = Object.entries(old.keyframes).filter(([row]) => row <= steps);
+  return {
+    ...rest,
+    messages,
+    steps: [...old.steps.slice(0, steps), ...rest.steps],
+    keyframes: { ...Object.fromEntries(keyframes), ...rest.keyframes },
+    witness: rest.violation !== null && rest.violation < steps ? old.witness : rest.witness,
+  };
+}
+
+/** Returns the URL fragment of a game that has begun, with the bounds `set`, its `path` and the links that are `cut`. */
+export async function linkOfGame(protocol, { set, path, cut }, bug = null) {
+  const query = new URLSearchParams({ ...bug && { bug }, game: await encode({ set, path, cut }) });
+  return `#/play/${protocol}?${query}`;
 }
 
 // Returns the JSON of a trace as it was after `at` steps.
@@ -102,8 +147,8 @@ export async function loadPlay({ parts: [, protocol], query }) {
   const needed = bug ? new Map(menu.bugs).get(bug) : [];
   if (!needed) throw new Error(`free play of ${menu.protocol} has no seeded bug ${bug}`);
   const chosen = menu.choices.filter(([bound]) => query.has(bound)).map(([bound]) => [bound, query.get(bound)]);
-  const { path = [], cut = [] } = query.has('game') ? await decode(query.get('game')) : {};
-  const first = await Game.load({ protocol: menu.protocol, bug, set: Object.fromEntries([...chosen, ...needed]), path, cut });
+  const { set = {}, path = [], cut = [], remarks = [] } = query.has('game') ? await decode(query.get('game')) : {};
+  const first = await Game.load({ protocol: menu.protocol, bug, set: { ...Object.fromEntries([...chosen, ...needed]), ...set }, path, cut, remarks });
   return { menus, menu, mostSteps, chosen, needed, first, isPaused: query.has('game') || query.has('paused') };
 }
 
@@ -126,9 +171,9 @@ export function useGame(first, onError) {
   });
   useEffect(() => {
     let isCurrent = game !== first;
-    const { path, cut } = game.moment;
+    const { set, path, cut, remarks } = game.moment;
     const [page] = location.hash.split('?');
-    encode({ path, cut }).then((code) => isCurrent && location.hash.startsWith(page) && setQuery({ game: code }));
+    encode({ set, path, cut, remarks }).then((code) => isCurrent && location.hash.startsWith(page) && setQuery({ game: code }));
     return () => { isCurrent = false; };
   }, [game]);
   return {
@@ -140,6 +185,6 @@ export function useGame(first, onError) {
     take: (find) => act((now) => (find(now) ? now.after([find(now)]) : now)),
     tick: () => enqueue((now) => now.stepped()),
     undo: () => enqueue((now) => (own.earlier.length > 0 ? own.earlier.pop().rewound() : now)),
-    reset: () => act((now) => Game.load({ ...now.request, path: [], cut: [] })),
+    reset: () => act((now) => Game.load({ ...now.request, path: [], cut: [], remarks: [] })),
   };
 }

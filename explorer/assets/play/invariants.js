@@ -5,6 +5,7 @@ import { post } from '../common/api.js';
 import { icon } from '../common/icons.js';
 import { count, label, plural, sentence } from '../common/text.js';
 import { verdictClass, verdictIcon } from '../trace/slider.js';
+import { linkOfGame } from './game.js';
 
 /** Shows the verdicts. A search calls `pause`, because its result is about one state. */
 export function InvariantsPanel({ player, pause }) {
@@ -24,9 +25,11 @@ export function InvariantsPanel({ player, pause }) {
       setSearch({ game, error });
     }
   };
-  const follow = () => {
+  const follow = async () => {
     pause();
-    player.act(() => search.game.after(search.found.steps));
+    const { from_beginning: other, steps } = search.found;
+    if (other) location.hash = await linkOfGame(trace.data.protocol, other, trace.data.bug);
+    else player.act(() => search.game.after(steps));
     setSearch(null);
   };
   return html`<section class=${classes('panel invariants', trace.violation !== null && 'violation')} aria-labelledby="invariants-title">
@@ -34,7 +37,7 @@ export function InvariantsPanel({ player, pause }) {
       <button type="button" class="text-button" name="search" disabled=${isSearching} onClick=${begin}>${icon('search')} Search from here</button></div>
     ${trace.violation !== null && html`<p class="breaks" role="alert">${sentence(trace.judgement)} ${trace.witness && label(trace.sentence, 600)}</p>`}
     <div class="findings" role="status">
-      ${isSearching && html`<p class="quiet">Searching for about five seconds…</p>`}
+      ${isSearching && html`<p class="quiet">Searching for a few seconds…</p>`}
       ${search?.error && html`<p class="breaks">The search failed: ${search.error.message}</p>`}
       ${search?.found && (search.found.violated || search.game === game) && html`<${SearchFindings} found=${search.found} from=${search.game.at} follow=${follow} />`}
     </div>
@@ -47,8 +50,11 @@ export function InvariantsPanel({ player, pause }) {
 
 function SearchFindings({ found, from, follow }) {
   if (found.violated) {
-    return html`<p class="breaks"><strong>${found.violated}</strong> can be violated ${plural(found.steps.length, 'step')} after step ${from}:</p>
-      <ol start=${from + 1}>${found.steps.map((step) => html`<li>${label(step.label)}</li>`)}</ol>
+    const steps = found.from_beginning?.path ?? found.steps;
+    const place = found.from_beginning ? 'the beginning of a new game' : `step ${from}`;
+    return html`${found.from_beginning && html`<p>The search has found no violation from here.</p>`}
+      <p class="breaks"><strong>${found.violated}</strong> can be violated ${plural(steps.length, 'step')} after ${place}:</p>
+      <ol start=${found.from_beginning ? 1 : from + 1}>${steps.map((step) => html`<li>${label(step.label)}</li>`)}</ol>
       <button type="button" class="text-button primary" name="follow" onClick=${follow}>Take these steps</button>`;
   }
   return html`<p><strong>No violation within ${plural(found.depth, 'step')}.</strong> The search has checked ${plural(found.invariants, 'invariant')} in all ${count(found.states)} states up to there.</p>

@@ -38,13 +38,14 @@ export function PlayPage({ setup, openTrace }) {
   const transport = transportOf(player, pause, () => setRunning(!isRunning));
   useKeys((key) => playKey(key, transport, () => setHelp(true)));
   const view = { at, pin: null };
-  const open = () => post('/traces/follow', { ...trace.instance, path: trace.path() }).then(openTrace, fail);
+  const open = () => post('/traces/follow', { ...trace.instance, path: trace.path() })
+    .then((opened) => openTrace({ ...opened, remarks: trace.data.remarks }), fail);
   return html`
     <${TopBar} place=${html`${setup.menu.protocol}<span class="quiet"> free play</span>`} hasServer=${true} help=${() => setHelp(true)}>
       <button type="button" class="text-button" name="open" title="Minimise, compare, share or export the steps so far" onClick=${open}>${icon('branch')} Open as a path</button>
     <//>
     ${error && html`<${Notice} kind="bad" text=${`This did not work: ${error.message}`} hint=${error.hint} close=${() => setError(null)} />`}
-    <main class="play-page" data-step=${at} data-rests=${String(game.rests)} aria-busy=${String(player.isBusy)}>
+    <main class="play-page" data-step=${at} data-rests=${String(game.rests)} aria-busy=${String(player.isBusy)} onClick=${dropFocus}>
       <h1 class="sr">Free play</h1>
       <div class="play-bar">
         <${PlayButtons} player=${player} transport=${transport} isRunning=${isRunning} speed=${speed} setSpeed=${setSpeed} />
@@ -74,6 +75,11 @@ export function PlayPage({ setup, openTrace }) {
       </div>
     </main>
     ${hasHelp && html`<${HelpDialog} close=${() => setHelp(false)} />`}`;
+}
+
+// After a click with the mouse, the space bar is to pause the game, and not to press that button again.
+function dropFocus({ detail: clicks, target }) {
+  if (clicks > 0) target.closest('button')?.blur();
 }
 
 function useTicks({ game, isBusy, tick }, isOn, interval) {

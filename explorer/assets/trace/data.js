@@ -10,6 +10,9 @@ const MOST_CROSSING = 640;
 // longer trace.
 const MOST_ROWS_WITH_CHANGES = 2000;
 
+/** The timers by which a model cuts a server off and connects it again. They are faults, and no timers of the server. */
+export const PARTITION_TIMERS = ['Cut', 'Heal'];
+
 /** A trace with everything that is computed from its JSON. */
 export class Trace {
   constructor(data) {
@@ -20,6 +23,7 @@ export class Trace {
     this.violation = data.violation === null || data.violation === undefined ? null : data.violation + 1;
     this.states = new Map();
     this.crashes = crashes(data);
+    this.cuts = cutSpans(data);
     this.culprits = culprits(data.witness);
     this.routes = routes(data);
     this.within = placeWithin(this.routes);
@@ -136,9 +140,10 @@ export class Trace {
     return this.data.initial.scenario ?? null;
   }
 
-  /** Returns the scenario's note on a row; empty if there is none. */
+  /** Returns the scenario's note on a row, or what a player did to the links after it; empty if there is none. */
   note(row) {
-    return this.scenario?.notes[row - 1 - this.data.prefix_steps] ?? '';
+    const remarks = (this.data.remarks ?? []).filter(([at]) => at === row).map(([, text]) => text);
+    return this.scenario?.notes[row - 1 - this.data.prefix_steps] ?? remarks.join(' ');
   }
 
   /** Whether the trace shows something desired (a `sometimes` property), and not a violation. */
@@ -245,15 +250,16 @@ export class Trace {
 }
 
 // Returns a map from rows to the actors that caused the violation in them, each with the statement about what
-// the actor did. The step in which the seeded bug shows is among them.
+// the actor did. The marked steps, and that in which the seeded bug shows, are among them.
 function culprits(witness) {
   const rows = new Map();
   for (const { actor, step, what } of witness?.places ?? []) {
     const known = rows.get(step) ?? [];
     if (!known.some((one) => one.actor === actor && one.what === what)) rows.set(step, [...known, { actor, what }]);
   }
-  const effect = witness?.bug_effect;
-  if (effect) rows.set(effect.step, [{ ...effect, isSentence: true }, ...(rows.get(effect.step) ?? [])]);
+  for (const one of [witness?.bug_effect ?? [], witness?.marks ?? []].flat()) {
+    rows.set(one.step, [{ ...one, what: one.what.replaceAll('`', ''), isSentence: true }, ...(rows.get(one.step) ?? [])]);
+  }
   return rows;
 }
 
@@ -275,6 +281,18 @@ function crashes(data) {
     if (step.action.kind === 'restart' && spans.length) spans[spans.length - 1][1] = index + 1;
   });
   return down;
+}
+
+// Returns for each lane the spans of rows in which a partition cuts its server off.
+function cutSpans({ lanes, steps }) {
+  const [cut, heal] = PARTITION_TIMERS;
+  const spans = lanes.map(() => []);
+  steps.forEach(({ lane, action: { kind, detail } }, index) => {
+    const open = spans[lane]?.find(([, end]) => end === Infinity);
+    if (kind === 'timeout' && detail === cut) spans[lane]?.push([index + 1, Infinity]);
+    if (open && (detail === heal || kind === 'crash')) open[1] = index + 1;
+  });
+  return spans;
 }
 
 // Lets the servers in `names` go down for ever in the row that ends the faults, and restarts all others.
@@ -367,7 +385,8 @@ export function changesOf(trace, row) {
     if (hasRestarted && !old.crashed && !texts.length) texts.push('shows no change');
     if (texts.length) parts.push(`${actor.name}: ${texts.join(' · ')}`);
   });
-  return parts.join('; ');
+  const answers = (trace.steps[row - 1].action.answers ?? []).map(({ from, label }) => `${from} answers ${label}`);
+  return [...parts, ...answers].join('; ');
 }
 
 // Lists the changed fields with their new values, so that a search finds `accepted 0` as well as `1 → 0`.

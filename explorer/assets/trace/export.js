@@ -61,6 +61,7 @@ function traceText(trace, outcome) {
   if (statement) lines.push(`It says: ${statement}.`);
   if (trace.observed) lines.push(...trace.observed.details.map(plainText));
   if (trace.ending) lines.push(trace.ending);
+  if (trace.witness?.hint) lines.push(plainText(`${trace.witness.hint}.`));
   lines.push('');
   const width = Math.max(4, trace.lastNumber.length + 2);
   for (let row = 0; row < trace.rows; row += 1) {

@@ -16,7 +16,7 @@ export function StepPanel({ trace, view, go, pin }) {
   const step = view.at > 0 ? trace.steps[view.at - 1] : null;
   const causes = (step?.causes ?? []).map((cause) => cause + 1);
   const isPinned = view.pin === view.at;
-  const effect = trace.data.witness?.bug_effect;
+  const marks = (trace.culprits.get(view.at) ?? []).filter((one) => one.isSentence);
   return html`<section class=${classes('panel step-panel', view.at === trace.violation && 'violation')} aria-labelledby="step-title">
     <div class="panel-head"><h2 id="step-title">${step ? html`Step ${trace.number(view.at)} <span class="quiet">of ${trace.lastNumber}</span>` : 'The beginning'}</h2>
       ${step && html`<span class="quiet">${step.action.kind.replace('lasting-', 'after the faults: ')}</span>`}
@@ -24,7 +24,7 @@ export function StepPanel({ trace, view, go, pin }) {
     </div>
     <p class="step-label">${label(trace.label(view.at), 12000)}</p>
     ${view.at === trace.violation && trace.data.property && html`<p class="breaks">${icon(trace.words.icon)} After this step <strong>${label(trace.data.property)}</strong> ${trace.loop && !trace.isExample ? 'is missed again in each pass through the loop' : trace.words.is}.</p>`}
-    ${effect?.step === view.at && html`<p class="breaks">${icon('target')} ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
+    ${marks.map(({ actor, what }) => html`<p class="breaks">${icon('target')} ${label(`${actor} ${what}`, 400)}.</p>`)}
     ${causes.length > 0 && html`<p class="quiet">follows from ${causes.map((row, index) => html`${index > 0 ? ' and ' : ''}<button type="button" class="link-button" onClick=${() => go(row)}>step ${trace.number(row)}</button>`)}</p>`}
     ${step?.sends?.length > 0 && html`<p class="sends"><span class="quiet">sends</span> ${step.sends.slice(0, 8).map((id, index) => {
       const message = trace.data.messages[id];

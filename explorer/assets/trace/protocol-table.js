@@ -1,7 +1,7 @@
 // The table in which a protocol shows its state in its own words, with rings if it has any.
 
 import { html, classes } from '../common/preact-helpers.js';
-import { Entries, tint } from './protocol-views.js';
+import { LogScroller, logCells, logHeads, logPlaces, tint } from './log-columns.js';
 import { label, shorten } from '../common/text.js';
 
 const RING_RADIUS = 36;
@@ -15,17 +15,24 @@ export function ProtocolTable({ table, before }) {
     const row = before?.rows.find((one) => one.name === name);
     return row && (row.cells[before.columns.indexOf(column) - 1] ?? { text: '', remark: '', entries: [] });
   };
+  // For each column with entries, the indices of the columns that it becomes.
+  const places = columns.map((column, index) => {
+    const logs = table.rows.flatMap(({ name, cells }) => [cells[index], oldCell(name, column)].filter((cell) => cells[index]?.entries && cell?.entries));
+    return logs.length > 0 ? logPlaces(logs, false) : null;
+  });
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
     <div class="panel-head"><h2 id="view-title">${label(table.title, 80)}</h2><span class="quiet">${label(table.legend, 300)}</span></div>
     ${table.rings.length > 0 && html`<div class="rings">${table.rings.map((ring) => html`<${Ring} key=${ring.name} ring=${ring} />`)}</div>`}
-    <div class="scroll-x" tabindex="0" role="group" aria-label=${shorten(table.title, 80)}><table class="logs own"><thead><tr>${[actor, ...columns].map((name) => html`<th scope="col" key=${name}>${label(name, 40)}</th>`)}</tr></thead>
+    <${LogScroller} name=${shorten(table.title, 80)} state=${table}><table class="logs own"><thead><tr><th scope="col">${label(actor, 40)}</th>
+      ${columns.map((name, index) => [html`<th scope="col" class=${places[index] && 'before-places'} key=${name}>${label(name, 40)}</th>`, places[index] && logHeads(places[index])])}</tr></thead>
     <tbody>${table.rows.map(({ name, cells }) => html`<tr key=${name}><th scope="row">${label(name, 24)}</th>
-      ${cells.map((cell, index) => html`<${TableCell} key=${index} cell=${cell} old=${oldCell(name, columns[index])} />`)}</tr>`)}</tbody></table></div>
+      ${cells.map((cell, index) => html`<${TableCell} key=${index} cell=${cell} old=${oldCell(name, columns[index])} places=${places[index]} />`)}</tr>`)}</tbody></table><//>
   </section>`;
 }
 
-function TableCell({ cell: { text, remark, tint: number, entries }, old }) {
-  if (entries) return html`<td><${Entries} entries=${entries} old=${old && (old.entries ?? [])} describe=${(entry) => ({ number: entry.term ?? '', text: entry.label })} isPlain=${true} /></td>`;
+function TableCell({ cell: { text, remark, tint: number, entries }, old, places }) {
+  const describe = (entry) => ({ number: entry.term ?? '', text: entry.label });
+  if (places) return [html`<td>${text}</td>`, logCells(places, { entries: entries ?? [] }, old && { entries: old.entries ?? [] }, describe)];
   const isNew = Boolean(old) && (old.text !== text || old.remark !== remark);
   const value = html`<span class=${classes(isNew && 'new', !text && 'quiet')}>${text ? label(text, 120) : '–'}</span>`;
   return html`<td>${number === null ? value : html`<span class=${classes('chip', tint(number))}>${value}</span>`}${remark && html`<span class="remark quiet">${label(remark, 120)}</span>`}</td>`;

@@ -3,10 +3,9 @@
 
 import { html, classes } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
-import { placedEntries } from './lost-entries.js';
-import { label, plural } from '../common/text.js';
+import { LogScroller, logCells, logHeads, logPlaces, tint } from './log-columns.js';
+import { label } from '../common/text.js';
 
-const MOST_ENTRIES = 60;
 const MOST_ROWS = 24;
 
 /** Shows the table for the state `view`, and marks the differences from the state `before`. `lost` has the
@@ -16,37 +15,17 @@ export function ProtocolView({ view, before, lost = [] }) {
   return show ? html`<${show} view=${view} lost=${lost} before=${before?.kind === view.kind ? before : null} />` : null;
 }
 
-/** Returns the colour for a term. There are eight colours, which repeat for higher terms, so the number of the
- * term stands beside the colour. */
-export function tint(number) {
-  return `tint-${((Number(number) % 8) + 8) % 8}`;
-}
-
-/** Shows the entries of a log as boxes, and marks those that differ from `old`. With `isPlain`, their tooltips do not
- * speak of terms and commits. */
-export function Entries({ entries, old, describe, commit, isPlain }) {
-  const first = Math.max(0, entries.length - MOST_ENTRIES);
-  if (entries.length === 0 && !old?.length) return html`<span class="quiet">empty</span>`;
-  const [now, earlier] = [placedEntries({ entries, commit }), placedEntries({ entries: old ?? [] })];
-  const before = new Map(earlier.map((entry) => [entry.place, describe(entry)]));
-  // In a log, an entry is also gone if one of another term has replaced it.
-  const identity = (entry) => (isPlain ? entry.place : entry.key);
-  const kept = new Set(now.map(identity));
-  const gone = earlier.filter((entry) => !kept.has(identity(entry)));
-  const hasGaps = now.some(({ place }, position) => place !== position + 1);
-  return html`<ol class="entries" start=${first + 1}>
-    ${first > 0 && html`<li class="quiet">${plural(first, 'earlier entry', 'earlier entries')}</li>`}
-    ${now.slice(first).map((entry) => {
-      const { place, committed } = entry;
-      const { number, text } = describe(entry);
-      const was = before.get(place);
-      const isNew = Boolean(old) && (was?.text !== text || was?.number !== number);
-      return html`<li key=${place} class=${classes('entry', tint(entry.term ?? entry.epoch ?? 0), committed && 'committed', isNew && 'new')}
-          title=${isPlain ? text : `entry ${place}: ${text}${number === '' ? '' : ` of ${number}`}${committed ? ', committed' : ''}`}>
-        <b>${hasGaps && !(isPlain && number === place) && `${place}:`}${label(text, 24)}</b><i>${number}</i></li>`;
-    })}
-    ${gone.map((entry, index) => html`<li key=${`gone-${index}`} class="entry gone" title="removed from the log"><b>${label(describe(entry).text, 24)}</b><i>${describe(entry).number}</i></li>`)}
-  </ol>`;
+// A table with a row for each server, and a numbered column for each index. `cells` returns those of the `columns`.
+function LogTable({ name, view, before, columns, cells, describe }) {
+  const places = logPlaces([...view.servers, ...before?.servers ?? []], view.servers.some(({ commit }) => Number.isInteger(commit)));
+  return html`<${LogScroller} name=${name} state=${view}><table class="logs">
+    <thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((column) => html`<th scope="col" class=${`of-${column}`} key=${column}>${column}</th>`)}
+      ${logHeads(places)}<td class="rest"></td></tr></thead>
+    <tbody>${view.servers.map((server, index) => {
+      const old = before?.servers[index];
+      return html`<tr key=${index}><th scope="row">${label(server.name, 24)}</th><td>${role(server, old)}${server.votes?.length > 0 && html`<span class="votes quiet">votes ${label(server.votes.join(' '), 60)}</span>`}</td>
+        ${cells(server, old)}${logCells(places, server, old, describe)}<td class="rest"></td></tr>`;
+    })}</tbody></table><//>`;
 }
 
 function role(server, old) {
@@ -73,34 +52,22 @@ function LogsView({ view, before, lost }) {
   const hasTerms = has('commit') || view.servers.some((server) => server.term > 0);
   const columns = has('commit') ? ['term', 'vote', 'commit'] : hasTerms ? ['term'] : [];
   const describe = (entry) => ({ number: entry.term ?? '', text: entry.label });
-  const cell = (name, server, old) => html`<td key=${name}>${name === 'term'
+  const cell = (name, server, old) => html`<td key=${name} class=${`of-${name}`}>${name === 'term'
     ? html`<span class=${classes('chip', tint(server.term))}>${mark(server.term, old?.term)}</span>` : mark(server[name], old?.[name])}</td>`;
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
-    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">${hasTerms && 'the small number of an entry is its term; '}a solid border means committed; a dot marks a change</span></div>
-    <div class="scroll-x" tabindex="0" role="group" aria-label="Logs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((name) => html`<th scope="col" key=${name}>${name}</th>`)}<th scope="col" class="wide">log</th></tr></thead>
-    <tbody>${view.servers.map((server, index) => {
-      const old = before?.servers[index];
-      return html`<tr key=${index}><th scope="row">${label(server.name, 24)}</th><td>${role(server, old)}${server.votes?.length > 0 && html`<span class="votes quiet">votes ${label(server.votes.join(' '), 60)}</span>`}</td>
-        ${columns.map((name) => cell(name, server, old))}
-        <td><${Entries} entries=${server.entries} old=${old?.entries} commit=${server.commit} describe=${describe} /></td></tr>`;
-    })}</tbody></table></div>
+    <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">a column for each index; ${hasTerms && 'the small number of an entry is its term; '}a solid border means committed; a dot marks a change</span></div>
+    <${LogTable} name="Logs" view=${view} before=${before} columns=${columns} describe=${describe} cells=${(server, old) => columns.map((name) => cell(name, server, old))} />
     ${lostLines(lost, 'committed')}
   </section>`;
 }
 
 function EpochsView({ view, before, lost }) {
   const describe = (entry) => ({ number: `${entry.epoch}.${entry.counter}`, text: entry.label });
+  const epoch = (name, server, old) => html`<td><span class=${classes('chip', tint(server[name]))}>${mark(server[name], old?.[name])}</span></td>`;
+  const cells = (server, old) => [epoch('accepted_epoch', server, old), epoch('current_epoch', server, old), html`<td>${mark(server.commit, old?.commit)}</td>`];
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
     <div class="panel-head"><h2 id="view-title">Epochs and histories</h2><span class="quiet">the small numbers of an entry are its epoch and counter; a solid border means delivered; a dot marks a change</span></div>
-    <div class="scroll-x" tabindex="0" role="group" aria-label="Epochs"><table class="logs"><thead><tr><th scope="col">server</th><th scope="col">role</th><th scope="col">accepted</th><th scope="col">current</th><th scope="col">delivered</th><th scope="col" class="wide">history</th></tr></thead>
-    <tbody>${view.servers.map((server, index) => {
-      const old = before?.servers[index];
-      return html`<tr key=${index}><th scope="row">${label(server.name, 24)}</th><td>${role(server, old)}</td>
-        <td><span class=${classes('chip', tint(server.accepted_epoch))}>${mark(server.accepted_epoch, old?.accepted_epoch)}</span></td>
-        <td><span class=${classes('chip', tint(server.current_epoch))}>${mark(server.current_epoch, old?.current_epoch)}</span></td>
-        <td>${mark(server.commit, old?.commit)}</td>
-        <td><${Entries} entries=${server.entries} old=${old?.entries} commit=${server.commit} describe=${describe} /></td></tr>`;
-    })}</tbody></table></div>
+    <${LogTable} name="Epochs" view=${view} before=${before} columns=${['accepted', 'current', 'delivered']} describe=${describe} cells=${cells} />
     ${lostLines(lost, 'delivered')}
   </section>`;
 }
@@ -121,7 +88,7 @@ function BallotsView({ view, before }) {
       <td class=${classes(row.chosen !== null && row.chosen !== undefined && 'chosen', old && (old.chosen ?? null) !== (row.chosen ?? null) && 'new')}>${row.chosen === null || row.chosen === undefined ? '–' : html`<b>${label(row.chosen, 24)}</b>`}</td></tr>`;
     })}
     ${rows.length === 0 && html`<tr><td colspan=${view.columns.length + 3} class="quiet">no ballot yet</td></tr>`}</tbody></table></div>
-    <ul class="signs quiet"><li>${icon('ring')} has promised this ballot</li><li>${icon('close')} refuses this ballot, because it has promised a higher one</li><li>${icon('check')} has accepted the value</li>${rows.some((row) => row.cells.some((cell) => cell.overwritten)) && html`<li><del>7</del> had accepted this value, but no longer stores this vote</li>`}</ul>
+    <ul class="signs quiet"><li>${icon('ring')} has promised this ballot</li><li>${icon('minus')} refuses this ballot, because it has promised a higher one</li><li>${icon('check')} has accepted the value</li>${rows.some((row) => row.cells.some((cell) => cell.overwritten)) && html`<li><del>7</del> had accepted this value, but no longer stores this vote</li>`}</ul>
   </section>`;
 }
 
@@ -129,7 +96,7 @@ function BallotCell({ cell, old }) {
   const isNew = old !== undefined && ['promised', 'refuses', 'accepted'].some((name) => (old[name] || null) !== (cell[name] || null));
   const accepted = cell.accepted !== null && cell.accepted !== undefined;
   const sign = accepted ? html`${icon('check')}<b>${label(cell.accepted, 24)}</b>`
-    : cell.refuses ? html`<span class="quiet">${icon('close')}</span><span class="sr">refuses</span>`
+    : cell.refuses ? html`<span class="quiet">${icon('minus')}</span><span class="sr">refuses</span>`
       : cell.promised ? html`${icon('ring')}<span class="sr">promised</span>` : html`<span class="quiet" aria-hidden="true">·</span><span class="sr">nothing</span>`;
   const before = cell.overwritten?.length > 0 && html`<del title="accepted earlier, but no longer stored"><span class="sr">before: </span>${label(cell.overwritten.join(', '), 24)}</del> `;
   return html`<td class=${classes(accepted && 'accepted', isNew && 'new')}>${before}${before && !accepted && !cell.refuses && !cell.promised ? null : sign}</td>`;

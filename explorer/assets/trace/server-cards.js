@@ -4,7 +4,7 @@
 import { html, classes } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
 import { label } from '../common/text.js';
-import { cardFields } from './data.js';
+import { PARTITION_TIMERS, cardFields } from './data.js';
 import { ValueTree } from './value-diff.js';
 
 /** Shows the cards of the selected state. They mark the differences from the pinned state or, if none is
@@ -36,6 +36,7 @@ function toggled(set, item) {
 function ServerCard({ actor, before, memory, trace, isActive, isOpen, toggle }) {
   const isChanged = before !== undefined && before !== actor && !isSame(actor, before);
   const fields = fieldRows(actor, before);
+  const timers = (actor.timers ?? []).filter((timer) => !PARTITION_TIMERS.includes(timer));
   return html`<article class=${classes('card', actor.crashed && 'crashed', isChanged && 'changed', isActive && 'active')}>
     <h3>${label(actor.name, 60)}${actor.crashed && html`<span class="badge bad">${icon('cross')} crashed</span>`}</h3>
     ${memory !== null && html`<p class="quiet">compared with ${memory === 0 ? 'the beginning' : `step ${trace.number(memory)}`}, before its crash</p>`}
@@ -43,7 +44,7 @@ function ServerCard({ actor, before, memory, trace, isActive, isOpen, toggle }) 
       <dt>${label(name, 60)}</dt>
       <dd>${text === null ? html`<span class="quiet">gone</span>` : label(text, 300)}${was !== undefined && was !== null && html` <del><span class="sr">was </span>${label(was, 200)}</del>`}</dd>
     </div>`)}</dl>`}
-    ${actor.timers?.length > 0 && !actor.crashed && html`<p class="timers"><span class="quiet">timers</span> ${label(actor.timers.map(timerName).join(', '), 200)}</p>`}
+    ${timers.length > 0 && !actor.crashed && html`<p class="timers"><span class="quiet">timers</span> ${label(timers.map(timerName).join(', '), 200)}</p>`}
     <button type="button" class="link-button" aria-expanded=${String(isOpen)} onClick=${toggle}>${icon(isOpen ? 'up' : 'down')} ${isOpen ? 'less' : 'whole state'}</button>
     ${isOpen && html`<${WholeServerState} actor=${actor} before=${before} />`}
   </article>`;

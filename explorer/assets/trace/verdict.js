@@ -4,13 +4,12 @@
 import { html, classes } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
 import { VerdictHead } from '../common/outcome.js';
-import { label, sentence } from '../common/text.js';
+import { label, sentence, shorten } from '../common/text.js';
 import { FORMS, formsOf } from './tabs.js';
 
 /** Shows the verdict. `page` contains the current position and functions that change it. */
 export function Verdict({ trace, page }) {
   const { data } = trace;
-  const effect = data.witness?.bug_effect;
   const { outcome } = page.result;
   // The properties of the trace have their own strip and panel, which know nothing of violations on other paths.
   const isOther = (check) => (check.verdict === 'violated' && check.name !== data.property) || !data.properties.some(({ name }) => name === check.name);
@@ -19,15 +18,25 @@ export function Verdict({ trace, page }) {
   const isUntold = (check) => isOther(check) && !(check.class === refused?.class && check.name === refused?.name);
   return html`<${VerdictHead} outcome=${outcome && { ...outcome, checks: outcome.checks.filter(isUntold) }} own=${ownVerdict(trace, page)}>
     ${trace.scenario && html`<p class="statement">${sentence(trace.scenario.summary)}</p>`}
-    ${data.statement && html`<p class="statement">${trace.witness && html`${judged(trace)} `}<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span></p>`}
+    <${MarkedSteps} trace=${trace} go=${page.go} />
+    ${(data.statement || trace.witness) && html`<p class="statement">${trace.witness && html`${judged(trace)} `}${data.statement && html`<span class=${trace.witness ? 'if-tall' : ''}>It says: ${label(data.statement, 600)}</span>`}</p>`}
     ${trace.loop?.network && html`<p class="statement network">${sentence(`The network from step ${trace.number(trace.loop.faults_end + 1)} on: ${trace.loop.network}.`)}</p>`}
-    ${effect && html`<p class="statement bug-effect">The bug shows in <button type="button" class="place-button" onClick=${() => page.go(effect.step)}>step ${trace.number(effect.step)}</button>: ${label(`${effect.actor} ${effect.what}`, 400)}.</p>`}
     ${trace.observed?.refusal && html`<${RefusedValues} refusal=${trace.observed.refusal} page=${page} />`}
     ${trace.observed?.details.map((detail) => html`<p class="statement" key=${detail}>${sentence(detail)}</p>`)}
     ${trace.ending && html`<p class="statement">${label(trace.ending, 600)}</p>`}
     ${data.flaw && html`<${SeededBug} name=${data.bug} flaw=${data.flaw} />`}
-    <div class="forms">${page.result.partsSwitch}${trace.scenario && html`<${NextNote} page=${page} />`}<${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
+    ${data.witness?.hint && html`<p class="statement hint"><span class="if-tall">${sentence(`${data.witness.hint}.`)}</span></p>`}
+    <div class="forms">${page.result.partsSwitch}<${Branches} page=${page} /><${Forms} page=${page} /><${Comparing} page=${page} /></div>
   <//>`;
+}
+
+// Says in which step the seeded bug shows, or else which steps matter.
+function MarkedSteps({ trace, go }) {
+  const { bug_effect: effect, marks = [] } = trace.data.witness ?? {};
+  const button = ({ step }) => html`<button type="button" class="place-button" onClick=${() => go(step)}>step ${trace.number(step)}</button>`;
+  const words = ({ actor, what }) => sentence(shorten(`${actor} ${what}.`, 400));
+  if (effect) return html`<p class="statement marked-steps bug-effect">The bug shows in ${button(effect)}: ${words(effect)}</p>`;
+  return marks.length > 0 && html`<p class="statement marked-steps">${marks.map((one) => html`In ${button(one)}, ${words(one)} `)}</p>`;
 }
 
 // Returns what the trace says by itself. The marked step of logs that conform explains a violation in the history.
@@ -76,13 +85,6 @@ function headline(trace, go) {
     rest = rest.slice(at + name.length);
   }
   return [...parts, sentence(rest), '.'];
-}
-
-// Leads through the decisive steps of a scenario, and after the last one back to the beginning.
-function NextNote({ page: { trace, at, go } }) {
-  const next = 1 + trace.steps.findIndex((_, index) => index >= at && trace.note(index + 1));
-  return html`<button type="button" class="text-button next-note" onClick=${() => go(next)}>
-    ${icon('next')} ${next > 0 ? 'Next explained step' : 'Begin again'}</button>`;
 }
 
 function Branches({ page: { tabs, here, show, close } }) {

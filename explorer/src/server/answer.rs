@@ -1,6 +1,7 @@
 //! The answers of the API: results as JSON, and errors in one common form.
 
 use axum::body::Bytes;
+use axum::extract::DefaultBodyLimit;
 use axum::extract::rejection::BytesRejection;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -10,7 +11,19 @@ use serde::de::DeserializeOwned;
 use crate::{Problem, SCHEMA};
 
 /// Largest body of a request, in bytes. Larger files can be opened with the command line.
-pub(super) const MOST_BODY_BYTES: usize = 64 << 20;
+const MOST_BODY_BYTES: u64 = 64 << 20;
+
+/// Parsed JSON can take over thirty times its size, and the rest of the server needs memory too.
+pub(super) const MEMORY_PER_BYTE_OF_JSON: u64 = 64;
+
+/// An uploaded file is held twice while it arrives.
+pub(super) const MEMORY_PER_BYTE_OF_FILE: u64 = 4;
+
+/// Refuses a body before it has arrived if it would not fit into the `memory` of the process.
+pub(super) fn body_limit(memory: Option<u64>, memory_per_byte: u64) -> DefaultBodyLimit {
+    let most = memory.map_or(MOST_BODY_BYTES, |most| MOST_BODY_BYTES.min(most / memory_per_byte));
+    DefaultBodyLimit::max(most as usize)
+}
 
 /// Body of a request, or the reason why it was not received.
 pub(super) type RequestBody = Result<Bytes, BytesRejection>;
@@ -81,7 +94,8 @@ pub(super) fn created(value: &impl Serialize) -> Answer {
 pub(super) fn body_bytes(body: RequestBody) -> Result<Bytes, Problem> {
     body.map_err(|rejection| match rejection.status() {
         StatusCode::PAYLOAD_TOO_LARGE => Problem::TooMuch(format!(
-            "the request is larger than {} MiB; open the file with the command line instead",
+            "the request is larger than {} MiB, or than the memory limit allows; open the file with the command line \
+             instead",
             MOST_BODY_BYTES >> 20
         )),
         _ => Problem::Malformed("the request ended before all of its data arrived".to_owned()),

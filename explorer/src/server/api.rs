@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::extract::{DefaultBodyLimit, Path, Query, State};
+use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::middleware::from_fn_with_state;
 use axum::response::sse::{Event, KeepAlive, Sse};
@@ -16,7 +16,8 @@ use registry::{Instance, SavedCounterexample};
 use serde::{Deserialize, Serialize};
 
 use super::answer::{
-    Answer, MOST_BODY_BYTES, RequestBody, created, error_answer, json, on_own_thread, parse_json,
+    Answer, MEMORY_PER_BYTE_OF_FILE, MEMORY_PER_BYTE_OF_JSON, RequestBody, body_limit, created,
+    error_answer, json, on_own_thread, parse_json,
 };
 use super::catalogue::catalogue;
 use super::guard::guard;
@@ -43,6 +44,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 type SharedState = State<Arc<Shared>>;
 
 pub(super) fn router(shared: Arc<Shared>) -> Router {
+    let for_files = body_limit(shared.config.memory, MEMORY_PER_BYTE_OF_FILE);
     let api = Router::new()
         .route(
             "/models",
@@ -63,12 +65,12 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/graph", post(state_graph))
         .route("/export/{form}", post(exported))
         .route("/report", post(report))
-        .route("/logs", post(pages_api::upload_logs))
-        .route("/pages", post(pages_api::upload))
+        .route("/logs", post(pages_api::upload_logs).layer(for_files))
+        .route("/pages", post(pages_api::upload).layer(for_files))
         .merge(super::measuring_api::router())
         .merge(super::play_api::router())
         .merge(super::simulation_api::router())
-        .merge(super::recording_api::router());
+        .merge(super::recording_api::router(for_files));
     Router::new()
         .nest("/api/v1", api)
         .route("/", get(async || file("index.html")))
@@ -77,7 +79,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
             let message = "this URL does not support this HTTP method";
             error_answer(StatusCode::METHOD_NOT_ALLOWED, "method", message, None)
         })
-        .layer(DefaultBodyLimit::max(MOST_BODY_BYTES))
+        .layer(body_limit(shared.config.memory, MEMORY_PER_BYTE_OF_JSON))
         .layer(from_fn_with_state(Arc::clone(&shared), guard))
         .with_state(shared)
 }
@@ -162,8 +164,7 @@ fn event(name: &str, value: &impl Serialize) -> Event {
     Event::default().event(name).data(serde_json::to_string(value).unwrap_or_default())
 }
 
-/// Keeps a connection open without sending events. When the server ends, the connection closes, and the page
-/// tells the user at once.
+/// Keeps a connection open without sending events, so that a client notices at once when the server ends.
 async fn alive() -> Response {
     let silence = futures_util::stream::pending::<Result<Event, Infallible>>();
     Sse::new(silence).keep_alive(KeepAlive::default()).into_response()

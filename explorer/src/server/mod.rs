@@ -15,6 +15,7 @@ mod play_api;
 mod recording_api;
 mod runs;
 mod simulation_api;
+mod stored_games;
 mod stored_recordings;
 mod stored_traces;
 
@@ -25,7 +26,8 @@ use std::sync::{Arc, Mutex};
 use histories::judge::Judge;
 use tokio::sync::Notify;
 
-use self::pages_api::{LogJudge, UploadJudge};
+use self::pages_api::{LogJudge, UploadJudge, UploadsAtWork};
+use self::stored_games::StoredGames;
 use self::stored_recordings::StoredRecordings;
 use self::stored_traces::StoredTraces;
 use crate::{HistoryView, Page, Problem, Recording, Registry, Subject, Trace, Words};
@@ -66,11 +68,13 @@ struct Shared {
     runs: Runs,
     logs: Option<Box<LogJudge>>,
     uploads: Option<Box<UploadJudge>>,
+    uploads_at_work: UploadsAtWork,
     /// Shown in place of [`Config::opened`].
     page: Option<Page>,
     simulation: simulation_api::Latest,
     /// Held during a search of free play, which uses all cores.
     play_search: Mutex<()>,
+    games: StoredGames,
     traces: StoredTraces,
     recordings: StoredRecordings,
     /// The values of the header `Host` that the server accepts.
@@ -231,6 +235,8 @@ impl Server {
             runs,
             logs,
             uploads,
+            uploads_at_work: UploadsAtWork::default(),
+            games: StoredGames::default(),
             page,
             simulation: Default::default(),
             play_search: Mutex::default(),
@@ -252,6 +258,7 @@ impl Server {
         shared.runs.stop_all();
         shared.simulation.stop();
         runtime.shutdown_background();
+        shared.uploads_at_work.wait();
         served
     }
 }

@@ -1,6 +1,7 @@
 //! The API for whole pages: that of the command line, and those of uploaded files, which the program checks.
 
-use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, RwLock};
 
 use axum::extract::{Query, State};
 use serde::Serialize;
@@ -21,6 +22,28 @@ pub struct Upload<'a> {
     pub format: Option<String>,
     /// Name of the object, if the visitor has chosen one.
     pub object: Option<String>,
+    /// Set once nobody waits for the answer, because the visitor has left or the server ends.
+    pub is_abandoned: Arc<AtomicBool>,
+}
+
+/// Each check of an upload holds this lock for reading, so that the server can wait until it has removed its files.
+#[derive(Default)]
+pub(super) struct UploadsAtWork(RwLock<()>);
+
+impl UploadsAtWork {
+    pub(super) fn wait(&self) {
+        drop(self.0.write());
+    }
+}
+
+/// Abandons an upload when its request is dropped.
+#[derive(Default)]
+struct Waiting(Arc<AtomicBool>);
+
+impl Drop for Waiting {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
 }
 
 /// Checks an upload. The recording is the whole history of the page.
@@ -59,13 +82,16 @@ pub(super) async fn upload(
     Query(options): Query<UploadOptions>,
     body: RequestBody,
 ) -> Answer {
-    let bytes = body_bytes(body)?;
+    let (bytes, waiting) = (body_bytes(body)?, Waiting::default());
+    let is_abandoned = Arc::clone(&waiting.0);
     on_own_thread(move || {
+        let _at_work = all.uploads_at_work.0.read();
         let chosen = |name: Option<String>| name.filter(|name| !name.is_empty());
         let upload = Upload {
             files: files_in(&bytes)?,
             format: chosen(options.format),
             object: chosen(options.object),
+            is_abandoned,
         };
         if upload.files.is_empty() {
             return Err(Problem::Malformed("the request contains no file".to_owned()));
@@ -82,26 +108,30 @@ pub(super) async fn upload(
 
 /// Answers with the trace of the uploaded logs, or with null if there are none.
 pub(super) async fn upload_logs(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let bytes = body_bytes(body)?;
-    on_own_thread(move || json(&logs_in(&all, &files_in(&bytes)?)?)).await
+    let (bytes, waiting) = (body_bytes(body)?, Waiting::default());
+    let is_abandoned = Arc::clone(&waiting.0);
+    on_own_thread(move || {
+        let _at_work = all.uploads_at_work.0.read();
+        let upload = Upload { files: files_in(&bytes)?, format: None, object: None, is_abandoned };
+        json(&logs_in(&all, &upload)?)
+    })
+    .await
 }
 
-fn logs_in(all: &Shared, files: &[(String, &[u8])]) -> Result<Option<Trace>, Problem> {
+fn logs_in(all: &Shared, upload: &Upload<'_>) -> Result<Option<Trace>, Problem> {
     match (&all.logs, &all.uploads) {
-        (Some(judge), _) => judge(files).map_err(Problem::Malformed),
-        (None, Some(judge)) if !files.is_empty() => {
-            let (page, _) = judge(&Upload { files: files.to_vec(), format: None, object: None })?;
-            Ok(page.trace)
-        }
+        (Some(judge), _) => judge(&upload.files).map_err(Problem::Malformed),
+        (None, Some(judge)) if !upload.files.is_empty() => Ok(judge(upload)?.0.trace),
         (None, _) => Ok(None),
     }
 }
 
 /// Builds a page without an outcome, for a program that does not check uploads itself.
-fn own_page(all: &Shared, Upload { files, format, object }: Upload<'_>) -> Result<Page, Problem> {
-    if let Some(trace) = logs_in(all, &files)? {
+fn own_page(all: &Shared, upload: Upload<'_>) -> Result<Page, Problem> {
+    if let Some(trace) = logs_in(all, &upload)? {
         return Ok(Page { trace: Some(trace), ..Page::default() });
     }
+    let Upload { files, format, object, .. } = upload;
     let [(name, bytes)] = &files[..] else {
         return Err(Problem::Malformed("this server opens one history at a time".to_owned()));
     };

@@ -1,22 +1,25 @@
-//! The API for free play, and for raising the bounds of a path. The server keeps no game: each request has its path.
+//! The API for free play, and for raising the bounds of a path. A request has its whole path, or names a moment that the
+//! server still knows, and has the steps after it.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, TryLockError};
 use std::time::Duration;
 
 use axum::Router;
-use axum::extract::State;
+use axum::extract::{Path, State};
 use axum::routing::{get, post};
+use checker::fingerprint::fingerprint;
 use registry::find;
-use registry::play::{Effort, PLAY_SCOPE, PlayError, raised_bounds, run_on};
+use registry::play::{Adopted, Continuation, Effort, PLAY_SCOPE, PlayError, raised_bounds};
 use serde::{Deserialize, Serialize};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, json, on_own_thread, parse_json};
-use crate::trace::catch_panics;
-use crate::{Action, Problem, SCHEMA, Subject, Trace, TraceRequest, trace};
+use crate::scenario::find_scenario;
+use crate::trace::{Played, catch_panics, hex};
+use crate::{Action, Problem, SCHEMA, Subject, Trace};
 
-/// Largest number of steps in a game, which each request executes again.
+/// Largest number of steps in a game, whose URL has all of them.
 const MOST_STEPS: usize = 2_000;
 
 /// Largest number of steps by which one answer continues a game.
@@ -29,6 +32,7 @@ pub(super) fn router() -> Router<Arc<Shared>> {
     Router::new()
         .route("/play", get(menus).post(play))
         .route("/play/search", post(search))
+        .route("/scenarios/{protocol}/{name}/games/{steps}", get(game_of_scenario))
         .route("/raise", post(raise))
 }
 
@@ -46,6 +50,16 @@ struct Asked<T> {
 struct PlayOptions {
     #[serde(default)]
     cut: Vec<(usize, usize)>,
+    /// The [`Moment::handle`] of the steps before `path`.
+    after: Option<String>,
+}
+
+#[derive(Serialize)]
+struct Moment {
+    #[serde(flatten)]
+    continuation: Continuation,
+    /// Names the end of the request's path, for later requests.
+    handle: String,
 }
 
 #[derive(Deserialize)]
@@ -68,16 +82,21 @@ struct Answered<T> {
 impl<T> Asked<T> {
     /// Chooses the scope of free play, unless the request names one.
     fn into_game(mut self) -> Result<Asked<T>, Problem> {
-        if self.path.len() > MOST_STEPS {
-            return Err(Problem::TooMuch(format!("a game has at most {MOST_STEPS} steps")));
-        }
+        room_after(self.path.len())?;
         self.subject.scope.get_or_insert_with(|| PLAY_SCOPE.to_owned());
         Ok(self)
     }
 }
 
+/// Returns the number of steps that may follow.
+fn room_after(steps: usize) -> Result<usize, Problem> {
+    let too_long = || Problem::TooMuch(format!("a game has at most {MOST_STEPS} steps"));
+    MOST_STEPS.checked_sub(steps).ok_or_else(too_long)
+}
+
 fn problem(error: PlayError) -> Problem {
     match error {
+        PlayError::Request(error) => error.into(),
         PlayError::Path(error) => error.into(),
         PlayError::Search(error) => Problem::Panicked(error.to_string()),
         error => Problem::Malformed(error.to_string()),
@@ -90,23 +109,37 @@ async fn menus(State(all): State<Arc<Shared>>) -> Answer {
 }
 
 async fn play(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let Asked { subject, mut path, options } =
-        parse_json::<Asked<PlayOptions>>(body)?.into_game()?;
+    let asked = parse_json::<Asked<PlayOptions>>(body)?.into_game()?;
+    on_own_thread(move || catch_panics(|| go_on(&all, &asked))).await
+}
+
+fn go_on(all: &Shared, Asked { subject, path, options }: &Asked<PlayOptions>) -> Answer {
+    let instance = subject.instance(all.config.registry)?;
+    let mut played = match &options.after {
+        Some(handle) => all.games.find(handle, subject)?,
+        None => Played::begin(&*instance),
+    };
+    let ahead = MOST_AHEAD.min(room_after(played.steps() + path.len())?);
+    played.take(&*instance, path)?;
+    let mut continuation = played.run_on(&*instance, &options.cut, ahead).map_err(problem)?;
+    // A handle depends only on the game, so it cannot name another one after a restart of the server.
+    let handle = hex(fingerprint(&serde_json::json!([subject, options.after, path]).to_string()));
+    all.games.store(&handle, subject, played.remembered());
+    played.take(&*instance, &std::mem::take(&mut continuation.steps))?;
+    let trace = Some(played.into_trace(&*instance, subject));
+    json(&Answered { schema: SCHEMA, result: Moment { continuation, handle }, trace })
+}
+
+async fn game_of_scenario(
+    State(all): State<Arc<Shared>>,
+    Path((protocol, name, steps)): Path<(String, String, usize)>,
+) -> Answer {
     on_own_thread(move || {
-        let instance = subject.instance(all.config.registry)?;
-        let ahead = MOST_AHEAD.min(MOST_STEPS - path.len());
-        let mut result =
-            catch_panics(|| run_on(&*instance, &path, &options.cut, ahead).map_err(problem))?;
-        path.append(&mut result.steps);
-        let trace = trace(&TraceRequest {
-            instance: &*instance,
-            subject: &subject,
-            property: None,
-            actions: &path,
-            fingerprints: &[],
-            with_next: false,
-        })?;
-        json(&Answered { schema: SCHEMA, result, trace: Some(trace) })
+        let protocol = find(all.config.registry, &protocol)?;
+        let (scenario, _) = find_scenario(protocol, &name)?;
+        let result =
+            catch_panics(|| Adopted::from_scenario(protocol, &scenario, steps).map_err(problem))?;
+        json(&Answered { schema: SCHEMA, result, trace: None })
     })
     .await
 }
@@ -126,8 +159,14 @@ async fn search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
             return Err(Problem::TooMuch("a search runs already; wait for its end".to_owned()));
         }
         let instance = Arc::from(subject.instance(all.config.registry)?);
-        let result =
+        let mut result =
             catch_panics(|| simulation::search_from(&instance, &path, effort).map_err(problem))?;
+        if let Some(bug) = subject.bug.as_ref().filter(|_| result.violated.is_none()) {
+            let protocol = find(all.config.registry, &subject.protocol)?;
+            let time = Duration::from_secs(MOST_SEARCH_SECONDS);
+            (result.violated, result.from_beginning) =
+                catch_panics(|| Adopted::from_bug(protocol, bug, time).map_err(problem))?.unzip();
+        }
         json(&Answered { schema: SCHEMA, result, trace: None })
     })
     .await

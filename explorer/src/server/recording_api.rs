@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::extract::{Path, Query, State};
+use axum::extract::{DefaultBodyLimit, Path, Query, State};
 use axum::http::header;
 use axum::response::IntoResponse;
 use axum::routing::{get, post};
@@ -26,9 +26,9 @@ const CORE_TIME: Duration = Duration::from_secs(5);
 
 type SharedState = State<Arc<Shared>>;
 
-pub(super) fn router() -> Router<Arc<Shared>> {
+pub(super) fn router(for_files: DefaultBodyLimit) -> Router<Arc<Shared>> {
     Router::new()
-        .route("/histories", post(upload))
+        .route("/histories", post(upload).layer(for_files))
         .route("/histories/{handle}/columns", get(columns))
         .route("/histories/{handle}/operations", post(operations))
         .route("/histories/{handle}/find", get(find))
@@ -71,7 +71,9 @@ pub(super) fn judged(
     let malformed = |error: traces::Error| Problem::Malformed(error.to_string());
     let mut dialect = traces::Dialect::default();
     (dialect.keeps_times, dialect.is_plume) = (true, is_plume);
-    let sources = [traces::Source::bytes(name, bytes)];
+    // A small file may unpack to any size.
+    let meter = base::limits::Meter::start(Some(JUDGING_TIME_LIMIT), all.config.memory);
+    let sources = [traces::Source::bytes(name, bytes).watched(move |_| meter.exceeded().is_none())];
     let mut history = traces::read_with(sources, &options, &dialect).map_err(malformed)?;
     if history.operations.is_empty() {
         let format = history.format_name();

@@ -1,5 +1,6 @@
 //! Executes a path and builds its [`Trace`].
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use checker::fingerprint::Fingerprint;
@@ -11,7 +12,7 @@ use registry::{
 use serde_json::Value;
 
 use super::messages::{MessageEffects, Traffic};
-use super::states::{Judged, Votes, advance, changed, state};
+use super::states::{Judged, Votes, advance, state};
 use super::{Bounds, KEYFRAME, Next, SeededBugView, Step, Trace};
 use crate::instance_description::property;
 use crate::view_helpers::is_shown;
@@ -158,15 +159,20 @@ fn stale(step: usize, prefix_steps: usize, action: &Action, what: &str) -> Probl
     Problem::Stale { step, message: format!("step {number} ({}) {what}", action.label) }
 }
 
-struct Builder {
+#[derive(Clone)]
+pub(super) struct Builder {
     properties: Vec<PropertyInfo>,
+    /// All events so far.
+    pub(super) path: Vec<Arc<Action>>,
+    /// Number of steps before those in `trace_steps`.
+    pub(super) forgotten: usize,
     trace_steps: Vec<Step>,
     keyframes: std::collections::BTreeMap<usize, Value>,
     traffic: Traffic,
     judged: Vec<Judged>,
     /// For each state of the path, and for each property, whether the condition of the property is true in
     /// the state.
-    satisfied: Vec<Vec<bool>>,
+    satisfied: Vec<Arc<[bool]>>,
     initial: Value,
     current: Value,
     votes: Votes,
@@ -178,7 +184,7 @@ struct Builder {
 }
 
 impl Builder {
-    fn new(instance: &dyn Instance, walk: &dyn Walk, with_next: bool) -> Builder {
+    pub(super) fn new(instance: &dyn Instance, walk: &dyn Walk, with_next: bool) -> Builder {
         let view = walk.state();
         let actors: Vec<_> = view.actors.iter().map(|actor| actor.name.clone()).collect();
         let mut traffic = Traffic::new(actors.clone());
@@ -187,6 +193,8 @@ impl Builder {
         votes.remember(&mut initial);
         let properties = instance.properties();
         let mut builder = Builder {
+            path: Vec::new(),
+            forgotten: 0,
             trace_steps: Vec::new(),
             keyframes: std::collections::BTreeMap::new(),
             traffic,
@@ -205,6 +213,16 @@ impl Builder {
         builder
     }
 
+    /// Returns a copy that can go on, without the descriptions of the steps so far.
+    #[cfg(feature = "server")]
+    pub(super) fn without_steps(&mut self) -> Builder {
+        let described =
+            (std::mem::take(&mut self.trace_steps), std::mem::take(&mut self.keyframes));
+        let copy = Builder { forgotten: self.path.len(), ..self.clone() };
+        (self.trace_steps, self.keyframes) = described;
+        copy
+    }
+
     fn judge(&mut self, walk: &dyn Walk) {
         let satisfied = walk.satisfied();
         let index = self.satisfied.len();
@@ -215,17 +233,17 @@ impl Builder {
         if let Some(next) = &mut self.next {
             next.push(describe_events(&self.properties, &satisfied, walk.possible()));
         }
-        self.satisfied.push(satisfied);
+        self.satisfied.push(satisfied.into());
     }
 
-    fn step(&mut self, action: Action, sent: &[SentView], walk: &dyn Walk) {
-        let index = self.trace_steps.len();
+    pub(super) fn step(&mut self, action: Action, sent: &[SentView], walk: &dyn Walk) {
+        let index = self.path.len();
+        self.path.push(Arc::new(action.clone()));
         let view: StateView = walk.state();
         let effects = self.traffic.step(index, &action, sent, &walk.vanished());
         let lane = self.traffic.lane(&action.actor);
-        let before = self.current.clone();
         let causes = self.causes(index, lane, &effects);
-        let patch =
+        let (patch, changed) =
             advance(&mut self.current, (&view, walk.table()), effects.network, &mut self.votes);
         if (index + 1).is_multiple_of(KEYFRAME) {
             self.keyframes.insert(index + 1, self.current.clone());
@@ -238,7 +256,7 @@ impl Builder {
             label: action.label.clone(),
             action,
             fingerprint: hex(walk.fingerprint()),
-            changed: changed(&before, &self.current),
+            changed,
             patch,
             sends: effects.sends,
             consumes: effects.consumes,
@@ -288,7 +306,7 @@ impl Builder {
         states.min_by_key(|(state, _)| *state).map(|(_, property)| *property)
     }
 
-    fn finish(
+    pub(super) fn finish(
         self,
         request: &TraceRequest<'_>,
         property: Option<PropertyInfo>,
@@ -296,7 +314,7 @@ impl Builder {
     ) -> Trace {
         let property = property.or_else(|| self.first_violated());
         let shown = property.and_then(|property| self.shown(property.name, prefix_steps));
-        let sentence = sentence(property.as_ref(), shown, prefix_steps, &self.trace_steps);
+        let sentence = sentence(property.as_ref(), shown, prefix_steps, &self.path);
         let witness = property.filter(|_| shown.is_some());
         let witness =
             witness.and_then(|property| request.instance.witness(property.name, request.actions));
@@ -337,7 +355,7 @@ fn sentence(
     property: Option<&PropertyInfo>,
     shown: Option<usize>,
     prefix_steps: usize,
-    steps: &[Step],
+    steps: &[Arc<Action>],
 ) -> String {
     let Some(property) = property else {
         return "No safety property is violated along this path.".to_owned();

@@ -45,6 +45,7 @@ pub struct End {
 }
 
 /// A message in flight.
+#[derive(Clone)]
 struct MessageInFlight {
     id: usize,
     from: usize,
@@ -53,6 +54,7 @@ struct MessageInFlight {
 }
 
 /// All messages that the steps so far have sent.
+#[derive(Clone)]
 pub(crate) struct Traffic {
     /// Names of the actors, in the order of [`Trace::lanes`](super::Trace::lanes).
     names: Vec<String>,

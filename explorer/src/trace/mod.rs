@@ -6,6 +6,8 @@
 
 mod build;
 mod difference;
+#[cfg(feature = "server")]
+mod game;
 mod messages;
 mod observed;
 mod states;
@@ -19,6 +21,8 @@ use serde_json::Value;
 pub use build::{TraceRequest, minimised, trace};
 pub(crate) use build::{catch_panics, describe_events, hex};
 pub use difference::difference;
+#[cfg(feature = "server")]
+pub(crate) use game::Played;
 pub(crate) use messages::Traffic;
 pub use messages::{End, Message};
 pub use observed::{ObservedLine, ObservedRun, observed};

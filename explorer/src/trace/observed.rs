@@ -7,7 +7,7 @@ use registry::{EventView, MessageView, SentView, StateView, Vanished};
 use serde_json::json;
 
 use super::messages::Traffic;
-use super::states::{Votes, advance, changed, state};
+use super::states::{Votes, advance, state};
 use super::{Bounds, KEYFRAME, Step, Trace};
 use crate::{SCHEMA, Subject};
 
@@ -78,8 +78,7 @@ pub(super) fn of_steps(
             (traffic.step(index, &event, &sent, &vanished), traffic.lane(&event.actor));
         let sending =
             effects.consumes.and_then(|id| usize::try_from(traffic.messages[id].sent).ok());
-        let before = current.clone();
-        let patch = advance(&mut current, (&after, None), effects.network, &mut votes);
+        let (patch, changed) = advance(&mut current, (&after, None), effects.network, &mut votes);
         if (index + 1).is_multiple_of(KEYFRAME) {
             keyframes.insert(index + 1, current.clone());
         }
@@ -88,7 +87,7 @@ pub(super) fn of_steps(
             label: event.label.clone(),
             action: event,
             fingerprint: index.to_string(),
-            changed: changed(&before, &current),
+            changed,
             patch,
             sends: effects.sends,
             consumes: effects.consumes,

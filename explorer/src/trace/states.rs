@@ -66,7 +66,7 @@ pub(crate) fn state(view: &StateView, table: Option<Table>, network: Vec<Value>)
 ///
 /// An acceptor stores only its latest vote, but the evidence that a value was chosen may be in earlier
 /// votes.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Votes(BTreeMap<(String, usize), Vec<Value>>);
 
 impl Votes {
@@ -94,7 +94,7 @@ impl Votes {
     }
 }
 
-/// Replaces `current` by the next state, and returns the difference as a patch.
+/// Replaces `current` by the next state. Returns the difference as a patch, and the indices of the actors that differ.
 ///
 /// The differences between the messages in flight come from `changes`. A generic comparison of the two lists
 /// would only compare positions, and could not follow a message that moves to another position.
@@ -103,7 +103,7 @@ pub(super) fn advance(
     (after, table): (&StateView, Option<Table>),
     changes: NetworkChanges,
     votes: &mut Votes,
-) -> Patch {
+) -> (Patch, Vec<usize>) {
     let network = current["network"].take();
     let mut next = state(after, table, Vec::new());
     votes.remember(&mut next);
@@ -123,13 +123,13 @@ pub(super) fn advance(
         let path = PointerBuf::from_tokens(["network", "-"]);
         patch.0.push(PatchOperation::Add(AddOperation { path, value: entry }));
     }
+    let changed = changed(current, &next);
     *current = next;
     current["network"] = Value::Array(network);
-    patch
+    (patch, changed)
 }
 
-/// Returns the indices of the actors that differ between two states.
-pub(super) fn changed(before: &Value, after: &Value) -> Vec<usize> {
+fn changed(before: &Value, after: &Value) -> Vec<usize> {
     let (Some(before), Some(after)) = (before["actors"].as_array(), after["actors"].as_array())
     else {
         return Vec::new();

@@ -38,11 +38,11 @@ fn arrows_of_copied_messages_have_two_heads_and_of_lost_ones_a_cross() {
         open(browser, folder.path(), &report).await;
         browser.until("document.querySelector('.row.now') !== null").await;
         // The arrow of a delivered message has a line and a head, that of a copied one has two heads, and
-        // that of a lost or ignored one has a line and a cross of two strokes.
+        // only that of a lost one has a line and a cross of two strokes.
         assert_eq!(moves(browser, "delivered").await, [2]);
         assert_eq!(moves(browser, "copied").await, [3]);
         assert_eq!(moves(browser, "lost").await, [3]);
-        assert_eq!(moves(browser, "ignored").await, [3]);
+        assert_eq!(moves(browser, "ignored").await, [2]);
         // The copy that stayed in flight is drawn with a dashed line and a complete head.
         let flying = moves(browser, "flying").await;
         assert!(flying.len() == 1 && flying[0] > 3, "{flying:?}");

@@ -13,6 +13,8 @@
     const element = node.parentElement;
     if (!node.data.trim() || element.closest('.sr, .brand, script, style, noscript, option')) continue;
     if (!element.checkVisibility({ checkOpacity: true, checkVisibilityCSS: true })) continue;
+    // Messages pass each other while they move.
+    if (element.closest('.packet')?.getAnimations().length > 0) continue;
     const isShortened = lenient && element.closest('.event-label, .changes');
     const range = document.createRange();
     range.selectNodeContents(node);

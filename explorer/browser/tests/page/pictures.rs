@@ -38,7 +38,8 @@ fn each_protocol_names_its_table_its_columns_and_its_legend() {
             let explorer = Explorer::start(&[&file]);
             open_trace(browser, &explorer).await;
             assert_eq!(browser.text(".protocol-view h2").await, title);
-            assert_eq!(texts(browser, ".protocol-view thead th").await.join(" "), columns);
+            let heads = texts(browser, ".protocol-view thead th:not(.place-cell)").await;
+            assert_eq!(heads.join(" "), columns);
             let legend = browser.text(".protocol-view .panel-head .quiet").await;
             assert!(!legend.contains("term") && !legend.contains("committed"), "{legend}");
             if protocol == "totem" {

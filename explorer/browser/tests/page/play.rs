@@ -71,6 +71,27 @@ fn a_running_cluster_replaces_its_crashed_leader_and_undo_brings_it_back() {
 }
 
 #[test]
+fn cuts_and_answers_stand_in_the_path_and_the_space_bar_pauses() {
+    with_explorer(async |browser, explorer| {
+        browser.goto(&explorer.page("#/play/basic-paxos?paused")).await;
+        settle(browser).await;
+        play(browser, &button("P1", "client")).await;
+        let steps = step(browser).await;
+        browser.keys(" ").await;
+        browser.until("document.querySelector('[name=run]').textContent.includes('Pause')").await;
+        assert_eq!(step(browser).await, steps);
+        play(browser, &button("A", "isolate")).await;
+        browser.click("[name=open]").await;
+        wait_for(browser, ".trace-page").await;
+        browser.key(fantoccini::key::Key::End).await;
+        wait_for(browser, ".row.now .step-note").await;
+        assert_eq!(browser.text(".step-note").await, "Then the player cuts A–P1, A–P2.");
+        let changes = browser.text(".row.now .changes").await;
+        assert!(changes.contains("P1 answers") && changes.contains('8'), "{changes}");
+    });
+}
+
+#[test]
 fn single_moves_survive_a_reload() {
     with_explorer(async |browser, explorer| {
         browser.goto(&explorer.page("#/play/multi-paxos?paused")).await;
@@ -124,6 +145,18 @@ fn a_search_leads_to_the_violation_of_a_seeded_bug() {
         assert!(violated.contains("a chosen value stays chosen"), "{violated}");
         browser.click("[name=open]").await;
         wait_for(browser, ".trace-page .row.violation").await;
+    });
+}
+
+#[test]
+fn a_search_begins_a_new_game_if_a_value_is_chosen_before_the_bug_can_act() {
+    with_explorer(async |browser, explorer| {
+        browser.goto(&explorer.page("#/play/basic-paxos?paused&bug=adopts-lowest")).await;
+        settle(browser).await;
+        browser.click("[name=search]").await;
+        browser.click("[name=follow]").await;
+        wait_for(browser, ".invariants .verdict-violated").await;
+        assert_eq!(count(browser, ".server").await, 6);
     });
 }
 

@@ -18,7 +18,9 @@ fn a_counterexample_of_real_code_has_its_logs_and_other_steps() {
         );
         let explorer = Explorer::start(&[&[&*file][..], &adapter].concat());
         open_trace(browser, &explorer).await;
-        assert!(browser.text("h1").await.ends_with("the entry 1, which is on only S2."));
+        let headline = browser.text("h1").await;
+        assert!(headline.contains("the entry 1, which is on only S2; S3"), "{headline}");
+        assert!(browser.text(".marked-steps").await.contains("In step 6, S3 removed the entry"));
         let headings = texts(browser, "h2").await;
         assert!(headings.iter().any(|heading| heading.starts_with("Logs")), "{headings:?}");
 

@@ -10,7 +10,8 @@ use crate::readability::assert_readable;
 use crate::report::{open, report};
 use crate::{assert_no_errors, count, is_in_view, screens, set_look, texts};
 
-const REASON: &str = "Up to line 247 there is an order; with line 248 there is none: read = 0 (line 247) needs the \
+const REASON: &str = "Stale read: process 3 saw 0 after 9 was acknowledged. \
+                      Up to line 247 there is an order; with line 248 there is none: read = 0 (line 247) needs the \
                       value 0, but write 9 (line 245) had returned before, and all 60 operations that wrote 0 had \
                       returned before that one was called.";
 

@@ -2,35 +2,115 @@
 
 use std::fs;
 
-use quorate_browser::{Explorer, with_browser};
+use quorate_browser::{Browser, Explorer, with_browser};
 
 use crate::pictures::assert_rows_are_whole;
 use crate::readability::assert_readable;
 use crate::report::{open, report};
 use crate::{assert_no_errors, count, looks, open_trace, set_look, step, texts};
 
+async fn open_lesson(browser: &Browser, explorer: &Explorer, route: &str) {
+    browser.goto("about:blank").await;
+    browser.goto(&explorer.page(&format!("#/scenario/{route}"))).await;
+    browser.until("document.querySelector('main') !== null").await;
+}
+
 #[test]
-fn a_scenario_is_one_click_away_and_leads_through_its_notes() {
+fn a_lesson_comes_first_and_leads_through_its_notes_to_the_next_one() {
     with_browser(async |browser| {
         let explorer = Explorer::start(&[]);
         browser.goto(&explorer.page("")).await;
-        browser.click("a[href$='raft/split-vote']").await;
-        assert_eq!(browser.text(".verdict h1").await, "A split vote");
-        browser.click(".next-note").await;
-        assert_eq!(
-            browser.text(".row.now .step-note").await,
-            "Each server has voted for itself in term 1."
-        );
+        browser.click("main > :first-child a[href$='raft/split-vote']").await;
+        assert_eq!(browser.text(".lesson-page h1").await, "A split vote");
+        browser.click("[name=next]").await;
+        assert_eq!(browser.text(".note").await, "Each server has voted for itself in term 1.");
         assert_eq!(texts(browser, ".protocol-view .role").await, ["candidate"; 3]);
+        assert_eq!(texts(browser, ".packet text").await, ["RequestVote"; 6]);
         for look in looks() {
             set_look(browser, look).await;
-            assert_readable(browser, "a scenario").await;
+            assert_readable(browser, "a lesson").await;
+        }
+        browser.click(".next-lesson").await;
+        browser.until("document.querySelector('h1')?.textContent === 'Replication'").await;
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
+
+#[test]
+fn each_note_of_each_lesson_fits_a_small_laptop() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[]);
+        browser.size(1280, 720).await;
+        browser.goto(&explorer.page("")).await;
+        browser.until("document.querySelector('.lessons') !== null").await;
+        let links = "[...document.querySelectorAll('.lessons a[href*=scenario]')]";
+        let routes = browser.js(&format!("{links}.map((link) => link.hash.slice(11))")).await;
+        let routes: Vec<String> = serde_json::from_value(routes).expect("routes");
+        assert_eq!(routes.len(), 26);
+        for route in routes {
+            open_lesson(browser, &explorer, &route).await;
+            loop {
+                let fits = "document.documentElement.scrollHeight <= innerHeight \
+                            && [...document.querySelectorAll('.scroll-x')].every((one) => one.scrollWidth <= one.clientWidth)";
+                assert_eq!(
+                    browser.js(fits).await,
+                    true,
+                    "{route}: {}",
+                    browser.text(".note").await
+                );
+                if count(browser, "[name=next]:disabled").await == 1 {
+                    break;
+                }
+                browser.js("document.querySelector('[name=next]').click()").await;
+            }
+        }
+    });
+}
+
+#[test]
+fn pictures_show_gaps_indices_losses_and_partitions() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[]);
+        open_lesson(browser, &explorer, "multi-paxos/filling-gaps?at=6").await;
+        assert_eq!(texts(browser, "tbody tr:nth-child(3) .place-cell").await, ["", "b1"]);
+        open_lesson(browser, &explorer, "raft/figure-8?at=15").await;
+        assert_eq!(texts(browser, "thead .place-cell").await, ["index 1", "index 2"]);
+        assert_eq!(texts(browser, "[data-place=\"2\"] .gone b").await, ["b", "b"]);
+        open_lesson(browser, &explorer, "raft/split-brain?at=9").await;
+        assert_eq!(count(browser, ".wire.cut").await, 2);
+        browser.click("[data-part=steps]").await;
+        browser.until("document.querySelectorAll('.space-time .cut-off').length === 1").await;
+        assert!(!browser.text(".cards").await.contains("Heal"));
+        open_lesson(browser, &explorer, "raft/replication?at=10").await;
+        assert_eq!(texts(browser, ".packet.lost text").await, ["AppendEntries"]);
+    });
+}
+
+#[test]
+fn a_game_goes_on_from_a_lesson() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[]);
+        open_lesson(browser, &explorer, "raft/split-brain?at=12").await;
+        browser.click("[name=play-on]").await;
+        browser.until("document.querySelector('.play-page') !== null").await;
+        assert_eq!(texts(browser, ".server.leads .name").await, ["S1", "S2"]);
+        assert_eq!(count(browser, ".link-switch.cut").await, 2);
+        assert_no_errors(browser, explorer.address(), None).await;
+    });
+}
+
+#[test]
+fn the_steps_of_a_lesson_have_its_notes_but_a_branch_has_not() {
+    with_browser(async |browser| {
+        let explorer = Explorer::start(&[]);
+        open_lesson(browser, &explorer, "raft/split-vote?at=3&view=steps").await;
+        assert!(browser.text(".row.now .step-note").await.starts_with("Each server has voted"));
+        for look in looks() {
+            set_look(browser, look).await;
             assert_rows_are_whole(browser).await;
         }
-        // The notes are not true of a branch.
         browser.click(".next button[title]").await;
-        browser.until("document.querySelector('.next-note') === null").await;
-        assert_eq!(count(browser, ".step-note").await, 0);
+        browser.until("document.querySelector('.step-note') === null").await;
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }
@@ -41,8 +121,8 @@ fn the_page_of_a_scenario_needs_no_server() {
         let folder = tempfile::tempdir().expect("a folder");
         let page = report(folder.path(), &["explore", "zab", "--scenario", "trunc"]);
         open(browser, folder.path(), &page).await;
-        browser.click(".next-note").await;
-        assert!(browser.text(".row.now .step-note").await.starts_with("S1 led epoch 1"));
+        browser.click("[name=next]").await;
+        assert!(browser.text(".note").await.starts_with("S1 led epoch 1"));
         assert_no_errors(browser, "file:", None).await;
     });
 }
@@ -64,7 +144,9 @@ fn the_diagrams_of_the_manual_are_drawn() {
         let explorer = Explorer::start(&[]);
         for protocol in ["raft", "zab", "basic-paxos", "multi-paxos"] {
             browser.goto("about:blank").await;
-            browser.goto(&explorer.page(&format!("#/scenario/{protocol}/normal-run"))).await;
+            browser
+                .goto(&explorer.page(&format!("#/scenario/{protocol}/normal-run?view=steps")))
+                .await;
             browser.click(".menu > button").await;
             browser.click("[data-format=svg]").await;
             let file = browser.downloaded("svg").await;

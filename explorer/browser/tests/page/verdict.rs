@@ -8,7 +8,7 @@ use crate::{VERDICT, count, in_all_looks, in_looks, screens, step};
 fn the_headline_names_the_responsible_steps_and_links_to_them() {
     in_looks(&screens(), &crate::SEEDED, async |browser| {
         assert_eq!(browser.text("h1").await, VERDICT);
-        let statement = browser.text(".verdict .statement").await;
+        let statement = browser.text(".verdict .statement:not(.marked-steps)").await;
         assert!(statement.starts_with("election safety is broken after step 8."), "{statement}");
         let height =
             browser.js("document.querySelector('.verdict').offsetHeight / innerHeight").await;
