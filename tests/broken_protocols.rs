@@ -100,7 +100,7 @@ fn a_wrong_reduction_is_switched_off() {
         assert!(warning.contains("searched again without this reduction"), "{warning}");
     }
     let (text, code) = output_of(&["replay", &file]);
-    assert!(code == Some(1) && text.contains("`anything` is broken after step 1"), "{text}");
+    assert!(code == Some(1) && text.contains("S1 (step 1) contradicts `anything`"), "{text}");
 }
 
 fn random_runs_follow_the_scopes() {
@@ -111,7 +111,7 @@ fn random_runs_follow_the_scopes() {
     assert_eq!(report["scopes"][0]["verdict"], "holds");
     assert_eq!(report["simulation"]["verdict"], "violated");
     for (text, code) in [output(&arguments), output_of(&["replay", &file])] {
-        assert!(code == Some(1) && text.contains("`anything` is broken after step 1"), "{text}");
+        assert!(code == Some(1) && text.contains("S1 (step 1) contradicts `anything`"), "{text}");
     }
     let (text, _) = output(&["--scope", "all"]);
     assert!(text.contains("30,000 random runs"), "{text}");

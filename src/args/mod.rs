@@ -173,6 +173,9 @@ pub(crate) struct CheckArgs {
     /// Show how often each kind of event fired, and which kinds never did
     #[arg(long)]
     pub(crate) coverage: bool,
+    /// Show a row for each property, and all numbers of the search
+    #[arg(long, short)]
+    pub(crate) verbose: bool,
     /// Switch off symmetry reduction, which skips a state if it differs from an explored one only
     /// in the names of interchangeable actors
     #[arg(long)]

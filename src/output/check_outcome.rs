@@ -8,7 +8,7 @@ use simulation::stages::Stage;
 
 use super::check::result_data::{CheckRun, ImpossibleScope, NetworkRun, NetworkTable};
 use super::check::{self, real_code, scope_all, stages, unbounded_faults};
-use super::counterexample::{self, ShownPath};
+use super::counterexample::ShownPath;
 use super::formatting::{counted, width};
 use super::liveness;
 use super::outcome::{Check, Outcome};
@@ -90,7 +90,7 @@ fn trace(run: &CheckRun<'_>, property: &Property) -> Option<String> {
     let described = run.instance.properties().into_iter().find(|one| one.name == property.name)?;
     let path = property.path.as_ref()?;
     let shown = ShownPath::new(run.instance, described, run.checked.prefix_steps, path);
-    Some(counterexample::show(&shown, width()))
+    Some(shown.text(width()) + &shown.hint(width()))
 }
 
 /// `never_fired` has the kinds of events that had no effect in any scope. The report is that on the first scope with an

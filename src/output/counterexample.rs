@@ -1,5 +1,5 @@
-//! Draws a counterexample as a table with a row for each step and a column for each actor. Cells have only
-//! the fields that the step changed.
+//! Says what happened in a counterexample, and draws it as a table with a row for each step and a column for each
+//! actor. Cells have only the fields that the step changed.
 
 use checker::search::Path;
 use checker::system::Kind;
@@ -8,7 +8,7 @@ use models::registry::{
 };
 use textwrap::core::display_width;
 
-use super::formatting::{BAD, BOLD, DIM, counted, padded, paragraph, wrapped};
+use super::formatting::{BAD, BOLD, DIM, OPEN, padded, paragraph, wrapped};
 use crate::output::style::Style;
 
 /// A path, with the property that it violates or reaches.
@@ -17,10 +17,7 @@ pub(crate) struct ShownPath<'a> {
     /// Number of steps at the beginning of `path` that belong to the scope's script, and not to the search.
     pub(crate) prefix_steps: usize,
     pub(crate) path: &'a Path<StateView, EventView>,
-    /// Sentence that names the actors and steps by which the property was violated or reached.
-    pub(crate) witness: Option<String>,
-    /// Sentence that names the step in which the seeded bug first makes a difference.
-    bug_effect: Option<String>,
+    witness: Option<WitnessView>,
 }
 
 impl<'a> ShownPath<'a> {
@@ -33,22 +30,77 @@ impl<'a> ShownPath<'a> {
         let actions: Vec<_> =
             path.steps.iter().skip(prefix_steps).map(|(action, _)| action.clone()).collect();
         let witness = instance.witness(property.name, &actions);
-        // Whether to leave out the sentence of the witness, which names the actors that violate or reach the
-        // property, because the sentence would only repeat the conclusion below the table. This is the case if
-        // the last step alone reaches a `sometimes` property that has no sentence of its own.
-        let is_told = |witness: &WitnessView| match &*witness.places {
-            [place] => {
-                witness.is_default && property.kind == Kind::Sometimes && place.step == path.len()
-            }
+        ShownPath { property, prefix_steps, path, witness }
+    }
+
+    /// Says what happened: who has violated or reached the property, and which earlier steps matter.
+    fn explanation(&self, width: usize) -> String {
+        let first = paragraph("", &format!("{}.", self.summary()), width);
+        let style = if self.property.kind == Kind::Always { BAD } else { BOLD };
+        let mut text = format!("{style}{}{style:#}\n", first.trim_end());
+        let has_bug = self.witness.as_ref().is_some_and(|witness| witness.bug_effect.is_some());
+        for PlaceView { actor, step, what, .. } in self.marks() {
+            let number = step_number(step.saturating_sub(1), self.prefix_steps);
+            let actor = actor.as_deref().unwrap_or_default();
+            let sentence = match has_bug {
+                true => format!("The bug shows in step {number}: {actor} {what}."),
+                false => format!("In step {number}, {actor} {what}."),
+            };
+            text += &paragraph(&format!("{MARK} "), &sentence, width);
+        }
+        let PropertyInfo { name, statement, .. } = self.property;
+        match statement.trim_end_matches('.') {
+            "" => text,
+            statement => text + &paragraph("", &format!("`{name}` says: {statement}."), width),
+        }
+    }
+
+    /// Returns the explanation, and the steps below it.
+    pub(crate) fn text(&self, width: usize) -> String {
+        let mut rows = rows(self.path, self.prefix_steps, &[]);
+        for mark in self.marks() {
+            rows.get_mut(mark.step).into_iter().for_each(|row| row.is_marked = true);
+        }
+        self.explanation(width) + "\n" + &draw(self.path, &rows, width)
+    }
+
+    /// Says how to switch the check off, if a correct design can fail it in this way.
+    pub(crate) fn hint(&self, width: usize) -> String {
+        let hint = self.witness.as_ref().and_then(|witness| witness.hint.as_ref());
+        hint.map(|hint| format!("\n{}", paragraph("", &format!("{hint}."), width)))
+            .unwrap_or_default()
+    }
+
+    fn marks(&self) -> impl Iterator<Item = &PlaceView> {
+        self.witness.iter().flat_map(|witness| witness.bug_effect.iter().chain(&witness.marks))
+    }
+
+    /// An example begins with its property, which the verdict above it does not name.
+    fn summary(&self) -> String {
+        let witness = self.witness.as_ref();
+        // Such a sentence would only name the property and the last step once more.
+        let says_nothing = |witness: &WitnessView| match &*witness.places {
+            [place] => witness.is_default && place.step == self.path.len(),
             _ => false,
         };
-        let bug_effect = witness.as_ref().and_then(|witness| {
-            let PlaceView { actor, step, what, .. } = witness.bug_effect.as_ref()?;
-            let number = step_number(step.checked_sub(1)?, prefix_steps);
-            Some(format!("The bug shows in step {number}: {} {what}.", actor.as_ref()?))
-        });
-        let witness = witness.filter(|witness| !is_told(witness)).map(|witness| witness.sentence);
-        ShownPath { property, prefix_steps, path, witness, bug_effect }
+        match (self.property.kind, witness) {
+            (Kind::Always, Some(witness)) => witness.sentence.clone(),
+            (Kind::Always, None) => self.last_step("is broken"),
+            (Kind::Sometimes, Some(witness)) if !says_nothing(witness) => {
+                format!("{}. {}", self.last_step("is reached"), witness.sentence)
+            }
+            (Kind::Sometimes, _) => self.last_step("is reached"),
+        }
+    }
+
+    fn last_step(&self, what: &str) -> String {
+        let name = self.property.name;
+        match (self.path.len() - self.prefix_steps, self.path.steps.last()) {
+            (0, _) | (_, None) => format!("`{name}` {what} at the beginning"),
+            (steps, Some((event, _))) => {
+                format!("`{name}` {what} after step {steps}, \"{}\"", event.label)
+            }
+        }
     }
 }
 
@@ -64,18 +116,18 @@ struct Row {
     scripted: bool,
     /// Remark in a line of its own before this row.
     note: Option<&'static str>,
+    /// Whether the explanation names the step.
+    is_marked: bool,
 }
 
+/// Stands before a step that the explanation names, and before the sentence about it.
+const MARK: char = '*';
 const CRASHED: &str = "✗ crashed";
 /// Least width of a column. If the terminal has less room, the changes are listed beneath each event instead
 /// of in columns.
 const NARROWEST: usize = 16;
 /// Space between columns, and between two changes in a line.
 const GAP: &str = "  ";
-
-pub(crate) fn show(shown: &ShownPath<'_>, width: usize) -> String {
-    steps_as_table(shown.path, shown.prefix_steps, width) + "\n" + &conclusion(shown, width)
-}
 
 /// Draws a path, whose first `prefix_steps` steps belong to the scope's script.
 pub(super) fn steps_as_table(
@@ -93,22 +145,22 @@ pub(super) fn steps_with_notes(
     notes: &[(usize, &'static str)],
     width: usize,
 ) -> String {
-    let mut rows = rows(path, prefix_steps);
-    let script = (prefix_steps > 0)
-        .then_some((prefix_steps, "here the scope's script ends and the search begins"));
-    for (step, note) in script.iter().chain(notes) {
-        if let Some(row) = rows.get_mut(step + 1) {
-            row.note = Some(note);
-        }
-    }
+    draw(path, &rows(path, prefix_steps, notes), width)
+}
+
+fn draw(path: &Path<StateView, EventView>, rows: &[Row], width: usize) -> String {
     let names: Vec<&str> = path.initial.actors.iter().map(|a| a.name.as_str()).collect();
-    match Columns::fit(&rows, &names, width) {
-        Some(columns) => columns.draw(&names, &rows),
-        None => without_columns(&names, &rows, width),
+    match Columns::fit(rows, &names, width) {
+        Some(columns) => columns.draw(&names, rows),
+        None => without_columns(&names, rows, width),
     }
 }
 
-fn rows(path: &Path<StateView, EventView>, prefix_steps: usize) -> Vec<Row> {
+fn rows(
+    path: &Path<StateView, EventView>,
+    prefix_steps: usize,
+    notes: &[(usize, &'static str)],
+) -> Vec<Row> {
     let start = path.initial.actors.iter().map(|actor| changes(None, actor)).collect();
     let mut rows = vec![Row {
         number: "0".to_owned(),
@@ -116,6 +168,7 @@ fn rows(path: &Path<StateView, EventView>, prefix_steps: usize) -> Vec<Row> {
         cells: start,
         scripted: prefix_steps > 0,
         note: None,
+        is_marked: false,
     }];
     let mut before = &path.initial;
     // For each actor, the last state in which it was running. After a restart, the table shows how the actor
@@ -138,8 +191,16 @@ fn rows(path: &Path<StateView, EventView>, prefix_steps: usize) -> Vec<Row> {
             cell
         });
         let cells = cells.collect();
-        rows.push(Row { number, event: event.lines(), cells, scripted, note: None });
+        let event = event.lines();
+        rows.push(Row { number, event, cells, scripted, note: None, is_marked: false });
         before = after;
+    }
+    let script = (prefix_steps > 0)
+        .then_some((prefix_steps, "here the scope's script ends and the search begins"));
+    for (step, note) in script.iter().chain(notes) {
+        if let Some(row) = rows.get_mut(step + 1) {
+            row.note = Some(note);
+        }
     }
     rows
 }
@@ -240,7 +301,7 @@ impl Columns {
             let event: Vec<_> = event.collect();
             let cells = row.cells.iter().zip(&self.actors);
             let cells = cells.map(|(pieces, width)| wrap_pieces(pieces, *width)).collect();
-            text += &self.line(&row.number, &event, cells, style(rows, index));
+            text += &self.line(&row.marked_number(), &event, cells, style(rows, index));
         }
         text
     }
@@ -301,7 +362,7 @@ fn without_columns(names: &[&str], rows: &[Row], width: usize) -> String {
         text += &note(row);
         let style = style(rows, index);
         for (index, line) in row.event.iter().enumerate() {
-            let number = if index == 0 { &*row.number } else { "" };
+            let number = if index == 0 { row.marked_number() } else { String::new() };
             let event = paragraph(&format!("{number:>4}  "), line, width);
             text += &format!("{style}{}{style:#}\n", event.trim_end());
         }
@@ -316,10 +377,17 @@ fn without_columns(names: &[&str], rows: &[Row], width: usize) -> String {
     text
 }
 
-/// Returns the style of a row: the last one is highlighted, and the steps of the script are dimmed.
+impl Row {
+    fn marked_number(&self) -> String {
+        if self.is_marked { format!("{MARK}{}", self.number) } else { self.number.clone() }
+    }
+}
+
+/// Returns the style of a row: the last and the marked ones are highlighted, and the steps of the script are dimmed.
 fn style(rows: &[Row], index: usize) -> Style {
     match index + 1 == rows.len() {
         true => BAD,
+        false if rows[index].is_marked => OPEN,
         false if rows[index].scripted => DIM,
         false => Style::default(),
     }
@@ -328,32 +396,6 @@ fn style(rows: &[Row], index: usize) -> Style {
 /// Returns the line with the remark that belongs before a row, if there is one.
 fn note(row: &Row) -> String {
     row.note.map_or_else(String::new, |note| format!("{DIM}   -- {note} --{DIM:#}\n"))
-}
-
-/// Says which property was violated or reached, after which step, and what the property states.
-fn conclusion(shown: &ShownPath<'_>, width: usize) -> String {
-    let PropertyInfo { name, kind, statement } = shown.property;
-    let what = match kind {
-        Kind::Always => "is broken",
-        Kind::Sometimes => "is reached",
-    };
-    let steps = shown.path.len() - shown.prefix_steps;
-    let script = match shown.prefix_steps {
-        0 => String::new(),
-        prefix => format!(" (after a script of {})", counted(prefix as u64, "step")),
-    };
-    let place = match (steps, shown.path.steps.last()) {
-        (0, _) | (_, None) => format!("at the beginning{script}"),
-        (_, Some((event, _))) => format!("after step {steps}{script}, \"{}\"", event.label),
-    };
-    let mut first = paragraph("", &format!("`{name}` {what} {place}."), width);
-    if let Some(witness) = &shown.witness {
-        first += &paragraph("", &format!("{witness}."), width);
-    }
-    let statement = statement.trim_end_matches('.');
-    let says = paragraph("", &format!("It says: {statement}."), width);
-    let effect = paragraph("", shown.bug_effect.as_deref().unwrap_or_default(), width);
-    format!("{BAD}{}{BAD:#}\n{says}{effect}", first.trim_end())
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use checker::search::PropertyReport;
 use models::judge::Judge;
 use models::registry::{
     BoundSetting, BoundSpec, Covered, EventView, Explained, Instance, Listed, LoopView, Replayed,
-    SCHEMA, SavedCounterexample, StateView,
+    SCHEMA, SavedCounterexample, SavedStep, StateView,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -190,6 +190,9 @@ struct Replay<'a> {
     repeats: Option<&'a LoopView>,
     /// Null if real code does not violate the property any more.
     counterexample: Option<Explained<'a>>,
+    /// The steps that were taken; absent unless `counterexample` is null.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    executed: Option<&'a [SavedStep]>,
     /// Absent for a model, like `skipped_steps`.
     #[serde(skip_serializing_if = "Option::is_none")]
     changed_steps: Option<&'a [usize]>,
@@ -218,6 +221,7 @@ pub(crate) fn replay<'a>(
         steps: replayed.path.len() - replayed.prefix_steps,
         repeats,
         counterexample: is_shown.then(|| instance.explained(executed)),
+        executed: (!is_shown).then_some(&executed.steps),
         changed_steps: rerun.map(|rerun| &*rerun.changed_steps),
         skipped_steps: rerun.map(|rerun| &*rerun.skipped_steps),
     }

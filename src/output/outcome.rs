@@ -18,6 +18,8 @@ pub(crate) struct Outcome {
     pub(crate) headline: String,
     /// The class and the name of the check whose result the headline tells, so that a page does not repeat it.
     pub(crate) headline_check: Option<[String; 2]>,
+    /// What shows a violation, if it is kept apart from `details`. It comes first.
+    pub(crate) evidence: String,
     /// The report for people, below the headline.
     pub(crate) details: String,
     pub(crate) checks: Vec<Check>,
@@ -68,7 +70,7 @@ impl Outcome {
 
     /// Adds a check whose evidence is the whole report.
     pub(crate) fn with(mut self, check: Check) -> Outcome {
-        let evidence = format!("{}\n{}", self.headline, self.details);
+        let evidence = format!("{}\n{}{}", self.headline, self.evidence, self.details);
         self.lead_with(Check {
             summary: self.headline.clone(),
             names_subject: true,
@@ -102,7 +104,13 @@ impl Outcome {
 
     pub(crate) fn text(&self) -> String {
         let warnings = self.warnings.iter().map(|text| paragraph("warning: ", text, width()));
-        format!("{}{}\n{}", String::from_iter(warnings), self.title(), self.details)
+        format!(
+            "{}{}\n{}{}",
+            String::from_iter(warnings),
+            self.title(),
+            self.evidence,
+            self.details
+        )
     }
 
     pub(crate) fn json(&self) -> Value {

@@ -104,26 +104,22 @@ impl Simulated<'_> {
 
     fn details(&self) -> String {
         let verdict = self.outcome.verdict;
-        let mut text = "\n".to_owned();
-        text.extend(
-            self.real.iter().map(|real| real_code::remarks(&real.ignored_fields, &real.remarks)),
-        );
-        if verdict != Verdict::Violated {
-            text += &format!(
-                "{}{}\n{}",
-                self.coverage(),
-                self.cost(),
-                paragraph("  ", &self.meaning(), width())
-            );
+        let remarks =
+            self.real.iter().map(|real| real_code::remarks(&real.ignored_fields, &real.remarks));
+        let remarks = String::from_iter(remarks);
+        let found = self.outcome.finding.as_ref().map(|finding| (finding, steps(finding)));
+        if let Some((finding, (steps, hint))) = &found
+            && verdict == Verdict::Violated
+        {
+            return format!("\n{steps}\n{}{remarks}{}{hint}", self.origin(finding), self.cost());
         }
-        match &self.outcome.finding {
-            Some(finding) if verdict == Verdict::Violated => {
-                text + &self.origin(finding) + &self.cost() + "\n" + &steps(finding)
+        let meaning = paragraph("  ", &self.meaning(), width());
+        let runs = format!("{remarks}{}{}\n{meaning}", self.coverage(), self.cost());
+        match found {
+            Some((finding, (steps, hint))) => {
+                format!("\nA suspicious run:\n\n{steps}\n{}\n{runs}{hint}", self.origin(finding))
             }
-            Some(finding) => {
-                text + "\nA suspicious run:\n\n" + &self.origin(finding) + "\n" + &steps(finding)
-            }
-            None => text,
+            None => format!("\n{runs}"),
         }
     }
 
@@ -273,31 +269,31 @@ impl Simulated<'_> {
     }
 }
 
-fn steps(finding: &Finding) -> String {
+/// Returns the explanation with the steps, and the hint for the end of the report.
+fn steps(finding: &Finding) -> (String, String) {
     let Finding { instance, path, prefix_steps, .. } = finding;
     let property = instance
         .properties()
         .into_iter()
         .find(|one| Some(one.name) == finding.violated().or(finding.suspected));
-    let text = match (&finding.symptom, property) {
+    let shown = property.map(|one| ShownPath::new(&**instance, one, *prefix_steps, path));
+    let table = || counterexample::steps_as_table(path, *prefix_steps, width());
+    let text = match (&finding.symptom, &shown) {
         (Symptom::Lasso(lasso), _) => liveness::text::show(lasso, width()),
         (Symptom::Suspicion(seen), None) => {
             let sentence = format!(
                 "If all servers run after these steps, all messages arrive and timers are fair, {seen}. This is only a \
                  suspicion: no lasso proves it."
             );
-            counterexample::steps_as_table(path, *prefix_steps, width())
-                + "\n"
-                + &paragraph("", &sentence, width())
+            paragraph("", &sentence, width()) + "\n" + &table()
         }
-        (_, Some(property)) => counterexample::show(
-            &ShownPath::new(&**instance, property, *prefix_steps, path),
-            width(),
-        ),
-        (_, None) => counterexample::steps_as_table(path, *prefix_steps, width()),
+        (_, Some(shown)) => shown.text(width()),
+        (_, None) => table(),
     };
     let warning = finding
         .warning
         .map(|(name, step)| format!("The first sign is in step {step}, which violates `{name}`."));
-    text + &paragraph("", &warning.unwrap_or_default(), width())
+    let warning = warning.map(|warning| format!("\n{}", paragraph("  ", &warning, width())));
+    let hint = shown.map(|shown| shown.hint(width()));
+    (text + &warning.unwrap_or_default(), hint.unwrap_or_default())
 }

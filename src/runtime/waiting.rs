@@ -50,11 +50,16 @@ pub(crate) fn given_up(what: impl std::fmt::Display) -> Option<Failure> {
 
 /// Runs work that obeys a watch but knows no time limit, and interrupts the watch at the limit.
 pub(crate) fn watching<T>(watch: &Watch, work: impl FnOnce() -> T) -> T {
+    looking(|| why_over().into_iter().for_each(|_| watch.interrupt()), work)
+}
+
+/// Runs work, and meanwhile calls `look` again and again on another thread.
+pub(crate) fn looking<T>(look: impl Fn() + Send, work: impl FnOnce() -> T) -> T {
     std::thread::scope(|scope| {
         let (_working, done) = channel::<()>();
         scope.spawn(move || {
             while done.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
-                why_over().inspect(|_| watch.interrupt());
+                look();
             }
         });
         work()

@@ -2,12 +2,13 @@
 
 #![cfg(unix)]
 
-use std::io::{BufRead, BufReader};
-use std::net::{SocketAddr, TcpListener};
+use std::io::{BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use crate::common;
+use crate::common::record_command::until;
 use serde_json::{Value, json};
 use testing::http::Client;
 
@@ -19,14 +20,14 @@ pub struct Explorer {
 
 impl Explorer {
     pub fn new(arguments: &[&str], directory: &Path) -> Explorer {
-        let mut process = Command::new(common::quorate())
-            .arg("explore")
-            .args(arguments)
-            .current_dir(directory)
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("it begins");
+        let mut command = Command::new(common::quorate());
+        command.arg("explore").args(arguments).current_dir(directory);
+        Explorer::of(command)
+    }
+
+    fn of(mut command: Command) -> Explorer {
+        let mut process =
+            command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("it begins");
         let mut line = String::new();
         let stdout = process.stdout.take().expect("its output");
         BufReader::new(stdout).read_line(&mut line).expect("a line");
@@ -258,4 +259,59 @@ fn explore_opens_a_directory_written_by_record_with_its_faults() {
     );
     assert!(!history["faults"].as_array().expect("a list").is_empty());
     assert!(!history["core"]["operations"].as_array().expect("a list").is_empty());
+}
+
+/// Returns the body of a request with a history that unpacks to ten million lines.
+fn large_upload() -> Vec<u8> {
+    let line = r#"{"process":0,"f":"read","type":"ok","result":null,"invoke":1,"return":2}"#;
+    let packed = Command::new("sh").args(["-c", "yes \"$0\" | head -100000 | gzip", line]).output();
+    let packed = packed.expect("gzip").stdout.repeat(100);
+    [format!("[[\"history.jsonl.gz\",{}]]\n", packed.len()).into_bytes(), packed].concat()
+}
+
+#[test]
+fn the_limits_hold_for_uploads_and_requests_before_they_are_understood() {
+    let explorer =
+        Explorer::new(&["--port=0", "--time-limit=1ms", "--memory-limit=300MiB"], Path::new("."));
+    let answer = explorer.client.post("/pages", large_upload()).json().to_string();
+    assert!(answer.contains("--time-limit was reached while reading"), "{answer}");
+    let cuts = format!(r#"{{"protocol":"raft","cut":[{}[0,9]]}}"#, "[0,1],".repeat(830_000));
+    let answer = explorer.client.post("/play", cuts).json().to_string();
+    assert!(answer.contains("than the memory limit allows"), "{answer}");
+}
+
+#[test]
+fn an_upload_leaves_no_file_if_its_visitor_leaves_or_the_server_ends() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let is_empty = || std::fs::read_dir(folder.path()).expect("a folder").next().is_none();
+    let mut command = Command::new(common::quorate());
+    command.args(["explore", "--port=0", "--time-limit=1h"]).env("TMPDIR", folder.path());
+    let explorer = Explorer::of(command);
+    let (address, body) = (explorer.client.0, large_upload());
+    let send = || {
+        let mut stream = TcpStream::connect(address).expect("a connection");
+        let head = format!(
+            "POST /api/v1/pages HTTP/1.1\r\nHost: {address}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n",
+            body.len()
+        );
+        stream.write_all(&[head.as_bytes(), &body].concat()).expect("a request");
+        until("the upload is stored", || !is_empty());
+        stream
+    };
+    drop(send());
+    until("the upload is removed", is_empty);
+    let _waiting = send();
+    assert_eq!(explorer.interrupt(), Some(0));
+    assert!(is_empty());
+}
+
+#[test]
+fn an_uploaded_counterexample_of_real_code_names_the_command_that_opens_it() {
+    let saved = json!({
+        "schema": 1, "protocol": "implementation", "scope": "default", "bounds": {}, "bug": null,
+        "property": "no error", "prefix_steps": 0, "initial": null, "steps": [],
+    });
+    let explorer = Explorer::new(&["--port=0"], Path::new("."));
+    let error = explorer.client.post("/traces", saved.to_string()).json().to_string();
+    assert!(error.contains("`quorate explore FILE -- ADAPTER`"), "{error}");
 }

@@ -19,7 +19,7 @@ pub const OF_CHECK: &[&str] = &[
     "--engine quorate-dfs",
     "--engine stateright-bfs",
     "--engine quorate-simulation --max-states 50",
-    "--coverage --exact --no-symmetry",
+    "--coverage --exact --no-symmetry --verbose",
     "--example anything",
 ];
 

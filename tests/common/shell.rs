@@ -73,6 +73,7 @@ static DIFFERENT: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         ),
         // The numbers of components, and therefore the sizes of compressed rows, depend on the timing of threads.
         (r"[\d.]+ ([KMG]i)?B on disk, [\d.]+ bytes", "SIZE on disk, BYTES"),
+        (r"(?m)^  [\d.]+ s, [\d.]+ [KMG]iB at the peak", "  TIME, MEMORY at the peak"),
         (r"verdicts in [\d.]+ s", "verdicts in TIME"),
         (r"(?m)^  took        \d+\.\d+ s$", "  took        TIME"),
         (r"\b\d+\.\d+ s, peak memory [\d.]+ [KMG]iB", "TIME, peak memory MEMORY"),

@@ -49,7 +49,7 @@ fn the_first_violation_ends_the_search_and_is_shown() {
     // The scope `late-answer` begins with fixed events that need a complete log. With the bug, the log is
     // truncated, so these events are impossible.
     assert!(has_row("late-answer not explored: these bounds are impossible"), "{text}");
-    assert!(text.contains("is broken after step 8"), "{text}");
+    assert!(text.contains("S3 (step 8) has the commit index 1"), "{text}");
     let replayed = common::run(&common::quorate(), &["replay", "found.json"], directory.path());
     assert_eq!(replayed.status.code(), Some(1));
 }

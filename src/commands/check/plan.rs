@@ -67,6 +67,7 @@ impl<'a> Plan<'a> {
                 request: request(context, args, options.engine)?,
                 example: args.example.clone(),
                 coverage: args.coverage,
+                is_verbose: args.verbose,
                 has_page: args.reports.report.is_some(),
                 memory_limit: args.memory.limit,
                 scale: args.scale.clone(),

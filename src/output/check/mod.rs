@@ -1,5 +1,8 @@
-//! The report of a check as text: the verdict first, then what it covers, then time and memory.
+//! The report of a check as text: the verdict first, then what happened with its steps, then what the verdict covers,
+//! and last the hints.
 
+mod cost;
+mod properties;
 mod provisos;
 pub(crate) mod real_code;
 pub(crate) mod result_data;
@@ -21,34 +24,35 @@ use self::provisos::{
 };
 use self::result_data::CheckRun;
 use self::scale as check_scale;
-use super::counterexample::{self, ShownPath};
-use super::formatting::{
-    BAD, DIM, OPEN, UNBROKEN, and, bytes, counted, fitted_table, paragraph, probability, seconds,
-    shell_word, thousands, width,
-};
+use super::counterexample::ShownPath;
+use super::formatting::{OPEN, UNBROKEN, and, counted, paragraph, shell_word, thousands, width};
 use super::next_steps;
 use super::outcome::Outcome;
-use crate::runtime::memory;
 
 type Report = PropertyReport<StateView, EventView>;
 
 /// Returns the report below the headline.
 pub(super) fn details(run: &CheckRun<'_>) -> String {
-    let mut text = unbounded_faults::second_line(run);
-    text += "\n";
+    let shown = run.shown.and_then(|(name, path)| {
+        let property = run.instance.properties().into_iter().find(|one| one.name == name)?;
+        let (instance, prefix_steps) = run.shown_in();
+        Some(ShownPath::new(instance, property, prefix_steps, path))
+    });
+    let mut text = unbounded_faults::second_line(run) + "\n";
+    text.extend(shown.iter().map(|shown| shown.text(width()) + "\n"));
     text += &scope(run);
     text += "\n";
-    text += &properties(run);
-    text += "\n";
+    text += &if run.asked.is_verbose { properties::table(run) } else { properties::lines(run) };
     text.extend(real_code::beside_properties(run));
     text += &unbounded_faults::unchecked(run);
+    text += "\n";
     if run.asked.coverage {
-        text += &coverage(run);
+        text += &properties::coverage(run);
         text += "\n";
     }
     text.extend(run.real.iter().map(|facts| real_code::stages(run, facts)));
     if !run.is_sampled() {
-        text += &cost(run);
+        text += &if run.asked.is_verbose { cost::in_full(run) } else { cost::in_short(run) };
         text += "\n";
     }
     for sentence in meaning(run)
@@ -59,15 +63,7 @@ pub(super) fn details(run: &CheckRun<'_>) -> String {
     {
         text += &paragraph("  ", &sentence, width());
     }
-    if let Some((name, path)) = run.shown {
-        let properties = run.instance.properties();
-        if let Some(property) = properties.into_iter().find(|property| property.name == name) {
-            let (instance, prefix_steps) = run.shown_in();
-            text += "\n";
-            let shown = ShownPath::new(instance, property, prefix_steps, path);
-            text += &counterexample::show(&shown, width());
-        }
-    }
+    text.extend(shown.map(|shown| shown.hint(width())));
     text + &next_commands(run)
 }
 
@@ -112,7 +108,7 @@ pub(crate) fn replay_report(instance: &dyn Instance, replayed: &Replayed) -> Out
     let bounds = paragraph("  bounds  ", &bounds(&instance.bounds()), width());
     Outcome::new(
         format!("{subject}: {word}, `{name}` {what} after {steps}"),
-        format!("\n{bounds}\n{}", counterexample::show(&shown, width())),
+        format!("\n{}\n{bounds}{}", shown.text(width()), shown.hint(width())),
     )
 }
 
@@ -128,9 +124,9 @@ pub(crate) fn subject(instance: &dyn Instance) -> String {
     format!("{}{}, scope {}", instance.protocol(), bug.unwrap_or_default(), instance.scope())
 }
 
-/// Lists the bounds with their values, except for those with the value 0.
+/// Lists the bounds with their values, except for those with the value 0, and for `purge`, which changes no verdict.
 pub(super) fn bounds(bounds: &[(&str, BoundSetting)]) -> String {
-    let named = bounds.iter().filter(|(_, value)| value.number > 0);
+    let named = bounds.iter().filter(|(name, value)| value.number > 0 && *name != "purge");
     let named = named.map(|(name, value)| format!("{name}{UNBROKEN}{value}"));
     named.collect::<Vec<_>>().join(", ")
 }
@@ -278,108 +274,6 @@ fn steps(run: &CheckRun<'_>, property: &Report) -> Option<usize> {
 
 pub(super) fn kind_of(property: &Report) -> Kind {
     if property.expectation == Expectation::Sometimes { Kind::Sometimes } else { Kind::Always }
-}
-
-fn properties(run: &CheckRun<'_>) -> String {
-    let head = ["property", "kind", "verdict", "steps"].map(str::to_owned).to_vec();
-    let rows = run.checked.report.properties.iter().map(|property| {
-        vec![
-            property.name.to_owned(),
-            kind_of(property).name().to_owned(),
-            match run.is_out_of_reach(property.name) {
-                true => "not reached".to_owned(),
-                false => property.verdict.name().to_owned(),
-            },
-            steps(run, property).map_or_else(String::new, |steps| steps.to_string()),
-        ]
-    });
-    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
-    let mut lines = rows.iter().map(|row| row.trim_end());
-    let mut styled = format!("{DIM}{}{DIM:#}\n", lines.next().unwrap_or_default());
-    for (line, property) in lines.zip(&run.checked.report.properties) {
-        styled += &match property.verdict {
-            _ if run.is_out_of_reach(property.name) => format!("{OPEN}{line}{OPEN:#}\n"),
-            PropertyVerdict::Violated => format!("{BAD}{line}{BAD:#}\n"),
-            PropertyVerdict::Inconclusive => format!("{DIM}{line}{DIM:#}\n"),
-            PropertyVerdict::Holds | PropertyVerdict::Reached => format!("{line}\n"),
-        };
-    }
-    styled
-}
-
-/// Returns a table that says how often each kind of event fired.
-fn coverage(run: &CheckRun<'_>) -> String {
-    let never = if run.checked.report.complete { "never" } else { "not yet" };
-    let head = ["event", "of", "fired"].map(str::to_owned).to_vec();
-    let rows = run.checked.coverage.iter().map(|covered| {
-        let fired = if covered.fired == 0 { never.to_owned() } else { thousands(covered.fired) };
-        let subject = covered.subject().unwrap_or_default();
-        vec![covered.kind.to_owned(), subject.to_owned(), fired]
-    });
-    let rows = fitted_table(&std::iter::once(head).chain(rows).collect::<Vec<_>>());
-    let mut lines = rows.iter().map(|row| row.trim_end());
-    let mut styled = format!("{DIM}{}{DIM:#}\n", lines.next().unwrap_or_default());
-    for (line, covered) in lines.zip(&run.checked.coverage) {
-        styled += &match covered.fired {
-            0 => format!("{OPEN}{line}{OPEN:#}\n"),
-            _ => format!("{line}\n"),
-        };
-    }
-    styled
-}
-
-/// Returns the numbers of the search: states, time, memory, and the probability that a fingerprint collision
-/// hid a state.
-fn cost(run: &CheckRun<'_>) -> String {
-    let of_adapter = run.real.as_ref().map(real_code::cost).unwrap_or_default();
-    if run.instance.unbounded_faults().is_some() {
-        return unbounded_faults::cost(run) + &of_adapter;
-    }
-    let report = &run.checked.report;
-    let threads = counted(report.threads as u64, "thread");
-    let limit = memory::limit(run.asked.memory_limit);
-    let seed = run.seed().map_or_else(String::new, |seed| format!(", seed {seed}"));
-    [
-        format!(
-            "  {} distinct states, {} generated, depth {}{}\n",
-            thousands(report.distinct),
-            thousands(report.generated),
-            report.depth,
-            // The default engine reaches every state on a shortest path. The depth that other engines report
-            // depends on the paths that they have taken.
-            if report.engine == Engine::Quorate {
-                ""
-            } else {
-                " (this engine does not always take shortest paths)"
-            }
-        ),
-        match report.renamings {
-            1 => String::new(),
-            _ => format!(
-                "  {} of them were explored: symmetry reduction covers the others\n",
-                thousands(report.explored)
-            ),
-        },
-        format!(
-            "  {}, {} states/s, {} at the peak{}, {threads}, engine {}{seed}\n",
-            seconds(report.elapsed.as_secs_f64()),
-            thousands(run.states_per_second()),
-            bytes(run.peak_memory),
-            limit.map_or(String::new(), |limit| format!(" (limit {})", bytes(limit))),
-            report.engine
-        ),
-        match report.exact {
-            true => "  exact: whole states were compared, so no collision hid a state\n".to_owned(),
-            false => format!(
-                "  probability that a fingerprint collision hid a state: {}\n",
-                probability(report.collision_probability)
-            ),
-        },
-        check_scale::cost(run),
-        run.added().map(|(_, added)| unbounded_faults::added_cost(added)).unwrap_or_default(),
-        of_adapter,
-    ]
-    .concat()
 }
 
 /// Returns sentences that explain what the verdict proves, and what it leaves open.

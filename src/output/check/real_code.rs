@@ -45,8 +45,7 @@ pub(super) fn beside_properties(run: &CheckRun<'_>) -> Option<String> {
     let facts = run.real.as_ref()?;
     let not_explored =
         if run.judgement.violated.is_empty() { &facts.not_explored[..] } else { &[] };
-    let text = goals(&facts.goals_reached) + &left_out(&facts.unchecked, not_explored);
-    (!text.is_empty()).then(|| text + "\n")
+    Some(goals(&facts.goals_reached) + &left_out(&facts.unchecked, not_explored))
 }
 
 pub(crate) fn goals(reached: &[&str]) -> String {
@@ -327,10 +326,11 @@ pub(crate) fn deviations(rerun: &Rerun) -> Vec<String> {
 pub(crate) fn repaired(instance: &dyn Instance, rerun: &Rerun) -> Outcome {
     let (subject, name) = (super::subject(instance), rerun.replayed.property.name);
     let steps = counterexample::steps_as_table(&rerun.replayed.path, 0, width());
-    let mut text = format!("\n{}\n", plain(&steps));
+    let mut text = "\n".to_owned();
     let proviso = "This is one schedule. `check` explores all others.".to_owned();
     for sentence in deviations(rerun).into_iter().chain([proviso]) {
         text += &paragraph("", &sentence, width());
     }
+    text += &format!("\n{}", plain(&steps));
     Outcome::new(format!("{subject}: the saved steps do not violate `{name}` any more"), text)
 }

@@ -21,6 +21,8 @@ pub(crate) struct Asked {
     pub(crate) example: Option<String>,
     /// Whether to show the coverage. A search may count events without that.
     pub(crate) coverage: bool,
+    /// Whether to show a row for each property, and all numbers of the search.
+    pub(crate) is_verbose: bool,
     pub(crate) has_page: bool,
     /// The user's own limit, for all processes together.
     pub(crate) memory_limit: Option<u64>,

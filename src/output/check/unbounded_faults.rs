@@ -106,7 +106,6 @@ pub(super) fn unchecked(run: &CheckRun<'_>) -> String {
                 bounded.map(|size| format!("these hold too, in {size}")).unwrap_or_default();
             paragraph("  not checked  ", &text, width())
                 + &paragraph("  with bounds  ", &bounded, width())
-                + "\n"
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The report of `drive` as text: the verdict, how much was asked and compared, and the steps to a difference.
+//! The report of `drive` as text: the verdict, a difference with its steps, and how much was asked and compared.
 
 mod json;
 
@@ -44,15 +44,15 @@ pub(crate) struct DriveRun<'a> {
 
 pub(crate) fn outcome(run: &DriveRun<'_>) -> Outcome {
     let (mut text, mut not_checked) = ("\n".to_owned(), Vec::new());
+    if let Some(failure) = &run.report.failure {
+        text +=
+            &format!("{}\n{}\n", difference(failure), steps_as_table(&failure.path, 0, width()));
+    }
     for (heading, content) in rows(run) {
         text += &paragraph(&format!("  {heading:10}"), &content, width());
         if GAPS.contains(&heading) && !content.is_empty() {
             not_checked.push(format!("what was {heading}: {content}"));
         }
-    }
-    if let Some(failure) = &run.report.failure {
-        text += "\n";
-        text += &steps_to_difference(failure);
     }
     if let Some(command) = &run.replay {
         text += &format!("\n{BOLD}To run these steps again:{BOLD:#}\n  {command}\n");
@@ -179,13 +179,12 @@ fn with_counts(counts: &BTreeMap<String, u64>, noun: &str) -> String {
 }
 
 /// Draws the steps with the states of the model, and says what the server did instead in the last one.
-fn steps_to_difference(failure: &driver::Failure) -> String {
+fn difference(failure: &driver::Failure) -> String {
     let sentence = |text: &str| paragraph("", text, width());
-    let mut text = steps_as_table(&failure.path, 0, width()) + "\n";
-    text += &sentence(&match failure.path.steps.last() {
+    let mut text = sentence(&match failure.path.steps.last() {
         Some((event, _)) => {
             format!(
-                "The table shows the model. The servers differ in step {}, \"{}\":",
+                "The table below shows the model. The servers differ in step {}, \"{}\":",
                 failure.path.len(),
                 event.label
             )

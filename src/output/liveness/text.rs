@@ -1,4 +1,4 @@
-//! The report on one network as text: the verdict first, then what it covers, then the loop.
+//! The report on one network as text: the verdict first, then the loop, then what the verdict covers.
 
 use checker::search::liveness::{FirstLeaders, Outlook, Starts, Undecided};
 use models::registry::{GoalView, Instance, LassoView};
@@ -14,7 +14,15 @@ use crate::output::outcome::Outcome;
 
 pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> Outcome {
     let Some(worst) = judged.worst() else { return Outcome::default() };
-    let mut text = format!("\n{}", scope(run));
+    let mut text = "\n".to_owned();
+    if let Some(path) = &worst.unrest {
+        let sentence = "From this state after the faults, messages and fast timers go on like this. This is a \
+                        livelock, unless a slow timer ends it.";
+        let steps = steps_with_notes(path, 0, &[], width());
+        text += &format!("{}\n{steps}\n", paragraph("", sentence, width()));
+    }
+    text.extend(judged.lasso().map(|lasso| show(lasso, width()) + "\n"));
+    text += &scope(run);
     text += &paragraph("  network ", &judged.network.summary, width());
     text += &paragraph("  from    ", &starts(judged), width());
     if let Some(leaders) = first_leaders(judged) {
@@ -43,18 +51,7 @@ pub(crate) fn report(run: &CheckRun<'_>, judged: &NetworkRun) -> Outcome {
     for sentence in meaning(judged, safety.distinct) {
         text += &paragraph("  ", &sentence, width());
     }
-    if let Some(path) = &worst.unrest {
-        text += &format!("\n{}\n", steps_with_notes(path, 0, &[], width()));
-        text += &paragraph(
-            "",
-            "From this state after the faults, messages and fast timers go on like this. This is a livelock, \
-             unless a slow timer ends it.",
-            width(),
-        );
-    }
-    if let Some(lasso) = judged.lasso() {
-        text += &format!("\n{}{}", show(lasso, width()), next_commands(run));
-    }
+    text.extend(judged.lasso().map(|_| next_commands(run)));
     let (subject, name) = (subject(run.instance), &judged.network.name);
     Outcome {
         headline_check: Some([class(run.instance), check_name(judged, worst)]),
@@ -76,20 +73,21 @@ pub(crate) fn replay_report(instance: &dyn Instance, lasso: &LassoView) -> Outco
         None => "is missed for ever",
     };
     let bounds = paragraph("  bounds  ", &bounds(&instance.bounds()), width());
-    let details = format!("\n{bounds}\n{}", show(lasso, width()));
+    let details = format!("\n{}\n{bounds}", show(lasso, width()));
     Outcome::new(format!("{subject}: confirmed, `{name}` {verdict}"), details)
 }
 
-/// Draws the steps of a lasso, and says which of them repeat.
+/// Says which steps of a lasso repeat, and draws them.
 pub(crate) fn show(lasso: &LassoView, width: usize) -> String {
     let repeats = &lasso.repeats;
     let notes = [(repeats.first, "here the loop begins")];
     let conclusion = paragraph("", &repeats.conclusion(), width);
-    let says = paragraph("", &format!("It says: {}.", repeats.goal.statement), width);
+    let says = format!("`{}` says: {}.", repeats.goal.name, repeats.goal.statement);
     format!(
-        "{}\n{BAD}{}{BAD:#}\n{says}",
+        "{BAD}{}{BAD:#}\n{}\n{}",
+        conclusion.trim_end(),
+        paragraph("", &says, width),
         steps_with_notes(&lasso.path, lasso.prefix_steps, &notes, width),
-        conclusion.trim_end()
     )
 }
 

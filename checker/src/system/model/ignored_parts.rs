@@ -49,7 +49,7 @@ impl Ignored {
                 "`Environment::timers` has no effect, because `Protocol::timer_bound` is not implemented."
             }
             Ignored::Symmetry => {
-                "`Protocol::interchangeable` has no effect, because it names more than six actors."
+                "Symmetry reduction is off, because more than six actors are interchangeable."
             }
             Ignored::Close => {
                 "`Protocol::closes` is false for the message of `Protocol::close`. A message to a crashed actor \
