@@ -30,7 +30,7 @@ pub fn fingerprint<T: Hash + ?Sized>(value: &T) -> Fingerprint {
 /// it. The value is the same on every thread and in every process, but only within one build.
 #[inline]
 pub(crate) fn quick_fingerprint<T: Hash + ?Sized>(value: &T) -> Quick {
-    let mut written = Written { one: KEYS.0, two: KEYS.1, large: 0, words: 0 };
+    let mut written = Written { one: KEYS.0, two: KEYS.1, packed: EMPTY, large: 0, words: 0 };
     value.hash(&mut written);
     Quick {
         is_doubtful: written.large >> 40 != 0,
@@ -51,22 +51,24 @@ pub(crate) struct Quick {
     pub(crate) is_doubtful: bool,
     /// Whether different parts of states are known to have had the same fingerprint.
     pub(crate) is_ambiguous: bool,
-    /// Number of words that were hashed, as a measure of the value's size.
+    /// Number of integers that were hashed, as a measure of the value's size.
     pub(crate) words: usize,
 }
 
-/// Hasher that mixes each written number into two hashes. Each hash multiplies to 128 bits and folds the result, as
-/// wyhash and foldhash do, with its own odd factor. Small numbers are not collected into words first: the branches
-/// for this would take longer than the multiplications.
+/// Hasher that packs small numbers into words, and mixes each word into two hashes. Each hash multiplies to 128 bits
+/// and folds the result, as wyhash and foldhash do, with its own odd factor.
 struct Written {
     one: u64,
     two: u64,
+    /// The numbers that are not mixed in yet, below a bit that marks their beginning.
+    packed: u64,
     /// Bitwise OR of all 64-bit numbers. The highest bit that is set shows how long the longest of these numbers
     /// is, which decides [`Quick::is_doubtful`].
     large: u64,
     words: usize,
 }
 
+const EMPTY: u64 = 1;
 const FACTORS: (u64, u64) = (0x9e37_79b9_7f4a_7c15, 0xd6e8_feb8_6659_fd93);
 
 #[inline(always)]
@@ -80,13 +82,41 @@ fn folded(a: u64, b: u64) -> u64 {
 impl Written {
     #[inline(always)]
     fn mix(&mut self, word: u64) {
-        self.words += 1;
         self.one = folded(self.one ^ word, FACTORS.0);
         self.two = folded(self.two ^ word, FACTORS.1);
     }
 
     #[inline(always)]
-    fn fingerprint(self) -> Fingerprint {
+    fn flush(&mut self) {
+        self.mix(self.packed);
+        self.packed = EMPTY;
+    }
+
+    /// Adds a number that fits into `bits`.
+    #[inline(always)]
+    fn pack(&mut self, number: u64, bits: u32) {
+        self.words += 1;
+        if self.packed >> (u64::BITS - bits) != 0 {
+            self.flush();
+        }
+        self.packed = self.packed << bits | number;
+    }
+
+    /// Adds a number that usually fits into `bits`. The largest value of these bits announces a whole word.
+    #[inline(always)]
+    fn pack_if_small(&mut self, number: u64, bits: u32) {
+        let escape = (1 << bits) - 1;
+        if number < escape {
+            return self.pack(number, bits);
+        }
+        self.pack(escape, bits);
+        self.flush();
+        self.mix(number);
+    }
+
+    #[inline(always)]
+    fn fingerprint(mut self) -> Fingerprint {
+        self.flush();
         // Mixes the two hashes once more, so that each bit of the result depends on each bit of the
         // last word.
         let Written { one, two, .. } = self;
@@ -99,11 +129,15 @@ impl Written {
 impl Hasher for Written {
     #[inline]
     fn write(&mut self, mut bytes: &[u8]) {
+        self.words += bytes.len() / 8;
+        if bytes.len() >= 8 {
+            self.flush();
+        }
         while let [a, b, c, d, e, f, g, h, rest @ ..] = bytes {
             self.mix(u64::from_le_bytes([*a, *b, *c, *d, *e, *f, *g, *h]));
             bytes = rest;
         }
-        // Reads the last bytes without a loop, some of them twice, and adds their number in the highest byte.
+        // Reads the last bytes without a loop, some of them twice, and adds their number.
         let last = match *bytes {
             [] => return,
             [a, b, c, d, ..] => {
@@ -113,28 +147,28 @@ impl Hasher for Written {
             [a, .., z] => a as u64 | (bytes[1] as u64) << 8 | (z as u64) << 16,
             [a] => a as u64,
         };
-        self.mix(last | (bytes.len() as u64) << 56);
+        self.pack(last | (bytes.len() as u64) << 56, 59);
     }
 
     #[inline(always)]
     fn write_u8(&mut self, number: u8) {
-        self.mix(number as u64);
+        self.pack(number as u64, u8::BITS);
     }
 
     #[inline(always)]
     fn write_u16(&mut self, number: u16) {
-        self.mix(number as u64);
+        self.pack(number as u64, u16::BITS);
     }
 
     #[inline(always)]
     fn write_u32(&mut self, number: u32) {
-        self.mix(number as u64);
+        self.pack_if_small(number as u64, 8);
     }
 
     #[inline(always)]
     fn write_u64(&mut self, number: u64) {
         self.large |= number;
-        self.mix(number);
+        self.pack_if_small(number, 8);
     }
 
     #[inline(always)]
@@ -142,14 +176,15 @@ impl Hasher for Written {
         self.write_u64(number as u64);
     }
 
+    /// A derived `Hash` writes the variant of an enum in this way.
     #[inline(always)]
     fn write_isize(&mut self, number: isize) {
-        self.mix(number as u64);
+        self.pack_if_small(number as u64, 4);
     }
 
     #[inline(always)]
     fn write_i64(&mut self, number: i64) {
-        self.mix(number as u64);
+        self.pack_if_small(number as u64, 8);
     }
 
     fn finish(&self) -> u64 {
@@ -198,6 +233,22 @@ mod tests {
             parts.sort_unstable();
             let equal = parts.windows(2).filter(|pair| pair[0] == pair[1]).count();
             assert!((1..=24).contains(&equal), "{equal} equal pairs in the bits from {shift}");
+        }
+    }
+
+    #[test]
+    fn different_values_have_different_quick_fingerprints_wherever_a_word_ends() {
+        let edges = [0, 1, 14, 15, 16, 254, 255, 256, 257, 511, u64::MAX];
+        let mut random = fastrand::Rng::with_seed(0);
+        let mut known = std::collections::HashMap::new();
+        for _ in 0..100_000 {
+            let mut number = || edges[random.usize(..edges.len())];
+            let text = |length: u64| "\u{1}".repeat(length as usize % 11);
+            let variants = vec![number() as isize; number() as usize % 3];
+            let value =
+                (vec![None::<u8>; number() as usize % 17], text(number()), number(), variants);
+            let print = quick_fingerprint(&value).print;
+            assert_eq!(*known.entry(print).or_insert_with(|| value.clone()), value);
         }
     }
 

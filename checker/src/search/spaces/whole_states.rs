@@ -86,6 +86,7 @@ impl<'m, M: Subject> WholeStates<'m, M> {
 
 impl<M: Subject> WholeStates<'_, M> {
     /// Returns the key that identifies a state.
+    #[inline(always)]
     pub(crate) fn key(&self, state: &M::State) -> Key {
         let of = self.model.fingerprint(state);
         match &self.exact {

@@ -15,16 +15,26 @@ const WAY_BITS: u32 = Key::BITS - (KEY_BITS - PLACE_BITS);
 /// the best origin (level and parent) with which this key was offered: the one with the lowest level, and in this
 /// level the one whose parent has the smallest key. Key and origin share a word, so that the whole table stays in
 /// the processor's cache.
-pub(crate) struct OfferCache(Vec<Key>);
-
-impl Default for OfferCache {
-    fn default() -> Self {
-        // Marks all entries as free. No entry for a real key has this value.
-        OfferCache(vec![Key::MAX; 1 << PLACE_BITS])
-    }
+#[derive(Default)]
+pub(crate) struct OfferCache {
+    /// Empty during the first [`UNCACHED`] offers.
+    entries: Vec<Key>,
+    offers: u32,
 }
 
+/// Fewer offers take less time than filling the cache's memory.
+const UNCACHED: u32 = 1 << 11;
+
 impl OfferCache {
+    #[cold]
+    fn count_offer(&mut self) {
+        self.offers += 1;
+        if self.offers == UNCACHED {
+            // Marks all entries as free. No entry for a real key has this value.
+            self.entries = vec![Key::MAX; 1 << PLACE_BITS];
+        }
+    }
+
     /// Whether an offer can be skipped, because the same state has already been offered with the same origin or a
     /// better one (a lower level, or the same level and a parent with a smaller key). If not, stores this offer in
     /// the cache.
@@ -35,7 +45,10 @@ impl OfferCache {
             // Does not cache this offer, because the number of its level does not fit into an entry.
             return false;
         }
-        let known = &mut self.0[key as usize % (1 << PLACE_BITS)];
+        let Some(known) = self.entries.get_mut(key as usize % (1 << PLACE_BITS)) else {
+            self.count_offer();
+            return false;
+        };
         let offered = key >> PLACE_BITS << WAY_BITS | way;
         let is_known = (*known ^ offered) >> WAY_BITS == 0 && *known <= offered;
         if !is_known {
