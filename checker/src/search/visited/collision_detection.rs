@@ -38,6 +38,9 @@ fn efforts<S>(of: Quick) -> (usize, usize) {
 /// hash of each element, but leaves out the number of elements.
 const ONE_OF: u32 = 64;
 const ONE_OF_DOUBTFUL: u32 = 16;
+/// Number of stored states after which [`ONE_OF`] doubles, again and again. A flaw in a `Hash` that touches a certain
+/// share of the states shows in a sample of a certain size, however large the search is.
+const THINNED_AFTER: usize = 1 << 10;
 
 /// Number of hash tables that the stored states are divided into. Each has its own lock, so threads rarely
 /// wait for each other.
@@ -48,13 +51,19 @@ pub(crate) struct CollisionSamples<S> {
     states: Vec<Mutex<FxHashMap<Fingerprint, S>>>,
     /// Effort for the first states so far; see [`FIRST_EFFORT`].
     effort: AtomicUsize,
+    /// Number of states that were stored after the first ones, without the doubtful.
+    sampled: AtomicUsize,
     has_merged: AtomicBool,
 }
 
 impl<S> Default for CollisionSamples<S> {
     fn default() -> Self {
-        let states = (0..SHARDS).map(|_| Mutex::default()).collect();
-        CollisionSamples { states, effort: AtomicUsize::new(0), has_merged: AtomicBool::new(false) }
+        CollisionSamples {
+            states: (0..SHARDS).map(|_| Mutex::default()).collect(),
+            effort: AtomicUsize::new(0),
+            sampled: AtomicUsize::new(0),
+            has_merged: AtomicBool::new(false),
+        }
     }
 }
 
@@ -66,16 +75,19 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
 
     /// Compares a state with the stored one that has the same fingerprint, or stores the state if there is
     /// none. Does nothing if the fingerprint does not belong to the sample.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn check(&self, state: &S, of: Quick) {
         if of.is_ambiguous && !self.has_merged() {
             self.has_merged.store(true, Relaxed);
         }
         // Selects the sample by bits of the fingerprint that no hash table uses, so the sample is independent
         // of the tables.
-        let drawn = (of.print >> 112) as u32;
-        let one_of = if of.is_doubtful { ONE_OF_DOUBTFUL } else { ONE_OF };
-        let is_kept = drawn.is_multiple_of(one_of) || self.is_at_first();
+        let drawn = (of.print >> 102) as u32;
+        let one_of = match of.is_doubtful {
+            true => ONE_OF_DOUBTFUL,
+            false => ONE_OF << (self.sampled.load(Relaxed) / THINNED_AFTER).min(20),
+        };
+        let is_kept = drawn & (one_of - 1) == 0 || self.is_at_first();
         if is_kept && !self.has_merged() {
             self.look_up(state, of);
         }
@@ -93,6 +105,8 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
             }
             Entry::Vacant(free) => {
                 free.insert(state.clone());
+                self.sampled
+                    .fetch_add(usize::from(!of.is_doubtful && !self.is_at_first()), Relaxed);
                 storing
             }
         };

@@ -147,15 +147,9 @@ impl Room {
         self.is_full.store(true, Relaxed);
     }
 
-    /// Whether the limit on memory allows this number of bytes more.
-    fn allows(&self, bytes: usize) -> bool {
-        let is_beyond = |most| resident_bytes() + bytes as u64 > most;
-        !self.most_memory.is_some_and(is_beyond)
-    }
-
     /// Whether the limit on memory allows this number of bytes more. If not, the table is marked as full.
     fn has(&self, bytes: usize) -> bool {
-        let has = self.allows(bytes);
+        let has = self.most_memory.is_none_or(|most| resident_bytes() + bytes as u64 <= most);
         self.is_full.fetch_or(!has, Relaxed);
         has
     }

@@ -82,9 +82,8 @@ impl Shape {
 /// Number of lines behind the last bucket, for rows that collisions have pushed out of their own bucket.
 const TAIL: usize = 128;
 const FEWEST: usize = 1 << 9;
-/// Up to this number of lines, a table grows to four times its size if there is memory, so that its rows are
-/// moved less often. A larger table grows by a third.
-const MOST_QUADRUPLED: usize = 1 << 17;
+/// Up to this number of lines, a table doubles, so that its rows are moved less often. A larger table grows by a third.
+const MOST_DOUBLED: usize = 1 << 17;
 /// Number of bytes that a table may take even if the limit on memory is exceeded, so that every search can
 /// begin.
 const LITTLE: usize = 1 << 20;
@@ -338,11 +337,7 @@ impl RowSet {
         if table.buckets != buckets {
             return;
         }
-        // Quadruples a table only if twice the necessary memory is free, because all other parts of the
-        // search need memory, too.
-        let leaps = buckets <= MOST_QUADRUPLED
-            && self.room.allows(2 * 3 * buckets * table.shape.line_bytes());
-        let more = if leaps { 3 * buckets } else { buckets / 3 };
+        let more = if buckets <= MOST_DOUBLED { buckets } else { buckets / 3 };
         // Leaves half of the reserved address space free, because rows may need more words later.
         if !table.has_addresses(2 * (buckets + more), table.shape) {
             self.room.fill();

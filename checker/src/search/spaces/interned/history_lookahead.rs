@@ -5,7 +5,6 @@
 //! all earlier histories from which it was extended, and these need no test of their own. If the later history is not
 //! linearizable, this says nothing about an earlier one, which is then tested itself.
 
-use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
@@ -34,18 +33,17 @@ impl Worker<'_> {
     /// Returns the properties that a history shows (an `always` violated, a `sometimes` satisfied). All threads share
     /// the result, because evaluating the properties on a history can take long.
     pub(super) fn judged(&mut self, history: Number) -> Set {
-        let took = Cell::new(Duration::ZERO);
-        let known = &self.space.of_histories;
-        let number = known.number(history, |_| {
-            let began = Instant::now();
-            let shown = self.shown_by_history(&self.space.history(history));
-            took.set(began.elapsed());
-            shown
-        });
-        if self.lookahead == Lookahead::NotYet && took.get() > SLOW {
+        let (space, histories) = (self.space, &self.space.tables.histories);
+        if let Some(known) = histories.shown(history) {
+            return space.set(known);
+        }
+        let began = Instant::now();
+        let shown = self.shown_by_history(&space.history(history));
+        if self.lookahead == Lookahead::NotYet && began.elapsed() > SLOW {
             self.lookahead = Lookahead::Now;
         }
-        known.item(number).1
+        histories.set_shown(history, space.number_of(shown));
+        shown
     }
 
     /// Tries to prove that the history of a state violates no property, without evaluating the properties on this
@@ -53,8 +51,8 @@ impl Worker<'_> {
     /// not either.
     pub(super) fn look_ahead(&mut self, row: &[Number]) {
         let history = row[self.slots + 1];
-        let of_histories = &self.space.of_histories;
-        if self.lookahead != Lookahead::Now || of_histories.find(&history).is_some() {
+        let histories = &self.space.tables.histories;
+        if self.lookahead != Lookahead::Now || histories.shown(history).is_some() {
             return;
         }
         let mut scout = self.scout.take().unwrap_or_else(|| Box::new(Worker::scout(self.space)));
@@ -72,8 +70,9 @@ impl Worker<'_> {
             self.lookahead = Lookahead::Never;
         }
         if is_spared {
-            for before in later.iter().chain([&history]) {
-                of_histories.number(*before, |_| 0);
+            let earlier = later.into_iter().chain([history]);
+            for before in earlier.filter(|before| histories.shown(*before).is_none()) {
+                histories.set_shown(before, self.space.number_of(0));
             }
         }
     }
@@ -104,7 +103,7 @@ impl Worker<'_> {
         self.refresh();
         self.load_states();
         self.find_moves(false);
-        let (column, of_histories) = (self.slots + 1, &self.space.of_histories);
+        let (column, space) = (self.slots + 1, self.space);
         let before = self.rows[column];
         let mut next: Option<Vec<Number>> = None;
         for index in 0..self.moves.len() {
@@ -113,8 +112,8 @@ impl Worker<'_> {
                 continue;
             }
             let history = self.row[column];
-            let known = of_histories.find(&history).filter(|_| history != before);
-            if known.is_some_and(|known| of_histories.item(known).1 == 0) {
+            let known = space.tables.histories.shown(history).filter(|_| history != before);
+            if known.is_some_and(|known| space.set(known) == 0) {
                 return Some((history, true));
             }
             let is_better = |next: &Vec<Number>| next[column] == before && history != before;

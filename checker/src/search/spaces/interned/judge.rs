@@ -250,12 +250,12 @@ impl Worker<'_> {
 
 impl Interned<'_> {
     /// Returns the set of properties that has this number in the table of sets.
-    fn set(&self, number: Number) -> Set {
+    pub(super) fn set(&self, number: Number) -> Set {
         // Number 0 stands for the empty set, which is by far the most frequent one and is not in the table.
         if number == 0 { 0 } else { *self.sets.item(number - 1).0 }
     }
 
-    fn number_of(&self, set: Set) -> Number {
+    pub(super) fn number_of(&self, set: Set) -> Number {
         if set == 0 { 0 } else { self.sets.number(set, |_| ()) + 1 }
     }
 }

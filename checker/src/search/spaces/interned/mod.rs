@@ -105,9 +105,6 @@ pub(crate) struct Interned<'m> {
     readers: Readers,
     /// Distinct sets of properties. Each has a number, so that the memo tables can store a set as one number.
     sets: Table<Set, ()>,
-    /// Properties that each history shows (an `always` violated or a `sometimes` satisfied), by the history's
-    /// number.
-    of_histories: Table<Number, Set>,
     /// Properties that the local states of all actors show together (an `always` violated, a `sometimes` satisfied),
     /// by the component numbers of these states.
     together: Table<SmallVec<[Number; 8]>, Set>,
@@ -149,13 +146,12 @@ impl<'m> Interned<'m> {
         let is_by_rows = is_breadth_first && symmetry.is_none();
         covered.then(|| Interned {
             machine,
-            tables: Tables::new(shape.slots),
+            tables: Tables::new(&shape),
             arrivals: Spans::default(),
             own: Spans::default(),
             has_variants: shape.discipline == Discipline::Queue,
             readers: Readers::new(&shape.properties),
             sets: Table::default(),
-            of_histories: Table::default(),
             together: Table::default(),
             asks_all: AtomicBool::new(machine.has_bound_on_all()),
             counts: options.coverage,
@@ -183,7 +179,6 @@ impl<'m> Interned<'m> {
     /// Prepares a search whose visited states are not in a hash table. Each state is identified by a key, also without
     /// symmetry reduction. The components are then most of the memory, and their caches get only a share of `memory`.
     pub(crate) fn without_visited_table(mut self, memory: Option<u64>) -> Self {
-        self.arrivals.save_memory();
         self.tables.save_memory(
             memory.and_then(|all| usize::try_from(all / 5).ok()).unwrap_or(usize::MAX),
         );
@@ -333,6 +328,7 @@ impl Space for Interned<'_> {
         if self.shape.may_leave_out && sink.counts() {
             worker.check_now_and_then(chunk.len(), sink);
         }
+        self.tables.count_expanded(chunk.len());
     }
 
     fn trail(&self, initial: usize, numbers: &[u32]) -> Trail<Part> {

@@ -27,6 +27,9 @@ pub(super) const UNSEEN: u8 = u8::MAX;
 /// input to one actor and all messages that follow from it.
 pub(super) const SEVERAL: u8 = UNSEEN - 1;
 
+/// Number of large histories whose facts a thread caches. The facts of all would take more memory than the states.
+const CACHED_HISTORIES: Number = 1 << 12;
+
 /// Cached facts about a history: its hash, the properties that it violates or satisfies, and its form at the beginning
 /// of the next event.
 #[derive(Clone, Copy)]
@@ -441,7 +444,7 @@ impl<'s> Worker<'s> {
 
     #[cold]
     fn learn_history(&mut self, number: Number) -> HistoryFacts {
-        let hash = self.space.tables.histories.item(number).1;
+        let hash = self.space.tables.histories.hash(number);
         let begun = match self.space.shape.has_large_histories {
             true => None,
             false => self.machine.begin_event(&self.space.history(number)),
@@ -455,7 +458,11 @@ impl<'s> Worker<'s> {
             _ if self.is_scout => 0,
             _ => self.judged(number),
         };
-        *entry(&mut self.histories, number).insert(HistoryFacts { hash, shown, begun })
+        let facts = HistoryFacts { hash, shown, begun };
+        if !self.space.shape.has_large_histories || number < CACHED_HISTORIES {
+            *entry(&mut self.histories, number) = Some(facts);
+        }
+        facts
     }
 
     #[inline]

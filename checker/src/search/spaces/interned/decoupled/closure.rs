@@ -288,7 +288,7 @@ impl<'s> Closer<'s> {
             });
         }
         self.moves[begin..].sort_by_cached_key(|Move { effect, targets, .. }| {
-            let history = space.tables.histories.item(effect.centre.history).1 as u64;
+            let history = space.tables.histories.hash(effect.centre.history) as u64;
             let counters = space.tables.counters.item(effect.centre.counters).1 as u64;
             history ^ counters ^ messages.facts(effect.news).hash ^ locals.facts(*targets).hash
         });

@@ -65,6 +65,8 @@ pub(crate) struct Twins {
     /// Numbers of twins so far, whether kept or not: of local states, and of other components. Twins of messages
     /// are far more frequent, and must not keep those of local states out of the sample.
     met: [AtomicUsize; 2],
+    /// Histories that have had a twin. The twins themselves can be large, and are not needed.
+    histories: boxcar::Vec<Number>,
     /// The first records in histories. The search caches all records, but cannot list them.
     records: boxcar::Vec<Record>,
 }
@@ -72,6 +74,10 @@ pub(crate) struct Twins {
 impl Twins {
     pub(crate) fn all(&self) -> Vec<Twin> {
         self.kept.iter().map(|(_, twin)| twin.clone()).collect()
+    }
+
+    pub(crate) fn histories(&self) -> impl Iterator<Item = Number> {
+        self.histories.iter().map(|(_, number)| *number)
     }
 
     pub(crate) fn records(&self) -> impl Iterator<Item = Record> {
@@ -102,7 +108,7 @@ impl Interned<'_> {
 
     /// Compares a history with the equal one that is stored under this number.
     pub(crate) fn meet_history(&self, number: Number, twin: Part) {
-        let is_sampled = self.tables.histories.item(number).1.is_multiple_of(ONE_TESTER_OF);
+        let is_sampled = self.tables.histories.hash(number).is_multiple_of(ONE_TESTER_OF);
         if !self.shape.has_tester || is_sampled {
             self.meet(Stored::History(number), &self.history(number), twin);
         }
@@ -131,7 +137,10 @@ impl Interned<'_> {
         let met =
             self.twins.met[usize::from(!matches!(of, Stored::Local(_)))].fetch_add(1, Relaxed);
         if met < FIRST || met.is_multiple_of(ONE_OF) {
-            self.twins.kept.push(Twin { of, part });
+            match of {
+                Stored::History(number) => self.twins.histories.push(number),
+                _ => self.twins.kept.push(Twin { of, part }),
+            };
         }
     }
 
@@ -162,7 +171,7 @@ impl Interned<'_> {
     /// Asks for a search by whole states after a panic, if the panic can have happened in a state that does not
     /// exist. Without twins, every explored state exists.
     pub(crate) fn distrust_panic(&self) {
-        if !self.twins.kept.is_empty() {
+        if !self.twins.kept.is_empty() || !self.twins.histories.is_empty() {
             let reason = "the model has panicked in a state that does not exist, which happens if `==` and \
                           `Hash` leave out a part of an actor's state";
             self.machine.needs_whole_states(reason.to_owned());

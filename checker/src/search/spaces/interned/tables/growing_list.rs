@@ -54,12 +54,11 @@ impl Generations {
 #[derive(Default)]
 pub(crate) struct GrowingList {
     words: Generations,
-    /// Whether the list grows in large steps; see [`GrowingList::save_memory`].
-    leaps: bool,
 }
 
-/// Returns a much longer array of zeros for a large list of this length, or `None` if the list should only double. An
-/// array of 64 MiB or more comes straight from the operating system, and takes memory only where it is written.
+/// Returns a much longer array of zeros for a large list of this length, or `None` if the list should only double. A
+/// list that doubles takes about three times the memory of its words, because its old copies stay allocated. An array of
+/// 64 MiB or more comes straight from the operating system, and takes memory only where it is written.
 #[cfg(not(all(test, interleavings)))]
 fn leap(length: usize) -> Option<Box<[AtomicU64]>> {
     let longer = match length.ilog2() {
@@ -67,6 +66,9 @@ fn leap(length: usize) -> Option<Box<[AtomicU64]>> {
         23..27 => 1 << 27,
         _ => return None,
     };
+    if base::limits::limits_reserved_memory() {
+        return None;
+    }
     <[AtomicU64] as zerocopy::FromZeros>::new_box_zeroed_with_elems(longer).ok()
 }
 
@@ -76,12 +78,6 @@ fn leap(_: usize) -> Option<Box<[AtomicU64]>> {
 }
 
 impl GrowingList {
-    /// Makes the list take address space instead of memory. A list that doubles takes about three times the memory of
-    /// its words, because its old copies stay allocated. Has no effect if addresses are limited.
-    pub(crate) fn save_memory(&mut self) {
-        self.leaps = !base::limits::limits_reserved_memory();
-    }
-
     pub(crate) fn view(&self) -> ListView<'_> {
         ListView { list: self, known: self.newest() }
     }
@@ -94,13 +90,15 @@ impl GrowingList {
     pub(crate) fn set(&self, index: usize, word: u64) {
         while index >= self.newest().len() {
             let length = self.newest().len();
-            let longer = if self.leaps { leap(length) } else { None };
-            self.words.replace(longer.unwrap_or_else(|| zeros(2 * length)), |before, after| {
-                after
-                    .iter()
-                    .zip(before)
-                    .for_each(|(to, from)| to.store(from.load(Acquire), Relaxed));
-            });
+            self.words.replace(
+                leap(length).unwrap_or_else(|| zeros(2 * length)),
+                |before, after| {
+                    after
+                        .iter()
+                        .zip(before)
+                        .for_each(|(to, from)| to.store(from.load(Acquire), Relaxed));
+                },
+            );
         }
         self.newest()[index].store(word, Release);
     }
@@ -211,11 +209,6 @@ pub(crate) struct Spans {
 }
 
 impl Spans {
-    /// See [`GrowingList::save_memory`].
-    pub(crate) fn save_memory(&mut self) {
-        self.words.save_memory();
-    }
-
     pub(crate) fn add(&self, words: &[u64]) -> Span {
         assert!(
             words.len() < 1 << LENGTH_BITS,

@@ -1,64 +1,138 @@
-//! Stores the histories of a search, most of them as differences from earlier ones.
+//! Stores the histories of a search, and the properties that each shows.
 //!
-//! A history of stateright's tester takes thousands of bytes, and a search finds a new history every few
-//! states. Therefore most histories are not kept in memory. For each of these, the search stores the number
-//! of an earlier history and the outcome (the effect of an input) that was recorded next, and recomputes the
-//! history from them on demand.
+//! A history of stateright's tester takes thousands of bytes, and a search can find a new one every few states. For a
+//! large history, the search therefore stores only the preceding history and the outcome (the effect of an input) that
+//! was recorded in it, and computes the history again on demand. A history that is needed often is then kept.
 
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::hash::BuildHasher;
+use std::sync::atomic::AtomicU32;
+use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use rustc_hash::FxBuildHasher;
 
 use super::component_table::Table;
-use crate::fingerprint::fingerprint;
+use super::local_transitions::NONE;
+use crate::fingerprint::{Fingerprint, fingerprint};
 use crate::search::common::untyped_values::{Complete, Part};
 use crate::search::spaces::interned::Interned;
 use crate::search::spaces::interned::machines::actor_system_interface::Number;
 
-/// Number of histories that are always kept in memory, because so few take little space. Only later ones are
-/// stored as differences.
-const FEW: usize = 1 << 13;
-/// Reading a history that is stored as a difference can require that earlier histories are recomputed first. This is
-/// the maximum number of histories to recompute, itself included. A history that would need more is kept in memory.
-const MOST_STEPS: u8 = 2;
+/// A history that was computed again this many times is kept from then on.
+const KEPT_AFTER: u32 = 64;
+/// Number of histories that stay in memory after they were computed.
+const RECENT: usize = 256;
 
-/// A history, either kept in memory or described by its difference from an earlier one.
-pub(crate) enum History {
-    Whole(Part),
-    /// Recomputed on demand, by recording `outcome` in the history `before`. `steps` is the number of
-    /// histories that must be recomputed for this one, itself included.
-    Later {
-        before: Number,
-        outcome: u32,
-        steps: u8,
-    },
+struct Entry {
+    /// The preceding history, and the outcome that was recorded in it.
+    recipe: (Number, u32),
+    /// How often the history was computed again; or [`KEPT_AFTER`] plus its index in [`Histories::kept`].
+    storage: AtomicU32,
+    /// The number of the set of properties that the history shows, or [`NONE`].
+    shown: AtomicU32,
 }
 
-pub(crate) type Histories = Table<History>;
+type Recent = Option<(Number, Part)>;
+
+pub(crate) struct Histories {
+    /// The fingerprints are bytes, because their own alignment would make each entry a third longer.
+    entries: Table<Entry, [u8; 16]>,
+    kept: boxcar::Vec<Part>,
+    /// Has a place for each remainder of a number.
+    recent: Vec<Mutex<Recent>>,
+}
+
+impl Default for Histories {
+    fn default() -> Self {
+        let recent = (0..RECENT).map(|_| Mutex::default()).collect();
+        Histories { entries: Table::default(), kept: boxcar::Vec::new(), recent }
+    }
+}
 
 impl Histories {
-    /// Returns a history that is in memory. Must not be called for systems with large histories, because some of their
-    /// histories are not kept in memory.
+    pub(crate) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    pub(crate) fn hash(&self, number: Number) -> Fingerprint {
+        Fingerprint::from_le_bytes(self.entries.item(number).1)
+    }
+
+    /// Returns a history of a system without large histories, which keeps all of them.
     pub(crate) fn whole(&self, number: Number) -> &Part {
-        match self.item(number).0 {
-            History::Whole(history) => history,
-            History::Later { .. } => unreachable!("this history is not kept in memory"),
+        self.kept(number).expect("small histories are kept in memory")
+    }
+
+    /// Returns the number of the set of properties that a history shows, if they have been evaluated.
+    pub(crate) fn shown(&self, number: Number) -> Option<Number> {
+        Some(self.entry(number).shown.load(Acquire)).filter(|set| *set != NONE)
+    }
+
+    pub(crate) fn set_shown(&self, number: Number, set: Number) {
+        self.entry(number).shown.store(set, Release);
+    }
+
+    fn entry(&self, number: Number) -> &Entry {
+        self.entries.item(number).0
+    }
+
+    fn kept(&self, number: Number) -> Option<&Part> {
+        let index = self.entry(number).storage.load(Acquire).checked_sub(KEPT_AFTER)?;
+        Some(&self.kept[index as usize])
+    }
+
+    /// Returns the value for [`Entry::storage`].
+    fn keep(&self, history: Part) -> u32 {
+        KEPT_AFTER + self.kept.push(history) as u32
+    }
+
+    fn recent(&self, number: Number) -> MutexGuard<'_, Recent> {
+        self.recent[number as usize % RECENT].lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn in_memory(&self, number: Number) -> Option<Cow<'_, Part>> {
+        self.kept(number).map(Cow::Borrowed).or_else(|| match &*self.recent(number) {
+            Some((known, history)) if *known == number => Some(Cow::Owned(history.clone())),
+            _ => None,
+        })
+    }
+
+    fn note_computed(&self, number: Number, history: Part) {
+        // The lock also keeps other threads from changing this entry.
+        let mut recent = self.recent(number);
+        let storage = &self.entry(number).storage;
+        match storage.load(Relaxed) + 1 {
+            KEPT_AFTER => storage.store(self.keep(history), Release),
+            times @ ..KEPT_AFTER => {
+                storage.store(times, Relaxed);
+                *recent = Some((number, history));
+            }
+            _ => {}
         }
     }
 }
 
 impl Interned<'_> {
-    /// Returns the history with this number. Recomputes it if it is not in memory.
-    pub(crate) fn history(&self, number: Number) -> Cow<'_, Part> {
-        match *self.tables.histories.item(number).0 {
-            History::Whole(ref history) => Cow::Borrowed(history),
-            History::Later { before, outcome, .. } => {
-                let recorded = self.history_after(&self.history(before), outcome);
-                Cow::Owned(recorded.expect("recording the event again did not change the history"))
+    /// Returns the history with this number. Computes it again if it is not in memory.
+    pub(crate) fn history(&self, mut number: Number) -> Cow<'_, Part> {
+        let histories = &self.tables.histories;
+        let mut missing = Vec::new();
+        let mut history = loop {
+            match histories.in_memory(number) {
+                Some(history) => break history,
+                None => missing.push(number),
             }
+            number = histories.entry(number).recipe.0;
+        };
+        for number in missing.into_iter().rev() {
+            let next = self.history_after(&history, histories.entry(number).recipe.1);
+            let next = next.expect("recording the event again did not change the history");
+            histories.note_computed(number, next.clone());
+            history = Cow::Owned(next);
         }
+        history
     }
 
     /// Returns the number of a history, and stores it if it is new. `from` has the number of the preceding
@@ -66,25 +140,24 @@ impl Interned<'_> {
     /// can be recomputed, and need not be kept in memory. `from` is `None` if no outcome led to the history,
     /// for example in an initial state.
     pub(crate) fn number_of_history(&self, history: Part, from: Option<(Number, u32)>) -> Number {
-        let steps = |before| match self.tables.histories.item(before).0 {
-            History::Whole(_) => 1,
-            History::Later { steps, .. } => steps + 1,
-        };
-        let is_to_be_made = self.shape.has_large_histories && self.tables.histories.len() >= FEW;
-        let later = from.filter(|_| is_to_be_made).and_then(|(before, outcome)| {
-            let steps = steps(before);
-            (steps <= MOST_STEPS).then_some(History::Later { before, outcome, steps })
-        });
+        let histories = &self.tables.histories;
+        let recipe = from.filter(|_| self.shape.has_large_histories);
         let twin = self.shape.may_leave_out.then(|| history.clone());
         let is_new = Cell::new(false);
-        let number = self.tables.histories.number_as(
+        let number = histories.entries.number_as(
             FxBuildHasher.hash_one(&history),
             history,
             |number, history| *self.history(number) == *history,
             |history| fingerprint(&("history", Complete(history.clone()))),
-            |_, history, print| {
+            |number, history, print| {
                 is_new.set(true);
-                (later.unwrap_or(History::Whole(history)), print)
+                let mut storage = 0;
+                match recipe {
+                    Some(_) => *histories.recent(number) = Some((number, history)),
+                    None => storage = histories.keep(history),
+                }
+                let recipe = recipe.unwrap_or((NONE, NONE));
+                (Entry { recipe, storage: storage.into(), shown: NONE.into() }, print.to_le_bytes())
             },
         );
         if let Some(twin) = twin.filter(|_| !is_new.get()) {

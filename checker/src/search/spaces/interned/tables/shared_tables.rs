@@ -2,6 +2,7 @@
 //! combinations of components.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use super::component_table::Table;
 use super::histories::Histories;
@@ -10,9 +11,13 @@ use super::local_transitions::{Bundle, Outcomes};
 use super::memo::Memo;
 use crate::fingerprint::{Fingerprint, fingerprint};
 use crate::search::common::untyped_values::{Complete, Part};
-use crate::search::spaces::interned::machines::actor_system_interface::{Machine, Number};
+use crate::search::spaces::interned::machines::actor_system_interface::{Machine, Number, Shape};
 use crate::search::spaces::interned::machines::event_codes::Beginning;
 use crate::search::sync::AtomicUsize;
+
+/// Bytes that [`Memos::recorded`] may take for each expanded state, if histories are large. Where nearly each state has a
+/// history of its own, the table would take more memory than the states, and would rarely be of use.
+const RECORDED_BYTES: usize = 4;
 
 /// Hash, sender and receiver of a message.
 #[derive(Clone, Copy)]
@@ -91,16 +96,23 @@ pub(crate) struct Tables {
     /// For each actor, maps the local state of a sender and a node (the actor's local state and inbox) to the node
     /// without the obsolete messages of this sender. The key also says whether actors can still restart.
     pub(crate) settled: Vec<Memo>,
+    /// Bytes by which [`Memos::recorded`] may still grow; `None` if there is no limit.
+    room_of_recorded: Option<Arc<AtomicUsize>>,
 }
 
 // Each hash includes the name of the component's kind, so that components of different kinds have different
 // hashes.
 impl Tables {
-    pub(crate) fn new(slots: usize) -> Self {
+    pub(crate) fn new(shape: &Shape) -> Self {
+        let (slots, mut memos) = (shape.slots, Memos::default());
+        let room_of_recorded = shape.has_large_histories.then(|| Arc::new(AtomicUsize::new(0)));
+        if let Some(room) = &room_of_recorded {
+            memos.recorded.limit(room);
+        }
         Tables {
             locals: Table::default(),
             envelopes: Table::default(),
-            histories: Table::default(),
+            histories: Histories::default(),
             counters: Table::default(),
             bundles: Table::default(),
             nodes: (0..=slots).map(|_| Nodes::default()).collect(),
@@ -109,15 +121,21 @@ impl Tables {
             fates: Table::default(),
             fates_of_copies: Table::default(),
             dropped: Table::default(),
-            memos: Memos::default(),
+            memos,
             settled: (0..slots).map(|_| Memo::default()).collect(),
+            room_of_recorded,
         }
     }
 
-    /// Makes the tables that grow with the number of nodes (local states with inboxes) take less memory. The memo
-    /// tables among them forget their entries rather than take more than `room` bytes together.
+    pub(crate) fn count_expanded(&self, states: usize) {
+        if let Some(room) = &self.room_of_recorded {
+            room.fetch_add(states * RECORDED_BYTES, Relaxed);
+        }
+    }
+
+    /// Makes the memo tables that grow with the number of nodes (local states with inboxes) forget their entries rather
+    /// than take more than `room` bytes together.
     pub(crate) fn save_memory(&mut self, room: usize) {
-        self.nodes.iter_mut().for_each(|nodes| nodes.info.save_memory());
         let Memos { received, applied, kept, copies, variants, .. } = &mut self.memos;
         let (memos, room) =
             ([received, applied, kept, copies, variants], Arc::new(AtomicUsize::new(room)));

@@ -57,13 +57,12 @@ pub(crate) fn compare_twins(
     let check = Check::new(space);
     // Remembers to which stored components each of the first twins has been followed.
     let mut seen: FxHashSet<_> = twins.iter().map(|twin| twin.of).enumerate().collect();
-    // Has a queue for each priority. The second one is for further paths to a component. The last one is for
-    // components of another kind, because a left-out part rarely moves, for example from a state into a message.
-    let mut waiting = [twins.into_iter().enumerate().collect(), VecDeque::new(), VecDeque::new()];
-    while let Some((first, twin)) = waiting.iter_mut().find_map(VecDeque::pop_front)
+    let mut waiting = Waiting::default();
+    twins.into_iter().enumerate().for_each(|twin| waiting.push(0, twin, &check, budget));
+    while let Some((first, twin)) = waiting.pop(&check)
         && judge(&twin)
     {
-        for call in check.calls.get(&twin.of).into_iter().flatten() {
+        for call in check.calls_with(&twin) {
             let Some(left) = budget.checked_sub(1) else { return };
             budget = left;
             let Some(later) = check.repeat(*call, &twin) else {
@@ -74,9 +73,36 @@ pub(crate) fn compare_twins(
                     true => usize::from(!seen.insert((first, later.of))),
                     false => 2,
                 };
-                waiting[priority].push_back((first, later));
+                waiting.push(priority, (first, later), &check, budget);
             }
         }
+    }
+}
+
+/// Twins to compare, each with the index of the first twin from which it has followed.
+#[derive(Default)]
+struct Waiting {
+    /// A queue for each priority. The second one is for further paths to a component. The last one is for components of
+    /// another kind, because a left-out part rarely moves, for example from a state into a message.
+    queues: [VecDeque<(usize, Twin)>; 3],
+    /// Number of calls that the twins of each queue need.
+    calls: [usize; 3],
+}
+
+impl Waiting {
+    /// Leaves a twin out if those before it use up the budget.
+    fn push(&mut self, priority: usize, twin: (usize, Twin), check: &Check<'_>, budget: usize) {
+        if self.calls[..=priority].iter().sum::<usize>() <= budget {
+            self.calls[priority] += check.calls_with(&twin.1).len();
+            self.queues[priority].push_back(twin);
+        }
+    }
+
+    fn pop(&mut self, check: &Check<'_>) -> Option<(usize, Twin)> {
+        let priority = self.queues.iter().position(|queue| !queue.is_empty())?;
+        let twin = self.queues[priority].pop_front()?;
+        self.calls[priority] -= check.calls_with(&twin.1).len();
+        Some(twin)
     }
 }
 
@@ -84,12 +110,9 @@ pub(crate) fn compare_twins(
 /// message was recorded for different local states. In their place, the check begins with the stored histories from
 /// which they have followed.
 fn first_twins(space: &Interned<'_>) -> Vec<Twin> {
-    let is_history = |twin: &Twin| matches!(twin.of, Stored::History(_));
-    let (histories, mut twins): (Vec<_>, Vec<_>) =
-        space.twins.all().into_iter().partition(is_history);
-    let has_twin: FxHashSet<_> = histories.iter().map(|twin| twin.of).collect();
-    let records =
-        space.twins.records().filter(|record| has_twin.contains(&Stored::History(record.after)));
+    let mut twins = space.twins.all();
+    let has_twin: FxHashSet<_> = space.twins.histories().collect();
+    let records = space.twins.records().filter(|record| has_twin.contains(&record.after));
     let origins: BTreeSet<Number> = records.map(|record| record.before).collect();
     let stored =
         |number| Twin { of: Stored::History(number), part: space.history(number).into_owned() };
@@ -139,6 +162,10 @@ impl<'s> Check<'s> {
             }
         }
         Check { space, calls }
+    }
+
+    fn calls_with(&self, twin: &Twin) -> &[Call] {
+        self.calls.get(&twin.of).map_or(&[], |calls| calls)
     }
 
     /// Repeats a call with a twin in place of the stored component. Returns the resulting components, which are
