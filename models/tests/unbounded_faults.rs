@@ -52,6 +52,7 @@ fn compare_with_oracles<D: Describe>(description: &D, scope: &str) {
 fn tiny_scopes_agree_with_both_oracles() {
     compare_with_oracles(&raft::Raft, "small servers=2");
     compare_with_oracles(&raft::Raft, "small terms=1 commands=0");
+    compare_with_oracles(&raft::Raft, "lone-disk");
     compare_with_oracles(&basic_paxos::BasicPaxos, "small acceptors=1");
     compare_with_oracles(&multi_paxos::MultiPaxos, "small servers=2");
     compare_with_oracles(&two_phase_commit::TwoPhaseCommit, "small");
@@ -71,6 +72,25 @@ fn small_scopes_agree_with_both_oracles() {
     compare_with_oracles(&basic_paxos::BasicPaxos, "small");
     compare_with_oracles(&multi_paxos::MultiPaxos, "small");
     compare_with_oracles(&raft::Raft, "small");
+}
+
+#[test]
+fn promises_and_ends_of_runs_are_checked_without_the_messages_in_flight() {
+    let cases = [
+        ("raft", "refusal-on-disk", "acknowledges-before-sync", "entries are written before they"),
+        ("quorum-register", "deletion", "no-tombstone", "nothing acknowledged is lost"),
+        ("quorum-register", "read-all", "early-answers-forgotten", "a read repairs all replicas"),
+        ("quorum-register", "hints-and-reads", "hint-kept", "no hint stays for good"),
+        ("quorum-register", "hinted-handoff", "hint-lost", "replicas converge"),
+    ];
+    for (protocol, scope, bug, property) in cases {
+        let request = Request { bug: Some(bug.to_owned()), ..request(scope) };
+        let request = request.with(UNBOUNDED_FAULTS, 1);
+        let instance = find(models::PROTOCOLS, protocol).and_then(|one| one.instance(&request));
+        let report = check(&*instance.expect(bug), 1, u64::MAX).report;
+        let (violated, _) = report.counterexample().expect(bug);
+        assert!(violated.starts_with(property), "{bug}: {violated}");
+    }
 }
 
 #[test]

@@ -82,6 +82,8 @@ pub struct QuorumRegister;
 #[derive(Clone, Debug)]
 pub struct Register {
     node: Node,
+    /// Whether a run may end with the loss of all messages, so that properties about its end need not read them.
+    has_unbounded_faults: bool,
 }
 
 impl Register {
@@ -118,8 +120,19 @@ impl Protocol for Register {
         properties::properties(&self.node.bounds)
     }
 
-    fn reads_network(&self, _: &str) -> Option<bool> {
-        Some(true)
+    fn reads_network(&self, property: &str) -> Option<bool> {
+        let holds_despite_losses = match property {
+            "nothing acknowledged is lost"
+            | "a read repairs all replicas"
+            | "no hint stays for good" => true,
+            "replicas converge" => self.node.bounds.hints == 1 || self.node.bounds.exchange == 1,
+            _ => false,
+        };
+        Some(!(self.has_unbounded_faults && holds_despite_losses))
+    }
+
+    fn expect_unbounded_faults(&mut self, _: &mut Environment) {
+        self.has_unbounded_faults = true;
     }
 
     fn questions(&self) -> Vec<Property<Register>> {
@@ -202,7 +215,7 @@ impl Describe for QuorumRegister {
 
     fn protocol(&self, bounds: &Bounds, bug: Option<&'static str>) -> Register {
         let bug = bug.and_then(SeededBug::named);
-        Register { node: Node { bounds: bounds.clone(), bug } }
+        Register { node: Node { bounds: bounds.clone(), bug }, has_unbounded_faults: false }
     }
 
     fn kinds_within(&self, protocol: &Register) -> Vec<&'static str> {

@@ -1,7 +1,7 @@
 //! Properties of the register on quorums. `sometimes` properties make sure that the model reaches the
 //! interesting situations, because a model that does nothing would violate no other property.
 
-use checker::system::{Condition, Property, Returning, SystemState, View};
+use checker::system::{Condition, Network, Property, Returning, SystemState, View};
 use histories::linearize::Level;
 use stateright::actor::Id;
 
@@ -328,7 +328,7 @@ pub(super) fn invented(history: &History) -> Option<(u8, Value)> {
 /// such states, because the search also reaches the state in which all messages have arrived, and checks that
 /// one.
 fn has_effective_messages(view: &View<'_, Register>) -> bool {
-    !view.is_quiet()
+    !view.protocol.has_unbounded_faults && !view.is_quiet()
 }
 
 type RegisterState = SystemState<Register>;
@@ -339,7 +339,13 @@ fn records(state: &RegisterState) -> impl Iterator<Item = (usize, Record)> {
 
 /// Returns the state in which the run ends if no client begins another operation and no further fault occurs.
 pub(super) fn state_at_end(view: &View<'_, Register>) -> RegisterState {
-    view.after_calm(Returning::Everybody, |timer| *timer != Timer::Next)
+    let end = |state: &RegisterState| {
+        View { state, ..*view }.after_calm(Returning::Everybody, |timer| *timer != Timer::Next)
+    };
+    match view.protocol.has_unbounded_faults {
+        true => end(&SystemState { network: Network::Unordered(Vec::new()), ..view.state.clone() }),
+        false => end(view.state),
+    }
 }
 
 /// Finds two replicas that have different records.

@@ -77,6 +77,12 @@ pub enum Misstep {
     ConfirmedTooEarly,
     /// A follower did not commit the entries that a snapshot of its leader replaces.
     RefusedSnapshot,
+    /// A server sent a vote, or a request for votes, that was not on its disk.
+    SentUnwrittenVote,
+    /// A server acknowledged entries that were not on its disk.
+    AcknowledgedUnwrittenEntries,
+    /// A server promised a lease for a term that was not on its disk.
+    PromisedInUnwrittenTerm,
 }
 
 /// Record of which servers have answered each leader since the leader last checked for a majority.

@@ -176,7 +176,11 @@ impl Protocol for Cluster {
     }
 
     fn properties(&self) -> Vec<Property<Cluster>> {
-        properties::properties(&self.bounds)
+        let mut properties = properties::properties(&self.bounds);
+        if self.has_unbounded_faults {
+            properties.iter_mut().for_each(properties::promises::judge_when_sent);
+        }
+        properties
     }
 
     fn questions(&self) -> Vec<Property<Cluster>> {

@@ -11,7 +11,7 @@ use stateright::actor::Id;
 use crate::protocols::raft::extensions::members::newest_up_to;
 use crate::protocols::raft::extensions::sessions;
 use crate::protocols::raft::ghost_history::{Answers, History, Misstep};
-use crate::protocols::raft::properties::reads;
+use crate::protocols::raft::properties::{promises, reads};
 use crate::protocols::raft::scopes::Effect;
 use crate::protocols::raft::state::{Message, Name, Role, Servers, State, Timer};
 use crate::protocols::raft::{Bounds, Cluster};
@@ -28,7 +28,8 @@ pub(in crate::protocols::raft) fn record(
     if answers != history.answers {
         history.to_mut().answers = answers;
     }
-    let misstep = at_check.or_else(|| misstep(cluster, step));
+    let misstep =
+        at_check.or_else(|| misstep(cluster, step)).or_else(|| promises::misstep(cluster, step));
     if misstep.is_some() && history.misstep.is_absent() {
         history.to_mut().misstep = Optional(misstep.map(Box::new));
     }

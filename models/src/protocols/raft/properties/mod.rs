@@ -8,7 +8,7 @@ pub(super) mod conduct;
 pub(crate) mod entries_after_leader_crash;
 pub(super) mod membership;
 mod progress;
-mod promises;
+pub(super) mod promises;
 mod reads;
 pub(super) mod recovery;
 

@@ -1,15 +1,20 @@
 //! Properties about what servers promise each other: a vote, and entries that a leader may count as stored. "Updated on
 //! stable storage before responding to RPCs", says Figure 2 about the persistent state.
 
-use checker::system::{Condition, Course, Property, SystemState, View, Witness};
+use std::borrow::Cow;
+
+use checker::system::{Condition, Course, Envelope, Property, Step, SystemState, View, Witness};
+use stateright::actor::Id;
 
 use crate::protocols::raft::Cluster;
 use crate::protocols::raft::extensions::lease::has_lease;
 use crate::protocols::raft::extensions::members::newest;
-use crate::protocols::raft::ghost_history::Commit;
+use crate::protocols::raft::ghost_history::{Commit, History, Misstep};
 use crate::protocols::raft::labels::entry;
 use crate::protocols::raft::scopes::{Bounds, Effect};
-use crate::protocols::raft::state::{Configuration, Message, Name, Persistent, Servers};
+use crate::protocols::raft::state::{
+    Configuration, Message, Name, Persistent, Servers, State, Term,
+};
 
 /// Iterates over the servers with the content of their disks. A server that has never written anything is left out.
 fn disks(state: &SystemState<Cluster>) -> impl Iterator<Item = (Name, &Persistent)> {
@@ -64,57 +69,94 @@ fn early_commit(cluster: &Cluster, state: &SystemState<Cluster>) -> Option<Name>
     found.map(|(id, _)| Name::of(id))
 }
 
+fn has_vote(disk: &Persistent, term: Term, candidate: Id) -> bool {
+    disk.current_term > term
+        || disk.current_term == term && disk.voted_for == Some(Name::of(candidate))
+}
+
+/// Returns what a message promises, if its sender's disk does not have it. Ignores acknowledgements of earlier terms,
+/// because a later leader may have replaced these entries.
+fn unfounded(sent: &Envelope<Message>, disk: &Persistent) -> Option<Misstep> {
+    let (is_written, misstep) = match sent.message {
+        Message::VoteReply { term, granted: true } => {
+            (has_vote(disk, term, sent.to), Misstep::SentUnwrittenVote)
+        }
+        Message::RequestVote { term, .. } | Message::TransferVote { term, .. } => {
+            (has_vote(disk, term, sent.from), Misstep::SentUnwrittenVote)
+        }
+        Message::AppendReply { term, success: true, match_index } => (
+            disk.current_term > term || disk.log.len() >= usize::from(match_index),
+            Misstep::AcknowledgedUnwrittenEntries,
+        ),
+        Message::ReadHeartbeatReply { term, .. } => {
+            (disk.current_term >= term, Misstep::PromisedInUnwrittenTerm)
+        }
+        _ => return None,
+    };
+    (!is_written).then_some(misstep)
+}
+
+fn disk_of(state: &SystemState<Cluster>, server: Id) -> Cow<'_, Persistent> {
+    let storage = state.locals.get(usize::from(server)).and_then(|local| local.storage.as_ref());
+    storage.map_or_else(Cow::default, Cow::Borrowed)
+}
+
+/// Finds the sender of a message in flight that is [`unfounded`] in this way.
+fn sender(state: &SystemState<Cluster>, misstep: Misstep) -> Option<Name> {
+    let mut sent = state.network.deliverable().into_iter();
+    let found = sent.find(|sent| unfounded(sent, &disk_of(state, sent.from)) == Some(misstep));
+    found.map(|sent| Name::of(sent.from))
+}
+
+fn leads_by_unwritten_vote(id: Id, server: &State, disk: &Persistent) -> bool {
+    server.is_leader() && !has_vote(disk, server.persistent.current_term, id)
+}
+
 /// Finds a server that has sent a vote or a request for votes, or leads by its own vote, which is not on its disk.
 fn unwritten_vote(state: &SystemState<Cluster>) -> Option<Name> {
-    let sent = state.network.deliverable().into_iter().filter_map(|sent| {
-        let (from, to) = (Name::of(sent.from), Name::of(sent.to));
-        match sent.message {
-            Message::VoteReply { term, granted: true } => Some((from, term, to)),
-            Message::RequestVote { term, .. } | Message::TransferVote { term, .. } => {
-                Some((from, term, from))
-            }
-            _ => None,
-        }
-    });
-    let leaders = state.running().filter(|(_, server)| server.is_leader());
-    let leads = leaders.map(|(id, server)| {
-        let me = Name::of(id);
-        (me, server.persistent.current_term, me)
-    });
-    let is_written = |(voter, term, candidate): &_| {
-        disks(state).filter(|(name, _)| name == voter).any(|(_, disk)| {
-            disk.current_term > *term
-                || disk.current_term == *term && disk.voted_for == Some(*candidate)
-        })
-    };
-    sent.chain(leads).find(|vote| !is_written(vote)).map(|(voter, ..)| voter)
+    let leads =
+        |(id, server): &(Id, &State)| leads_by_unwritten_vote(*id, server, &disk_of(state, *id));
+    let leader = || state.running().find(leads).map(|(id, _)| Name::of(id));
+    sender(state, Misstep::SentUnwrittenVote).or_else(leader)
 }
 
-/// Finds a server that has acknowledged entries which are not on its disk. Ignores acknowledgements of earlier terms,
-/// because a later leader may have replaced these entries.
 fn unwritten_entries(state: &SystemState<Cluster>) -> Option<Name> {
-    let mut sent = state.network.deliverable().into_iter();
-    sent.find_map(|sent| {
-        let Message::AppendReply { term, success: true, match_index } = sent.message else {
-            return None;
-        };
-        let from = Name::of(sent.from);
-        let disk = disks(state).find(|(name, _)| *name == from);
-        let (written_term, length) =
-            disk.map_or((0, 0), |(_, disk)| (disk.current_term, disk.log.len()));
-        (written_term <= term && length < usize::from(match_index)).then_some(from)
-    })
+    sender(state, Misstep::AcknowledgedUnwrittenEntries)
 }
 
-/// Finds a server that has promised a leader a lease, and whose disk does not have the leader's term yet.
 fn unwritten_promise(state: &SystemState<Cluster>) -> Option<Name> {
-    let mut sent = state.network.deliverable().into_iter();
-    sent.find_map(|sent| {
-        let Message::ReadHeartbeatReply { term, .. } = sent.message else { return None };
-        let from = Name::of(sent.from);
-        let mut disks = disks(state).filter(|(name, _)| *name == from);
-        (!disks.any(|(_, disk)| disk.current_term >= term)).then_some(from)
-    })
+    sender(state, Misstep::PromisedInUnwrittenTerm)
+}
+
+/// Returns what a step promises without having it on the disk, for [`judge_when_sent`].
+pub(super) fn misstep(cluster: &Cluster, step: &Step<'_, Cluster>) -> Option<Misstep> {
+    let disk = step.after?.disk().filter(|_| cluster.has_unbounded_faults)?;
+    step.sent.iter().find_map(|sent| unfounded(sent, &disk.written))
+}
+
+/// Lets a property about promises read the history in place of the messages in flight, which a search with unbounded
+/// faults does not have.
+pub(in crate::protocols::raft) fn judge_when_sent(property: &mut Property<Cluster>) {
+    property.condition = match property.name {
+        "a vote is written before it is sent" => {
+            Condition::ActorAndAux(|_, id, server: &State, history: &History| {
+                let disk = server.disk().map_or(&server.persistent, |disk| &disk.written);
+                !history.has_made(Misstep::SentUnwrittenVote)
+                    && !leads_by_unwritten_vote(id, server, disk)
+            })
+        }
+        "entries are written before they are acknowledged" => {
+            Condition::Aux(|_, history: &History| {
+                !history.has_made(Misstep::AcknowledgedUnwrittenEntries)
+            })
+        }
+        "a lease is promised after the term is written" => {
+            Condition::Aux(|_, history: &History| {
+                !history.has_made(Misstep::PromisedInUnwrittenTerm)
+            })
+        }
+        _ => return,
+    };
 }
 
 /// Finds a server whose disk has an entry of a later term than its current one. After a crash, the server would accept
