@@ -1,17 +1,23 @@
 //! Spares the reader most lines of a flood of errors. Of each kind, it needs only the first few and the last.
 
-use std::hash::Hasher;
+use std::hash::{BuildHasher, Hasher};
 
-use rustc_hash::{FxHashMap, FxHasher};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHasher};
 
 /// Lines of one kind may be of several hosts, whose names differ only in a digit.
 const READ_AT_ONCE: u32 = 16;
 
 const MOST_KINDS: usize = 1000;
+const MOST_SHAPES: usize = 10 * MOST_KINDS;
 
 /// The marked lines since the last change of roles, by their words without numbers and IDs.
 #[derive(Default)]
-pub(crate) struct Floods(FxHashMap<u64, Flood>);
+pub(crate) struct Floods {
+    by_kind: FxHashMap<u64, Flood>,
+    /// The kind of each shape. A shape has zeros in place of digits, which is many times faster than to remove them.
+    kinds: FxHashMap<u64, u64>,
+    shape: Vec<u8>,
+}
 
 #[derive(Default)]
 pub(crate) struct Flood {
@@ -25,20 +31,26 @@ pub(crate) struct Flood {
 
 impl Floods {
     pub(crate) fn of(&mut self, text: &str) -> &mut Flood {
-        let mut hasher = FxHasher::default();
-        text.bytes()
-            .filter(|byte| !byte.is_ascii_hexdigit())
-            .for_each(|byte| hasher.write_u8(byte));
-        self.0.entry(hasher.finish()).or_default()
+        self.shape.clear();
+        self.shape.extend(text.bytes().map(|byte| if byte.is_ascii_hexdigit() { 0 } else { byte }));
+        if self.kinds.len() >= MOST_SHAPES {
+            self.kinds.clear();
+        }
+        let kind = self.kinds.entry(FxBuildHasher.hash_one(&self.shape)).or_insert_with(|| {
+            let mut hasher = FxHasher::default();
+            self.shape.iter().filter(|byte| **byte != 0).for_each(|byte| hasher.write_u8(*byte));
+            hasher.finish()
+        });
+        self.by_kind.entry(*kind).or_default()
     }
 
     pub(crate) fn is_full(&self) -> bool {
-        self.0.len() >= MOST_KINDS
+        self.by_kind.len() >= MOST_KINDS
     }
 
     /// Begins anew, and returns the lines that were put aside, in their order.
     pub(crate) fn take(&mut self) -> Vec<Flood> {
-        let floods = std::mem::take(&mut self.0).into_values();
+        let floods = std::mem::take(&mut self.by_kind).into_values();
         let mut aside = Vec::from_iter(floods.filter(|flood| flood.count > READ_AT_ONCE));
         aside.sort_by_key(|flood| flood.number);
         aside
