@@ -3,6 +3,7 @@ package example
 import (
 	"errors"
 	"flag"
+	"io"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -19,6 +20,7 @@ var (
 	batch          = flag.Int("batch", raft.DefaultConfig().MaxAppendEntries, "most entries in a message")
 	reads          = flag.Bool("reads", false, "read after VerifyLeader")
 	noCopy         = flag.Bool("no-copy", false, "a planted mistake: a snapshot shares the state with later calls of Apply")
+	noRestore      = flag.Bool("no-restore", false, "a planted mistake: Restore does nothing")
 	fastHeartbeats = flag.Bool("fast-heartbeats", false, "handle heartbeats as the library's TCP transport does")
 )
 
@@ -36,6 +38,8 @@ func startVariant(node *quorate.Node) quorate.Server {
 	var machine raft.FSM = &applied
 	if *noCopy {
 		machine = uncopied{&applied}
+	} else if *noRestore {
+		machine = unrestored{&applied}
 	}
 	server := hashicorp.Start(node, config, machine)
 	server.Transport.FastHeartbeats = *fastHeartbeats
@@ -63,6 +67,10 @@ func startVariant(node *quorate.Node) quorate.Server {
 type uncopied struct{ *list }
 
 func (u uncopied) Snapshot() (raft.FSMSnapshot, error) { return u.list, nil }
+
+type unrestored struct{ *list }
+
+func (unrestored) Restore(io.ReadCloser) error { return nil }
 
 // verifiedReads reads after a Barrier in each term, and VerifyLeader for each read.
 func verifiedReads(server *hashicorp.Raft, applied *list) func() (int, error) {

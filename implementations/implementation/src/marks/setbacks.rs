@@ -44,8 +44,13 @@ fn lost_in_restart(run: &Run, step: usize) -> Option<Mark> {
         let mut later = (step + 1..=run.last()).filter(|later| run.actor(*later) == server);
         later.any(|later| has(&run.changes(later), name))
     };
+    // The log cannot bring back what a snapshot has replaced.
+    let after = run.shown(step, server);
+    let lacks_snapshot = after.log.as_ref().is_some_and(|log| log.snapshot_index > 0)
+        && after.progress() == run.shown(0, server).progress();
     let lost = run.fields(memory, server).iter().filter(|field| {
-        let is_volatile = VOLATILE.iter().any(|name| is_same(&field.0, name));
+        let is_volatile = VOLATILE.iter().any(|name| is_same(&field.0, name))
+            && !(lacks_snapshot && is_same(&field.0, "applied"));
         has(&changes, &field.0) && !is_volatile && !run.fields(0, server).contains(field)
     });
     let (again, others): (Vec<_>, Vec<_>) = lost.partition(|field| is_set_again(&field.0));
