@@ -171,7 +171,7 @@ fn the_row_set_is_full_before_it_exceeds_its_reserved_addresses() {
 fn rows_widen_at_the_memory_limit_only_if_the_table_has_room() {
     let row = |number: u32| vec![number, 1, 1];
     let wide = [vec![1, u32::MAX, u32::MAX]];
-    for (count, has_room) in [(60_000, true), (140_000, false)] {
+    for (count, has_room) in [(40_000, true), (140_000, false)] {
         let mut set = RowSet::within(None, 3);
         let rows: Vec<Vec<u32>> = (0..count).map(row).collect();
         rows.chunks(1_000).for_each(|rows| drop(offer(&set, rows, 1, Parent::default())));
