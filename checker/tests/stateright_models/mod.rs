@@ -6,6 +6,7 @@ mod left_out_parts;
 mod library;
 mod library_actor_models;
 mod like_stateright;
+mod many_histories;
 mod random_actor_models;
 mod random_left_out_parts;
 mod stateright_defects;
