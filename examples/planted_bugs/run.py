@@ -4,7 +4,7 @@ Needs `quorate` on the PATH or in QUORATE_PROGRAM, and `.ci/install go`.
 Fails unless nine bugs of ten, and every bug of Figure 8, are found within 50,000 requests.
 Bugs with a `group` have their own row in the summary, and do not count for that.
 With --check, fails unless plain `quorate check` finds nine bugs of ten.
-With --marks, fails unless the report marks the step in which the bug first shows, for eight bugs of ten.
+With --marks, fails unless eight bugs of ten first show in a marked step, or in the violating one.
 """
 
 import argparse
