@@ -93,11 +93,13 @@ fn the_seed_alone_decides_what_a_program_sees() {
 }
 
 #[test]
-fn most_reads_that_cannot_block_need_no_stop() {
+fn most_reads_and_writes_that_cannot_block_need_no_stop() {
     let Some(program) = Program::compile("seeds") else { return };
-    let report = program.run("polls", 0);
-    let reads: u64 = report.output.parse().unwrap();
-    assert!(reads > 9000 && report.stops < reads / 4, "{reads} reads, {} stops", report.stops);
+    for case in ["polls", "logs"] {
+        let Report { output, stops, .. } = program.run(case, 0);
+        let calls: u64 = output.parse().unwrap();
+        assert!(calls > 9000 && stops < calls / 4, "{case}: {calls} calls, {stops} stops");
+    }
 }
 
 #[test]
@@ -121,6 +123,10 @@ fn each_fault_has_its_effect() {
     for case in program.natively(None).lines() {
         let report = program.run(case, 0);
         assert_eq!(report.digests, program.run(case, 0).digests, "{case}");
+        if case.contains("slow") {
+            let unfollowed = supervised(&[&program.path, case], |job| job.follows_disks = false);
+            assert_eq!(unfollowed.unwrap().exit_code, 0, "{case}");
+        }
         let is_told = report.remarks.iter().any(|remark| remark.contains("data/a: `mprotect`"));
         assert_eq!(is_told, case.contains("unfollowed_mapping"), "{case}");
     }

@@ -153,7 +153,7 @@ impl ClockPage {
 
     /// Lets the next thread take so many of its process's shortcuts.
     pub fn offer(&self, shortcuts: &[u64], count: u32) {
-        let [_, _, _, left, length, table @ ..] = self.words;
+        let [_, _, _, left, length, _, _, _, _, table @ ..] = self.words;
         left.store(count.into(), Relaxed);
         length.store(shortcuts.len() as i64, Relaxed);
         table.iter().zip(shortcuts).for_each(|(word, calls)| word.store(*calls as i64, Relaxed));
@@ -162,6 +162,16 @@ impl ClockPage {
     /// Returns how many of those that were `offered` it has taken.
     pub fn taken(&self, offered: u32) -> u32 {
         offered - self.words[3].load(Relaxed).clamp(0, offered.into()) as u32
+    }
+
+    /// Returns the descriptors on which shortcuts were taken since the last call.
+    pub fn used_descriptors(&self) -> impl Iterator<Item = i32> + use<> {
+        (0..).step_by(64).zip(&self.words[5..9]).flat_map(|(first, word)| {
+            let bits = word.swap(0, Relaxed);
+            (0..64 - bits.leading_zeros() as i32)
+                .filter(move |bit| bits >> bit & 1 != 0)
+                .map(move |bit| first + bit)
+        })
     }
 
     pub fn is_used_up(&self) -> bool {

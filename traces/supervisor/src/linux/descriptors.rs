@@ -45,6 +45,8 @@ pub(super) struct Descriptor {
     pub steady: OnceCell<Option<String>>,
     /// The node at the other end of a TCP connection, once it is known.
     pub peer: Cell<Option<usize>>,
+    /// The events for which the supervisor's epoll has it.
+    pub watched: Cell<Option<u16>>,
     identity: OnceCell<String>,
     /// With the value of [`FLAG_CHANGES`] at which they were read.
     flags: Cell<(u64, OFlag)>,
@@ -83,6 +85,7 @@ impl Descriptor {
             path,
             steady: OnceCell::new(),
             peer: Cell::new(None),
+            watched: Cell::new(None),
             identity: OnceCell::new(),
             flags: Cell::new((0, OFlag::empty())),
         })

@@ -9,6 +9,7 @@ use nix::unistd::Pid;
 
 use super::calls::Action;
 use super::clocks::{FAR, MICROSECOND, SECOND, Time};
+use super::descriptors::Kind;
 use super::machine::Machine;
 use super::threads::{Next, Progress, Thread};
 use super::timers::Bell;
@@ -202,6 +203,12 @@ impl Machine {
             *calls_left -= 1;
             thread.busy_calls = thread.busy_calls.saturating_add(1);
             self.charge(thread)?;
+        }
+        for number in self.page.used_descriptors() {
+            let used = self.process(thread.pid)?.descriptors.get(&number);
+            if let Some(file) = used.filter(|one| one.kind == Kind::File).map(|one| one.id) {
+                self.note_write(thread, file);
+            }
         }
         Ok(stop)
     }

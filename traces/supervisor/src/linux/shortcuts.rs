@@ -18,7 +18,7 @@ use super::x86_64::{CallSite, PAGE};
 pub(super) const CALLS: [Sysno; 5] =
     [Sysno::read, Sysno::recvfrom, Sysno::sendto, Sysno::write, Sysno::writev];
 
-/// Descriptors with higher numbers have no shortcuts.
+/// Descriptors with higher numbers have no shortcuts. x86_64.s has room for no more.
 const DESCRIPTORS: usize = 256;
 
 impl Machine {
@@ -30,13 +30,18 @@ impl Machine {
         }
         let descriptor = self.descriptor(thread.pid, number)?;
         let is_at_once = call == Sysno::sendto && flags as i32 & libc::MSG_DONTWAIT != 0;
-        let cannot_block = is_at_once || descriptor.flags().contains(OFlag::O_NONBLOCK);
-        let meets_no_fault = || match descriptor.kind {
+        let cannot_block = || is_at_once || descriptor.flags().contains(OFlag::O_NONBLOCK);
+        let needs_no_stop = match descriptor.kind {
             // Only the peer shows whether a fault hits a connection.
-            Kind::Tcp => self.network.peer(&descriptor).is_some(),
-            kind => matches!(kind, Kind::Socket | Kind::Other),
+            Kind::Tcp => cannot_block() && self.network.peer(&descriptor).is_some(),
+            Kind::Socket | Kind::Other => cannot_block(),
+            Kind::File => {
+                matches!(call, Sysno::write | Sysno::writev)
+                    && self.writes_freely(thread, &descriptor)
+            }
+            Kind::Control | Kind::Random | Kind::Udp => false,
         };
-        if !(cannot_block && meets_no_fault()) {
+        if !needs_no_stop {
             return Ok(());
         }
         let shortcuts = &mut self.process(thread.pid)?.shortcuts;

@@ -1,17 +1,22 @@
 //! The files of /proc and /sys that show the load, the processors or real time, with contents that do not.
 
-use std::path::Path;
+use std::fs::File;
+use std::os::unix::fs::FileExt;
 
 use super::clocks::{EPOCH, SECOND, Time};
-use super::procfs;
+use super::descriptors::Descriptor;
 
 /// Bytes of memory that programs see. Runtimes size their heaps by it.
 pub(super) const MEMORY: u64 = 8 << 30;
 
-/// Returns what a program reads in place of the file at `path`, if anything.
-pub(super) fn contents(path: &Path, uptime: Time, random: &mut fastrand::Rng) -> Option<String> {
-    let real = || procfs::text(path);
-    let parts = Vec::from_iter(path.to_str()?.split('/').skip(1));
+/// Returns what a program reads in place of a file, if anything.
+pub(super) fn contents(
+    descriptor: &Descriptor,
+    uptime: Time,
+    random: &mut fastrand::Rng,
+) -> Option<String> {
+    let real = || text(&descriptor.file);
+    let parts = Vec::from_iter(descriptor.path.to_str()?.split('/').skip(1));
     Some(match parts[..] {
         ["sys", "devices", "system", "cpu", "online" | "possible" | "present"] => "0\n".to_owned(),
         ["proc", "cpuinfo"] => {
@@ -49,6 +54,15 @@ pub(super) fn contents(path: &Path, uptime: Time, random: &mut fastrand::Rng) ->
         ["proc", .., "mountinfo"] => "1 1 0:1 / / rw - ext4 /dev/root rw\n".to_owned(),
         _ => return None,
     })
+}
+
+/// Reads a file without moving its position, which the program shares.
+fn text(file: &File) -> String {
+    let (mut bytes, mut block) = (Vec::new(), [0; 4096]);
+    while let Ok(count @ 1..) = file.read_at(&mut block, bytes.len() as u64) {
+        bytes.extend(&block[..count]);
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
 }
 
 /// Replaces values in lines of the form `name: value`.

@@ -88,7 +88,11 @@ impl Waiting {
             let waiters = self.files.entry(number).or_default();
             waiters.push((tid, *events));
             let all = waiters.iter().fold(0, |all, (_, events)| all | *events as u16);
-            let flags = EpollFlags::from_bits_retain(all.into()) | EpollFlags::EPOLLONESHOT;
+            if descriptor.watched.replace(Some(all)) == Some(all) {
+                continue;
+            }
+            // A thread waits only for what is not ready, so no edge can be missed.
+            let flags = EpollFlags::from_bits_retain(all.into()) | EpollFlags::EPOLLET;
             let mut event = EpollEvent::new(flags, number as u64);
             if self.epoll.modify(&descriptor.file, &mut event).is_err() {
                 // A file that epoll refuses never changes its readiness.
@@ -123,6 +127,7 @@ impl Waiting {
     /// Stops watching a descriptor that is being closed, because its file may live on and its number is used again.
     pub fn forget(&self, descriptor: &Descriptor) {
         if self.files.get(&descriptor.file.as_raw_fd()).is_some_and(Vec::is_empty) {
+            descriptor.watched.set(None);
             let _ = self.epoll.delete(&descriptor.file);
         }
     }

@@ -97,7 +97,8 @@ QUORATE_CLOCK_CODE:
 .org .Lquorate_code + 768
 
 # The shortcut of a call, which may change only rcx, r11 and the flags. After the three words of the clock, the page has
-# the calls that are left in this turn, the number of descriptors with shortcuts, and a word of bits for each.
+# the calls that are left in this turn, the number of descriptors with shortcuts, four words with a bit for each that was
+# used, and a word of allowed calls for each.
 # Two addresses follow each copy of this code: that of the original instruction, and that after it.
 .globl QUORATE_SHORTCUT_CODE
 .hidden QUORATE_SHORTCUT_CODE
@@ -114,10 +115,11 @@ QUORATE_SHORTCUT_CODE:
     test r10b, 0x40 # MSG_DONTWAIT
     jz 2f
     mov ecx, {send_at_once}
-2:  bt [r11 + 40 + 8 * rdi], rcx
+2:  bt [r11 + 72 + 8 * rdi], rcx
     jnc 9f
     dec qword ptr [r11 + 24]
     js 9f
+    bts [r11 + 40], rdi
     movabs rcx, {mark}
     or rdi, rcx
     syscall

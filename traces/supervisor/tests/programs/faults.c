@@ -147,6 +147,18 @@ static void store(void) {
 
 CASE(a_disk_is_slow) { with_fault(store, nothing, "{\"slow-disk\":[0,50]}", "{\"slow-disk\":[0,0]}"); }
 
+static void store_with_shortcuts(void) {
+    mkdir("data", 0700);
+    int file = creat("data/file", 0600);
+    for (int i = 0; i < 3; i++) like_go(SYS_write, file, "a", 1);
+    until(150), like_go(SYS_write, file, "a", 1);
+    assert(is_at(200));
+}
+
+CASE(a_slow_disk_closes_shortcuts) {
+    with_fault(store_with_shortcuts, nothing, "{\"slow-disk\":[0,50]}", "{\"slow-disk\":[0,0]}");
+}
+
 static void store_after_mprotect(void) {
     mkdir("data", 0700);
     int file = open("data/a", O_CREAT | O_RDWR, 0600);

@@ -61,6 +61,18 @@ CASE(polls) {
     printf("%d", calls);
 }
 
+// Each write gives its file the present time, also without a stop.
+CASE(logs) {
+    int file = creat("log", 0600), calls = 0;
+    struct stat about;
+    for (int round = 0; round < 10; round++) {
+        rest(1000);
+        for (int i = 0; i < (round % 2 ? 1 : 2000); i++) calls += like_go(SYS_write, file, "a", 1);
+        assert(!fstat(file, &about) && about.st_size == calls && about.st_mtime == time(NULL));
+    }
+    printf("%d", calls);
+}
+
 CASE(orphans_are_collected) {
     int child = fork();
     if (!child) rest(fork() ? 10 : 0), _exit(0);

@@ -18,7 +18,7 @@ use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::disk::{Change, Disk};
 use crate::linux::machine::Machine;
 use crate::linux::network::OUTSIDE;
-use crate::linux::procfs;
+use crate::linux::procfs::{self, FileId};
 use crate::linux::threads::Thread;
 
 const SYNC_TIME: Range<Time> = 100 * MICROSECOND..900 * MICROSECOND;
@@ -87,16 +87,28 @@ impl Machine {
         }
     }
 
+    /// Gives a file the virtual time of a write.
+    pub(in crate::linux) fn note_write(&mut self, thread: &Thread, file: FileId) {
+        if self.modified.len() > MOST_TIMES {
+            self.modified.clear();
+        }
+        self.modified.insert(file, self.clocks(thread).read(Clock::Wall, self.now));
+    }
+
+    /// Whether a write to a file neither waits, nor can be lost.
+    pub(in crate::linux) fn writes_freely(&self, thread: &Thread, file: &Descriptor) -> bool {
+        let node = &self.nodes[thread.node];
+        let waits = node.disk_delay > 0 || file.flags().contains(OFlag::O_DSYNC);
+        !(node.disk.has(&file.path) && (waits || self.follows_disks))
+    }
+
     pub(super) fn write_file(
         &mut self,
         thread: &mut Thread,
         call: Sysno,
         descriptor: &Descriptor,
     ) -> Answer {
-        if self.modified.len() > MOST_TIMES {
-            self.modified.clear();
-        }
-        self.modified.insert(descriptor.id, self.clocks(thread).read(Clock::Wall, self.now));
+        self.note_write(thread, descriptor.id);
         let node = &mut self.nodes[thread.node];
         if !node.disk.has(&descriptor.path) {
             return Ok(Action::Quiet(None));

@@ -98,7 +98,7 @@ impl Machine {
         answer: fn(&mut Machine, &mut Thread, Sysno) -> Answer,
     ) -> Answer {
         let action = answer(self, thread, call)?;
-        if matches!(action, Action::Pass) {
+        if matches!(action, Action::Pass | Action::Quiet(None)) {
             self.open_shortcut(thread, call)?;
         }
         Ok(action)

@@ -10,7 +10,7 @@ use super::action::{Action, Answer};
 use super::buffers::Buffers;
 use crate::job::{Error, Event};
 use crate::linux::clocks::{MILLISECOND, Time};
-use crate::linux::descriptors::{Descriptor, errno};
+use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::machine::{Aim, Machine};
 use crate::linux::network::OUTSIDE;
 use crate::linux::threads::Thread;
@@ -79,7 +79,10 @@ impl Machine {
                 self.network.delays.insert(place(node)?, length(by));
             }
             Order::Disconnect(node) => self.disconnect(place(node)?)?,
-            Order::SlowDisk(node, by) => self.nodes[place(node)?].disk_delay = length(by),
+            Order::SlowDisk(node, by) => {
+                self.close_shortcuts(|one| one.kind == Kind::File);
+                self.nodes[place(node)?].disk_delay = length(by);
+            }
             Order::Stall(node, most) => self.nodes[place(node)?].longest_stall = length(most),
             Order::Clock(node, jump, millionths) => {
                 self.set_clocks(place(node)?, jump.saturating_mul(MILLISECOND), millionths);

@@ -74,7 +74,7 @@ impl Machine {
         let steady = descriptor.steady.get_or_init(|| {
             self.note_input(&descriptor.path);
             let uptime = self.clocks(thread).read(Clock::Monotonic, self.now);
-            steady_files::contents(&descriptor.path, uptime, &mut self.nodes[thread.node].entropy)
+            steady_files::contents(descriptor, uptime, &mut self.nodes[thread.node].entropy)
         });
         let Some(text) = steady else { return Ok(Action::Quiet(None)) };
         let (mut file, own_offset) = (&descriptor.file, offset(thread, call));
