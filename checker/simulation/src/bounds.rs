@@ -16,6 +16,9 @@ const ATTEMPTS: usize = 400;
 /// Highest value that is drawn, unless the default is higher. A run is too short to use up more.
 const GENEROUS: u8 = 24;
 
+/// Number of switches in a focused draw, or fewer.
+const FOCUS: usize = 6;
+
 #[derive(Clone, Copy, PartialEq)]
 enum Role {
     Pinned,
@@ -116,7 +119,7 @@ impl Ranges {
         }
         for allows_wrong in [false, true] {
             self.allows_wrong = allows_wrong;
-            if let Some((fallback, _)) = self.try_draw(&mut Rng::with_seed(0)) {
+            if let Some((fallback, _)) = self.try_draw(&mut Rng::with_seed(0), false) {
                 return Ok(Ranges { fallback, ..self });
             }
         }
@@ -148,7 +151,8 @@ impl Ranges {
         self.protocol.instance(&Request { scope, ..self.request(bounds) }).ok()
     }
 
-    fn try_draw(&self, random: &mut Rng) -> Option<(Bounds, Box<dyn Instance>)> {
+    fn try_draw(&self, random: &mut Rng, is_focused: bool) -> Option<(Bounds, Box<dyn Instance>)> {
+        let mut focus = Vec::new();
         let (mut bounds, mut share, mut wants_rounds) = (self.defaults.clone(), [0.0; 2], false);
         (0..ATTEMPTS).find_map(|attempt| {
             // Keeps sizes and switches for some attempts. Otherwise large clusters and few extensions, with which more
@@ -157,6 +161,9 @@ impl Ranges {
                 share = [[0.2, 0.3, 0.4, 0.5], [0.0, 0.1, 0.2, 0.5]]
                     .map(|shares| shares[random.usize(..4)]);
                 wants_rounds = random.u8(..4) == 0;
+                if is_focused {
+                    focus = self.focus(random);
+                }
             }
             for (index, role) in self.roles.iter().enumerate() {
                 let period = match role {
@@ -165,13 +172,36 @@ impl Ranges {
                     _ => 1,
                 };
                 if attempt % period == 0 {
-                    bounds[index] = self.value(index, share, random);
+                    bounds[index] = match is_focused {
+                        true => self.focused_value(index, &focus, random),
+                        false => self.value(index, share, random),
+                    };
                 }
             }
             self.adjust(&mut bounds, random);
             let instance = self.instance(&bounds)?;
             (wants_rounds || !instance.environment().rounds).then(|| (bounds.clone(), instance))
         })
+    }
+
+    /// Draws the few switches that are on. One with many bounds within it has more to explore, and is more likely.
+    fn focus(&self, random: &mut Rng) -> Vec<usize> {
+        let switches = self.roles.iter().enumerate().filter_map(|(index, role)| match role {
+            Role::Switch => Some(index),
+            Role::Within(switch) => Some(*switch),
+            _ => None,
+        });
+        random.choose_multiple(switches, FOCUS)
+    }
+
+    fn focused_value(&self, index: usize, focus: &[usize], random: &mut Rng) -> u8 {
+        let share = [f32::from(focus.contains(&index)); 2];
+        let mut draw = || self.value(index, share, random);
+        match (self.roles[index], draw()) {
+            (Role::Budget, first) => first.max(draw()).max(draw()),
+            (_, first) if first == self.defaults[index] && self.specs[index].max > 1 => draw(),
+            (_, first) => first,
+        }
     }
 
     /// Draws one value. `share` has the probabilities with which a switch allows further events, and selects a variant.
@@ -243,10 +273,12 @@ impl Family for Ranges {
         &self.hints
     }
 
-    fn draw(&self, random: &mut Rng) -> (Bounds, Box<dyn Member + '_>) {
+    fn draw(&self, random: &mut Rng, is_focused: bool) -> (Bounds, Box<dyn Member + '_>) {
         let fallback = || Some((self.fallback.clone(), self.instance(&self.fallback)?));
-        let (bounds, instance) =
-            self.try_draw(random).or_else(fallback).expect("these bounds were possible before");
+        let (bounds, instance) = self
+            .try_draw(random, is_focused)
+            .or_else(fallback)
+            .expect("these bounds were possible before");
         (bounds, Box::new(instance))
     }
 

@@ -13,7 +13,8 @@ pub(crate) trait Family: Sync {
     fn heals(&self) -> bool {
         true
     }
-    fn draw(&self, random: &mut Rng) -> (Bounds, Box<dyn Member + '_>);
+    /// A draw that `is_focused` has few extensions, and generous bounds for them.
+    fn draw(&self, random: &mut Rng, is_focused: bool) -> (Bounds, Box<dyn Member + '_>);
     /// Returns `None` if the bounds are impossible together, or select a variant that is wrong on purpose.
     fn member(&self, bounds: &[u8]) -> Option<Box<dyn Member + '_>>;
     /// Returns bounds in which the one with this index is nearer to its default, the nearest first.
@@ -50,7 +51,7 @@ impl Family for OneModel<'_> {
         false
     }
 
-    fn draw(&self, _: &mut Rng) -> (Bounds, Box<dyn Member + '_>) {
+    fn draw(&self, _: &mut Rng, _: bool) -> (Bounds, Box<dyn Member + '_>) {
         (Vec::new(), Box::new(self))
     }
 

@@ -157,7 +157,7 @@ impl Simulation {
     /// Draws bounds as for a batch of runs, so that a benchmark can give them to other engines.
     #[doc(hidden)]
     pub fn draw(&self, seed: u64) -> Request {
-        self.ranges.request(&self.ranges.draw(&mut Rng::with_seed(seed)).0)
+        self.ranges.request(&self.ranges.draw(&mut Rng::with_seed(seed), false).0)
     }
 
     /// Takes runs until a violation or a limit. `watch` counts the runs as distinct states, and the steps as generated.

@@ -127,7 +127,7 @@ impl<'a> Search<'a> {
     fn batch(&self, number: u64, last: u64) -> Result<(), SearchError> {
         let slot = rota::slot(number, self.family.hints().is_slow);
         let mut random = self.batches.random(slot.key);
-        let (bounds, member) = self.family.draw(&mut random);
+        let (bounds, member) = self.family.draw(&mut random, slot.is_focused);
         let strategies = match &*self.settings.strategies {
             [] => &slot.strategies,
             chosen => chosen,

@@ -78,6 +78,8 @@ pub enum Strategy {
     Splits,
     /// Each message arrives or is lost before the next timeout, so that quiescence is frequent.
     Losses,
+    /// A leader is cut off, the others hurry to replace it, and clients go to both sides.
+    Takeovers,
 }
 
 impl Strategy {
@@ -92,6 +94,7 @@ impl Strategy {
             Strategy::Reigns => "reigns",
             Strategy::Splits => "splits",
             Strategy::Losses => "losses",
+            Strategy::Takeovers => "takeovers",
         }
     }
 }

@@ -12,7 +12,7 @@ use super::pick;
 use super::rare_states::{RareStates, Shapes};
 use super::reigns;
 use super::scheduler::Scheduler;
-use super::walk::{Step, Walk};
+use super::walk::{GoesOn, Step, Walk};
 use crate::settings::Strategy;
 
 /// Steps of a run for each actor. Most violations come early or not at all, but some protocols need long to get going.
@@ -47,6 +47,18 @@ pub(crate) struct Ended<'m> {
     pub(crate) violated: Option<&'static str>,
 }
 
+type Script = for<'m> fn(&Cast, &mut Walk<'m>, Rng, GoesOn<'_, 'm>);
+
+/// Returns the function of a strategy that draws whole moves instead of single steps, and ends by itself.
+fn script(strategy: Strategy) -> Option<Script> {
+    match strategy {
+        Strategy::Reigns => Some(reigns::run),
+        Strategy::Splits => Some(reigns::split),
+        Strategy::Takeovers => Some(reigns::take_over),
+        _ => None,
+    }
+}
+
 impl<'m> Batch<'m> {
     pub(crate) fn new(model: &'m dyn Steppable, strategies: &'m [Strategy]) -> Batch<'m> {
         let claims = model.claims();
@@ -78,12 +90,7 @@ impl<'m> Batch<'m> {
         is_over: &dyn Fn() -> bool,
     ) -> Ended<'m> {
         let mut strategy = pick(random, self.strategies);
-        // Reigns and splits end by themselves.
-        let lengths = if matches!(strategy, Strategy::Reigns | Strategy::Splits) && !is_cut {
-            &[80][..]
-        } else {
-            &LENGTHS
-        };
+        let lengths = if script(strategy).is_some() && !is_cut { &[80][..] } else { &LENGTHS };
         let length = pick(random, lengths) * self.model.actors().clamp(3, 16);
         let restart = (strategy == Strategy::Restart).then(|| self.rare.restart(random)).flatten();
         if restart.is_none() && strategy == Strategy::Restart {
@@ -119,8 +126,8 @@ impl<'m> Batch<'m> {
         let is_first = self.steps == 0;
         let mut violated = self.evaluate(&walk, |claim| is_first || !claim.is_costly);
         if violated.is_none() && !is_over() {
-            let has_reigns = matches!(strategy, Strategy::Reigns | Strategy::Splits)
-                || strategy == Strategy::Restart && choices.u8(..4) == 0;
+            let has_reigns = strategy == Strategy::Restart && choices.u8(..4) == 0;
+            let script = script(if has_reigns { Strategy::Reigns } else { strategy });
             // Silent steps have a count of their own, so that they neither shorten a run nor make it endless.
             let mut left = [length; 2];
             let mut goes_on = |walk: &mut Walk<'m>, effect: Effect| {
@@ -129,7 +136,8 @@ impl<'m> Batch<'m> {
                     self.count(step, walk);
                 }
                 self.rare.count(walk, (step, effect), &mut shapes, keeps);
-                let is_sampled = random.u8(..self.sample * if has_reigns { 4 } else { 1 }) == 0
+                let is_sampled = random.u8(..self.sample * if script.is_some() { 4 } else { 1 })
+                    == 0
                     || strategy == Strategy::Losses
                         && walk.run.offers().iter().all(|offer| offer.act != Act::Deliver)
                         && random.u8(..4) == 0;
@@ -138,12 +146,9 @@ impl<'m> Batch<'m> {
                     usize::from(!matches!(step.offer.purpose, Purpose::Sync | Purpose::Nap));
                 violated.is_none() && !left.contains(&0) && !is_over()
             };
-            match has_reigns {
-                true if strategy == Strategy::Splits => {
-                    reigns::split(&cast, &mut walk, choices, &mut goes_on)
-                }
-                true => reigns::run(&cast, &mut walk, choices, &mut goes_on),
-                false => Scheduler::new(&cast, strategy, &mut walk, choices).run(
+            match script {
+                Some(script) => script(&cast, &mut walk, choices, &mut goes_on),
+                None => Scheduler::new(&cast, strategy, &mut walk, choices).run(
                     &mut walk,
                     length,
                     &mut goes_on,

@@ -35,6 +35,11 @@ impl Cast {
         }
     }
 
+    /// Whether an offer is known to be a timeout of the algorithm.
+    pub(super) fn is_timer(&self, offer: &Offer) -> bool {
+        offer.purpose == Purpose::Heartbeat || self.is_initial(offer)
+    }
+
     /// Whether an offer is a timeout such as new actors have, which usually begins an election.
     pub(super) fn is_initial(&self, offer: &Offer) -> bool {
         match offer.purpose {

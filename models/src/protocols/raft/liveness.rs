@@ -80,8 +80,10 @@ impl Liveness<Cluster> for Cluster {
         let (_, best) = cluster.running().max_by_key(|(_, state)| freshness(state))?;
         let members = newest(&best.persistent.log)
             .map_or_else(|| server.configuration(best), |(_, members)| members);
+        // A server that was added again stays removed until that change takes effect.
+        let electors = members.electors().common(server.configuration(best).electors());
         let is_removed = |(id, state): (Id, &State)| {
-            !members.electors().contains(Name::of(id)) && server.may_lead(Name::of(id), state)
+            !electors.contains(Name::of(id)) && server.may_lead(Name::of(id), state)
         };
         let disks = || cluster.running().map(|(_, state)| state.persistent.clone()).collect();
         // Pre-vote alone does not stop a removed server whose log is up to date.

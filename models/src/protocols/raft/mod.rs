@@ -93,7 +93,8 @@ mod tests;
 use std::borrow::Cow;
 
 use checker::system::{
-    Course, Environment, Liveness, Pending, Property, Protocol, Step, Together, Witness,
+    Course, Environment, Liveness, Pending, Property, Protocol, Purpose, Standing, Step, Together,
+    Witness,
 };
 
 use self::display::example_explanations;
@@ -259,6 +260,21 @@ impl Protocol for Cluster {
 
     fn command(&self, number: u8) -> Option<Message> {
         Some(self.bounds.request(number))
+    }
+
+    fn standing(&self, state: &State) -> Standing {
+        Standing { leads: Some(state.is_leader()), ..Standing::default() }
+    }
+
+    fn timer_variant(timer: &Timer) -> Option<(&str, Purpose)> {
+        Some(match timer {
+            Timer::Heartbeat => ("Heartbeat", Purpose::Heartbeat),
+            Timer::Retry => ("Retry", Purpose::Heartbeat),
+            Timer::Tick => ("Tick", Purpose::Heartbeat),
+            Timer::Silence => ("Silence", Purpose::Heartbeat),
+            Timer::Cut => ("Cut", Purpose::Own),
+            _ => return None,
+        })
     }
 
     fn timer_bound(&self, timer: &Timer) -> Option<usize> {

@@ -16,6 +16,7 @@ use fastrand::Rng;
 
 use self::habits::Habits;
 pub(super) use self::splits::split;
+pub(super) use self::takeover::take_over;
 use super::cast::Cast;
 use super::pick;
 use super::syncs::Syncs;

@@ -101,7 +101,10 @@ impl Reigns<'_, '_> {
     /// Lets time pass until a wanted timer is due, by firing those that expire earlier.
     fn wait_for(&mut self, is_wanted: impl Fn(&Offer) -> bool) -> Flow {
         for _ in 0..if self.cast.has_clocks { 2 * self.cast.actors } else { 0 } {
-            if self.walk.run.offers().iter().any(&is_wanted) || self.take(is_timer)?.is_none() {
+            let cast = self.cast;
+            if self.walk.run.offers().iter().any(&is_wanted)
+                || self.take(|offer| cast.is_timer(offer))?.is_none()
+            {
                 break;
             }
         }
@@ -195,9 +198,4 @@ fn may_be_own(cast: &Cast, offer: &Offer) -> bool {
     offer.act == Act::Timeout
         && matches!(offer.purpose, Purpose::Own | Purpose::Unknown)
         && !cast.is_initial(offer)
-}
-
-/// Whether an offer is a timeout of the algorithm.
-pub(super) fn is_timer(offer: &Offer) -> bool {
-    matches!(offer.purpose, Purpose::Election | Purpose::Heartbeat)
 }

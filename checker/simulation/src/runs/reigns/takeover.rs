@@ -1,37 +1,42 @@
-//! Aims at leases, where timers have durations: a leader is cut off just after a heartbeat, its timers fire as late as
+//! Aims at leases: a leader is cut off just after a heartbeat, its timers fire as late as
 //! they can, and the others hurry to replace it. Clients then write at one side, and read at the other.
 
 use std::ops::ControlFlow::Continue;
 
 use checker::search::stepping::{Act, Offer};
+use fastrand::Rng;
 
-use super::moves::is_timer;
+use super::habits::CALM;
 use super::{Flow, Reigns, is_within};
+use crate::runs::cast::Cast;
 use crate::runs::pick;
-use crate::runs::walk::LATE;
+use crate::runs::walk::{GoesOn, LATE, Walk};
 
 /// Limit on the timeouts of each actor before somebody leads.
 const MOST_TIMEOUTS: u16 = 24;
+
+pub(in crate::runs) fn take_over<'m>(
+    cast: &Cast,
+    walk: &mut Walk<'m>,
+    random: Rng,
+    goes_on: GoesOn<'_, 'm>,
+) {
+    let _ = Reigns::new(cast, walk, goes_on, random, CALM).takeover();
+}
 
 impl Reigns<'_, '_> {
     pub(super) fn takeover(&mut self) -> Flow {
         self.take(|offer| offer.act == Act::Restart)?;
         self.find_leader()?;
-        if self.happens(30) {
+        let is_unsettled = self.cast.has_own_events && self.happens(60);
+        if !is_unsettled && self.happens(30) {
             self.serve(self.leader)?;
         }
         // A server that hears nothing for a while is ready to stand.
         if self.cast.actors > 2 && self.happens(75) {
             self.group.truncate(self.group.len() / 2 + 1);
         }
-        // A slow clock takes many beats to fall behind by a whole tick.
-        let slow = self.happens(40).then_some(self.leader);
-        let beats = match slow {
-            _ if !self.cast.shows_leaders => pick(&mut self.random, &[0, 0, 1, 3]),
-            Some(_) => self.random.u8(..=14),
-            None => self.random.u8(..=7),
-        };
-        (0..beats).try_for_each(|_| self.beat(slow))?;
+        if is_unsettled { self.unsettle() } else { self.keep_leading() }?;
         self.replace_leader()?;
         if self.happens(75) {
             self.cut_off();
@@ -61,6 +66,17 @@ impl Reigns<'_, '_> {
         Continue(())
     }
 
+    fn keep_leading(&mut self) -> Flow {
+        // A slow clock takes many beats to fall behind by a whole tick.
+        let slow = self.happens(40).then_some(self.leader);
+        let beats = match slow {
+            _ if !self.cast.shows_leaders => pick(&mut self.random, &[0, 0, 1, 3]),
+            Some(_) => self.random.u8(..=14),
+            None => self.random.u8(..=7),
+        };
+        (0..beats).try_for_each(|_| self.beat(slow))
+    }
+
     /// Lets time pass until the leader has sent something, and has got the replies.
     fn beat(&mut self, slow: Option<u16>) -> Flow {
         for _ in 0..MOST_TIMEOUTS {
@@ -74,7 +90,30 @@ impl Reigns<'_, '_> {
         Continue(())
     }
 
+    /// Lets clients renew a lease, and then gives the leader own events that should end it, such as a transfer.
+    fn unsettle(&mut self) -> Flow {
+        self.serve(self.leader)?;
+        for _ in 0..pick(&mut self.random, &[1, 1, 2, 3]) {
+            self.deliver_all()?;
+            if self.happens(30) {
+                self.regroup();
+            }
+            self.own_event(self.leader)?;
+        }
+        if self.random.bool() {
+            return self.deliver_all();
+        }
+        // The others may act on the last event, while the leader hears nothing of that.
+        self.spread(1)?;
+        let others = Vec::from_iter((0..self.cast.actors).filter(|one| *one != self.leader));
+        let heard = std::mem::replace(&mut self.group, others);
+        self.tempt_clients()?;
+        self.group = heard;
+        Continue(())
+    }
+
     fn replace_leader(&mut self) -> Flow {
+        let cast = self.cast;
         let (old, reboot) = (self.leader, pick(&mut self.random, &[0, 0, 50, 100]));
         for member in self.group.split_off(1) {
             if self.happens(reboot) {
@@ -91,14 +130,14 @@ impl Reigns<'_, '_> {
             for _ in 0..4 * self.cast.actors {
                 if is_prompt && round >= waiting && self.tempt_clients()? {
                     return Continue(());
-                } else if self.take(|offer| is_timer(offer) && offer.actor != old)?.is_none() {
+                } else if self.take(|offer| cast.is_timer(offer) && offer.actor != old)?.is_none() {
                     break;
                 }
             }
             if round >= waiting && self.tempt_clients()? || self.leads() == Some(false) {
                 break;
             }
-            self.take(|offer| is_timer(offer) && offer.actor == old)?;
+            self.take(|offer| cast.is_timer(offer) && offer.actor == old)?;
         }
         Continue(())
     }
@@ -131,7 +170,10 @@ impl Reigns<'_, '_> {
     /// Gives an actor two operations, of which one is a read if there are any.
     fn serve(&mut self, actor: u16) -> Flow {
         for _ in 0..2 {
-            self.take(|offer| (offer.act, offer.actor) == (Act::Client, actor))?;
+            // An operation that it refuses must not hold up the next one.
+            if self.take(|offer| (offer.act, offer.actor) == (Act::Client, actor))?.is_none() {
+                self.take(|offer| offer.act == Act::Client)?;
+            }
             self.deliver_all()?;
         }
         Continue(())
@@ -142,7 +184,7 @@ impl Reigns<'_, '_> {
     fn fire_in_turn(&mut self, slow: Option<u16>) -> Flow<Option<u16>> {
         let (key, steps) =
             (|offer: &Offer| (offer.act, offer.actor, offer.variant), &self.walk.steps);
-        let due = self.walk.run.offers().iter().filter(|offer| is_timer(offer)).map(key);
+        let due = self.walk.run.offers().iter().filter(|offer| self.cast.is_timer(offer)).map(key);
         let last = |timer: &_| steps.iter().rposition(|step| key(&step.offer) == *timer);
         let Some(timer) =
             due.min_by_key(|timer| (Some(timer.1) == slow, last(timer), self.random.u8(..)))
