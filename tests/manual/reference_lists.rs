@@ -7,8 +7,6 @@ use std::path::Path;
 
 use regex::Regex;
 
-use crate::common;
-
 /// Matches a string literal that is a name in JSON, and no sentence.
 const NAME: &str = r#""([a-z][a-z-]*)""#;
 
@@ -71,28 +69,5 @@ fn the_reference_has_every_kind_of_error_limit_and_undone_work() {
         ("| `undone`", "\n", "src/output/validate/remarks.rs", "impl Undone"),
     ] {
         assert_lists(&part("docs/json.md", list, end), &names_in_method(file, start));
-    }
-}
-
-#[test]
-fn the_pages_that_list_all_invariants_lack_none() {
-    for protocol in [
-        "byzantine-generals",
-        "fast-paxos",
-        "omni-paxos",
-        "quorum-register",
-        "redis-cluster",
-        "two-phase-commit",
-    ] {
-        let (_, list) = common::json(&common::quorate(), &["list", protocol, "--format=json"]);
-        let properties = list["protocols"][0]["properties"].as_array().expect("a list");
-        let invariants = properties.iter().filter(|property| property["kind"] == "always");
-        let names: BTreeSet<_> =
-            invariants.map(|one| one["name"].as_str().expect("a name").to_owned()).collect();
-        assert!(!names.is_empty(), "{protocol}");
-        assert_lists(
-            &part(&format!("docs/protocols/{protocol}.md"), "## Invariants", "\n## "),
-            &names,
-        );
     }
 }

@@ -78,8 +78,8 @@ fn the_page_of_a_protocol_lists_its_scenarios() {
             "`quorate explore {name} --scenario NAME` leads through one of these runs.\n\n"
         );
         table += "| name | what happens |\n|---|---|\n";
-        for Scenario { name, title, summary, .. } in protocol.teaching_scenarios() {
-            table += &format!("| `{name}` | **{title}.** {summary} |\n");
+        for Scenario { name, title, .. } in protocol.teaching_scenarios() {
+            table += &format!("| `{name}` | {title} |\n");
         }
         assert_file_has(&file, &format!("{before}{BEGIN}\n{table}\n{after}"));
     }
