@@ -3,6 +3,7 @@
 Needs `quorate` on the PATH or in QUORATE_PROGRAM, and `.ci/install go`.
 Fails unless nine bugs of ten, and every bug of Figure 8, are found within 50,000 requests.
 Bugs with a `group` have their own row in the summary, and do not count for that.
+With --defaults, only counts the bugs that most seeds find with default options, which depends on the machine.
 With --check, fails unless plain `quorate check` finds nine bugs of ten.
 With --marks, fails unless eight bugs of ten first show in a marked step, or in the violating one.
 """
@@ -52,6 +53,8 @@ def main() -> bool:
         for case in configurations(cases):
             print(case.library, "-", shlex.join(case.unplanted()), sep="\t")
         return True
+    if options.defaults:
+        return measure_defaults(cases, options.seeds)
     if options.check:
         return measure_check(cases)
     if options.marks:
@@ -68,6 +71,7 @@ def parse_options() -> argparse.Namespace:
     sets.add_argument("--all", action="store_true", help="use the tuning set and the held-out set")
     modes = parser.add_mutually_exclusive_group()
     modes.add_argument("--correct", metavar="TIME", help="simulate each configuration without a bug for this time")
+    modes.add_argument("--defaults", action="store_true", help="run `quorate simulate` without options on each bug")
     modes.add_argument("--check", action="store_true", help="run `quorate check` without options on each bug")
     modes.add_argument("--marks", action="store_true", help="compare the marked steps with where each bug shows")
     modes.add_argument("--commands", action="store_true", help="only build, and print the commands of the adapters")
@@ -121,6 +125,26 @@ def measure_bug(case: Case, seeds: int) -> float:
     cost = "∞" if math.isinf(median) else f"{median:,.0f}"
     print_row(case.library, f"`{case.bug.name}`", case.bug.kind, violated, cost)
     return median
+
+
+def measure_defaults(cases: list[Case], seeds: int) -> bool:
+    print_head("library", "bug", "group", "found in run")
+    found = 0
+    for case in cases:
+        runs = runs_until_decided(case, seeds)
+        print_row(case.library, f"`{case.bug.name}`", case.bug.group, ", ".join(str(run or "-") for run in runs))
+        found += 2 * (len(runs) - runs.count(None)) > seeds
+    print(f"\nfound {found} of {len(cases)}")
+    return True
+
+
+def runs_until_decided(case: Case, seeds: int) -> list[int | None]:
+    """Returns the run of each seed's finding, until most seeds have found the bug, or have missed it."""
+    runs: list[int | None] = []
+    while len(runs) < seeds and 2 * max(runs.count(None), len(runs) - runs.count(None)) <= seeds:
+        finding = report_of(["simulate", f"--seed={len(runs)}"], case.planted()).get("finding")
+        runs.append(finding and finding["run"])
+    return runs
 
 
 def measure_check(cases: list[Case]) -> bool:
