@@ -105,19 +105,15 @@ impl RealCode {
         let print = state.aux.is_healed.then(|| fingerprint(state))?;
         let mut last = lock(&self.last_judged);
         last.take_if(|(known, _)| *known != print);
-        let (_, lack) = last.get_or_insert_with(|| match self.heal(state) {
-            Some((Healing::Stall(stall), Some(explanation))) => {
-                (print, Some((stall.property, explanation)))
-            }
-            Some((Healing::Stall(Stall { property, .. }), None)) => (
-                print,
-                Some((PROMPT_PROGRESS, format!("From here, a fair run violates `{property}`"))),
-            ),
-            _ => (print, None),
-        });
-        lack.clone()
-            .filter(|(violated, _)| *violated == property)
-            .map(|(_, explanation)| explanation)
+        let (_, lack) = last.get_or_insert_with(|| (print, self.lack(state)));
+        lack.clone().and_then(|(violated, why)| (violated == property).then_some(why))
+    }
+
+    /// Returns the invariant that a healed run from this state violates, with the explanation.
+    fn lack(&self, state: &State) -> Option<(&'static str, String)> {
+        let (Healing::Stall(stall), explanation) = self.heal(state)? else { return None };
+        let later = format!("From here, a fair run violates `{}`", stall.property);
+        Some(explanation.map_or((PROMPT_PROGRESS, later), |why| (stall.property, why)))
     }
 
     fn stall(&self, start: &State, run: &HealedRun<'_>, end: End, is_proven: bool) -> Judged {
