@@ -148,6 +148,7 @@ fn bugs_are_found_without_the_scripts_of_their_scopes() {
         "raft commits-unverified",
         "raft snapshot-without-sessions",
         "raft reads-before-own-entry",
+        "raft promise-lost-by-restart reads=3 reading=lease ticks=9",
         "zab serves-too-early",
         "multi-paxos accept-does-not-promise",
         "quorum-register hint-lost",
@@ -221,8 +222,8 @@ fn a_lagging_winner_is_a_known_limit_even_without_the_greatest_name() {
     // S3 waits alone as a prospective leader. The others elect S2 again and again, although S1 is ahead of it. In the
     // second run, S3 begins to wait only after the faults have ended.
     for (words, seed, run) in [
-        ("zab election=votes-by-server", 0, 15_104),
-        ("zab election=votes-by-server ahead=gives-up", 1, 15_968),
+        ("zab election=votes-by-server", 0, 25_088),
+        ("zab election=votes-by-server ahead=gives-up", 1, 26_592),
     ] {
         let outcome =
             simulate(words, 1, |settings| (settings.seed, settings.run) = (seed, Some(run)));

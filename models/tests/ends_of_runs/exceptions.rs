@@ -83,6 +83,19 @@ fn limit_after_removal(effect: raft::Effect, bug: Option<&'static str>) -> Optio
 }
 
 #[test]
+fn a_server_of_raft_counts_as_removed_until_its_return_is_applied() {
+    let effect = raft::Effect::Applied;
+    let bounds = raft::Bounds { changes: 2, rounds: 1, blank: 1, effect, ..Default::default() };
+    let script = [
+        Timeout(0, "Election").with(&[1, 2]),
+        Timeout(0, "Asked(Remove(Name(2").with(&[1]),
+        Timeout(0, "Asked(Add(Name(2").with(&[]),
+    ];
+    let limit = known_limit(system(&raft::Raft, &bounds, None), &script).expect("a known limit");
+    assert!(limit.contains("a removed server"), "{limit}");
+}
+
+#[test]
 fn a_removed_server_of_raft_does_not_excuse_missing_heartbeats() {
     for effect in [raft::Effect::Log, raft::Effect::Applied] {
         let limit = limit_after_removal(effect, None).expect("a known limit");

@@ -128,6 +128,7 @@ impl<'m> Batch<'m> {
         if violated.is_none() && !is_over() {
             let has_reigns = strategy == Strategy::Restart && choices.u8(..4) == 0;
             let script = script(if has_reigns { Strategy::Reigns } else { strategy });
+            let sample = self.sample * if script.is_some() { 4 } else { 1 };
             // Silent steps have a count of their own, so that they neither shorten a run nor make it endless.
             let mut left = [length; 2];
             let mut goes_on = |walk: &mut Walk<'m>, effect: Effect| {
@@ -136,8 +137,7 @@ impl<'m> Batch<'m> {
                     self.count(step, walk);
                 }
                 self.rare.count(walk, (step, effect), &mut shapes, keeps);
-                let is_sampled = random.u8(..self.sample * if script.is_some() { 4 } else { 1 })
-                    == 0
+                let is_sampled = random.u8(..sample) == 0
                     || strategy == Strategy::Losses
                         && walk.run.offers().iter().all(|offer| offer.act != Act::Deliver)
                         && random.u8(..4) == 0;

@@ -35,7 +35,7 @@ impl Cast {
         }
     }
 
-    /// Whether an offer is known to be a timeout of the algorithm.
+    /// Whether an offer is a timeout of the algorithm, as far as that is known.
     pub(super) fn is_timer(&self, offer: &Offer) -> bool {
         offer.purpose == Purpose::Heartbeat || self.is_initial(offer)
     }

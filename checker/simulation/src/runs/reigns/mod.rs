@@ -63,7 +63,7 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
     rivals.truncate(habits.rivals.into());
     let mut reigns = Reigns::new(cast, walk, goes_on, random, habits);
     if cast.has_clocks && reigns.happens(60) {
-        let _ = (0..pick(&mut reigns.random, &[1, 3])).try_for_each(|_| reigns.takeover());
+        let _ = (0..pick(&mut reigns.random, &[1, 3])).try_for_each(|_| reigns.takeover(false));
         return;
     }
     let _ = (0..habits.reigns).try_for_each(|_| {

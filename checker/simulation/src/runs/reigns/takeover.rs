@@ -1,5 +1,5 @@
-//! Aims at leases: a leader is cut off just after a heartbeat, its timers fire as late as
-//! they can, and the others hurry to replace it. Clients then write at one side, and read at the other.
+//! Aims at leases: a leader is cut off just after a heartbeat or an own event, its timers fire as late as they can, and
+//! the others hurry to replace it. Clients then write at one side, and read at the other.
 
 use std::ops::ControlFlow::Continue;
 
@@ -21,14 +21,14 @@ pub(in crate::runs) fn take_over<'m>(
     random: Rng,
     goes_on: GoesOn<'_, 'm>,
 ) {
-    let _ = Reigns::new(cast, walk, goes_on, random, CALM).takeover();
+    let _ = Reigns::new(cast, walk, goes_on, random, CALM).takeover(cast.has_own_events);
 }
 
 impl Reigns<'_, '_> {
-    pub(super) fn takeover(&mut self) -> Flow {
+    pub(super) fn takeover(&mut self, with_own_events: bool) -> Flow {
         self.take(|offer| offer.act == Act::Restart)?;
         self.find_leader()?;
-        let is_unsettled = self.cast.has_own_events && self.happens(60);
+        let is_unsettled = with_own_events && self.happens(60);
         if !is_unsettled && self.happens(30) {
             self.serve(self.leader)?;
         }
