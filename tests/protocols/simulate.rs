@@ -53,7 +53,7 @@ fn the_unsafe_mistakes_of_the_example_are_found() {
     let (code, report) = run("simulate", &format!("--runs 160 -- {SMALL_RAFT}"), Path::new("."));
     assert_eq!(
         (code, &report["verdict"], &report["recovery"]["recovered"]),
-        (0, &json!("no-violation"), &json!(20))
+        (0, &json!("no-violation"), &json!(38))
     );
 }
 
