@@ -237,8 +237,14 @@ fn reports_still_have_every_field_of_released_versions() {
             for field in ["schema", "verdict"] {
                 assert_eq!(then[field], now[field], "{version}: {command}");
             }
-            let lost = lost_fields(then, now, "").into_iter();
-            wrong.extend(lost.map(|field| format!("{version}: {command}: {field}")));
+            let mut lost = lost_fields(then, now, "");
+            // The kinds of steps, and so their fields, depend on the runs of a seed, which differ between versions.
+            for seed in 1..if command.contains(" simulate ") && !lost.is_empty() { 12 } else { 0 } {
+                let other = command.replacen(" simulate ", &format!(" simulate --seed {seed} "), 1);
+                let also = lost_fields(then, &report(&other, directory).1, "");
+                lost.retain(|field| also.contains(field));
+            }
+            wrong.extend(lost.iter().map(|field| format!("{version}: {command}: {field}")));
         };
         let reports = reports(directory);
         assert!(reports.len() > 10, "{version}: {} reports", reports.len());
