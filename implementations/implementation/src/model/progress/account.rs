@@ -108,12 +108,9 @@ pub(super) fn certainty(code: &RealCode, run: &HealedRun<'_>, end: End, is_prove
 
 /// Names the events that repeat, and the states in which the servers are stuck.
 pub(super) fn details<'a>(pass: &[Taken], stuck: impl Iterator<Item = &'a Node>) -> String {
-    let mut kinds = Vec::new();
-    for kind in pass.iter().filter(|step| !is_filler(step)).map(kind) {
-        if !kinds.contains(&kind) && kinds.len() < LONGEST_LOOP {
-            kinds.push(kind);
-        }
-    }
+    let mut seen = BTreeSet::new();
+    let kinds = pass.iter().filter(|step| !is_filler(step)).map(kind);
+    let kinds = Vec::from_iter(kinds.filter(|kind| seen.insert(kind.clone())).take(LONGEST_LOOP));
     let state = |node: &Node| {
         let fields: Vec<_> =
             fields(node).into_iter().map(|(name, value)| format!("{name} {value}")).collect();

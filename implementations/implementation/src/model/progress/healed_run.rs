@@ -276,7 +276,7 @@ impl<'a> HealedRun<'a> {
                     self.take(Event::Timeout { actor: server.into(), timer: timer.clone() })?;
                 let may_tick = match timer {
                     Timer::Wait { .. } => self.code().is_silent(&node),
-                    Timer::Election(_) => node.sent().is_empty(),
+                    Timer::Election(_) => node.sent().is_empty() && !self.sends_in_nap(server)?,
                     Timer::Heartbeat(_) => node.is_silent && node.shown.is_leader != Some(false),
                     _ => false,
                 };
@@ -288,6 +288,13 @@ impl<'a> HealedRun<'a> {
             self.deliver()?;
         }
         Ok(())
+    }
+
+    /// Lets a moment pass after a tick, or a timeout in it would tie with that of a voter that naps before it answers.
+    fn sends_in_nap(&mut self, server: usize) -> Result<bool, End> {
+        let naps = self.is_thorough() && self.timers(server).contains(&Timer::Nap);
+        let nap = Event::Timeout { actor: server.into(), timer: Timer::Nap };
+        Ok(naps && !self.take(nap)?.sent().is_empty())
     }
 
     /// Fires the timers that expire before this one, and returns whether it can fire then. It cannot if it is

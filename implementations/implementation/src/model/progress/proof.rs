@@ -43,9 +43,8 @@ pub(super) fn never_reaches(server: &RealServer, run: &HealedRun<'_>, goal: &str
         combinations = longer.collect();
     }
     // The adapter may fail in a combination that no run has.
-    combinations
-        .iter()
-        .all(|states| servers.judge(states).is_ok_and(|verdicts| verdicts.denies(goal)))
+    let mut judged = combinations.iter().map(|states| servers.judge(states));
+    judged.all(|verdicts| verdicts.is_ok_and(|verdicts| verdicts.denies(goal)))
 }
 
 /// Whether the servers have to survive the crashes of a run. Protocols without a disk survive only those of a minority.
