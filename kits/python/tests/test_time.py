@@ -16,21 +16,27 @@ RAFT = Path(__file__).parent / "servers" / "async_raft.py"
 
 
 def simulate(runs, words):
-    options = [f"--runs={runs}", "--threads=1", "--format=json"]
+    options = [runs, "--threads=1", "--format=json"]
     command = [program(), "simulate", *options, "--", sys.executable, "-B", RAFT, *words.split()]
     environment = os.environ | {"PYTHONPATH": str(Path(quorate.__file__).parents[1])}
     return json.loads(subprocess.run(command, env=environment, stdout=subprocess.PIPE).stdout)
 
 
 def test_naps_and_pings_change_no_verdict_and_at_most_double_the_requests():
-    plain, busy = simulate(16, ""), simulate(16, "naps gossips")
+    plain, busy = simulate("--runs=16", ""), simulate("--runs=16", "naps gossips")
     for report in (plain, busy):
         assert (report["verdict"], report["recovery"]["recovered"]) == ("no-violation", 2)
     assert busy["requests"] <= 2 * plain["requests"]
 
 
-def test_naps_end_between_ticks():
-    assert simulate(8, "naps tick")["verdict"] == "no-violation"
+@pytest.mark.parametrize("words", ["naps tick", "naps gossips tick"])
+def test_naps_end_between_ticks(words):
+    assert simulate("--runs=8", words)["verdict"] == "no-violation"
+
+
+def test_a_voter_that_naps_does_not_tie_with_every_candidate():
+    recovery = simulate("--run=40", "naps tick")["recovery"]
+    assert (recovery["recovered"], recovery["suspected"]) == (1, 0)
 
 
 class Pinging(quorate.AsyncServer):

@@ -37,14 +37,11 @@ impl Syncs {
         let drowsiness = *self.drowsiness.get_or_insert_with(|| pick(random, &[0, 0, 10, 40]));
         let mut cause = Naps::cause(&walk.steps[first - 1].offer, effect.is_silent);
         for _ in 0..MOST_NAPS {
-            let has_answered = walk.run.offers().iter().any(|offer| {
-                (offer.act, offer.from) == (Act::Deliver, actor) && offer.born as usize >= first
-            });
+            let has_answered = has_sent(walk, actor, first);
             if has_answered || !naps.may_follow(cause) || random.u8(..100) < drowsiness {
                 break;
             }
-            let is_nap = |offer: &Offer| (offer.purpose, offer.actor) == (Purpose::Nap, actor);
-            let Some(nap) = take(walk, goes_on, is_nap)? else { break };
+            let Some(nap) = nap(walk, goes_on, actor)? else { break };
             first = walk.steps.len();
             naps.note(cause, !nap.is_silent);
             let nap = self.finish_syncs((actor, nap), cast, walk, random, goes_on)?;
@@ -95,6 +92,23 @@ type Taken = ControlFlow<(), Option<Effect>>;
 
 fn sync<'m>(walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
     take(walk, goes_on, |offer| (offer.purpose, offer.actor) == (Purpose::Sync, actor))
+}
+
+/// Takes a nap, and a second one if a routine message, such as a ping, has ended the first before the actor's sleep.
+fn nap<'m>(walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
+    let is_nap = |offer: &Offer| (offer.purpose, offer.actor) == (Purpose::Nap, actor);
+    match take(walk, goes_on, is_nap)? {
+        Some(nap) if nap.is_silent && has_sent(walk, actor, walk.steps.len()) => {
+            Continue(take(walk, goes_on, is_nap)?.or(Some(nap)))
+        }
+        nap => Continue(nap),
+    }
+}
+
+/// Whether a message is in flight that the actor has sent in the step with this number, or later.
+fn has_sent(walk: &mut Walk<'_>, actor: u16, step: usize) -> bool {
+    let is_own = |offer: &Offer| (offer.act, offer.from) == (Act::Deliver, actor);
+    walk.run.offers().iter().any(|offer| is_own(offer) && offer.born as usize >= step)
 }
 
 /// Takes the first of the wanted offers, if it is possible.
