@@ -189,3 +189,15 @@ fn sqlite_keeps_every_commit_only_if_it_syncs() {
         );
     }
 }
+
+#[test]
+fn the_host_may_read_time_stamps() {
+    let Some(program) = Program::compile("seeds") else { return };
+    let script = r#"cc -shared -fPIC "$0/reads_time_stamps.c" -o preloaded.so &&
+        printf '#!/bin/sh\nLD_PRELOAD="%s" exec "%s" "$@"\n' "$PWD/preloaded.so" "$1" > host && chmod +x host"#;
+    let arguments = ["-c", script, PROGRAMS, env!("CARGO_BIN_EXE_quorate-supervisor")];
+    let built = Command::new("sh").args(arguments).current_dir(&program.folder).status();
+    assert!(built.unwrap().success());
+    let host = program.folder.path().join("host");
+    assert_eq!(supervised(&["echo", "ran"], |job| job.host = host).unwrap().output, "ran\n");
+}

@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicI64;
 
 use nix::errno::Errno;
 use nix::libc;
+use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, sigaction};
 use nix::unistd::Pid;
 
 /// Makes a system call that takes only numbers, and so cannot touch the memory of this process.
@@ -36,10 +37,10 @@ pub(super) fn resume(tid: Pid, signal: i32, is_stepped: bool) -> nix::Result<()>
         .map(drop)
 }
 
-/// Makes each `rdtsc` of this process and its children fault.
-pub(super) fn trap_time_stamps() -> nix::Result<()> {
-    let arguments = [libc::PR_SET_TSC.into(), libc::PR_TSC_SIGSEGV.into(), 0, 0];
-    with_numbers(libc::SYS_prctl, arguments).map(drop)
+/// Sets whether `rdtsc` faults in this thread and its later children.
+pub(super) fn trap_time_stamps(is_trapped: bool) -> nix::Result<()> {
+    let mode = if is_trapped { libc::PR_TSC_SIGSEGV } else { libc::PR_TSC_ENABLE };
+    with_numbers(libc::SYS_prctl, [libc::PR_SET_TSC.into(), mode.into(), 0, 0]).map(drop)
 }
 
 pub(super) const ARCH_SET_CPUID: i64 = 0x1012;
@@ -47,6 +48,18 @@ pub(super) const ARCH_SET_CPUID: i64 = 0x1012;
 /// Sets whether `cpuid` faults in this thread, if the processor can do that.
 pub(super) fn trap_cpuid(is_trapped: bool) {
     let _ = with_numbers(libc::SYS_arch_prctl, [ARCH_SET_CPUID, (!is_trapped).into(), 0, 0]);
+}
+
+/// After the next fault of a thread, it runs the instruction again without traps. A real fault then ends the process.
+pub(super) fn end_traps_at_first_fault() -> nix::Result<()> {
+    extern "C" fn end_traps(_: i32) {
+        trap_cpuid(false);
+        let _ = trap_time_stamps(false);
+    }
+    let once =
+        SigAction::new(SigHandler::Handler(end_traps), SaFlags::SA_RESETHAND, SigSet::empty());
+    // SAFETY: the handler only makes system calls.
+    unsafe { sigaction(Signal::SIGSEGV, &once) }.map(drop)
 }
 
 /// Keeps the descriptors and the ignored signals of the user's shell from the next program.

@@ -96,11 +96,14 @@ impl Registers {
     }
 }
 
-/// Lets `cpuid` fault in this thread as in the supervised ones. The kernel would otherwise change that at each switch.
-pub(super) fn speed_up_switches() {
+/// Lets `cpuid` and `rdtsc` fault in this thread as in the supervised ones. The kernel would otherwise change that at
+/// each switch. This ends if the thread uses one after all, as an allocator that reads the clock does.
+pub(super) fn speed_up_switches() -> nix::Result<()> {
     // The standard library asks only once, for all crates.
     std::hint::black_box(is_x86_feature_detected!("tbm"));
+    raw::end_traps_at_first_fault()?;
     raw::trap_cpuid(true);
+    raw::trap_time_stamps(true)
 }
 
 /// Hides the number of the core, and the instructions whose results no seed decides.
