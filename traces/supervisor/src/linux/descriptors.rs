@@ -6,11 +6,12 @@ use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
 use nix::errno::Errno;
-use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::fcntl::{FcntlArg, OFlag, fcntl, readlinkat};
 use nix::sys::socket::{
     AddressFamily, SockType, SockaddrLike, SockaddrStorage, getsockname, getsockopt, sockopt,
 };
@@ -70,7 +71,7 @@ impl Descriptor {
         } else if [makedev(1, 8), makedev(1, 9)].contains(&metadata.rdev()) {
             Kind::Random
         } else {
-            path = std::fs::read_link(link(&file))?;
+            path = path_of(&file)?;
             match (metadata.is_file() || metadata.is_dir()) && path.is_absolute() {
                 true if path == Path::new(CONTROL) => Kind::Control,
                 true => Kind::File,
@@ -155,6 +156,14 @@ fn kind_of_socket(socket: &File) -> Option<Kind> {
     } else {
         Kind::Udp
     })
+}
+
+fn path_of(file: &File) -> io::Result<PathBuf> {
+    // Finding this directory takes longer than reading a link in it.
+    static LINKS: LazyLock<nix::Result<File>> =
+        LazyLock::new(|| File::open("/proc/self/fd").map_err(errno));
+    let links = LINKS.as_ref().map_err(|error| *error)?;
+    Ok(readlinkat(links, file.as_raw_fd().to_string().as_str())?.into())
 }
 
 /// Returns a path that leads to an open file, whatever has become of its name.

@@ -42,6 +42,7 @@ fn supervise() -> Result<Report, Error> {
     let mut machine = machine::Machine::new(&job)?;
     machine.adopt_first(first_process::start(&job)?)?;
     outside::watch(job.patience);
+    raw::silence_stops()?;
     x86_64::speed_up_switches()?;
     let report = machine.run()?;
     Ok(Report { output: first_process::output(), ..report })

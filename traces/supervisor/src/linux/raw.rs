@@ -62,6 +62,13 @@ pub(super) fn end_traps_at_first_fault() -> nix::Result<()> {
     unsafe { sigaction(Signal::SIGSEGV, &once) }.map(drop)
 }
 
+/// Spares each stop of a thread the `SIGCHLD` that it would prepare for this process.
+pub(super) fn silence_stops() -> nix::Result<()> {
+    let action = SigAction::new(SigHandler::SigDfl, SaFlags::SA_NOCLDSTOP, SigSet::empty());
+    // SAFETY: the default action runs no code of this process.
+    unsafe { sigaction(Signal::SIGCHLD, &action) }.map(drop)
+}
+
 /// Keeps the descriptors and the ignored signals of the user's shell from the next program.
 pub(super) fn disinherit() -> nix::Result<()> {
     for signal in 1..=libc::SIGRTMAX() {
