@@ -17,7 +17,9 @@ use crate::{Error, Plan, Recorded, RecordedCluster, System, Watch, prepare_with,
 /// The argument before the parts of a recipe in JSON.
 pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
 
-const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+/// Virtual time between two reports of progress, and that of a search, which also gets the sizes of the logs.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+const INTERVAL_IN_SEARCH: Duration = Duration::from_millis(250);
 
 #[derive(Serialize, Deserialize)]
 pub(super) enum Message {
@@ -42,10 +44,11 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
             .ok()?;
     supervision::begin();
     let watch = &Arc::new(Watch::default());
+    let interval = if recipe.variation.is_some() { INTERVAL_IN_SEARCH } else { PROGRESS_INTERVAL };
     let recorded = std::thread::scope(|scope| {
         let (_recording, ended) = channel::<()>();
         scope.spawn(move || {
-            while ended.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            while ended.recv_timeout(interval) == Err(RecvTimeoutError::Timeout) {
                 watch.stop.fetch_or(
                     tell(&Message::Progress(watch.snapshot())) == STOP,
                     Ordering::Relaxed,
