@@ -185,9 +185,9 @@ pub(super) fn checksum(path: &str) -> Option<u32> {
         Mutex::new(BTreeMap::new());
     let about = std::fs::metadata(path).ok().filter(std::fs::Metadata::is_file)?;
     let version = (path.to_owned(), about.len(), about.modified().ok()?);
-    // Reading all of this program would take a tenth of a short run. Its first page has the linker's hash of the rest.
-    let is_own = std::env::current_exe().is_ok_and(|own| own == Path::new(path));
-    let size = if is_own { 4096 } else { about.len() };
+    // This program, or a copy, would take a tenth of a short run to read. Its first page has a hash of the rest.
+    let own = std::env::current_exe().and_then(std::fs::metadata);
+    let size = if own.is_ok_and(|own| own.len() == about.len()) { 4096 } else { about.len() };
     *KNOWN.lock().ok()?.entry(version).or_insert_with(|| checksum_of_first(size, path))
 }
 
