@@ -41,7 +41,7 @@ impl Syncs {
             if has_answered || !naps.may_follow(cause) || random.u8(..100) < drowsiness {
                 break;
             }
-            let Some(nap) = nap(walk, goes_on, actor)? else { break };
+            let Some(nap) = nap(cast, walk, goes_on, actor)? else { break };
             first = walk.steps.len();
             naps.note(cause, !nap.is_silent);
             let nap = self.finish_syncs((actor, nap), cast, walk, random, goes_on)?;
@@ -94,11 +94,13 @@ fn sync<'m>(walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
     take(walk, goes_on, |offer| (offer.purpose, offer.actor) == (Purpose::Sync, actor))
 }
 
-/// Takes a nap, and a second one if a routine message, such as a ping, has ended the first before the actor's sleep.
-fn nap<'m>(walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
+/// Takes a nap. With ticks, a ping can be due just after each and end the nap early, so a second nap then follows.
+fn nap<'m>(cast: &Cast, walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
     let is_nap = |offer: &Offer| (offer.purpose, offer.actor) == (Purpose::Nap, actor);
     match take(walk, goes_on, is_nap)? {
-        Some(nap) if nap.is_silent && has_sent(walk, actor, walk.steps.len()) => {
+        Some(nap)
+            if cast.has_clocks && nap.is_silent && has_sent(walk, actor, walk.steps.len()) =>
+        {
             Continue(take(walk, goes_on, is_nap)?.or(Some(nap)))
         }
         nap => Continue(nap),
