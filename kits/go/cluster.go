@@ -3,6 +3,7 @@
 package quorate
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -64,7 +65,7 @@ type cluster struct {
 	coroner  io.Writer // is told when a crashed server runs
 	remark   string    // for the next answer
 	hasLeak  bool
-	folder   func() string
+	folder   string
 }
 
 // A machine is what outlasts the lives of a server.
@@ -79,7 +80,7 @@ type machine struct {
 
 func (c *cluster) newMachine(name string) *machine {
 	folder := func() string {
-		path := filepath.Join(c.folder(), name)
+		path := filepath.Join(c.folder, name)
 		if err := os.RemoveAll(path); err != nil {
 			c.t.Error(err)
 		}
@@ -91,7 +92,9 @@ func (c *cluster) newMachine(name string) *machine {
 func newCluster(t *testing.T, start func(*Node) Server, options Options) *cluster {
 	wire.Register(options.Types...)
 	c := &cluster{t: t, start: start, options: options, machines: map[string]*machine{}, coroner: io.Discard}
-	c.folder = sync.OnceValue(t.TempDir)
+	// The name is drawn here, because within a step, all processes draw the same numbers.
+	c.folder = filepath.Join(os.TempDir(), fmt.Sprintf("quorate-%d-%s", os.Getpid(), rand.Text()))
+	t.Cleanup(func() { _ = os.RemoveAll(c.folder) })
 	return c
 }
 

@@ -130,6 +130,16 @@ func TestDirectoryOutlastsCrashesButNoRun(t *testing.T) {
 	}, few).Passes("no violation")
 }
 
+func TestAStepCanMakeSeveralTemporaryFiles(t *testing.T) {
+	try(t, onCommand(func(s *toy) {
+		for range 2 {
+			if _, err := os.MkdirTemp(s.Directory(), ""); err != nil {
+				panic(err)
+			}
+		}
+	}), few).Passes("no violation")
+}
+
 func TestPanicIsNoNondeterminism(t *testing.T) {
 	result := try(t, onCommand(func(s *toy) { _ = []int{0, 0}[len(s.list)] }), few)
 	result.Fails("`no error` is violated")

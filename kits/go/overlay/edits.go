@@ -28,6 +28,7 @@ var edits = []struct{ file, old, new string }{
 
 	// Global generators, and those that were seeded outside a server, often from the real clock.
 	{"math/rand/v2/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.bubbleRand"},
+	{"os/tempfile.go", "runtime_rand runtime.rand", "runtime_rand runtime.bubbleRand"},
 	{"math/rand/rand.go", "//go:linkname runtime_rand runtime.rand",
 		"//go:linkname isSeeded runtime.isSeeded\nfunc isSeeded() bool\n\n//go:linkname runtime_rand runtime.bubbleRand"},
 	{"math/rand/rng.go", "type rngSource struct {", "@ isOwn bool"},
