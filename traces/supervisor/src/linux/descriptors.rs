@@ -158,7 +158,7 @@ fn kind_of_socket(socket: &File) -> Option<Kind> {
     })
 }
 
-fn path_of(file: &File) -> io::Result<PathBuf> {
+pub(super) fn path_of(file: &File) -> io::Result<PathBuf> {
     // Finding this directory takes longer than reading a link in it.
     static LINKS: LazyLock<nix::Result<File>> =
         LazyLock::new(|| File::open("/proc/self/fd").map_err(errno));

@@ -10,7 +10,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use super::clocks::{SECOND, Time};
-use super::descriptors::link;
+use super::descriptors::{link, path_of};
 use super::procfs::FileId;
 use super::unsynced::{Fate, Unsynced};
 
@@ -176,10 +176,7 @@ impl Disk {
                 _ => [Fate::Kept, Fate::Lost, Fate::Torn, Fate::Torn][random.usize(..4)],
             };
             if let bytes @ 1.. = data.suffer(fate, random)? {
-                losses.push(format!(
-                    "{bytes} bytes of {}",
-                    self.name(&fs::read_link(link(&data.file))?)
-                ));
+                losses.push(format!("{bytes} bytes of {}", self.name(&path_of(&data.file)?)));
             }
         }
         for change in undone.into_iter().rev() {
