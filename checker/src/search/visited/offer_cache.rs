@@ -5,7 +5,7 @@
 use super::{KEY_BITS, Key, Origin};
 
 // Number of key bits that select the entry for a key.
-const PLACE_BITS: u32 = 14;
+const PLACE_BITS: u32 = 12;
 /// Number of bits in an entry for the origin (level and parent of the offered state). These are the lowest
 /// bits of the entry. The others contain the key, without the bits that select the entry. The keys of exact
 /// searches are longer, but fit too, because their high halves are small numbers.
@@ -23,7 +23,7 @@ pub(crate) struct OfferCache {
 }
 
 /// Fewer offers take less time than filling the cache's memory.
-const UNCACHED: u32 = 1 << 11;
+const UNCACHED: u32 = 1 << 9;
 
 impl OfferCache {
     #[cold]
