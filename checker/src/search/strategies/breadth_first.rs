@@ -63,7 +63,7 @@ pub(crate) fn explore<S: Space>(
     if first.chunks.is_empty() {
         return Err(SearchError::NoInitialState);
     }
-    explore_from(&search, workers, (0, first), None)
+    explore_from(search, workers, (0, first), None)
 }
 
 /// Explores a space without properties, and verifies nothing. Then calls `work` with whether all states were explored,
@@ -97,18 +97,19 @@ pub(crate) fn resume<S: Space>(
     watch: &Watch,
 ) -> Result<Findings<S::Action>, SearchError> {
     let search = Search::new(space, Seen::Keys(visited), plan, watch);
-    explore_from(&search, search.workers()?, (depth, current), Some(next))
+    let workers = search.workers()?;
+    explore_from(search, workers, (depth, current), Some(next))
 }
 
 /// Expands a level, given with its depth, and all later ones. `early` has states of the second of these levels
 /// that have already been found.
 fn explore_from<'a, S: Space>(
-    search: &Search<'a, S>,
+    search: Search<'a, S>,
     workers: Vec<Mutex<S::Worker<'a>>>,
     (mut level, Level { chunks, mut shown }): (u32, Level<S::Chunk>),
     mut early: Option<Level<S::Chunk>>,
 ) -> Result<Findings<S::Action>, SearchError> {
-    let Search { space, plan, watch, .. } = *search;
+    let Search { space, plan, watch, .. } = search;
     let mut frontier = Frontier(vec![chunks]);
     while frontier.chunks() > 0 && !plan.finish.is_met(|index| shown[index].is_some()) {
         if plan.first_unjudged_depth == Some(level) {
@@ -136,22 +137,26 @@ fn explore_from<'a, S: Space>(
         false => Vec::new(),
     };
     let exhausted = frontier.chunks() == 0 && watch.stopped().is_none();
-    let is_shown = |property: usize| shown[property].is_some();
-    let exhausted = verify(space, &workers, (plan, watch), exhausted, is_shown)?;
     let worker = &mut workers[0];
     let trails = guarded(|| {
         let mut trail = |key| find_trail(space, worker, &search.visited, key, watch);
         shown.iter().map(|shown| shown.map(&mut trail)).collect()
-    })?;
+    });
+    let explored = search.visited.len();
+    // Frees the states first, because the verification needs memory of its own.
+    drop((search, frontier));
+    let is_shown = |property: usize| shown[property].is_some();
+    let exhausted = verify(space, &workers, (plan, watch), exhausted, is_shown)?;
     Ok(Findings {
-        trails,
+        // An error of the verification comes first, because it can be the cause of this one.
+        trails: trails?,
         distinct: progress.distinct,
         generated: progress.generated,
         depth: level,
         exhausted,
         exact: space.is_exact(),
         renamings: space.renamings(),
-        explored: search.visited.len(),
+        explored,
         coverage,
     })
 }
