@@ -84,6 +84,8 @@ const TAIL: usize = 128;
 const FEWEST: usize = 1 << 9;
 /// Up to this number of lines, a table doubles, so that its rows are moved less often. A larger table grows by a third.
 const MOST_DOUBLED: usize = 1 << 17;
+/// Replaces [`MOST_DOUBLED`] after [`RowSet::for_slow_states`].
+const MOST_DOUBLED_IF_SLOW: usize = 1 << 13;
 /// Number of bytes that a table may take even if the limit on memory is exceeded, so that every search can
 /// begin.
 const LITTLE: usize = 1 << 20;
@@ -145,6 +147,7 @@ pub(crate) struct RowSet {
     table: ShardedLock<Table>,
     pub(super) used: CachePadded<AtomicUsize>,
     room: Room,
+    most_doubled: usize,
 }
 
 /// Read lock on the table. A thread holds it while it prefetches parts of the table, so that no other thread can
@@ -198,6 +201,7 @@ impl RowSet {
             table: ShardedLock::new(table),
             used: CachePadded::default(),
             room: Room::within(most_memory),
+            most_doubled: MOST_DOUBLED,
         }
     }
 
@@ -205,6 +209,12 @@ impl RowSet {
     pub(crate) fn shared_by(self, threads: usize) -> RowSet {
         self.write().threads = threads;
         self
+    }
+
+    /// Makes the set grow in smaller steps, which saves memory. Moving the rows more often does not matter if each state
+    /// takes long to compute.
+    pub(crate) fn for_slow_states(self) -> RowSet {
+        RowSet { most_doubled: MOST_DOUBLED_IF_SLOW, ..self }
     }
 
     fn read(&self) -> ShardedLockReadGuard<'_, Table> {
@@ -337,7 +347,7 @@ impl RowSet {
         if table.buckets != buckets {
             return;
         }
-        let more = if buckets <= MOST_DOUBLED { buckets } else { buckets / 3 };
+        let more = if buckets <= self.most_doubled { buckets } else { buckets / 3 };
         // Leaves half of the reserved address space free, because rows may need more words later.
         if !table.has_addresses(2 * (buckets + more), table.shape) {
             self.room.fill();

@@ -393,8 +393,11 @@ impl Space for Interned<'_> {
         let most_memory = options.limits.memory;
         match self.is_by_rows {
             true => {
-                let rows = RowSet::within(most_memory, self.width());
-                Seen::Rows(rows.shared_by(options.threads))
+                let rows = RowSet::within(most_memory, self.width()).shared_by(options.threads);
+                match self.shape.has_large_histories {
+                    true => Seen::Rows(rows.for_slow_states()),
+                    false => Seen::Rows(rows),
+                }
             }
             false => Seen::Keys(Visited::within(most_memory, self.is_exact())),
         }

@@ -71,6 +71,18 @@ fn the_row_set_agrees_with_a_map_while_its_size_and_its_numbers_grow() {
 }
 
 #[test]
+fn a_set_for_slow_states_keeps_the_same_rows_in_less_memory() {
+    let rows: Vec<Vec<u32>> = (0..80_000).map(|number| vec![number]).collect();
+    let bytes = |set: RowSet| {
+        rows.chunks(500).for_each(|rows| _ = offer(&set, rows, 1, Parent::default()));
+        assert!(rows.iter().all(|row| set.contains(row, place_of(row))));
+        set.load().1
+    };
+    let slow = bytes(RowSet::within(None, 1).for_slow_states());
+    assert!(slow * 4 < bytes(RowSet::within(None, 1)) * 3, "{slow}");
+}
+
+#[test]
 fn the_found_parents_include_the_one_with_the_smallest_hash() {
     let set = RowSet::within(None, 2);
     let above: Vec<Vec<u32>> = (0..5_000).map(|number| vec![number, 1]).collect();
