@@ -149,7 +149,9 @@ def tlc(runner: Runner) -> str:
         factor = rounded(mirror["time_ratio"]["median"]) + "×"
         rows.append([f"`{mirror['name']}`", mirror["runs"][0]["distinct_states"], *times, factor])
     java = runner.text("java --version").splitlines()[0]
-    start = f"TLC {report['tlc_version']} on {java} takes {duration(report['tlc_start_seconds'])} for a single state."
+    # Builds between releases print this in place of their date.
+    version = report["tlc_version"].replace(" of Day Month 20??", "")
+    start = f"TLC {version} on {java} takes {duration(report['tlc_start_seconds'])} for a single state."
     return table("mirror | states | Quorate | TLC | TLC: time", rows) + "\n\n" + start
 
 
