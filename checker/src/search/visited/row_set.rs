@@ -211,8 +211,8 @@ impl RowSet {
         self
     }
 
-    /// Makes the set grow in smaller steps, which saves memory. Moving the rows more often does not matter if each state
-    /// takes long to compute.
+    /// Makes the set grow in smaller steps, which saves memory. The rows then move more often, which adds only a few
+    /// percent if each state takes long to compute.
     pub(crate) fn for_slow_states(self) -> RowSet {
         RowSet { most_doubled: MOST_DOUBLED_IF_SLOW, ..self }
     }
