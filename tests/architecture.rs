@@ -160,10 +160,25 @@ fn dependencies(package: &Value) -> BTreeSet<String> {
 }
 
 /// Returns the names of all dependencies that are not part of this workspace.
-pub fn foreign_dependencies() -> BTreeSet<String> {
+fn foreign_dependencies() -> BTreeSet<String> {
     let crates = crates();
     let all: BTreeSet<_> = crates.values().flatten().cloned().collect();
     all.into_iter().filter(|name| !crates.contains_key(name)).collect()
+}
+
+#[test]
+fn every_dependency_has_its_reason_in_a_manifest() {
+    let mut unexplained = foreign_dependencies();
+    for name in crates().keys() {
+        let manifest = folder_of(name).join("Cargo.toml");
+        let text = std::fs::read_to_string(manifest).expect("a manifest");
+        let lines: Vec<_> = text.lines().collect();
+        for pair in lines.windows(2).filter(|pair| pair[0].starts_with('#')) {
+            unexplained.remove(pair[1].split_once(" = ").unwrap_or_default().0);
+        }
+    }
+    let rule = "a comment above a dependency gives its reason, in one of the manifests";
+    assert_none(rule, &Vec::from_iter(unexplained));
 }
 
 #[test]

@@ -407,16 +407,3 @@ fn fields(value: &serde_json::Value) -> BTreeSet<String> {
         _ => BTreeSet::new(),
     }
 }
-
-#[test]
-fn every_dependency_is_explained_in_the_documents() {
-    let text =
-        std::fs::read_to_string(root().join("docs/internals/dependencies.md")).expect("the page");
-    let rows = text.lines().filter_map(|line| line.strip_prefix("| ")?.split(" |").next());
-    let known: BTreeSet<&str> = rows.flat_map(|names| names.split(", ")).collect();
-    let wrong: Vec<_> = crate::architecture::foreign_dependencies()
-        .into_iter()
-        .filter(|name| !known.contains(&**name))
-        .collect();
-    assert_none("every dependency needs a row in docs/internals/dependencies.md", &wrong);
-}
