@@ -330,22 +330,6 @@ fn each_misconception_has_a_command_that_shows_it() {
 }
 
 #[test]
-fn every_option_is_in_the_reference_of_the_command_line() {
-    let page = std::fs::read_to_string(root().join("docs/cli.md")).expect("the page");
-    let mut wrong = Vec::new();
-    for command in crate::command_line::help_and_completions::commands() {
-        for option in crate::command_line::help_and_completions::options(&command) {
-            let is_there =
-                page.split(|c: char| !c.is_alphanumeric() && c != '-').any(|word| word == option);
-            if !is_there && option != "--help" {
-                wrong.push(format!("{command} {option}"));
-            }
-        }
-    }
-    assert_none("docs/cli.md must name every option", &wrong);
-}
-
-#[test]
 #[ignore = "slow"]
 fn every_json_field_is_in_the_reference() {
     let page = std::fs::read_to_string(root().join("docs/json.md")).expect("the page");

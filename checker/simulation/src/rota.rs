@@ -1,7 +1,8 @@
 //! Says which strategies each batch of runs uses.
 //!
 //! The batches are dealt to *streams* in turn, and each stream has random numbers of its own. A new strategy gets a new
-//! stream, so that the runs of the others stay as they are, and only come later.
+//! stream, so that the runs of the others stay as they are, and only come later. Tune the shares only on the protocols
+//! and bugs that `docs/internals/searching.md` names, so that the others remain a fair test.
 
 use crate::settings::Strategy::{
     self, Losses, Partitions, Priorities, Reigns, Restart, Splits, Swarm, Takeovers, Uniform,
@@ -17,7 +18,8 @@ const OF_MODELS: &[(Shares, u64)] = &[
     (&[(Restart, 1), (Splits, 2), (Takeovers, 4), (Reigns, 3)], 2),
 ];
 
-/// The stream of models whose bounds have few extensions, and let runs go deep into these.
+/// The stream of models whose bounds have few extensions, and let runs go deep into these. Independent draws seldom
+/// suit a deep bug.
 const FOCUSED: u64 = 2;
 
 /// Those for real code, in which a return to a rare state costs as much as the way there.

@@ -1,5 +1,17 @@
 //! Tests the guarantees about revisions and watches: on made-up histories with the shapes of etcd's bugs, and on random
 //! reports against an oracle that compares everything with everything.
+//!
+//! `record` has shown six of these bugs in real servers, but not the others:
+//!
+//! | issue | bug | why not |
+//! |---|---|---|
+//! | 13766, 14685 | a crash skips or repeats a write | only in early releases of 3.5, which our sources of packages lack |
+//! | 14571 | members diverge when authentication is switched on | no client changes users |
+//! | 17247 | an event appears twice | it was never released |
+//! | 17529 | a starved stream loses events | each watcher has its own stream, and reads at once |
+//! | 18667 | members diverge on a transaction that reads a compacted revision | no client reads old revisions |
+//! | 20221 | a watch on a future revision gets old events | it must be open while its member receives a snapshot |
+//! | 20418 | a stale read after a pause | it is rare, and no demonstration aims at it |
 
 use std::cell::Cell;
 use std::collections::BTreeSet;

@@ -2,6 +2,13 @@
 //! another processor appears. In the phase Gather, they agree on the members. In the phase Commit, these
 //! members become one ring. In the phase Recovery, they exchange messages of their old rings, so that members
 //! that stay together deliver the same messages.
+//!
+//! A processor ignores those that it has excluded, and lets no outsider exclude a member of its own ring. Without these
+//! rules, three steps repeat although all links work:
+//!
+//! 1. P1 and P3 form a ring. The outsider P2 repeats its proposal "all but P1".
+//! 2. P3 believes it, and excludes P1, which then excludes P3.
+//! 3. P2 and P3 form a ring, and forget their exclusions. Now P1 is the outsider, with "all but P3".
 
 use std::collections::BTreeMap;
 

@@ -6,7 +6,12 @@
 //! steps of another, so every combination of these local states is reachable. Only the other steps branch. A set-state
 //! whose sets contain those of another can do all that the other can, and subsumes it.
 //!
-//! `docs/internals/unbounded-faults.md` says why the search is exact.
+//! With symmetry, a set-state is renamed so that it has its region's history, and is compared under every renaming that
+//! keeps this history. Renamed local states come from running the renamed transitions, which also verifies
+//! `interchangeable`.
+//!
+//! `docs/internals/unbounded-faults.md` says why the search is exact. The oracles in
+//! `support/testing/src/unbounded_faults.rs` are a plain search that keeps all messages, and bounded searches.
 
 mod closure;
 mod dead_messages;
