@@ -143,7 +143,18 @@ pub(super) fn scopes() -> Vec<Scope<Bounds>> {
         ),
     ];
     scopes.extend(scripted_scopes(&two, &three));
+    scopes.push(one_acceptor());
     scopes
+}
+
+/// Returns the only scope with more proposers than acceptors, which tells their numbers apart.
+fn one_acceptor() -> Scope<Bounds> {
+    Scope {
+        name: "one-acceptor",
+        summary: "two proposers and a single acceptor, which also grants a Prepare with n = minProposal",
+        bounds: Bounds { acceptors: 1, prepare: PrepareRule::GreaterOrEqual, ..Bounds::default() },
+        script: Vec::new(),
+    }
 }
 
 /// Returns the scopes that begin after a script of events, instead of in the initial state.

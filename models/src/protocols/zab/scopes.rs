@@ -200,8 +200,18 @@ pub(super) fn scopes() -> Vec<Scope<Bounds>> {
     ));
     scopes.extend(scopes_with_votes());
     scopes.extend(scopes_with_database());
+    scopes.push(returning_follower());
     scopes.extend(scopes_for_networks());
     scopes
+}
+
+fn returning_follower() -> Scope<Bounds> {
+    Scope {
+        name: "returning",
+        summary: "one epoch, three commands and a lost connection, so that a follower returns with an open proposal",
+        bounds: Bounds { epochs: 1, commands: 3, timeouts: 1, ..Bounds::default() },
+        script: Vec::new(),
+    }
 }
 
 /// Returns the scopes in which servers synchronise as in ZooKeeper.
@@ -228,6 +238,18 @@ fn scopes_with_database() -> Vec<Scope<Bounds>> {
             "sync-epochs",
             "like `sync-conflict` with four epochs and two lost connections, and no command",
             Bounds { epochs: 4, commands: 0, timeouts: 2, logs: Logs::LeaderOnly, ..base.clone() },
+        ),
+        scope(
+            "sync-snapshot",
+            "like `sync` with three epochs and a crash with restart: a follower lacks a part of its leader's snapshot",
+            Bounds {
+                epochs: 3,
+                commands: 2,
+                crashes: 1,
+                restarts: 1,
+                logs: Logs::Committed,
+                ..base.clone()
+            },
         ),
         scope(
             "sync-restart",

@@ -277,6 +277,22 @@ fn changes_with_snapshots(rounds: &Bounds) -> Vec<Scope<Bounds>> {
             script: vec![election(S1, &[S2])],
         },
         Scope {
+            name: "outgoing-snapshot",
+            summary: "begins when S1 leads three servers: one that a joint consensus removes needs a snapshot",
+            bounds: Bounds {
+                servers: 4,
+                members: 3,
+                goal: 2,
+                changes: 1,
+                batch: 1,
+                snapshots: 1,
+                terms: 1,
+                effect: Effect::Applied,
+                ..rounds.clone()
+            },
+            script: vec![election(S1, &[S2])],
+        },
+        Scope {
             name: "applied-snapshots",
             summary: "begins when S1 leads two servers: changes count when they are applied",
             bounds: Bounds {

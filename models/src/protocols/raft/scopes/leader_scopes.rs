@@ -126,6 +126,12 @@ fn elections(calm: &Bounds) -> Vec<Scope<Bounds>> {
             script: vec![election(S1, &[S2, S3]), Client(S1).with(&[])],
         },
         Scope {
+            name: "two-terms-behind",
+            summary: "like `later-term` with a third term, so that S1 can ask for pre-votes in a term that is over",
+            bounds: Bounds { loyalty: 0, terms: 3, crashes: 1, ..rounds.clone() },
+            script: vec![election(S1, &[S2, S3]), Client(S1).with(&[])],
+        },
+        Scope {
             name: "repeated-transfer",
             summary: "begins when S1 leads: operators can always hand over the leadership, even after a transfer has \
                       failed",
