@@ -8,6 +8,7 @@ pub(crate) mod path;
 pub(crate) mod report;
 pub(crate) mod stateright_settings;
 pub(crate) mod subject;
+pub(crate) mod threads;
 pub(crate) mod time_and_memory;
 pub(crate) mod untyped_values;
 pub(crate) mod watch;

@@ -166,7 +166,7 @@ fn explore(
         plan,
         watch,
         workers: &workers,
-        pool: search.pool.as_ref(),
+        threads: &search.threads,
         exchange: &exchange,
         checkpoint: scale.checkpoint.as_deref().or(scale.disk.as_deref()),
         disk: scale.disk.as_deref().or(scale.checkpoint.as_deref()),

@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use rayon::ThreadPool;
 use serde::{Deserialize, Serialize};
 
 use super::block_file::{Block, BlockFile};
@@ -14,6 +13,7 @@ use super::settings::ScaleError;
 use crate::search::common::error::guarded;
 use crate::search::common::finish_condition::Plan;
 use crate::search::common::path::Trail;
+use crate::search::common::threads::Threads;
 use crate::search::common::untyped_values::Part;
 use crate::search::common::watch::Watch;
 use crate::search::spaces::Shown;
@@ -26,7 +26,7 @@ pub(super) struct Context<'a> {
     pub(super) plan: &'a Plan,
     pub(super) watch: &'a Watch,
     pub(super) workers: &'a [Mutex<Worker<'a>>],
-    pub(super) pool: Option<&'a ThreadPool>,
+    pub(super) threads: &'a Threads,
     pub(super) exchange: &'a Exchange<'a>,
     /// Directory for the journal and the rows of states.
     pub(super) checkpoint: Option<&'a Path>,
@@ -106,11 +106,7 @@ impl Context<'_> {
                 guarded(|| work(thread, &mut tasks)).unwrap_or_else(|error| Err(error.into()));
             result.inspect_err(|_| next.store(count, Relaxed))
         };
-        let results = match self.pool {
-            Some(pool) if count > 1 => pool.broadcast(|thread| on_thread(thread.index())),
-            _ => vec![on_thread(0)],
-        };
-        let results = results.into_iter().collect::<Result<_, _>>()?;
+        let results = self.threads.share(count, on_thread).into_iter().collect::<Result<_, _>>()?;
         Halt::unless_stopped(self.watch).map(|()| results)
     }
 

@@ -16,9 +16,7 @@ use super::common::options::{Limits, Options};
 use super::common::path::Trail;
 use super::common::report::Cut;
 use super::common::watch::Watch;
-use super::visited::{
-    Key, Offers, Origin, Packing, PrefetchLock, RowSet, Seen, Visited, preferred,
-};
+use super::visited::{Key, Offers, Origin, Packing, RowSet, Seen, Visited, preferred};
 
 /// State space of a model, as strategies see it.
 pub(super) trait Space: Sync {
@@ -137,7 +135,7 @@ const SHARES: usize = 8;
 /// expanded together, which saves time only if there are several.
 const FEWEST: usize = 16;
 /// Number of states from which a level counts as large, also without a limit on memory.
-const LARGE_LEVEL: usize = 1 << 15;
+const LARGE_LEVEL: usize = 1 << 13;
 
 /// Number of states that are looked up together. If it were lower, the search would wait for memory more
 /// often. If it were higher, parts that the states have in common would no longer be in the processor's
@@ -369,13 +367,6 @@ impl<'a, C: Chunk> Sink<'a, C> {
         Some(rows.widen(row))
     }
 
-    /// Locks the table of rows so that parts of it can be prefetched. Until the result is dropped,
-    /// the table cannot change, and this thread must not use it in any other way.
-    pub(super) fn prefetch_lock(&self) -> Option<PrefetchLock<'a>> {
-        let Some(Seen::Rows(rows)) = self.visited else { return None };
-        Some(rows.prefetch_lock())
-    }
-
     /// Returns the number of steps from an initial state to the offered states.
     pub(super) fn level(&self) -> u32 {
         self.level
@@ -385,7 +376,8 @@ impl<'a, C: Chunk> Sink<'a, C> {
     /// much memory that it can be better to compute its states again. Computing takes longer, so a level of medium
     /// size counts as large only if there is a limit on memory.
     pub(super) fn is_in_large_level(&self) -> bool {
-        let is_large = self.previous >= LARGE_LEVEL || self.limits.memory.is_some();
+        let states = self.previous.max(self.chunks.len() * self.full);
+        let is_large = states >= LARGE_LEVEL || self.limits.memory.is_some();
         self.full == FULL && is_large && self.counts() && !self.minds_the_order()
     }
 

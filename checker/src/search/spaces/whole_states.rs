@@ -3,9 +3,10 @@
 
 use std::mem::{needs_drop, take};
 use std::panic::resume_unwind;
+use std::slice::Iter;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use super::recomputed_states::{Descendant, States, Way};
+use super::recomputed_states::{Ancestor, Branch, Descendant, STEPS, States, Way, check};
 use super::{Sink, Space};
 use crate::search::common::options::Options;
 use crate::search::common::path::Trail;
@@ -50,10 +51,6 @@ fn is_worth_making<S>() -> bool {
     needs_drop::<S>() || size_of::<S>() > 64
 }
 
-/// Number of ancestors that a thread collects before it looks up which of their descendants are new. Only
-/// ancestors with new descendants are then stored.
-const TOGETHER: usize = 64;
-
 impl<'m, M: Subject> WholeStates<'m, M> {
     pub(crate) fn new(model: &'m M, options: &Options) -> Self {
         WholeStates {
@@ -91,7 +88,7 @@ impl<M: Subject> WholeStates<'_, M> {
         let of = self.model.fingerprint(state);
         match &self.exact {
             None => {
-                self.samples.check(state, of);
+                self.samples.check(state, &of);
                 key_of(of.print)
             }
             Some(exact) => exact.key(state, of.print as u64),
@@ -148,11 +145,14 @@ impl<M: Subject> WholeStates<'_, M> {
 
     /// Looks up which of the offered states are new, judges these, and stores how to compute them again.
     fn settle_ways(&self, scratch: &mut Scratch<M::State>, sink: &mut Sink<'_, States<M::State>>) {
-        let Scratch { offered, leads, ways, spent, .. } = scratch;
+        let Scratch { offered, leads, descendants, ancestors, spent, .. } = scratch;
         sink.settle(|sink, new| {
             self.judge(&offered[new.index], new.key, sink);
             match leads[new.index] {
-                Some((ancestor, way)) => ways.push((ancestor, Descendant::new(way, new.key))),
+                Some((ancestor, way)) => {
+                    descendants.push(Descendant { way, check: check(new.key) });
+                    ancestors.push(ancestor);
+                }
                 None => {
                     let full = sink.full;
                     sink.keep().push(new.key, offered[new.index].clone(), full);
@@ -168,23 +168,19 @@ impl<M: Subject> WholeStates<'_, M> {
     fn settle_all(&self, work: &mut Work<'_, M>, sink: &mut Sink<'_, States<M::State>>) {
         let Work { scratch, kept, .. } = work;
         self.settle(scratch, sink);
-        let mut ways = &*scratch.ways;
+        let mut begin = 0;
         for (index, ancestor) in (0..).zip(kept.drain(..)) {
-            let (own, others) = ways.split_at(ways.partition_point(|(of, _)| *of == index));
-            ways = others;
-            let full = sink.full;
-            let mut keep = |ancestor, some: &[(u32, Descendant)]| {
-                let some = some.iter().map(|(_, descendant)| *descendant);
-                sink.keep().push_descendants(ancestor, some, full);
-            };
+            let end = scratch.ancestors.partition_point(|of| *of <= index);
             // Divides many descendants between several chunks, so that no chunk becomes much larger than
             // others. Each of these chunks gets a copy of the ancestor.
-            let mut parts = own.chunks(full);
+            let mut parts = scratch.descendants[begin..end].chunks(sink.full);
+            begin = end;
             let Some(first) = parts.next() else { continue };
-            parts.for_each(|part| keep(ancestor.clone(), part));
-            keep(ancestor, first);
+            parts.for_each(|part| sink.keep().push_descendants(ancestor.clone(), part));
+            sink.keep().push_descendants(ancestor, first);
         }
-        scratch.ways.clear();
+        scratch.descendants.clear();
+        scratch.ancestors.clear();
     }
 
     /// Offers the successors of the state with this key. Returns false if the search is to stop.
@@ -237,68 +233,63 @@ impl<M: Subject> WholeStates<'_, M> {
         !sink.is_over(1)
     }
 
-    /// Offers the successors of all states in `work.made`. Returns false if the search is to stop.
-    fn offer_all(&self, work: &mut Work<'_, M>, sink: &mut Sink<'_, States<M::State>>) -> bool {
+    /// Offers the successors of all states in `work.made`, unless the search is to stop.
+    #[inline(never)]
+    fn offer_all(&self, work: &mut Work<'_, M>, sink: &mut Sink<'_, States<M::State>>) {
         let mut made = take(&mut work.made);
-        let mut goes_on = true;
         // Drops each state immediately, unless it is an ancestor. Its memory is still in the processor's
         // cache, and can be used for the next states.
         for (key, state, lead) in made.drain(..) {
-            goes_on = goes_on && self.offer_successors(work, (key, &state), lead, sink);
+            work.goes_on = work.goes_on && self.offer_successors(work, (key, &state), lead, sink);
             if matches!(lead, Some((_, Way::NO_STEP))) {
                 work.kept.push(state);
             }
         }
         work.made = made;
-        if work.kept.len() >= TOGETHER {
-            self.settle_all(work, sink);
-        }
-        goes_on
     }
 
-    /// Computes states again that were stored as ways from an ancestor (`descendants`), and adds them to
-    /// `work.made`. The first `taken` actions are the same in all these ways, and lead from the ancestor to
-    /// `state`. `lead` is `None` if the successors of the computed states are to be stored whole. Otherwise
-    /// they will be stored as ways, and `lead` has their ancestor, and the way from there to `state`.
+    /// Computes the states again that are `steps` behind `state`, and offers their successors. The ways to them begin
+    /// with `branches` branches, and are next in `tree`. `lead` is `None` if the successors are to be stored whole.
+    /// Otherwise they will be stored as ways, and `lead` has their ancestor, and the way from there to `state`.
     fn make(
         &self,
         work: &mut Work<'_, M>,
         state: &M::State,
-        (descendants, taken): (&[Descendant], usize),
+        (tree, branches, steps): (&mut Iter<'_, Branch>, u16, usize),
         lead: Option<Lead>,
+        sink: &mut Sink<'_, States<M::State>>,
     ) {
         let mut actions = work.possible.pop().unwrap_or_default();
         actions.clear();
         self.model.actions(state, &mut actions);
-        for alike in descendants.chunk_by(|a, b| a.way.step(taken) == b.way.step(taken)) {
-            let way = alike[0].way;
-            let number =
-                way.step(taken).expect("only ways with more than `taken` steps are left").into();
-            let action = actions.get(number as usize).cloned();
+        for _ in 0..branches {
+            let branch = tree.next().expect("a tree has the branches that it announces");
+            let action = actions.get(usize::from(branch.action)).cloned();
             let next = action.and_then(|action| self.model.next_state(state, action));
             let next = next.unwrap_or_else(|| self.end_as_nondeterministic());
-            // If the way to a descendant already has three steps, the most that a way can have, ways to its
-            // successors would be too long. The state after the first action then becomes the ancestor of these
-            // successors.
-            let is_ancestor = taken == 0 && way.is_full();
-            let lead = match is_ancestor {
-                true => work.lead(),
-                false => lead.and_then(|(ancestor, way)| Some((ancestor, way.then(number)?))),
+            // If the way to a descendant is full, ways to its successors would be too long. The state after the
+            // first action then becomes the ancestor of these successors.
+            let lead = match steps {
+                STEPS => work.lead(),
+                _ => lead.and_then(|(of, way)| Some((of, way.then(branch.action.into())?))),
             };
-            if way.step(taken + 1).is_some() {
-                self.make(work, &next, (alike, taken + 1), lead);
-                if is_ancestor {
+            if steps > 1 {
+                self.make(work, &next, (tree, branch.next, steps - 1), lead, sink);
+                if steps == STEPS {
                     work.kept.push(next);
                 }
                 continue;
             }
             let key = key_of(self.model.fingerprint(&next).print);
-            if !alike[0].is(key) {
+            if check(key) != branch.next {
                 self.end_as_nondeterministic();
             }
             work.made.push((key, next, lead));
         }
         work.possible.push(actions);
+        if !work.made.is_empty() {
+            self.offer_all(work, sink);
+        }
     }
 
     /// Ends the search, because an action has led to another state than before.
@@ -369,8 +360,10 @@ pub(crate) struct Scratch<S> {
     /// States that are no longer needed. One is dropped for each new state, because the allocator
     /// quickly reuses memory that is freed in small amounts.
     spent: Vec<S>,
-    /// Ways to new states that are not stored whole, each with the index of the state's ancestor.
-    ways: Vec<(u32, Descendant)>,
+    /// New states that are not stored whole.
+    descendants: Vec<Descendant>,
+    /// For each of `descendants`, the index of its ancestor.
+    ancestors: Vec<u32>,
     /// Number of states that were expanded.
     expanded: u64,
     /// Number of actions that were possible in the expanded states.
@@ -386,6 +379,8 @@ struct Work<'s, M: Subject> {
     scratch: &'s mut Scratch<M::State>,
     /// Whether new states are stored as ways from their ancestors, to be computed again later.
     is_sparse: bool,
+    /// False if the search is to stop.
+    goes_on: bool,
     /// States to expand next, each with its key. If new states are not stored whole, also with the way from
     /// an ancestor.
     made: Vec<(Key, M::State, Option<Lead>)>,
@@ -402,6 +397,7 @@ impl<'s, M: Subject> Work<'s, M> {
         Work {
             scratch,
             is_sparse,
+            goes_on: true,
             made: Vec::new(),
             kept: Vec::new(),
             actions: Vec::new(),
@@ -440,7 +436,8 @@ impl<M: Subject> Space for WholeStates<'_, M> {
             most_offered: usize::MAX,
             leads: Vec::new(),
             spent: Vec::new(),
-            ways: Vec::new(),
+            descendants: Vec::new(),
+            ancestors: Vec::new(),
             expanded: 0,
             successors: 0,
             taken: Vec::new(),
@@ -487,24 +484,21 @@ impl<M: Subject> Space for WholeStates<'_, M> {
         let has_many = scratch.successors >= SUCCESSORS * scratch.expanded;
         let is_sparse = !self.keeps_all && has_many && sink.is_in_large_level();
         let mut work = Work::new(scratch, is_sparse);
-        let States { whole, ancestors, descendants } = chunk;
+        let States { whole, ancestors, branches: tree, .. } = chunk;
         for (place, (key, state)) in (0..).zip(whole) {
             work.made.push((key, state, is_sparse.then_some((place, Way::NO_STEP))));
         }
-        let mut goes_on = self.offer_all(&mut work, sink);
-        let mut rest = &*descendants;
-        for (ancestor, count) in ancestors {
-            let (own, others) = rest.split_at(count as usize);
-            rest = others;
-            if !goes_on {
+        self.offer_all(&mut work, sink);
+        let mut tree = tree.iter();
+        for Ancestor { state, branches, steps } in ancestors {
+            if !work.goes_on {
                 break;
             }
             let lead = work.lead();
-            self.make(&mut work, &ancestor, (own, 0), lead);
-            if !own[0].way.is_full() {
-                work.kept.push(ancestor);
+            self.make(&mut work, &state, (&mut tree, branches, steps), lead, sink);
+            if steps < STEPS {
+                work.kept.push(state);
             }
-            goes_on = self.offer_all(&mut work, sink);
         }
         self.settle_all(&mut work, sink);
         let Work { scratch, tally, .. } = work;

@@ -42,7 +42,7 @@ pub(crate) fn actor_fingerprint<A: Actor, H: Hash>(
         // Compares only the state that a handler has just returned, which no other state of the system shares yet.
         // Counts it as small, because the sample stores a pointer and no copy.
         if Arc::strong_count(memory) == 1 {
-            samples.check(memory, Quick { words: 0, ..part });
+            samples.check(memory, &Quick { words: 0, ..part });
         }
         for timer in state.timers_set[slot].iter() {
             add(&mut sum, &(Kind::Timer, slot, timer));

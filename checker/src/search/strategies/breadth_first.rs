@@ -7,9 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::vec::IntoIter;
 
-use base::sort::SharedSort;
 use crossbeam_utils::CachePadded;
-use rayon::{ThreadPool, ThreadPoolBuilder};
 
 use super::path_to_state::find_trail;
 use super::verify;
@@ -18,6 +16,7 @@ use crate::search::common::findings::Findings;
 use crate::search::common::finish_condition::Plan;
 use crate::search::common::path::Trail;
 use crate::search::common::report::Cut;
+use crate::search::common::threads::Threads;
 use crate::search::common::watch::Watch;
 use crate::search::spaces::{Chunk, Shown, Sink, Space};
 use crate::search::visited::{Key, Seen, Visited, preferred};
@@ -28,9 +27,7 @@ pub(crate) struct Search<'a, S: Space> {
     plan: &'a Plan,
     watch: &'a Watch,
     pub(crate) visited: Seen,
-    /// Thread pool that all levels use. If each level started new threads, the operating system might place them
-    /// on a processor core that is already busy. `None` for a search on one thread.
-    pub(crate) pool: Option<ThreadPool>,
+    pub(crate) threads: Threads,
 }
 
 /// States at one depth that wait for their expansion.
@@ -163,11 +160,7 @@ fn explore_from<'a, S: Space>(
 
 impl<'a, S: Space> Search<'a, S> {
     pub(crate) fn new(space: &'a S, visited: Seen, plan: &'a Plan, watch: &'a Watch) -> Self {
-        // Creates the thread pool. If the operating system provides no more threads, there is no pool, and the
-        // search uses only the current thread.
-        let pool = || ThreadPoolBuilder::new().num_threads(plan.threads).build().ok();
-        let pool = if plan.threads > 1 { pool() } else { None };
-        Search { space, plan, watch, visited, pool }
+        Search { space, plan, watch, visited, threads: Threads::new(plan.threads) }
     }
 
     /// Creates the caches and scratch space of each thread.
@@ -197,7 +190,6 @@ impl<'a, S: Space> Search<'a, S> {
         let wanted = self.plan.wanted_at(level + 1, shown);
         let (states, chunks) = (frontier.states(), frontier.chunks());
         let frontier = Shared::of(frontier, workers.len());
-        let results = Mutex::new(Vec::new());
         // Set when the model panics on one thread, so that all threads stop.
         let failed = AtomicBool::new(false);
         let work = |thread: usize| {
@@ -215,22 +207,13 @@ impl<'a, S: Space> Search<'a, S> {
                 sink.flush();
             });
             failed.fetch_or(outcome.is_err(), Relaxed);
-            lock(&results).push((thread, outcome.map(|()| (sink.chunks, sink.shown))));
+            outcome.map(|()| (sink.chunks, sink.shown))
         };
-        match &self.pool {
-            Some(pool) if chunks > 1 => {
-                pool.broadcast(|context| work(context.index()));
-            }
-            _ => work(0),
-        }
 
         let mut next = Frontier(Vec::new());
-        let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
-        results.sort_cold_by_key(|(thread, _)| *thread);
-        for (thread, result) in results {
+        for result in self.threads.share(chunks, work) {
             let (found, seen) = result?;
             merge(shown, seen);
-            next.0.resize_with(thread, Vec::new);
             next.0.push(found);
         }
         Ok(next)

@@ -26,7 +26,7 @@ const FIRST_EFFORT: usize = 1 << 16;
 const FIRST_FLAT: usize = 1 << 14;
 
 /// Returns the effort of storing a state and of comparing it, for [`FIRST_EFFORT`].
-fn efforts<S>(of: Quick) -> (usize, usize) {
+fn efforts<S>(of: &Quick) -> (usize, usize) {
     const FEWEST_WORDS: usize = 4;
     let words = of.words.max(FEWEST_WORDS);
     let is_flat = !needs_drop::<S>() && size_of::<S>() <= 128;
@@ -76,7 +76,7 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
     /// Compares a state with the stored one that has the same fingerprint, or stores the state if there is
     /// none. Does nothing if the fingerprint does not belong to the sample.
     #[inline(always)]
-    pub(crate) fn check(&self, state: &S, of: Quick) {
+    pub(crate) fn check(&self, state: &S, of: &Quick) {
         if of.is_ambiguous && !self.has_merged() {
             self.has_merged.store(true, Relaxed);
         }
@@ -94,7 +94,7 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
     }
 
     #[cold]
-    fn look_up(&self, state: &S, of: Quick) {
+    fn look_up(&self, state: &S, of: &Quick) {
         let shard = &self.states[(of.print >> 96) as usize % SHARDS];
         let mut states = shard.lock().unwrap_or_else(PoisonError::into_inner);
         let (storing, comparing) = efforts::<S>(of);

@@ -21,7 +21,7 @@ pub(super) struct Slot {
 
 /// Number of slots in a block. A growing table moves its entries block by block: it first takes all entries
 /// out of a block, and then puts each of them into its new slot.
-const BLOCK: usize = 1 << 12;
+const BLOCK: usize = 1 << 9;
 
 pub(super) struct Table {
     pub(super) slots: Vec<Slot>,
@@ -151,12 +151,17 @@ impl Table {
         self.resize(end + buckets - self.buckets);
         self.buckets = buckets;
         let mut waiting = Vec::new();
-        let mut block = Vec::with_capacity(BLOCK);
+        let mut block = vec![Moved::default(); BLOCK.min(end)];
         while end > 0 {
             let begin = end.saturating_sub(BLOCK);
-            block.extend((begin..end).filter_map(|slot| self.take(slot)));
-            for moved in block.drain(..) {
-                match self.bucket(moved.slot.place.load(Relaxed)) >= begin {
+            let mut taken = 0;
+            for slot in begin..end {
+                // Overwrites what a free slot has left here, which is faster than a branch.
+                block[taken] = self.take(slot);
+                taken += usize::from(block[taken].place != 0);
+            }
+            for &moved in &block[..taken] {
+                match self.bucket(moved.place) >= begin {
                     true => self.put(moved),
                     false => waiting.push(moved),
                 }
@@ -166,21 +171,23 @@ impl Table {
         waiting.into_iter().for_each(|moved| self.put(moved));
     }
 
-    /// Empties a slot and returns its entry, or `None` if the slot is free.
-    fn take(&mut self, index: usize) -> Option<Moved> {
-        let slot = std::mem::take(&mut self.slots[index]);
+    /// Empties a slot and returns its content.
+    #[inline]
+    fn take(&mut self, index: usize) -> Moved {
+        let Slot { place, rest_and_origin } = std::mem::take(&mut self.slots[index]);
         let number = self.numbers.get(index).map_or(0, |number| number.load(Relaxed));
-        (!slot.is_free()).then_some(Moved { slot, number })
+        Moved { place: place.into_inner(), rest_and_origin: rest_and_origin.into_inner(), number }
     }
 
-    fn put(&mut self, Moved { slot, number }: Moved) {
-        let bucket = self.bucket(slot.place.load(Relaxed));
+    #[inline]
+    fn put(&mut self, Moved { place, rest_and_origin, number }: Moved) {
+        let bucket = self.bucket(place);
         let free = self.slots[bucket..].iter().position(Slot::is_free);
         let index = free.map_or(self.slots.len(), |distance| bucket + distance);
         if index == self.slots.len() {
             self.resize(index + TAIL);
         }
-        self.slots[index] = slot;
+        self.slots[index] = Slot { place: place.into(), rest_and_origin: rest_and_origin.into() };
         if self.is_exact {
             self.numbers[index] = AtomicU64::new(number);
         }
@@ -188,8 +195,10 @@ impl Table {
 }
 
 /// An entry that moves to another slot. In an exact search, `number` is the high half of its key.
+#[derive(Clone, Copy, Default)]
 struct Moved {
-    slot: Slot,
+    place: u64,
+    rest_and_origin: u64,
     number: u64,
 }
 

@@ -36,7 +36,7 @@ pub(super) use self::candidates::{Candidate, Candidates, tag};
 pub(super) use self::origin::{MOST_LEVELS, Origin};
 pub(super) use self::packed_parent::Parent;
 pub(super) use self::packing::Packing;
-pub(super) use self::row_set::{Offer, Offers, PrefetchLock, RowSet, place, share, sum};
+pub(super) use self::row_set::{Growth, Offer, Offers, RowSet, place, share, sum};
 
 /// Set of the states that a search has visited.
 pub(super) enum Seen {
@@ -189,8 +189,13 @@ impl Visited {
         let Some(deepest) = origins.iter().max() else { return };
         let mut next = 0;
         while next < keys.len() {
-            self.make_room(keys.len() - next);
             let table = self.table.read().unwrap_or_else(PoisonError::into_inner);
+            let buckets = table.buckets;
+            if self.has_to_grow(buckets, keys.len() - next) {
+                drop(table);
+                self.grow(buckets);
+                continue;
+            }
             if !table.layout.fits(*deepest) {
                 drop(table);
                 self.make_levels(*deepest);
@@ -217,16 +222,10 @@ impl Visited {
         }
     }
 
-    /// Grows the table, if memory allows it, until at least one slot in five stays free after `more` new
-    /// states.
-    fn make_room(&self, more: usize) {
-        loop {
-            let buckets = self.table.read().unwrap_or_else(PoisonError::into_inner).buckets;
-            if (self.used.load(Relaxed) + more) * 5 <= buckets * 4 || self.is_full() {
-                break;
-            }
-            self.grow(buckets);
-        }
+    /// Whether less than an eighth of the buckets would stay free after `more` new states, and the table may still
+    /// grow.
+    fn has_to_grow(&self, buckets: usize, more: usize) -> bool {
+        (self.used.load(Relaxed) + more) * 8 > buckets * 7 && !self.is_full()
     }
 
     /// Grows the table. `buckets` is the number of buckets that the caller has seen. If the table

@@ -18,6 +18,7 @@ pub(crate) const MOST_LEVELS: u32 = (1 << MOST_LEVEL_BITS) - 2;
 pub(crate) struct Origin(u64);
 
 impl Origin {
+    #[inline]
     pub(crate) fn of_child(level: u32, parent: Key) -> Origin {
         assert!(
             level <= MOST_LEVELS,
@@ -33,10 +34,12 @@ impl Origin {
 
     /// Returns the origin as a number. The better of two origins of a state has the smaller
     /// number: it has fewer steps, or as many steps and a parent with a smaller key.
+    #[inline]
     pub(crate) fn number(self) -> u64 {
         self.0
     }
 
+    #[inline]
     pub(crate) fn level(self) -> u32 {
         (self.0 >> ORIGIN_BITS) as u32 - 1
     }

@@ -21,9 +21,6 @@ const MOST: usize = 1 << if usize::BITS < 64 { 26 } else { 37 };
 pub(super) const FEWEST: usize = 1 << 19;
 const SHARE: usize = 2;
 
-/// Number of bytes in small pages at the beginning of a table, so that a small table takes no large page.
-const IN_SMALL_PAGES: usize = 2 << 20;
-
 type Shared<'a> = &'a [AtomicU64];
 
 self_cell! {
@@ -42,15 +39,22 @@ fn map(words: usize) -> std::io::Result<MmapMut> {
 pub(super) struct Words(Mapped);
 
 impl Words {
-    /// Reserves the words for a table.
+    /// Reserves the words for a table. Its first `small` bytes are in small pages, because a large page takes its
+    /// whole size as soon as it is touched.
     ///
     /// # Panics
     /// The system does not even have memory for a small table.
-    pub(super) fn reserve() -> Words {
-        Words::at_most(MOST)
+    pub(super) fn reserve(small: usize) -> Words {
+        Words::mapped(MOST, small)
     }
 
+    #[cfg(test)]
     pub(super) fn at_most(most: usize) -> Words {
+        Words::mapped(most, 0)
+    }
+
+    #[cfg_attr(not(target_os = "linux"), expect(unused_variables))]
+    fn mapped(most: usize, small: usize) -> Words {
         let mut words = most;
         while words > FEWEST && map(words).is_err() {
             words /= 2;
@@ -60,9 +64,10 @@ impl Words {
             panic!("there is no memory for the table of visited states: {error}")
         });
         #[cfg(target_os = "linux")]
-        // Asks for large pages, and ignores an error: small pages work too, but are slower.
-        let _ =
-            map.advise_range(memmap2::Advice::HugePage, IN_SMALL_PAGES, map.len() - IN_SMALL_PAGES);
+        if let Some(rest) = map.len().checked_sub(small) {
+            // Asks for large pages, and ignores an error: small pages work too, but are slower.
+            let _ = map.advise_range(memmap2::Advice::HugePage, small, rest);
+        }
         Words(Mapped::new(MutBorrow::new(map), |map| {
             let words: &mut [AtomicU64] = FromBytes::mut_from_bytes(map.borrow_mut())
                 .expect("mapped memory is aligned for words");
@@ -88,9 +93,10 @@ mod tests {
 
     #[test]
     fn reserved_words_are_zero_and_can_be_written() {
-        let words = Words::reserve();
+        let small = 2 << 20;
+        let words = Words::reserve(small);
         assert!(words.len() >= FEWEST / SHARE);
-        for index in [0, IN_SMALL_PAGES / 8, words.len() - 1] {
+        for index in [0, small / 8, words.len() - 1] {
             assert_eq!(words[index].swap(7, Relaxed), 0);
             assert_eq!(words[index].load(Relaxed), 7);
         }

@@ -21,7 +21,6 @@ use std::sync::{Arc, PoisonError};
 
 use crossbeam_utils::CachePadded;
 use crossbeam_utils::sync::{ShardedLock, ShardedLockReadGuard, ShardedLockWriteGuard};
-use prefetch_index::prefetch_index;
 
 use self::insertion::has_rest;
 use super::Room;
@@ -82,13 +81,25 @@ impl Shape {
 /// Number of lines behind the last bucket, for rows that collisions have pushed out of their own bucket.
 const TAIL: usize = 128;
 const FEWEST: usize = 1 << 9;
-/// Up to this number of lines, a table doubles, so that its rows are moved less often. A larger table grows by a third.
-const MOST_DOUBLED: usize = 1 << 17;
-/// Replaces [`MOST_DOUBLED`] after [`RowSet::for_slow_states`].
-const MOST_DOUBLED_IF_SLOW: usize = 1 << 13;
 /// Number of bytes that a table may take even if the limit on memory is exceeded, so that every search can
 /// begin.
 const LITTLE: usize = 1 << 20;
+
+/// How a table weighs time against memory.
+#[derive(Clone, Copy)]
+pub(crate) struct Growth {
+    /// Up to this number of lines, a table doubles, so that its rows are moved less often. A larger table grows by a
+    /// third.
+    most_doubled: usize,
+    /// Number of bytes in small pages at the beginning of the table.
+    in_small_pages: usize,
+}
+
+impl Growth {
+    pub(crate) const FAST: Growth = Growth { most_doubled: 1 << 17, in_small_pages: 2 << 20 };
+    /// Saves memory, and adds only a few percent of time if each state takes long to compute.
+    pub(crate) const SPARING: Growth = Growth { most_doubled: 1 << 13, in_small_pages: 8 << 20 };
+}
 
 /// Returns the place of a row, a hash that determines its bucket. `sum` is the sum of the row's numbers, each
 /// multiplied by the factor of its column.
@@ -150,17 +161,6 @@ pub(crate) struct RowSet {
     most_doubled: usize,
 }
 
-/// Read lock on the table. A thread holds it while it prefetches parts of the table, so that no other thread can
-/// move the rows meanwhile.
-pub(crate) struct PrefetchLock<'a>(ShardedLockReadGuard<'a, Table>);
-
-impl PrefetchLock<'_> {
-    #[inline]
-    pub(crate) fn prefetch(&self, place: u64) {
-        self.0.prefetch(place);
-    }
-}
-
 struct Table {
     words: Words,
     shape: Shape,
@@ -178,8 +178,9 @@ struct Table {
 
 impl RowSet {
     /// Creates a set that grows only while the process uses at most `most_memory` bytes of resident memory.
-    pub(crate) fn within(most_memory: Option<u64>, width: usize) -> RowSet {
-        RowSet::of(Words::reserve(), most_memory, width)
+    pub(crate) fn within(most_memory: Option<u64>, width: usize, growth: Growth) -> RowSet {
+        let Growth { most_doubled, in_small_pages } = growth;
+        RowSet { most_doubled, ..RowSet::of(Words::reserve(in_small_pages), most_memory, width) }
     }
 
     fn of(words: Words, most_memory: Option<u64>, width: usize) -> RowSet {
@@ -201,7 +202,7 @@ impl RowSet {
             table: ShardedLock::new(table),
             used: CachePadded::default(),
             room: Room::within(most_memory),
-            most_doubled: MOST_DOUBLED,
+            most_doubled: Growth::FAST.most_doubled,
         }
     }
 
@@ -209,12 +210,6 @@ impl RowSet {
     pub(crate) fn shared_by(self, threads: usize) -> RowSet {
         self.write().threads = threads;
         self
-    }
-
-    /// Makes the set grow in smaller steps, which saves memory. The rows then move more often, which adds only a few
-    /// percent if each state takes long to compute.
-    pub(crate) fn for_slow_states(self) -> RowSet {
-        RowSet { most_doubled: MOST_DOUBLED_IF_SLOW, ..self }
     }
 
     fn read(&self) -> ShardedLockReadGuard<'_, Table> {
@@ -236,10 +231,6 @@ impl RowSet {
         let table = self.read();
         let share = self.used.load(Relaxed) as f64 / (table.buckets * table.shape.rows) as f64;
         (share, (table.lines * table.shape.line_bytes()) as u64)
-    }
-
-    pub(crate) fn prefetch_lock(&self) -> PrefetchLock<'_> {
-        PrefetchLock(self.read())
     }
 
     /// Returns the current layout of rows. `known` is the layout that the caller has used so far. If `known`
@@ -438,11 +429,6 @@ impl Table {
     fn has_addresses(&self, buckets: usize, shape: Shape) -> bool {
         let tail = self.lines - self.buckets + TAIL;
         (buckets + tail) * shape.line <= self.words.len()
-    }
-
-    #[inline]
-    fn prefetch(&self, place: u64) {
-        prefetch_index(&*self.words, self.bucket(place) * self.shape.line);
     }
 
     /// Returns the words of a row, given its line and its index in the line.

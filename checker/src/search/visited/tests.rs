@@ -134,7 +134,7 @@ fn the_visited_table_agrees_with_a_map_for_batches_of_any_size() {
         assert!(plain.iter().all(|(key, way)| known(key) == Some(kept(way))));
         assert_eq!(visited.used.load(Relaxed), plain.len());
         let share = visited.load().0;
-        assert!(share > 0.5 && share <= 0.8, "{share}");
+        assert!(share > 0.5 && share <= 0.875, "{share}");
     }
 }
 

@@ -71,7 +71,9 @@ use crate::search::common::options::{Engine, Options};
 use crate::search::common::path::Trail;
 use crate::search::common::untyped_values::{Opaque, Part};
 use crate::search::visited;
-use crate::search::visited::{Key, Offer, Offers, RowSet, Seen, Visited, key_of, place, sum};
+use crate::search::visited::{
+    Growth, Key, Offer, Offers, RowSet, Seen, Visited, key_of, place, sum,
+};
 
 pub(crate) use self::export::definitions::{Definitions, Exported, Translation};
 pub(crate) use self::export::event_counts::EventCounts;
@@ -393,11 +395,11 @@ impl Space for Interned<'_> {
         let most_memory = options.limits.memory;
         match self.is_by_rows {
             true => {
-                let rows = RowSet::within(most_memory, self.width()).shared_by(options.threads);
-                match self.shape.has_large_histories {
-                    true => Seen::Rows(rows.for_slow_states()),
-                    false => Seen::Rows(rows),
-                }
+                let growth =
+                    if self.shape.has_large_histories { Growth::SPARING } else { Growth::FAST };
+                Seen::Rows(
+                    RowSet::within(most_memory, self.width(), growth).shared_by(options.threads),
+                )
             }
             false => Seen::Keys(Visited::within(most_memory, self.is_exact())),
         }

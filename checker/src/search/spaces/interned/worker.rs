@@ -550,6 +550,7 @@ impl<'s> Worker<'s> {
 
     /// Returns a node (an actor's local state and inbox) without the obsolete messages of one sender, given
     /// the sender's local state.
+    #[inline]
     pub(super) fn settled(
         &mut self,
         slot: usize,

@@ -10,7 +10,7 @@ pub(super) const FEWEST: usize = 1 << 4;
 pub(super) struct Words(Box<[AtomicU64]>);
 
 impl Words {
-    pub(super) fn reserve() -> Words {
+    pub(super) fn reserve(_: usize) -> Words {
         Words::at_most(FEWEST)
     }
 

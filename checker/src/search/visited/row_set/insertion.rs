@@ -2,9 +2,14 @@
 
 use std::sync::atomic::Ordering::{AcqRel, Acquire, Relaxed, Release};
 
+use prefetch_index::prefetch_index;
+
 use super::super::Inserted;
-use super::{Offers, Shape, Table, shift, way_in};
+use super::{Offer, Offers, Shape, Table, shift, way_in};
 use crate::search::sync::{AtomicU64, spin_loop};
+
+/// Number of offers by which prefetching runs ahead of the insertion.
+const AHEAD: usize = 24;
 
 impl Table {
     /// Inserts all offers from the index `next` on. Their rows must be packed in the table's layout. Returns
@@ -32,7 +37,11 @@ impl Table {
         let ways: Vec<u32> = ways.collect();
         let lines = &self.words[..self.lines * shape.line];
         let rows = offers.words.chunks_exact(shape.words);
+        // Prefetches close together, so that the processor looks up the addresses of several pages at once.
+        let prefetch = |offer: &Offer| prefetch_index(lines, self.bucket(offer.place) * shape.line);
+        offers.states[next..].iter().take(AHEAD).for_each(prefetch);
         for (index, (row, offer)) in rows.zip(offers.states).enumerate().skip(next) {
+            offers.states.get(index + AHEAD).into_iter().for_each(prefetch);
             let way = ways[usize::from(offer.from)];
             match self.insert(shape, &lines[self.bucket(offer.place) * shape.line..], row, way) {
                 Inserted::New => new.push(index as u32),

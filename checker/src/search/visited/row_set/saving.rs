@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use prefetch_index::prefetch_index;
+
 use super::super::packed_parent::Ways;
 use super::super::packing::Packing;
 use super::{Offer, Offers, RowSet, place, sum};
@@ -12,7 +14,9 @@ impl RowSet {
     pub(crate) fn ways_to(&self, rows: &[u32], width: usize) -> Vec<u32> {
         let table = self.read();
         let places = rows.chunks_exact(width).map(|row| place(sum(row.iter().copied())));
-        let places: Vec<u64> = places.inspect(|place| table.prefetch(*place)).collect();
+        let prefetch =
+            |place: &u64| prefetch_index(&*table.words, table.bucket(*place) * table.shape.line);
+        let places: Vec<u64> = places.inspect(prefetch).collect();
         let mut words = vec![0; table.packing.words];
         let way = |(row, place)| {
             table.packing.pack(row, &mut words);
@@ -37,19 +41,17 @@ impl RowSet {
         }
         let mut packed = vec![0; ways.len() * packing.words];
         let (mut words, mut states, mut parents) = (Vec::new(), Vec::new(), Vec::new());
-        let (division, lock) = (Ways::of_level(level), self.prefetch_lock());
+        let division = Ways::of_level(level);
         let all = rows.chunks_exact(width).zip(packed.chunks_exact_mut(packing.words));
         for ((row, packed), way) in all.zip(ways) {
             packing.pack(row, packed);
             let place = place(sum(row.iter().copied()));
-            lock.prefetch(place);
             for parent in division.parents(*way) {
                 states.push(Offer { place, from: parents.len() as u16, acting: 0 });
                 parents.push(parent);
                 words.extend_from_slice(packed);
             }
         }
-        drop(lock);
         let offers =
             Offers { level, packing: &packing, words: &words, states: &states, parents: &parents };
         self.insert(&offers, &mut Vec::new());

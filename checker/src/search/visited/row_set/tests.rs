@@ -51,7 +51,7 @@ fn random_row(random: &mut Rng, width: usize, round: u32) -> Vec<u32> {
 fn the_row_set_agrees_with_a_map_while_its_size_and_its_numbers_grow() {
     for width in [1, 4, 9, 64] {
         let mut random = Rng::with_seed(width as u64);
-        let (set, mut plain) = (RowSet::within(None, width), BTreeMap::new());
+        let (set, mut plain) = (RowSet::within(None, width, Growth::FAST), BTreeMap::new());
         for round in 0..60 {
             let rows: Vec<Vec<u32>> =
                 (0..300).map(|_| random_row(&mut random, width, round / 2)).collect();
@@ -78,13 +78,13 @@ fn a_set_for_slow_states_keeps_the_same_rows_in_less_memory() {
         assert!(rows.iter().all(|row| set.contains(row, place_of(row))));
         set.load().1
     };
-    let slow = bytes(RowSet::within(None, 1).for_slow_states());
-    assert!(slow * 4 < bytes(RowSet::within(None, 1)) * 3, "{slow}");
+    let slow = bytes(RowSet::within(None, 1, Growth::SPARING));
+    assert!(slow * 4 < bytes(RowSet::within(None, 1, Growth::FAST)) * 3, "{slow}");
 }
 
 #[test]
 fn the_found_parents_include_the_one_with_the_smallest_hash() {
-    let set = RowSet::within(None, 2);
+    let set = RowSet::within(None, 2, Growth::FAST);
     let above: Vec<Vec<u32>> = (0..5_000).map(|number| vec![number, 1]).collect();
     offer(&set, &above, 6, Parent::default());
     let parent = |number: usize| {
@@ -112,7 +112,7 @@ fn the_found_parents_include_the_one_with_the_smallest_hash() {
 #[test]
 fn each_row_is_new_to_one_thread_only() {
     for width in [2, 11] {
-        let set = RowSet::within(None, width);
+        let set = RowSet::within(None, width, Growth::FAST);
         let found: usize = std::thread::scope(|scope| {
             let work = |seed: u64| {
                 let (set, mut random) = (&set, Rng::with_seed(seed));
@@ -137,7 +137,7 @@ fn each_row_is_new_to_one_thread_only() {
 #[test]
 fn no_row_is_lost_when_several_threads_move_the_rows() {
     for width in [2, 12] {
-        let set = RowSet::within(None, width).shared_by(3);
+        let set = RowSet::within(None, width, Growth::FAST).shared_by(3);
         // The last batches have larger numbers, so the table has to pack all rows again.
         let other = |number: u32| if number < 190_000 { number % 7 } else { u32::MAX - number };
         let row = |number: u32| {
@@ -156,7 +156,7 @@ fn no_row_is_lost_when_several_threads_move_the_rows() {
 
 #[test]
 fn the_row_set_is_full_at_its_memory_limit_but_accepts_the_batch() {
-    let set = RowSet::within(Some(1), 2);
+    let set = RowSet::within(Some(1), 2, Growth::FAST);
     let rows: Vec<Vec<u32>> = (0..3_000).map(|number| vec![number, number]).collect();
     assert_eq!(
         offer(&set, &rows, 0, Parent::default()).len(),
@@ -184,7 +184,7 @@ fn rows_widen_at_the_memory_limit_only_if_the_table_has_room() {
     let row = |number: u32| vec![number, 1, 1];
     let wide = [vec![1, u32::MAX, u32::MAX]];
     for (count, has_room) in [(40_000, true), (140_000, false)] {
-        let mut set = RowSet::within(None, 3);
+        let mut set = RowSet::within(None, 3, Growth::FAST);
         let rows: Vec<Vec<u32>> = (0..count).map(row).collect();
         rows.chunks(1_000).for_each(|rows| drop(offer(&set, rows, 1, Parent::default())));
         let bytes = set.load().1;

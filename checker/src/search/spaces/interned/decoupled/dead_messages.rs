@@ -28,7 +28,7 @@ pub(super) fn wrongly_dropped(shared: &Shared<'_>, waves: &Waves<'_>) -> FxHashS
         }
     }
     let (next, wrong) = (AtomicUsize::new(0), boxcar::Vec::new());
-    waves.on_all_threads(&|_| {
+    waves.threads.on_all(&|_| {
         while let Some((message, locals)) = claims.get(next.fetch_add(1, Relaxed)) {
             // A handler may panic at a message that it can never get in that state.
             if guarded(|| graph.stays_dead(*message, locals.clone())) != Ok(true) {

@@ -4,7 +4,6 @@
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
-use rayon::{ThreadPool, ThreadPoolBuilder};
 use rustc_hash::FxHashMap;
 
 use super::region::{Arrivals, Explorer, Origin, Region, Visit};
@@ -13,13 +12,14 @@ use super::shared::Shared;
 use crate::fingerprint::Fingerprint;
 use crate::search::common::finish_condition::Plan;
 use crate::search::common::report::Cut;
+use crate::search::common::threads::Threads;
 use crate::search::spaces::interned::machines::actor_system_interface::Number;
 use crate::search::spaces::interned::property_bitsets::Set;
 
 pub(super) struct Waves<'s> {
     shared: &'s Shared<'s>,
     plan: &'s Plan,
-    pool: Option<ThreadPool>,
+    pub(super) threads: Threads,
     explorers: Vec<Mutex<Explorer<'s>>>,
     regions: Vec<Mutex<Region<'s>>>,
     /// Indices of the regions, by the key of their history and their counters.
@@ -36,15 +36,12 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl<'s> Waves<'s> {
     pub(super) fn new(shared: &'s Shared<'s>, plan: &'s Plan) -> Self {
-        let pool = (plan.threads > 1)
-            .then(|| ThreadPoolBuilder::new().num_threads(plan.threads).build().ok())
-            .flatten();
-        let threads = pool.as_ref().map_or(1, ThreadPool::current_num_threads);
+        let threads = Threads::new(plan.threads);
         let mut waves = Waves {
             shared,
             plan,
-            pool,
-            explorers: (0..threads).map(|_| Mutex::new(Explorer::new(shared))).collect(),
+            explorers: (0..threads.count()).map(|_| Mutex::new(Explorer::new(shared))).collect(),
+            threads,
             regions: Vec::new(),
             indices: FxHashMap::default(),
             waiting: Vec::new(),
@@ -106,14 +103,6 @@ impl<'s> Waves<'s> {
         lock(&self.regions[self.indices[&(arrivals.key, arrivals.centre.counters)] as usize]).centre
     }
 
-    /// Calls `work` on each thread, with the thread's index.
-    pub(super) fn on_all_threads(&self, work: &(dyn Fn(usize) + Sync)) {
-        match &self.pool {
-            Some(pool) => drop(pool.broadcast(|thread| work(thread.index()))),
-            None => work(0),
-        }
-    }
-
     /// Takes the waiting regions, those with most arrivals first, so that the threads end together.
     fn next_wave(&mut self) -> Vec<u32> {
         let size = |index: &u32| {
@@ -134,7 +123,7 @@ impl<'s> Waves<'s> {
         let visits: Vec<_> = wave.iter().map(|_| OnceLock::new()).collect();
         let (next, end) = (AtomicUsize::new(0), AtomicUsize::new(wave.len()));
         let watch = self.shared.watch;
-        self.on_all_threads(&|thread| {
+        self.threads.on_all(&|thread| {
             let mut explorer = lock(&self.explorers[thread]);
             loop {
                 let place = next.fetch_add(1, Relaxed);

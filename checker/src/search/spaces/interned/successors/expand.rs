@@ -17,7 +17,7 @@ use crate::search::spaces::interned::tables::local_state_and_inbox::{
 };
 use crate::search::spaces::interned::worker::{Kind, Move, Parent, SEVERAL, Seen, UNSEEN, Worker};
 use crate::search::spaces::{Chunk as _, Sink};
-use crate::search::visited::{self, Key, Offer, Offers, Packing, PrefetchLock, place, share, sum};
+use crate::search::visited::{self, Key, Offer, Offers, Packing, place, share, sum};
 
 /// Number of states that are expanded together, so that their memory accesses overlap.
 pub(crate) const TOGETHER: usize = 64;
@@ -101,11 +101,6 @@ impl Worker<'_> {
     /// adds these to the frontier. The states being expanded are those of `rows` from index `first` on.
     fn take_moves(&mut self, rows: &Rows, first: usize, sink: &mut Sink<'_, Rows>) {
         let mut packing = sink.packing(self.packing.take());
-        // Locks the visited table for reading, so that parts of it can be prefetched. This is not possible in a model
-        // with a boundary: there, this thread also looks up rows in the table, which needs the same lock again and
-        // could block forever.
-        let prefetch_lock = if self.space.shape.has_boundary { None } else { sink.prefetch_lock() };
-        let mut prefetch_lock = prefetch_lock.filter(|_| packing.is_some());
         let mut entered = None;
         for index in 0..self.moves.len() {
             let step = self.moves[index];
@@ -121,13 +116,12 @@ impl Worker<'_> {
             }
             if self.build(step) {
                 match &mut packing {
-                    Some(packing) => self.offer_row(step, packing, &mut prefetch_lock, sink),
+                    Some(packing) => self.offer_row(step, packing, sink),
                     None => self.offer_key(step, sink),
                 }
             }
             self.take_back();
         }
-        drop(prefetch_lock);
         match &packing {
             Some(packing) => self.settle_rows(packing, sink),
             None => self.settle_keys(sink),
@@ -157,13 +151,7 @@ impl Worker<'_> {
     /// Adds the successor in [`Worker::row`] as a packed row to the batch that is looked up in the visited
     /// set next. Only the changed columns are packed; the others are copied from the parent.
     #[inline]
-    fn offer_row<'a>(
-        &mut self,
-        step: Move,
-        packing: &mut Arc<Packing>,
-        prefetch_lock: &mut Option<PrefetchLock<'a>>,
-        sink: &mut Sink<'a, Rows>,
-    ) {
+    fn offer_row(&mut self, step: Move, packing: &mut Arc<Packing>, sink: &mut Sink<'_, Rows>) {
         let (mut total, mut beyond) = (self.parent.sum, 0);
         // Adds the change of one column to `total`, the sum that determines the row's place in the visited
         // set. Returns the index of the packed word that changes, and the value to add to this word.
@@ -192,13 +180,9 @@ impl Worker<'_> {
         }
         if beyond != 0 {
             self.built.truncate(base);
-            *prefetch_lock = None;
             self.make_room(step, packing, sink);
         }
         let place = place(total);
-        if let Some(prefetch_lock) = prefetch_lock {
-            prefetch_lock.prefetch(place);
-        }
         if self.space.shape.has_boundary
             && !sink.is_known_row(self.row.numbers(self.width), place)
             && self.is_outside()

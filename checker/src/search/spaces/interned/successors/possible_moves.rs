@@ -49,6 +49,7 @@ impl Worker<'_> {
             moves.sort_by_cached_key(|step| (step.parent, self.order(*step)));
             self.moves = moves;
         }
+        self.prefetch_moves();
     }
 
     /// Returns the sort key of a move (a possible event). Deliveries and losses of messages come first, sorted by link.
@@ -126,7 +127,7 @@ impl Worker<'_> {
             return;
         }
         if let Some(Ok(counters)) = duplicate {
-            self.prepare(Move { counters, kind: Kind::Copy, ..step });
+            self.moves.push(Move { counters, kind: Kind::Copy, ..step });
         }
         let counters = match self.traces_deliveries {
             true => match self.space.tables.outcomes.transition(step.outcome).input {
@@ -135,7 +136,7 @@ impl Worker<'_> {
             },
             false => step.counters,
         };
-        self.prepare(Move { counters, ..step });
+        self.moves.push(Move { counters, ..step });
     }
 
     /// Reports the bound on duplicates as reached, if only this bound keeps the message from being delivered
@@ -221,27 +222,30 @@ impl Worker<'_> {
             };
             let is_round = self.space.shape.rounds
                 && is_beginning(self.space.tables.outcomes.transition(step.outcome).input);
-            if is_round { self.add_rounds(step) } else { self.prepare(step) }
+            if is_round { self.add_rounds(step) } else { self.moves.push(step) }
         }
     }
 
-    /// Adds a move (a possible event), and prefetches the table entries that are read when its successor is built.
-    #[inline]
-    fn prepare(&mut self, step: Move) {
-        let parent = usize::from(step.parent);
-        self.recorded.prefetch(step.outcome, self.parents[parent].begun);
-        if step.kind == Kind::Own {
-            let node = self.rows[parent * self.width + usize::from(step.slot)];
-            self.applied.prefetch(step.outcome, node);
-        }
-        let sends = self.sends.get(step.outcome as usize);
-        if sends & SENDS != 0 {
-            for send in self.bundles.words(Span(sends)) {
-                let send = send.load(Relaxed);
-                let node = self.rows[parent * self.width + (send >> 32) as usize];
-                self.received.prefetch(send as Number, node);
+    /// Prefetches the table entries that are read when the successors are built. In a loop of its own, the processor
+    /// looks up the addresses of several pages at once.
+    fn prefetch_moves(&mut self) {
+        for step in &self.moves {
+            if matches!(step.kind, Kind::Loss | Kind::Round) {
+                continue;
+            }
+            let parent = usize::from(step.parent);
+            let row = &self.rows[parent * self.width..];
+            self.recorded.prefetch(step.outcome, self.parents[parent].begun);
+            if step.kind == Kind::Own {
+                self.applied.prefetch(step.outcome, row[usize::from(step.slot)]);
+            }
+            let sends = self.sends.get(step.outcome as usize);
+            if sends & SENDS != 0 {
+                for send in self.bundles.words(Span(sends)) {
+                    let send = send.load(Relaxed);
+                    self.received.prefetch(send as Number, row[(send >> 32) as usize]);
+                }
             }
         }
-        self.moves.push(step);
     }
 }
