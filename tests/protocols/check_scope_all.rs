@@ -57,7 +57,7 @@ fn the_first_violation_ends_the_search_and_is_shown() {
 #[test]
 fn a_scope_cut_by_a_limit_makes_the_verdict_inconclusive() {
     let directory = tempfile::tempdir().expect("a temporary directory");
-    let cut = ["zab", "--max-depth", "4", "--format", "json", "--junit", "report.xml"];
+    let cut = ["basic-paxos", "--max-depth", "4", "--format", "json", "--junit", "report.xml"];
     let (code, text) = check(&cut, directory.path());
     let report: Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!((code, &report["verdict"]), (Some(3), &Value::from("inconclusive")));

@@ -1,4 +1,4 @@
-"""A threaded server with a race at its first timeout, which fails with a chance of 5 %."""
+"""A threaded server with a race at its first eight timeouts, each of which fails with a chance of 5 %."""
 
 import json
 import random
@@ -22,7 +22,7 @@ for line in sys.stdin:
             e[s] += 1
         if d == "timeout":
             t[s] += 1
-            bad = e[s] == 1 and random.random() < 0.05
+            bad = e[s] <= 8 and random.random() < 0.05
         a = {"state": {"t": t[s]}, "timers": ["Election"], "invariants": {"fine": not bad}}
         if bad:
             if mode == "error":
