@@ -234,6 +234,7 @@ impl<M: Subject> WholeStates<'_, M> {
     }
 
     /// Offers the successors of all states in `work.made`, unless the search is to stop.
+    // In two nested loops of a function of its own, the compiler inlines the model's `clone` and `drop`.
     #[inline(never)]
     fn offer_all(&self, work: &mut Work<'_, M>, sink: &mut Sink<'_, States<M::State>>) {
         let mut made = take(&mut work.made);
@@ -248,7 +249,7 @@ impl<M: Subject> WholeStates<'_, M> {
         work.made = made;
     }
 
-    /// Computes the states again that are `steps` behind `state`, and offers their successors. The ways to them begin
+    /// Computes the states again that are `steps` after `state`, and offers their successors. The ways to them begin
     /// with `branches` branches, and are next in `tree`. `lead` is `None` if the successors are to be stored whole.
     /// Otherwise they will be stored as ways, and `lead` has their ancestor, and the way from there to `state`.
     fn make(

@@ -137,7 +137,8 @@ pub(crate) struct Name<'a>(#[serde(borrow)] &'a RawValue);
 
 impl Name<'_> {
     pub(crate) fn text(&self) -> &str {
-        self.0.get().trim_end_matches(".0").trim_matches('"')
+        let text = self.0.get();
+        text.strip_suffix(".0").unwrap_or(text).trim_matches('"')
     }
 
     pub(crate) fn server(self, names: &mut Names) -> Result<Server, String> {
