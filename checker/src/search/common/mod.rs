@@ -1,4 +1,4 @@
-//! The terms that all parts of a search share: the model under search, options, errors, findings and reports.
+//! The terms that all parts of a search share: the model, options, threads, errors, findings and reports.
 
 pub(crate) mod error;
 pub(crate) mod findings;
