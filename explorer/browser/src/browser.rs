@@ -141,6 +141,9 @@ impl Browser {
         let metrics =
             json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.devtools("Emulation.setDeviceMetricsOverride", metrics).await;
+        // A chart learns its new size only while the next frame is drawn.
+        self.js("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+            .await;
     }
 
     /// Sets the colour scheme that the page sees as the system's preference: `dark` or `light`.
