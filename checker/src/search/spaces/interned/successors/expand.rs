@@ -1,7 +1,7 @@
 //! Computes the successors of states, which are stored as rows of numbers.
 //!
 //! States are expanded in groups, in three steps: find the possible events of all states, build all successors, and
-//! look up which of these are new. Each step prefetches the memory that the next one reads.
+//! look up which of these are new. Each step has enough work to prefetch the memory that it reads.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
