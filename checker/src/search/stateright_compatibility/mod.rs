@@ -8,6 +8,7 @@ pub(crate) mod size_estimate;
 pub(crate) mod stateright_checkers;
 pub(crate) mod stateright_order;
 pub(crate) mod stateright_simulation;
+mod step_chain;
 pub(crate) mod whole_state_search;
 
 /// Stands in for stateright's checkers in a build without them.

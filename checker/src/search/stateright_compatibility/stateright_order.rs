@@ -12,9 +12,10 @@
 use std::collections::VecDeque;
 use std::mem::take;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
-use std::sync::{Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use super::size_estimate::Depths;
+use super::step_chain::Step;
 use crate::search::common::error::{SearchError, guarded};
 use crate::search::common::findings::Findings;
 use crate::search::common::finish_condition::Plan;
@@ -28,6 +29,7 @@ use crate::search::spaces::recomputed_states::States;
 use crate::search::spaces::whole_states::WholeStates;
 use crate::search::strategies::breadth_first;
 use crate::search::strategies::breadth_first::{Begun, Level};
+use crate::search::visited::collision_detection::is_compared;
 use crate::search::visited::offer_cache::OfferCache;
 use crate::search::visited::{Key, Origin, Visited, preferred};
 
@@ -73,19 +75,11 @@ impl<S> Pause<'_, S> {
 /// Function that decides how a search continues after a block of states.
 pub(crate) type Policy<'a, S> = &'a dyn Fn(&Pause<'_, S>) -> Next;
 
-/// How a state was first reached: the index of its parent in `OrderedSearch::steps`, and the index of the
-/// action among those that are possible in the parent. For an initial state, `parent` is `None` and `number`
-/// is the index of the state itself.
-struct Step {
-    parent: Option<u32>,
-    number: u32,
-}
-
 /// A state that waits to be judged and expanded.
 struct Waiting<S> {
     state: S,
     key: Key,
-    step: u32,
+    step: Step,
     depth: u32,
 }
 
@@ -107,10 +101,9 @@ pub(crate) struct OrderedSearch<'a, M: Subject> {
     watch: &'a Watch,
     whole: &'a WholeStates<'a, M>,
     visited: Visited,
-    steps: boxcar::Vec<Step>,
-    /// For each property, the index in `steps` and the key of the first state that shows it: that violates an
-    /// `always`, or satisfies a `sometimes`.
-    shown: Vec<OnceLock<(u32, Key)>>,
+    /// For each property, the step to the first state that shows it (violates an `always`, or satisfies a
+    /// `sometimes`), and the key of this state.
+    shown: Vec<OnceLock<(Step, Key)>>,
     queue: Mutex<WorkQueue<M::State>>,
     has_work: Condvar,
     /// Whether all threads have to stop, because enough properties have been shown (violated or satisfied),
@@ -134,6 +127,7 @@ struct Worker<M: Subject> {
     new: Vec<u32>,
     distinct: u64,
     generated: u64,
+    expanded: u64,
     /// Numbers of states at each depth. Counted only as long as a breadth-first search or a search by components
     /// may take over.
     depths: Option<Depths>,
@@ -151,6 +145,7 @@ impl<M: Subject> Worker<M> {
             new: Vec::new(),
             distinct: 0,
             generated: 0,
+            expanded: 0,
             depths: None,
         }
     }
@@ -171,7 +166,6 @@ impl<M: Subject> OrderedSearch<'_, M> {
             watch,
             whole,
             visited: Visited::within(plan.limits.memory, whole.is_exact()),
-            steps: boxcar::Vec::new(),
             shown: plan.expectations.iter().map(|_| OnceLock::new()).collect(),
             queue: Mutex::new(WorkQueue { batches: Vec::new(), busy: plan.threads.max(1) }),
             has_work: Condvar::new(),
@@ -213,7 +207,7 @@ impl<M: Subject> OrderedSearch<'_, M> {
     fn pause<'p>(&self, worker: &Worker<M>, waiting: &'p Batch<M::State>) -> Pause<'p, M::State> {
         let depths = worker.depths.as_ref().expect("the first thread counts states by depth");
         Pause {
-            found: self.steps.count(),
+            found: self.visited.len(),
             expanded: depths.expanded(),
             expected: match self.settings.takes_latest() {
                 true => depths.rest_of_depth_first(),
@@ -295,8 +289,7 @@ impl<M: Subject> OrderedSearch<'_, M> {
             let key = guarded(|| self.key(&state))?;
             self.visited.insert(&[key], &[Origin::of_initial()], &mut new);
             if !new.is_empty() {
-                let step = self.steps.push(Step { parent: None, number }) as u32;
-                first.push_back(Waiting { state, key, step, depth: 0 });
+                first.push_back(Waiting { state, key, step: Step::initial(number), depth: 0 });
             }
         }
         self.watch.add_initial(first.len() as u64, generated);
@@ -410,7 +403,7 @@ impl<M: Subject> OrderedSearch<'_, M> {
                 continue;
             }
             if let Some(visit) = &mut worker.visit {
-                let (initial, numbers) = self.numbers(next.step);
+                let (initial, numbers) = next.step.numbers();
                 visit(initial, &numbers);
             }
             if self.judge(&next) && self.is_enough() {
@@ -420,8 +413,8 @@ impl<M: Subject> OrderedSearch<'_, M> {
                 self.is_cut.fetch_or(self.goes_on(&next), Relaxed);
                 continue;
             }
-            self.expand(worker, &next, waiting);
-            if self.plan.limits.states.is_some_and(|most| self.steps.count() as u64 > most) {
+            self.expand(worker, next, waiting);
+            if self.plan.limits.states.is_some_and(|most| self.visited.len() as u64 > most) {
                 self.watch.stop(Cut::States);
             }
         }
@@ -436,7 +429,7 @@ impl<M: Subject> OrderedSearch<'_, M> {
         for (property, shown) in self.shown.iter().enumerate() {
             if shown.get().is_none() {
                 match shows(property) {
-                    true => _ = shown.set((*step, *key)),
+                    true => _ = shown.set((step.clone(), *key)),
                     false => all = false,
                 }
             }
@@ -457,17 +450,20 @@ impl<M: Subject> OrderedSearch<'_, M> {
     fn expand(
         &self,
         worker: &mut Worker<M>,
-        Waiting { state, key: parent, step, depth }: &Waiting<M::State>,
+        Waiting { state, key: parent, step, depth }: Waiting<M::State>,
         waiting: &mut Batch<M::State>,
     ) {
         let Worker { recent, actions, found, keys, origins, new, .. } = worker;
         let way = match self.is_by_levels() {
-            true => Origin::of_child(depth + 1, *parent),
+            true => Origin::of_child(depth + 1, parent),
             false => Origin::of_initial(),
         };
-        self.model.actions(state, actions);
+        worker.expanded += 1;
+        let is_compared =
+            is_compared(worker.expanded, parent) && !self.settings.uses_representative();
+        self.model.actions(&state, actions);
         for (number, action) in (0..).zip(actions.drain(..)) {
-            let Some(next) = self.model.next_state(state, action) else { continue };
+            let Some(next) = self.model.next_state(&state, action) else { continue };
             if !self.model.within_boundary(&next) {
                 continue;
             }
@@ -475,9 +471,9 @@ impl<M: Subject> OrderedSearch<'_, M> {
             // Skips successors that are the state itself or were found a moment ago. Many successors are such
             // repetitions, and need not be looked up.
             let key = self.key(&next);
-            if key == *parent {
-                if !self.settings.uses_representative() {
-                    self.whole.expect_equal(state, &next);
+            if key == parent {
+                if is_compared {
+                    self.whole.expect_equal(&state, &next);
                 }
             } else if !recent.knows(key, way) {
                 found.push((number, next));
@@ -492,14 +488,19 @@ impl<M: Subject> OrderedSearch<'_, M> {
         }
         worker.distinct += new.len() as u64;
         if let Some(depths) = &mut worker.depths {
-            depths.count(*depth, new.len());
+            depths.count(depth, new.len());
         }
+        if new.is_empty() {
+            found.clear();
+            return keys.clear();
+        }
+        let previous = Arc::new(step);
         let mut new = new.iter().map(|index| *index as usize).peekable();
         for (index, (number, state)) in found.drain(..).enumerate() {
             if new.next_if_eq(&index).is_none() {
                 continue;
             }
-            let step = self.steps.push(Step { parent: Some(*step), number }) as u32;
+            let step = Step::after(&previous, number);
             let next = Waiting { state, key: keys[index], step, depth: depth + 1 };
             // Keeps only one of the states at the limit on depth, which shows that the search is incomplete. The
             // others are only counted, and would take most of the memory.
@@ -520,25 +521,12 @@ impl<M: Subject> OrderedSearch<'_, M> {
         self.plan.finish.is_met(|index| self.shown[index].get().is_some())
     }
 
-    /// Returns the index of the initial state, and the indices of the actions that lead from there to a
-    /// state. `step` is the index of this state in `steps`.
-    fn numbers(&self, step: u32) -> (usize, Vec<u32>) {
-        let mut numbers = Vec::new();
-        let mut step = &self.steps[step as usize];
-        while let Some(parent) = step.parent {
-            numbers.push(step.number);
-            step = &self.steps[parent as usize];
-        }
-        numbers.reverse();
-        (step.number as usize, numbers)
-    }
-
     fn findings(&self, is_at_end: bool) -> Result<Findings<M::Action>, SearchError> {
         if self.is_cut.load(Relaxed) {
             self.watch.stop(Cut::Depth);
         }
-        let trail = |shown: &OnceLock<(u32, Key)>| -> Option<Trail<M::Action>> {
-            let (initial, numbers) = self.numbers(shown.get()?.0);
+        let trail = |shown: &OnceLock<(Step, Key)>| -> Option<Trail<M::Action>> {
+            let (initial, numbers) = shown.get()?.0.numbers();
             Some(self.whole.trail(initial, &numbers))
         };
         let progress = self.watch.progress();

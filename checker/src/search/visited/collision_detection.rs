@@ -15,7 +15,15 @@ use std::sync::{Mutex, PoisonError};
 
 use rustc_hash::FxHashMap;
 
+use super::Key;
 use crate::fingerprint::{Fingerprint, Quick};
+
+/// Whether a state is to be compared with its successors that have the same key. `expanded` counts the states of this
+/// thread. In many models, half of all actions change nothing, so comparing all states would take long.
+#[inline]
+pub(crate) fn is_compared(expanded: u64, key: Key) -> bool {
+    expanded < 20_000 || (key as u64).is_multiple_of(8)
+}
 
 /// Effort for the first states, all of which are stored and compared. Storing a state counts twice its hashed words,
 /// and comparing it counts them once. This takes about a millisecond, or three without optimisation. More would make
@@ -46,9 +54,21 @@ const THINNED_AFTER: usize = 1 << 10;
 /// wait for each other.
 const SHARDS: usize = 64;
 
-/// Sample of whole states, by fingerprint.
+/// Whether a state belongs to the sample, after `sampled` states were stored.
+#[inline(always)]
+fn is_drawn((print, is_doubtful): (Fingerprint, bool), sampled: usize) -> bool {
+    let one_of = match is_doubtful {
+        true => ONE_OF_DOUBTFUL,
+        false => ONE_OF << (sampled / THINNED_AFTER).min(20),
+    };
+    // Selects the sample by bits of the fingerprint that no hash table uses, so the sample is independent of the
+    // tables.
+    (print >> 102) as u32 & (one_of - 1) == 0
+}
+
+/// Sample of whole states, by their fingerprints and [`Quick::is_doubtful`].
 pub(crate) struct CollisionSamples<S> {
-    states: Vec<Mutex<FxHashMap<Fingerprint, S>>>,
+    states: Vec<Mutex<FxHashMap<(Fingerprint, bool), S>>>,
     /// Effort for the first states so far; see [`FIRST_EFFORT`].
     effort: AtomicUsize,
     /// Number of states that were stored after the first ones, without the doubtful.
@@ -80,14 +100,8 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
         if of.is_ambiguous && !self.has_merged() {
             self.has_merged.store(true, Relaxed);
         }
-        // Selects the sample by bits of the fingerprint that no hash table uses, so the sample is independent
-        // of the tables.
-        let drawn = (of.print >> 102) as u32;
-        let one_of = match of.is_doubtful {
-            true => ONE_OF_DOUBTFUL,
-            false => ONE_OF << (self.sampled.load(Relaxed) / THINNED_AFTER).min(20),
-        };
-        let is_kept = drawn & (one_of - 1) == 0 || self.is_at_first();
+        let is_kept =
+            is_drawn((of.print, of.is_doubtful), self.sampled.load(Relaxed)) || self.is_at_first();
         if is_kept && !self.has_merged() {
             self.look_up(state, of);
         }
@@ -98,21 +112,33 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
         let shard = &self.states[(of.print >> 96) as usize % SHARDS];
         let mut states = shard.lock().unwrap_or_else(PoisonError::into_inner);
         let (storing, comparing) = efforts::<S>(of);
-        let effort = match states.entry(of.print) {
+        let is_new = match states.entry((of.print, of.is_doubtful)) {
             Entry::Occupied(known) => {
                 self.compare(known.get(), state);
-                comparing
+                false
             }
             Entry::Vacant(free) => {
                 free.insert(state.clone());
-                self.sampled
-                    .fetch_add(usize::from(!of.is_doubtful && !self.is_at_first()), Relaxed);
-                storing
+                true
             }
         };
-        // Stops counting after the first states, so that threads only read the counter.
+        drop(states);
+        // Stops counting the effort after the first states, so that threads only read the counter.
         if self.is_at_first() {
-            self.effort.fetch_add(effort, Relaxed);
+            self.effort.fetch_add(if is_new { storing } else { comparing }, Relaxed);
+        } else if is_new && !of.is_doubtful {
+            self.count_sampled();
+        }
+    }
+
+    /// Counts a stored state. If the sample becomes thinner, frees the states that no longer belong to it.
+    fn count_sampled(&self) {
+        let sampled = self.sampled.fetch_add(1, Relaxed) + 1;
+        if sampled.is_multiple_of(THINNED_AFTER) {
+            for shard in &self.states {
+                let mut states = shard.lock().unwrap_or_else(PoisonError::into_inner);
+                states.retain(|of, _| is_drawn(*of, sampled));
+            }
         }
     }
 
@@ -129,5 +155,29 @@ impl<S: Clone + PartialEq + Hash> CollisionSamples<S> {
         if known != state && state == state {
             self.has_merged.store(true, Relaxed);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fingerprint::quick_fingerprint;
+
+    #[test]
+    fn a_thinned_sample_stays_small_and_keeps_every_state_that_it_still_compares() {
+        let samples = CollisionSamples::default();
+        let all = || (0..2_000_000u32).map(|state| (state, quick_fingerprint(&state)));
+        all().for_each(|(state, of)| samples.check(&state, &of));
+        let stored: usize = samples.states.iter().map(|shard| shard.lock().unwrap().len()).sum();
+        assert!(stored < 2 * THINNED_AFTER && !samples.has_merged(), "{stored}");
+
+        let sampled = samples.sampled.load(Relaxed);
+        let mut compared = 0;
+        for (state, of) in all().filter(|(_, of)| is_drawn((of.print, false), sampled)) {
+            samples.check(&(state + 1), &of);
+            compared += usize::from(samples.has_merged.swap(false, Relaxed));
+        }
+        assert_eq!(compared, stored);
+        assert!(stored > THINNED_AFTER / 2, "{stored}");
     }
 }

@@ -63,11 +63,10 @@ impl Seen {
 
     /// Returns the number of visited states.
     pub(super) fn len(&self) -> u64 {
-        let used = match self {
-            Seen::Keys(visited) => &visited.used,
-            Seen::Rows(rows) => &rows.used,
-        };
-        used.load(Relaxed) as u64
+        match self {
+            Seen::Keys(visited) => visited.len() as u64,
+            Seen::Rows(rows) => rows.used.load(Relaxed) as u64,
+        }
     }
 
     /// Returns the share of the table that is used, from 0 to 1, and the table's size in bytes.
@@ -180,6 +179,10 @@ impl Visited {
     /// Whether the limit on memory has stopped the growth of the table.
     pub(super) fn is_full(&self) -> bool {
         self.room.is_full()
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.used.load(Relaxed)
     }
 
     /// Inserts states. `origins` says how each of them was reached. Afterwards, `new` contains the indices of
