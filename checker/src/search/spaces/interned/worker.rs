@@ -28,7 +28,7 @@ pub(super) const UNSEEN: u8 = u8::MAX;
 pub(super) const SEVERAL: u8 = UNSEEN - 1;
 
 /// Number of large histories whose facts a thread caches. The facts of all would take more memory than the states.
-const CACHED_HISTORIES: Number = 1 << 12;
+const CACHED_HISTORIES: Number = 1 << 10;
 
 /// Cached facts about a history: its hash, the properties that it violates or satisfies, and its form at the beginning
 /// of the next event.

@@ -19,6 +19,7 @@ use crate::fingerprint::{Fingerprint, fingerprint};
 use crate::search::common::untyped_values::{Complete, Part};
 use crate::search::spaces::interned::Interned;
 use crate::search::spaces::interned::machines::actor_system_interface::Number;
+use crate::search::visited::KEY_BITS;
 
 /// A history that was computed again this many times is kept from then on.
 const KEPT_AFTER: u32 = 64;
@@ -36,9 +37,11 @@ struct Entry {
 
 type Recent = Option<(Number, Part)>;
 
+/// The low bytes of a fingerprint: those that the key of a state depends on.
+type Print = [u8; KEY_BITS.div_ceil(u8::BITS) as usize];
+
 pub(crate) struct Histories {
-    /// The fingerprints are bytes, because their own alignment would make each entry a third longer.
-    entries: Table<Entry, [u8; 16]>,
+    entries: Table<Entry, Print>,
     kept: boxcar::Vec<Part>,
     /// Has a place for each remainder of a number.
     recent: Vec<Mutex<Recent>>,
@@ -57,7 +60,9 @@ impl Histories {
     }
 
     pub(crate) fn hash(&self, number: Number) -> Fingerprint {
-        Fingerprint::from_le_bytes(self.entries.item(number).1)
+        let mut bytes = [0; size_of::<Fingerprint>()];
+        bytes[..size_of::<Print>()].copy_from_slice(&self.entries.item(number).1);
+        Fingerprint::from_le_bytes(bytes)
     }
 
     /// Returns a history of a system without large histories, which keeps all of them.
@@ -157,7 +162,8 @@ impl Interned<'_> {
                     None => storage = histories.keep(history),
                 }
                 let recipe = recipe.unwrap_or((NONE, NONE));
-                (Entry { recipe, storage: storage.into(), shown: NONE.into() }, print.to_le_bytes())
+                let print = *print.to_le_bytes().first_chunk().expect("it is longer than a key");
+                (Entry { recipe, storage: storage.into(), shown: NONE.into() }, print)
             },
         );
         if let Some(twin) = twin.filter(|_| !is_new.get()) {
