@@ -126,12 +126,16 @@ def models(runner: Runner) -> str:
     rows = []
     for name, title in MODELS.items():
         ours, *others = engines(runner, name)
-        peers = [one for one in others if one["engine"].startswith("stateright")]
+        named = {one["engine"]: one for one in others}
+        pairs = [(named["stateright-bfs"], ours), (named["stateright-dfs"], ours)]
+        if "quorate-dfs" in named:
+            pairs.append((named["stateright-dfs"], named["quorate-dfs"]))
         # The memory of a small model is lost in that of the process.
         fields = ["seconds"] if name.startswith("small-") else ["seconds", "bytes"]
-        ratios = [", ".join(ratio(peer, ours, field) for field in fields) for peer in peers]
-        rows.append([f"`{name}`: {title}", ours["distinct_states"], duration(ours["seconds"]), *ratios])
-    return table("comparison | states | Quorate | `spawn_bfs`: time, memory | `spawn_dfs`: time, memory", rows)
+        ratios = [", ".join(ratio(peer, own, field) for field in fields) for peer, own in pairs] + [""]
+        rows.append([f"`{name}`: {title}", ours["distinct_states"], duration(ours["seconds"]), *ratios[:3]])
+    head = "comparison | states | Quorate | `spawn_bfs`: time, memory | `spawn_dfs` | both depth-first"
+    return table(head, rows)
 
 
 def tlc_report(runner: Runner) -> Any:

@@ -16,7 +16,7 @@ pub static SUITE: Suite = Suite {
             title: "stateright's own Paxos, with `.quorate()` and with `.checker()`",
             subject: model("stateright-paxos", 3),
             quick: model("stateright-paxos", 2),
-            contestants: ONE_THREAD_WITH_DFS,
+            contestants: BOTH_ORDERS,
         },
         ModelComparison {
             name: "stateright-paxos-threads",
@@ -30,14 +30,14 @@ pub static SUITE: Suite = Suite {
             title: "stateright's own register, replicated on two servers",
             subject: model("stateright-abd", 3),
             quick: model("stateright-abd", 2),
-            contestants: ONE_THREAD_WITH_DFS,
+            contestants: BOTH_ORDERS,
         },
         ModelComparison {
             name: "stateright-single-copy",
             title: "stateright's own register on one server",
             subject: model("stateright-single-copy", 4),
             quick: model("stateright-single-copy", 3),
-            contestants: ONE_THREAD_WITH_DFS,
+            contestants: BOTH_ORDERS,
         },
         ModelComparison {
             name: "stateright-raft",
@@ -51,7 +51,7 @@ pub static SUITE: Suite = Suite {
             title: "stateright's own two-phase commit, a `Model` without actors",
             subject: model("stateright-commit", 8),
             quick: model("stateright-commit", 5),
-            contestants: ONE_THREAD_WITH_DFS,
+            contestants: BOTH_ORDERS,
         },
         ModelComparison {
             name: "stateright-commit-threads",
@@ -191,15 +191,8 @@ pub static SUITE: Suite = Suite {
     left_out: bench::LEFT_OUT,
 };
 
-/// Declares a comparison on a model of at most 20,000 states, the size of most tests. Each of stateright's two
-/// checkers stands beside the engine that replaces it.
+/// Declares a comparison on a model of at most 20,000 states, the size of most tests.
 const fn small(name: &'static str, title: &'static str, subject: Subject) -> ModelComparison {
-    const BOTH_ORDERS: &[EngineSettings] = &[
-        EngineSettings::on(Quorate, 1),
-        EngineSettings::on(StaterightBfs, 1),
-        EngineSettings::on(QuorateDfs, 1),
-        EngineSettings::on(StaterightDfs, 1),
-    ];
     ModelComparison { name, title, subject, quick: subject, contestants: BOTH_ORDERS }
 }
 
@@ -208,9 +201,11 @@ const fn theirs(name: &'static str, unit: &'static str, check: Check) -> Model {
     Model { name, unit, check }
 }
 
-const ONE_THREAD_WITH_DFS: &[EngineSettings] = &[
+/// Each of stateright's two checkers stands beside the engine that replaces it.
+const BOTH_ORDERS: &[EngineSettings] = &[
     EngineSettings::on(Quorate, 1),
     EngineSettings::on(StaterightBfs, 1),
+    EngineSettings::on(QuorateDfs, 1),
     EngineSettings::on(StaterightDfs, 1),
 ];
 /// Breadth-first engines on one thread. stateright's depth-first search is left out, because it misses states
