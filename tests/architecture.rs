@@ -13,7 +13,7 @@ use serde_json::Value;
 
 /// Each crate with the crates that it may depend on, by their names without `quorate-`. `src` is the command
 /// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
-const MAY_KNOW: [(&str, &[&str]); 21] = [
+const MAY_KNOW: [(&str, &[&str]); 23] = [
     (
         "src",
         &[
@@ -42,8 +42,7 @@ const MAY_KNOW: [(&str, &[&str]); 21] = [
     ("bench-stateright", &["bench", "checker"]),
     // `explorer` depends on `models` only in its tests.
     ("explorer", &["models", "simulation", "registry", "checker", "histories", "traces"]),
-    // `conformance` depends on `checker` only in its tests.
-    ("conformance", &["models", "checker", "traces"]),
+    ("conformance", &["models", "traces"]),
     // `driver` depends on `models` only in its tests.
     ("driver", &["conformance", "models", "registry", "checker"]),
     // `implementation` depends on `models` only in its tests.
@@ -53,8 +52,10 @@ const MAY_KNOW: [(&str, &[&str]); 21] = [
     ("models", &["registry", "checker", "histories", "traces"]),
     ("registry", &["checker"]),
     ("checker", &["histories", "traces"]),
-    // The tests of `checker` are a crate of their own, so that they are compiled without optimisation.
+    // These tests are crates of their own, so that they are compiled without optimisation.
     ("checker-tests", &["checker"]),
+    ("conformance-tests", &["conformance", "models", "checker", "traces"]),
+    ("models-tests", &["models", "registry", "checker", "histories"]),
     ("histories", &["traces"]),
     ("recorder", &["supervisor", "traces"]),
     ("supervisor", &[]),
@@ -64,7 +65,7 @@ const MAY_KNOW: [(&str, &[&str]); 21] = [
 ];
 
 /// Crates that may depend on stateright. `src` does, because the library exports stateright to its users.
-const KNOW_STATERIGHT: [&str; 11] = [
+const KNOW_STATERIGHT: [&str; 12] = [
     "bench",
     "bench-figures",
     "bench-stateright",
@@ -73,6 +74,7 @@ const KNOW_STATERIGHT: [&str; 11] = [
     "driver",
     "implementation",
     "models",
+    "models-tests",
     "registry",
     "simulation",
     "src",

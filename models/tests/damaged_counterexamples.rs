@@ -128,7 +128,7 @@ fn damaged_counterexamples_never_cause_a_panic() {
 
 /// Replays a file in `counterexamples/` on the correct protocol, and returns why it is not confirmed.
 fn refutation(name: &str) -> ReplayError {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/counterexamples");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/counterexamples");
     let text = std::fs::read_to_string(format!("{folder}/{name}.json")).expect("the file");
     let saved: SavedCounterexample = serde_json::from_str(&text).expect("a counterexample");
     let set = saved.bounds.iter().map(|(name, value)| (name.clone(), value.to_string()));

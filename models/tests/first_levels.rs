@@ -6,7 +6,7 @@ use crate::common::golden_counts::{Golden, Key, is_updating};
 use crate::common::protocol_contract::assert_none;
 use crate::common::{Protocol, instance};
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/first_levels.txt");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/first_levels.txt");
 
 const HEADER: &str = "\
 # Counts of the larger scopes up to a depth. If changed numbers are right, update them:

@@ -62,7 +62,7 @@ fn each_model_has_the_counts_and_the_invariants_of_its_mirror() {
 
 #[test]
 fn each_configuration_is_embedded() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tla");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tla");
     let files = std::fs::read_dir(folder).expect("a folder");
     let files: Vec<_> = files.map(|file| file.expect("a file").file_name()).collect();
     let names: BTreeSet<_> =

@@ -17,7 +17,7 @@ use super::{Protocol, Selection, explored, instance};
 type Counterexamples = BTreeMap<String, Vec<String>>;
 
 fn path(protocol: &str) -> PathBuf {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/counterexamples");
+    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("counterexamples");
     folder.join(format!("{protocol}.txt"))
 }
 

@@ -59,7 +59,7 @@ const DISTINCT: usize = 0;
 
 impl Golden {
     fn path(protocol: &str) -> PathBuf {
-        let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
+        let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("golden");
         folder.join(format!("{protocol}.txt"))
     }
 
@@ -306,7 +306,7 @@ fn count(protocol: Protocol, selection: Selection) -> Vec<(Key, Cells)> {
 /// seeded bug. Such counts are left over from something that was removed or renamed.
 pub fn obsolete_lines() -> Vec<String> {
     let mut obsolete_lines = Vec::new();
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
+    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("golden");
     for entry in std::fs::read_dir(folder).expect("the folder of golden counts") {
         let path = entry.expect("an entry of that folder").path();
         let name = path.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default().to_owned();

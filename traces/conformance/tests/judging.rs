@@ -6,7 +6,7 @@ use conformance::{Error, Options, PROTOCOLS, Report};
 
 /// Returns the path of a sample.
 pub fn data(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("data").join(name)
+    Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("data").join(name)
 }
 
 /// Returns the content of a file, which may be compressed.
