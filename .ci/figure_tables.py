@@ -82,7 +82,8 @@ def ratio(peer: Any, ours: Any, field: str = "seconds") -> str:
 
 
 def engines(runner: Runner, name: str) -> Any:
-    runs = 15 if name.startswith("small-") else RUNS
+    # The memory of `stateright-abd` is hardly more than the noise.
+    runs = 15 if name.startswith("small-") or name == "stateright-abd" else RUNS
     return runner.report(f"bench --only {name} --runs {runs}")["models"][0]["engines"]
 
 
