@@ -11,7 +11,7 @@ use super::{Sink, Space};
 use crate::search::common::options::Options;
 use crate::search::common::path::Trail;
 use crate::search::common::subject::Subject;
-use crate::search::visited::collision_detection::{CollisionSamples, is_compared};
+use crate::search::visited::collision_detection::CollisionSamples;
 use crate::search::visited::exact_states::ExactStates;
 use crate::search::visited::offer_cache::OfferCache;
 use crate::search::visited::{Key, key_of};
@@ -34,6 +34,10 @@ pub(crate) struct WholeStates<'m, M: Subject> {
 
 /// Lowest average number of successors at which computing states again costs less than storing them.
 const SUCCESSORS: u64 = 4;
+
+/// Each thread compares this many states with their successors that have the same fingerprint, and afterwards one
+/// state in the second number. In many models, half of all actions change nothing, and comparing would take long.
+const COMPARED: (u64, u64) = (20_000, 8);
 
 /// Highest total size of the states that are looked up together, in hashed words. Most of them are dropped after the
 /// look-up, and the allocator is slow if much memory is freed at once. Each thread measures the size of one state in
@@ -197,7 +201,8 @@ impl<M: Subject> WholeStates<'_, M> {
         }
         scratch.expanded += 1;
         scratch.successors += actions.len() as u64;
-        let is_compared = is_compared(scratch.expanded, parent);
+        let is_compared =
+            scratch.expanded < COMPARED.0 || (parent as u64).is_multiple_of(COMPARED.1);
         for (number, action) in (0..).zip(actions.drain(..)) {
             let counted = (self.counts && sink.counts()).then(|| action.clone());
             let Some(next) = self.model.next_state(state, action) else { continue };

@@ -29,7 +29,6 @@ use crate::search::spaces::recomputed_states::States;
 use crate::search::spaces::whole_states::WholeStates;
 use crate::search::strategies::breadth_first;
 use crate::search::strategies::breadth_first::{Begun, Level};
-use crate::search::visited::collision_detection::is_compared;
 use crate::search::visited::offer_cache::OfferCache;
 use crate::search::visited::{Key, Origin, Visited, preferred};
 
@@ -127,7 +126,6 @@ struct Worker<M: Subject> {
     new: Vec<u32>,
     distinct: u64,
     generated: u64,
-    expanded: u64,
     /// Numbers of states at each depth. Counted only as long as a breadth-first search or a search by components
     /// may take over.
     depths: Option<Depths>,
@@ -145,7 +143,6 @@ impl<M: Subject> Worker<M> {
             new: Vec::new(),
             distinct: 0,
             generated: 0,
-            expanded: 0,
             depths: None,
         }
     }
@@ -458,9 +455,6 @@ impl<M: Subject> OrderedSearch<'_, M> {
             true => Origin::of_child(depth + 1, parent),
             false => Origin::of_initial(),
         };
-        worker.expanded += 1;
-        let is_compared =
-            is_compared(worker.expanded, parent) && !self.settings.uses_representative();
         self.model.actions(&state, actions);
         for (number, action) in (0..).zip(actions.drain(..)) {
             let Some(next) = self.model.next_state(&state, action) else { continue };
@@ -472,7 +466,7 @@ impl<M: Subject> OrderedSearch<'_, M> {
             // repetitions, and need not be looked up.
             let key = self.key(&next);
             if key == parent {
-                if is_compared {
+                if !self.settings.uses_representative() {
                     self.whole.expect_equal(&state, &next);
                 }
             } else if !recent.knows(key, way) {
@@ -492,7 +486,8 @@ impl<M: Subject> OrderedSearch<'_, M> {
         }
         if new.is_empty() {
             found.clear();
-            return keys.clear();
+            keys.clear();
+            return;
         }
         let previous = Arc::new(step);
         let mut new = new.iter().map(|index| *index as usize).peekable();

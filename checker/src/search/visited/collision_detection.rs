@@ -15,15 +15,7 @@ use std::sync::{Mutex, PoisonError};
 
 use rustc_hash::FxHashMap;
 
-use super::Key;
 use crate::fingerprint::{Fingerprint, Quick};
-
-/// Whether a state is to be compared with its successors that have the same key. `expanded` counts the states of this
-/// thread. In many models, half of all actions change nothing, so comparing all states would take long.
-#[inline]
-pub(crate) fn is_compared(expanded: u64, key: Key) -> bool {
-    expanded < 20_000 || (key as u64).is_multiple_of(8)
-}
 
 /// Effort for the first states, all of which are stored and compared. Storing a state counts twice its hashed words,
 /// and comparing it counts them once. This takes about a millisecond, or three without optimisation. More would make
