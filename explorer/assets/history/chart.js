@@ -34,7 +34,10 @@ export function HistoryChart({ history, view, move, select, above }) {
   const plot = { width: Math.max(1, width - gutter), window: view.window };
   // The chart has no rows until its width is known, so scrolling must wait until then.
   useLayoutEffect(() => {
-    if (view.selected && width > 0) showRow(scroller.current, view.shown.indexOf(view.selected.process), { head, row });
+    if (!view.selected || width === 0) return;
+    showRow(scroller.current, view.shown.indexOf(view.selected.process), { head, row });
+    // The browser reports the scrolling only with the next frame. Until then, the row would not be drawn.
+    setTop(scroller.current.scrollTop);
   }, [view.sought, width > 0]);
   useWheel(scroller, gutter, plot, move);
   const first = Math.max(0, Math.floor(top / row) - 1);

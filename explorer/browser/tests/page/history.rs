@@ -60,9 +60,16 @@ fn a_recording_of_many_processes_opens_with_its_core_in_view() {
         // no row.
         let all = rows(browser).await;
         assert!(all.len() < 30, "{all:?}");
+        // Looks before the next frame, in which the browser reports the scrolling. The page needs only microtasks.
         for index in 1..=3 {
-            browser.click(&format!("ol.core li:nth-child({index}) button")).await;
-            assert_eq!(browser.js(IS_SEEN).await, true, "{index}");
+            let jump = format!(
+                "(async () => {{
+                    document.querySelector('ol.core li:nth-child({index}) button').click();
+                    for (let turn = 0; turn < 10; turn += 1) await null;
+                    return {IS_SEEN};
+                }})()"
+            );
+            assert_eq!(browser.js(&jump).await, true, "{index}");
         }
         assert_legible(browser, "many processes", false).await;
         browser.keys("v").await;
