@@ -192,6 +192,17 @@ fn a_restart_in_a_trace_of_etcd_raft_shows_the_state_that_was_loaded() {
 }
 
 #[test]
+fn a_server_of_etcd_raft_that_is_killed_while_it_loads_its_state_has_lost_nothing() {
+    for (kept, refused) in [(1, None), (0, Some(18))] {
+        let trace = etcd_trace(kept);
+        let lines: Vec<_> = trace.split_inclusive('\n').collect();
+        let (killed, restart) = (lines[..16].concat(), lines[15..].concat());
+        assert_eq!(judge("raft", &[&killed]).verdict, Verdict::Conforms);
+        assert_eq!(refused_line(&judge("raft", &[killed + &restart])), refused);
+    }
+}
+
+#[test]
 fn servers_of_zab_deliver_only_what_a_leader_has_proposed() {
     let report = judge("zab", &[ZAB_RUN]);
     assert_eq!(report.verdict, Verdict::Conforms, "{report:?}");

@@ -150,7 +150,8 @@ impl Held {
         match name {
             // The library writes `InitState` before it loads its term and vote, and becomes a follower after that.
             "ApplyConfChange" if self.is_loading => return Ok(false),
-            "BecomeFollower" if self.is_loading => {
+            // A second `InitState` follows if the server has crashed in between.
+            "BecomeFollower" | "InitState" if self.is_loading => {
                 self.lines.pop();
                 logs.skip()?;
                 line.event = Event::Start;
@@ -167,7 +168,10 @@ impl Held {
             _ => {}
         }
         self.is_loading = name == "InitState" && line.seen.term == Some(0);
-        if line.event == Event::Start && !self.is_loading {
+        if self.is_loading {
+            // The trace may end here, and this state is not that of the disk.
+            line.seen = Seen::default();
+        } else if line.event == Event::Start {
             self.drop_unwritten_promises(&line.seen);
             self.flush(logs, server, self.lines.len())?;
         }
