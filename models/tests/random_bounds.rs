@@ -1,6 +1,6 @@
 //! Searches the protocols with random bounds, in all scopes and with combinations of optional parts. Correct protocols
 //! must never be called violated, whatever bounds a user sets. The searches also verify that messages that a protocol
-//! calls obsolete have no effect.
+//! calls obsolete have no effect, and that no seeded bug ends a search with an error.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use checker::search::liveness::{LivenessQuestion, MAX_DISTANCE, Outlook, Starts, Undecided};
 use checker::system::Kind;
 use checker::{Limits, Options, Watch};
-use models::registry::{BoundSetting, Instance, Network, Request};
+use models::registry::{BoundSetting, Instance, Network, Request, find};
 use testing::slow_test_sample;
 
 use crate::common::protocol_contract::assert_none;
@@ -52,6 +52,8 @@ struct Trial {
     scope: &'static str,
     /// Changed bounds with their values, as in `--set`.
     set: Vec<(&'static str, String)>,
+    /// A seeded bug. With one, the search goes on after violations.
+    bug: Option<&'static str>,
     /// Limit on the distinct states of the search.
     states: u64,
 }
@@ -59,6 +61,7 @@ struct Trial {
 impl fmt::Display for Trial {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "quorate check {} --scope {}", self.protocol.name(), self.scope)?;
+        self.bug.iter().try_for_each(|bug| write!(f, " --bug {bug} --keep-going"))?;
         self.set.iter().try_for_each(|(name, value)| write!(f, " --set {name}={value}"))
     }
 }
@@ -90,12 +93,20 @@ impl Trial {
         set.sort_by_key(|(name, _)| *name);
         set.dedup_by_key(|(name, _)| *name);
         let states = [3_000, 30_000, 30_000, 200_000][random.usize(..4)];
-        Trial { protocol, scope: scope.name, set, states }
+        Trial { protocol, scope: scope.name, set, bug: None, states }
+    }
+
+    /// Adds a seeded bug, which then meets parts of the protocol that its own scope lacks.
+    fn with_bug(self, seed: u64) -> Trial {
+        let bugs = self.protocol.bugs();
+        let bug = bugs.get(seed as usize % bugs.len().max(1)).map(|bug| bug.name);
+        Trial { bug, states: self.states.min(30_000), ..self }
     }
 
     fn instance(&self) -> Option<Arc<dyn Instance>> {
         let set = self.set.iter().map(|(name, value)| ((*name).to_owned(), value.clone()));
-        let request = Request { scope: Some(self.scope.to_owned()), set: set.collect(), bug: None };
+        let (scope, bug) = (Some(self.scope.to_owned()), self.bug.map(str::to_owned));
+        let request = Request { scope, set: set.collect(), bug };
         self.protocol.instance(&request).ok().map(Arc::from)
     }
 
@@ -108,7 +119,8 @@ impl Trial {
             let instance = trial.instance()?;
             let (states, time) = (Some(trial.states), Some(MOST_TIME));
             let limits = Limits { states, time, ..Limits::default() };
-            let options = Options { limits, threads: 1, ..Options::default() };
+            let keep_going = trial.bug.is_some();
+            let options = Options { limits, threads: 1, keep_going, ..Options::default() };
             let checked = match instance.check(&options, watch) {
                 Ok(checked) => checked,
                 Err(error) => return Some(error.to_string()),
@@ -116,7 +128,7 @@ impl Trial {
             let properties = instance.properties().into_iter();
             let mut always = properties.filter(|p| p.kind == Kind::Always).map(|p| p.name);
             let violated = instance.judge(&checked).violated;
-            let is_correct = instance.known_violation().is_none();
+            let is_correct = trial.bug.is_none() && instance.known_violation().is_none();
             if let Some(name) = always.find(|name| is_correct && violated.contains(name)) {
                 return Some(format!("`{name}` is violated"));
             }
@@ -160,6 +172,24 @@ fn correct_protocols_are_never_violated_with_random_bounds() {
     assert_none(&trials.filter_map(Trial::report).collect::<Vec<_>>());
 }
 
+#[test]
+#[ignore = "slow"]
+fn seeded_bugs_cause_no_errors_with_random_bounds() {
+    let seeds = slow_test_sample::seeds("random bounds with bugs", SEARCHES, 2 * SHARE);
+    let trials = models::PROTOCOLS.iter().flat_map(|protocol| {
+        seeds.clone().map(|seed| Trial::random(*protocol, SEARCHES + seed).with_bug(seed))
+    });
+    // A leader sends a snapshot of entries that its log has lost.
+    let lost_log = Trial {
+        protocol: find(models::PROTOCOLS, "raft").expect("the protocol"),
+        scope: "snapshots",
+        set: vec![("crashes", "1".to_owned()), ("restarts", "1".to_owned())],
+        bug: Some("log-not-persisted"),
+        states: 10_000,
+    };
+    assert_none(&trials.chain([lost_log]).filter_map(Trial::report).collect::<Vec<_>>());
+}
+
 /// Bounds for which a correct protocol was once called violated.
 const REGRESSIONS: [(&str, &str); 7] = [
     ("multi-paxos", "servers=4 duplicates=1"),
@@ -190,7 +220,7 @@ fn correct_protocols_are_not_violated_with_bounds_that_were_once_wrong() {
         let protocol = models::PROTOCOLS.iter().find(|protocol| protocol.name() == *name)?;
         let set = set.split(' ').filter_map(|bound| bound.split_once('='));
         let set = set.map(|(name, value)| (name, value.to_owned())).collect();
-        Trial { protocol: *protocol, scope: "small", set, states: 300_000 }.report()
+        Trial { protocol: *protocol, scope: "small", set, bug: None, states: 300_000 }.report()
     });
     assert_none(&wrong.collect::<Vec<_>>());
 }

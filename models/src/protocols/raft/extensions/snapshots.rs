@@ -36,7 +36,8 @@ impl Handler<'_> {
     /// discarded the next log entry that it needs to send to a follower" (§7).
     pub(crate) fn ext_send_snapshot(&mut self, to: Name) -> Index {
         let Some(Snapshot { index, term: last_term, .. }) = self.state.snapshot() else { return 0 };
-        let entries = self.state.persistent.log[..usize::from(index)].to_vec();
+        // With a seeded bug, the log may have lost these entries.
+        let entries = self.state.persistent.log.iter().take(index.into()).copied().collect();
         self.send(to, Message::InstallSnapshot { term: self.term(), index, last_term, entries });
         index
     }
