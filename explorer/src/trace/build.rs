@@ -165,6 +165,7 @@ pub(super) struct Builder {
     /// All events so far.
     pub(super) path: Vec<Arc<Action>>,
     /// Number of steps before those in `trace_steps`.
+    #[cfg(feature = "server")]
     pub(super) forgotten: usize,
     trace_steps: Vec<Step>,
     keyframes: std::collections::BTreeMap<usize, Value>,
@@ -194,6 +195,7 @@ impl Builder {
         let properties = instance.properties();
         let mut builder = Builder {
             path: Vec::new(),
+            #[cfg(feature = "server")]
             forgotten: 0,
             trace_steps: Vec::new(),
             keyframes: std::collections::BTreeMap::new(),
