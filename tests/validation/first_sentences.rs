@@ -53,7 +53,7 @@ fn ten_histories_with_repeated_values_begin_with_their_reason() {
         let history = &content["history"];
 
         let sentence = history["explanation"]["sentence"].as_str().expect("a sentence");
-        let printed = text.split("\n\n").nth(2).expect("a reason").replace('\n', " ");
+        let printed = text.split("\n\n").nth(1).expect("a reason").replace('\n', " ");
         assert_eq!(printed, sentence, "seed {seed}");
         let last = history["explanation"]["rows"].as_array().and_then(|rows| rows.last());
         let id = last.and_then(|row| row["operations"][0].as_u64()).expect("an operation");

@@ -83,7 +83,7 @@ fn all_commands_with_an_adapter_read_its_answers_alike() {
 #[ignore = "slow"]
 fn each_kind_of_difference_is_short_saved_and_exported() {
     for (oddity, words) in [
-        ("error", "after 3 steps bounds"),
+        ("error", "S1 fails, but the model does not: panicked"),
         ("abort", "the process ended with exit code 101"),
         ("line-break", "but the model does not."),
         ("odd-receiver", "but the model does not."),
