@@ -129,6 +129,10 @@ fn no_scope_is_accused_or_grows_without_end() {
         let instance = match protocol.instance(&request(scope).with(UNBOUNDED_FAULTS, 1)) {
             Ok(instance) => instance,
             Err(error) if error.to_string().contains("unbounded faults need") => continue,
+            Err(error) if protocol.name() == "byzantine-generals" => {
+                assert!(error.to_string().contains("read the messages in flight"), "{error}");
+                continue;
+            }
             Err(error) => panic!("{} {scope}: {error}", protocol.name()),
         };
         let checked = check(&*instance, 1, if protocol.name() == "totem" { 30 } else { 500 });
