@@ -16,14 +16,17 @@ from quorate._runner import program
 SEEDS = range(1000 if os.environ.get("QUORATE_TESTS") == "all" else 16)
 # On the way to a goal, nodes stop acting while so many messages are in flight.
 CROWDED = 4
+# The same for the few designs that reach their goal only with more messages. It is too slow for a goal out of reach.
+VERY_CROWDED = 8
 
 # A node is (kept, lost), with `None` for the second while it is down. A message is (sender, receiver, number).
 State = collections.namedtuple("State", "nodes network is_marked")
 
 
 class BruteForce:
-    def __init__(self, spec):
+    def __init__(self, spec, crowded=CROWDED):
         self.spec = spec
+        self.crowded = crowded
         self.was_crowded = False
         self.hopeful, self.hopeless, self.happened = set(), set(), set()
         self.first = State(((0, 0),) * len(spec.names), (), False)
@@ -90,9 +93,9 @@ class BruteForce:
             if state in self.hopeful or any(lost is not None and kept != self.spec.goal for kept, lost in state.nodes):
                 self.hopeful.add(start)
                 return False
-            self.was_crowded |= len(state.network) >= CROWDED
+            self.was_crowded |= len(state.network) >= self.crowded
             for budget, results in self.events(state):
-                if not budget or budget.endswith("work") and len(state.network) < CROWDED:
+                if not budget or budget.endswith("work") and len(state.network) < self.crowded:
                     waiting += set(results) - seen - self.hopeless
                     seen.update(results)
         self.hopeless |= seen
@@ -126,8 +129,8 @@ def test_verdicts_and_shortest_paths_are_those_of_a_brute_force(seed, monkeypatc
     if stuck is None:
         assert verdict == "holds"
     elif oracle.was_crowded:
-        # Endless states follow, so the program may fail to prove that there is no way.
-        assert verdict != "holds"
+        # Endless states may follow, so the program may fail to prove that there is no way. A pass needs a way.
+        assert verdict != "holds" or shortest(distances, BruteForce(spec, VERY_CROWDED).is_hopeless) is None
     else:
         # A path ends before a choice if no outcome helps.
         assert verdict == "violated" and shortest(oracle.distances(0), oracle.is_hopeless) <= steps <= stuck
