@@ -16,7 +16,7 @@ from quorate._runner import program
 SEEDS = range(1000 if os.environ.get("QUORATE_TESTS") == "all" else 16)
 # On the way to a goal, nodes stop acting while so many messages are in flight.
 CROWDED = 4
-# The same for the few designs that reach their goal only with more messages. It is too slow for a goal out of reach.
+# The same for the few designs that reach their goal only with more messages.
 VERY_CROWDED = 8
 
 # A node is (kept, lost), with `None` for the second while it is down. A message is (sender, receiver, number).
