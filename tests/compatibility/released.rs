@@ -11,7 +11,7 @@ use testing::slow_test_sample;
 
 use crate::common::shell::{Printed, shell};
 
-const LAST_RELEASE: &str = "80eaaa1e";
+const LAST_RELEASE: &str = "092a8089";
 
 /// Copies the files of each version to a temporary directory, where commands can write. Returns the
 /// directories with the names of the versions.
@@ -184,7 +184,7 @@ fn a_checkpoint_continues_although_its_protocol_has_gained_a_bound_and_a_propert
 
 #[test]
 fn the_released_adapter_confirms_its_counterexample() {
-    for directory in ["1ad2dccc", LAST_RELEASE].map(files_of) {
+    for directory in ["1ad2dccc", "80eaaa1e", LAST_RELEASE].map(files_of) {
         for (bug, expected) in [("votes-twice", 1), ("", 0)] {
             let adapter = format!("python3 small_raft_adapter.py {bug}");
             let command = format!("quorate replay real-code.json --format json -- {adapter}");
@@ -192,6 +192,16 @@ fn the_released_adapter_confirms_its_counterexample() {
             assert_eq!(code, Some(expected), "{now}");
         }
     }
+}
+
+#[test]
+fn the_released_design_confirms_its_counterexample() {
+    let directory = files_of("092a8089");
+    let (code, now) =
+        report("quorate replay design.json design.py --format json", directory.path());
+    assert!(code == Some(1) && now["verdict"] == "confirmed", "{now}");
+    let (code, now) = report("quorate check design.py --format json", directory.path());
+    assert!(code == Some(0) && now["distinct_states"] == 806, "{now}");
 }
 
 #[test]

@@ -54,6 +54,9 @@ REPORTS = {
     "simulate": "simulate raft --bug votes-twice",
     "validate-watches": "validate watched",
     "check-unbounded-faults": "check raft --bug votes-twice --unbounded-faults",
+    "check-design": "check design.py --bug no-fence",
+    "validate-own-model": "validate own-model.jsonl -- python3 -B own_model.py",
+    "validate-finding": "validate finding",
     "error": "check rafd",
 }
 
@@ -98,6 +101,31 @@ def save_real_code():
     for name in ("small_raft.py", "small_raft_adapter.py"):
         shutil.copy(f"../../../examples/{name}", name)
     quorate("check --save real-code.json -- python3 -B small_raft_adapter.py votes-twice")
+
+
+def save_design_and_model():
+    shutil.copy("../../../examples/designs/fenced_lock.py", "design.py")
+    quorate("check design.py --bug no-fence --save design.json")
+    shutil.copy("../../../examples/own_models/fenced_lock.py", "own_model.py")
+    shutil.copy("../../../examples/own_models/fenced_lock.jsonl", "own-model.jsonl")
+
+
+def save_finding():
+    """Saves a finding of a search without its page, and with made-up names for the directories of this machine."""
+    for name in ("small_store.py", "small_store_client.py"):
+        shutil.copy(f"../../../examples/{name}", name)
+    program = shutil.which("quorate")
+    search = "record command --search --faults partition --seconds 6 --clients 3 --rate 20 --out found"
+    commands = ["--node-command", "python3 -S small_store.py --cache", "--", "python3", "-S", "small_store_client.py"]
+    variables = {"PATH": "/usr/bin:/bin", "HOME": "/home/user"}
+    subprocess.run([program, *search.split(), *commands], env=variables, stdout=subprocess.DEVNULL)
+    os.rename("found/not-linearizable", "finding")
+    os.rmdir("found")
+    os.remove("finding/report.html")
+    for path in pathlib.Path("finding").glob("**/*"):
+        if path.is_file():
+            text = path.read_text().replace(os.getcwd(), "/home/user/store")
+            path.write_text(text.replace(program, "/usr/local/bin/quorate"))
 
 
 def save_exported(saved, name):
@@ -146,6 +174,8 @@ def main():
     save_recordings()
     save_searches()
     save_real_code()
+    save_design_and_model()
+    save_finding()
     quorate("generate --object rw-register --operations 200 --keys 5 --level snapshot-isolation --save transactions.jsonl")
     save_exported("multi-paxos.json", "exported.rs")
     save_page("replay multi-paxos.json", "page-of-counterexample.json")
