@@ -23,10 +23,10 @@ macro_rules! modules {
 
 /// The program brings the kit along, so that a design needs only Python, and both have the same version.
 const KIT: &[(&str, &str)] = modules!(
-    "__init__" "_adapter" "_async_life" "_caller" "_copies" "_datagrams" "_declaration" "_disk"
+    "__init__" "_adapter" "_async_life" "_caller" "_compared" "_copies" "_datagrams" "_declaration" "_disk"
     "_dump" "_frozen" "_history" "_judging" "_life" "_loop" "_messages" "_model" "_node"
     "_objects" "_options" "_patches" "_process" "_pytest_plugin" "_runner" "_sandbox" "_server" "_serving"
-    "_shared" "_shown" "_two_forms" "_validation" "_watchdog" "_designs/__init__"
+    "_shared" "_shown" "_validation" "_watchdog" "_designs/__init__"
     "_designs/answers" "_designs/design" "_designs/history" "_designs/nodes" "_designs/role"
     "_designs/serving" "_designs/step" "_designs/text" "_designs/values" "_designs/world"
 );

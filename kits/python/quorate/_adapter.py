@@ -75,7 +75,7 @@ class Adapter:
             self.discard(name)
 
     def judge(self, states: States) -> Json:
-        judge = Judge(self.server, self.options, self.names, states)
+        judge = Judge(self.server, self.names, states)
         parts = {"invariants": self.options.get("invariants", {}), "goals": self.options.get("goals", {})}
         return {part: {name: judge.verdict(name, one) for name, one in named.items()} for part, named in parts.items()}
 

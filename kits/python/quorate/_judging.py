@@ -6,12 +6,12 @@ from collections.abc import Callable, Collection, Mapping, Set
 from enum import Enum
 from typing import Any
 
+from ._compared import shown_state
 from ._designs.text import own_traceback
 from ._messages import Codec
-from ._options import Options, States
+from ._options import States
 from ._sandbox import Refusal
 from ._shown import fields_of, shown, to_text
-from ._two_forms import Evidence, twofold
 
 # The field of a `state` that only `judge` gets.
 UNSHOWN = "quorate-unshown"
@@ -41,8 +41,8 @@ def codec_of(server: type) -> StateCodec:
 
 def with_values(server: type, state: dict[str, Any]) -> Any:
     """Returns a state as it is shown. Adds its values as a text, unless JSON has all of them."""
-    form = shown(state)
-    if all(type(name) is str and is_json(value) for name, value in state.items()):
+    form = shown_state(state)
+    if all(type(name) is str and is_json(value) for name, value in state.items()) and form == state:
         return form
     return form | {UNSHOWN: to_text(codec_of(server).encode(dict(sorted(state.items(), key=lambda one: str(one[0])))))}
 
@@ -53,9 +53,8 @@ def is_json(value: Any) -> bool:
 
 
 class Judge:
-    def __init__(self, server: type, options: Options, names: list[str], states: States) -> None:
+    def __init__(self, server: type, names: list[str], states: States) -> None:
         self.codec = codec_of(server)
-        self.form = options.get("values")
         self.down = [name for name in names if name not in states]
         self.states = states
 
@@ -64,24 +63,13 @@ class Judge:
         return {name: self.codec.decode(json.loads(one[UNSHOWN])) if UNSHOWN in one else one for name, one in states}
 
     def verdict(self, name: str, condition: Condition) -> bool:
-        """Unless the option `values` says which form a condition expects, tries both."""
-        evidence, results, errors = Evidence(), [], []
-        differs = any(UNSHOWN in state for state in self.states.values())
-        forms = [twofold(self.values(), evidence)] if differs and self.form != "python" else []
-        for states in forms if forms and self.form == "json" else [*forms, self.values()]:
-            try:
-                results.append(truth(name, condition(states)))
-            except Exception as error:
-                errors.append(error)
-        if not results:
+        try:
+            result = condition(self.values())
+        except Exception as error:
             missing = f"\n`states` lacks {', '.join(self.down)}, because it has no server that is down."
-            raise Refusal(f"`{name}` has raised an exception:\n{own_traceback(errors[-1])}{missing * bool(self.down)}")
-        if results[0] != results[-1] and not evidence.expects_json:
-            raise Refusal(
-                f"`{name}` is {results[-1]} for the values of the servers, but {results[0]} for their form as JSON; "
-                'say which it expects, by the option `values="python"` or `values="json"`'
-            )
-        return results[0]
+            trace = own_traceback(error) + missing * bool(self.down)
+            raise Refusal(f"`{name}` has raised an exception:\n{trace}") from None
+        return truth(name, result)
 
 
 def truth(name: str, result: object) -> bool:

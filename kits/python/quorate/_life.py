@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ._compared import compared_items, shown_state
 from ._judging import with_values
 from ._node import Node
 from ._options import Options
@@ -126,7 +127,7 @@ class Life(abc.ABC):
 
     def observe(self, is_first_step: bool) -> Json:
         is_judged = self.options.get("invariants") or self.options.get("goals")
-        convert: Callable[[Any], Any] = functools.partial(with_values, type(self.server)) if is_judged else shown
+        convert: Callable[[Any], Any] = functools.partial(with_values, type(self.server)) if is_judged else shown_state
         answer = {"sent": self.node.sent, "state": self.show("state", convert)}
         if is_first_step and not overrides(type(self.server), "state"):
             self.remarks += [BY_NAME.format(name) for name in KNOWN_NAMES if name in answer["state"]]
@@ -180,7 +181,7 @@ def claims(invariants: Json) -> Any:
         if not isinstance(claim, bool | Mapping) and fields_of(claim) is None:
             what = "None" if claim is None else f"a {type(claim).__name__}"
             raise Refusal(f"the invariant `{name}` is {what}; it has to be True, False or a dict of facts")
-    return shown(invariants)
+    return {str(name): compared_items(claim) for name, claim in invariants.items()}
 
 
 def tolerated(error: BaseException) -> str:

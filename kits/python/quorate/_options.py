@@ -29,8 +29,8 @@ class Options(TypedDict, total=False):
     """What must always be true across servers."""
     goals: Mapping[str, Callable[[States], object]]
     """What must become true once the faults have ended."""
-    values: Literal["python", "json"]
-    """The form in which `invariants` and `goals` get values such as enums and sets. Without it, both are tried."""
+    values: Literal["python"]
+    """Has no effect: `invariants` and `goals` always get the values that the servers have."""
     syncs: bool
     """Whether a crash, also within a step, loses what was put into `disk` after the last `sync()`."""
     poll_interval: float
@@ -52,8 +52,8 @@ def validate(options: Options) -> None:
     for name in ("bounds", "events", "invariants", "goals"):
         if not isinstance(options.get(name, {}), Mapping):
             raise TypeError(f"`{name}` has to be a dict by names")
-    if options.get("values", "python") not in ("python", "json"):
-        raise ValueError('`values` has to be "python" or "json"')
+    if options.get("values", "python") != "python":
+        raise ValueError('invariants get the values of Python; remove `values`, and write `Lock.HELD` for `"HELD"`')
     if isinstance(options.get("ignore"), str):
         raise TypeError("`ignore` has to be a list of names")
     if min(options.get("poll_interval", 1), options.get("tick", 1)) <= 0:

@@ -9,8 +9,6 @@ from enum import Enum
 from typing import Any
 
 from ._messages import LARGEST_EXACT
-from ._objects import classes_in
-from ._sandbox import is_users
 
 to_text = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
@@ -34,7 +32,7 @@ def shown(value: Any) -> Any:
     if isinstance(value, Set):
         return sorted(map(shown, value), key=repr)
     if (fields := fields_of(value)) is not None:
-        return shown({"class": kind.__name__} | fields if has_twin(kind) else fields)
+        return shown({"class": kind.__name__} | fields)
     if isinstance(value, Collection):
         return [shown(item) for item in value]
     if " at 0x" in str(value):
@@ -58,10 +56,3 @@ def fields_of(value: Any) -> dict[str, Any] | None:
     kind: type = type(value)
     names = None if isinstance(value, Enum) else field_names(kind)
     return None if names is None else {name: getattr(value, name) for name in names}
-
-
-@functools.cache
-def has_twin(kind: type) -> bool:
-    """Whether another class of the user's has the same fields, so that only its name tells their values apart."""
-    others = [field_names(one) for one in classes_in(is_users) if one.__name__ != kind.__name__]
-    return any(names is not None and set(names) == set(field_names(kind) or ()) for names in others)

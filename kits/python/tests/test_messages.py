@@ -63,7 +63,7 @@ def test_a_state_is_shown_as_plain_json():
     state = {"role": Role.LEADER, "log": (Vote(1), Ballot(2)), "votes": {"b", "a"}, (1, 2): b"x"}
     assert shown(state) == {
         "role": "LEADER",
-        "log": [{"term": 1}, {"number": 2}],
+        "log": [{"class": "Vote", "term": 1}, {"class": "Ballot", "number": 2}],
         "votes": ["a", "b"],
         "[1, 2]": "b'x'",
     }

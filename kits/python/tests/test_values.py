@@ -13,6 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 import quorate
+from quorate._compared import compared
 from quorate._designs.values import Values
 from quorate._judging import Judge, with_values
 from quorate._messages import Codec
@@ -31,6 +32,12 @@ class Commit:
 @dataclasses.dataclass(frozen=True, slots=True)
 class Abort:
     transaction: object
+
+
+@dataclasses.dataclass
+class Noted:
+    transaction: object
+    note: str = dataclasses.field(compare=False)
 
 
 class Pair(typing.NamedTuple):
@@ -87,9 +94,9 @@ def relatives(value):
         yield from LEAVES
 
 
-def judge(*states, **options):
+def judge(*states):
     shown = {f"S{number}": with_values(Node, {"x": one}) for number, one in enumerate(states, 1)}
-    return Judge(Node, options, list(shown), json.loads(json.dumps(shown, sort_keys=True)))
+    return Judge(Node, list(shown), json.loads(json.dumps(shown, sort_keys=True)))
 
 
 @repeatable
@@ -121,34 +128,32 @@ def test_identities_count():
     assert copy[0] is copy[1] is not one and copy[2] is sentinel and copy[3] is constant
 
 
+@repeatable
+@given(values)
+def test_two_values_are_the_same_fact_only_if_they_are_equal(value):
+    for other in relatives(value):
+        if compared(value) == compared(other):
+            assert value == other
+
+
 @pytest.mark.parametrize(
-    "value, is_true",
+    "one, other",
     [
-        (Lock.HELD, lambda x: x == "HELD" and x in {"HELD"} and x != "FREE"),
-        (Lock.HELD, lambda x: x.lower() == "held"),
-        (Lock.HELD, lambda x: x == Lock.HELD and x in {Lock.HELD} and x.value == 2),
-        ((1, Lock.HELD), lambda x: x == [1, "HELD"] and x[1] == Lock.HELD),
-        ({2, 1}, lambda x: x == [1, 2] and x[0] == 1),
-        ({2}, lambda x: x <= {1, 2} and not x & {1}),
-        ({1: "a"}, lambda x: x.get("1") == "a"),
-        ({1: "a"}, lambda x: x[1] == "a"),
-        (Commit("t"), lambda x: x == {"transaction": "t"} and x["transaction"] == "t"),
-        (Commit("t"), lambda x: x == Commit("t") and x != Abort("t")),
+        ({1: "a", 2: "b"}, {2: "b", 1: "a"}),
+        (({"a": 1, "b": 2},), ({"b": 2, "a": 1.0},)),
+        ({0, 8}, frozenset([8, 0])),
+        (Rank.FIRST, 1),
+        (Noted("t", note="mine"), Noted("t", note="yours")),
     ],
 )
-def test_an_invariant_of_servers_may_expect_either_form(value, is_true):
-    assert judge(value).verdict("it", lambda states: is_true(states["S1"]["x"]))
-    assert not judge(value).verdict("it", lambda states: not is_true(states["S1"]["x"]))
+def test_equal_values_are_the_same_fact(one, other):
+    assert compared(one) == compared(other)
 
 
-def test_an_invariant_whose_form_is_unclear_needs_an_option():
-    def is_held(states):
-        return states["S1"]["x"] is local.HELD
-
-    local = enum.Enum("Local", "HELD")
-    with pytest.raises(Refusal, match='values="python"'):
-        judge(local.HELD).verdict("it", is_held)
-    assert [judge(local.HELD, values=form).verdict("it", is_held) for form in ("python", "json")] == [True, False]
+def test_an_invariant_gets_an_enum_and_not_its_name():
+    assert judge(Lock.HELD).verdict("it", lambda states: states["S1"]["x"] is Lock.HELD)
+    with pytest.raises(ValueError, match="remove `values`"):
+        quorate.check(Node, values="json")
 
 
 @pytest.mark.parametrize("result", [None, iter([]), [False], (False, "why"), len])
@@ -163,6 +168,7 @@ def test_a_result_that_says_nothing_is_refused(result):
         ("enum_in_invariant.py", 2, 1, "`one holder` is violated"),
         ("subset_in_invariant.py", 2, 0, "holds"),
         ("commit_or_abort.py", 2, 1, "class Abort"),
+        ("class_of_fact.py", 2, 1, "`same decisions` is violated"),
         ("none_is_true.py", 2, 2, "`has a lease` is None"),
         ("forgotten_all.py", 2, 2, "has returned a generator"),
         ("dict_order_lost.py", 2, 1, "`near comes first` is violated"),
