@@ -156,6 +156,14 @@ impl<M: Model> Checking<M> {
         self.outcome()?.as_ref().ok()
     }
 
+    /// Says why a search that has ended is not done.
+    fn why_incomplete(&self, report: &Report<M::State, M::Action>) -> String {
+        match self.shared.watch.has_hidden_states() {
+            true => self.remarks().join("; "),
+            false => report.cut.map_or("it ended early", Cut::name).to_owned(),
+        }
+    }
+
     /// Waits until the search has ended, but at most for this time.
     fn wait_for(&self, time: Duration) {
         let ended = self.ended.lock().unwrap_or_else(PoisonError::into_inner);
@@ -242,8 +250,10 @@ impl<M: Model> Checker<M> for Checking<M> {
     /// limits in `targets`, or has found enough discoveries. A search that has ended for another reason, or
     /// with an error, is never done.
     fn is_done(&self) -> bool {
-        let is_target =
-            |report: &Report<_, _>| report.cut.is_none_or(|cut| self.targets.contains(&cut));
+        let is_target = |report: &Report<_, _>| {
+            !self.shared.watch.has_hidden_states()
+                && report.cut.is_none_or(|cut| self.targets.contains(&cut))
+        };
         self.ended_well().is_some_and(|report| is_target(report) || is_all_shown(report))
     }
 
@@ -298,8 +308,7 @@ impl<M: Model> Checker<M> for Checking<M> {
             panic!("Discovery for \"{}\" not found.", violated.name);
         }
         if !self.is_done() {
-            let cut = report.cut.map_or("it ended early", |cut| cut.name());
-            panic!("Model checking is incomplete: {cut}.");
+            panic!("Model checking is incomplete: {}.", self.why_incomplete(report));
         }
         for property in &report.properties {
             match property.expectation {
@@ -349,15 +358,17 @@ fn covered<S, A>(report: &Report<S, A>) -> String {
     }
 }
 
-/// Prints a remark if a property has no discovery, but the search has not evaluated it in every reachable
+/// Prints a remark if a property has no discovery, but the search may not have evaluated it in every reachable
 /// state.
 fn remark_on<S, A>(report: &Report<S, A>, property: &PropertyReport<S, A>) {
-    let name = property.name;
     // Skips an `eventually`, whose judge has its own remark.
-    if property.expectation != Expectation::Eventually && !report.complete {
-        remark(&format!(
-            "no discovery for \"{name}\" {}; the other states were not explored",
-            covered(report)
-        ));
+    if property.expectation == Expectation::Eventually {
+        return;
     }
+    let gap = match (report.complete, report.exact) {
+        (false, _) => "the other states were not explored",
+        (true, false) => "a collision of their hashes can hide others, which `.exact()` rules out",
+        (true, true) => return,
+    };
+    remark(&format!("no discovery for \"{}\" {}; {gap}", property.name, covered(report)));
 }

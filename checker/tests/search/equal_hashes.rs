@@ -3,7 +3,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use checker::{Engine, Quorate};
+use checker::{Engine, Quorate, Verdict};
 use stateright::util::HashableHashSet;
 use stateright::{Checker, Model, Property};
 use testing::slow_test_sample;
@@ -158,8 +158,7 @@ fn moving_an_element_makes_another_state_in_large_models_too() {
     }
 }
 
-/// Place on a circle, and the number of steps so far. The hash omits the steps on purpose, so that all
-/// states at one place count as one.
+/// Place on a circle, and the number of steps so far, which the hash omits.
 #[derive(Clone, Debug, PartialEq)]
 struct At {
     place: u8,
@@ -174,7 +173,10 @@ impl Hash for At {
 
 /// Model of an endless walk around a circle of 50 places.
 #[derive(Clone)]
-struct Walk;
+struct Walk {
+    /// Number of steps that violates an invariant.
+    too_many: u64,
+}
 
 impl Model for Walk {
     type State = At;
@@ -193,26 +195,29 @@ impl Model for Walk {
     }
 
     fn properties(&self) -> Vec<Property<Walk>> {
-        vec![Property::always("in the circle", |_, at: &At| at.place < 50)]
+        vec![
+            Property::always("in the circle", |_, at: &At| at.place < 50),
+            Property::always("few steps", |walk: &Walk, at: &At| at.steps < walk.too_many),
+        ]
     }
 }
 
 #[test]
-#[ignore = "slow"]
-fn states_that_differ_only_in_fields_left_out_of_the_hash_are_equal() {
-    let theirs = Walk.checker().spawn_bfs().join().unique_state_count();
-    for threads in [1, 2] {
-        let ours = || Walk.quorate().threads(threads);
-        let seen = |_: stateright::Path<At, u8>| {};
-        for checking in [
-            ours().spawn_bfs(),
-            ours().spawn_dfs(),
-            ours().spawn(),
-            ours().visitor(seen).spawn_bfs(),
-        ] {
-            let checking = checking.join();
-            checking.assert_properties();
-            assert_eq!(checking.unique_state_count(), theirs);
-        }
+fn a_hash_that_hides_too_many_states_gives_no_pass() {
+    let ours = || Walk { too_many: u64::MAX }.quorate();
+    let seen = |_: stateright::Path<At, u8>| {};
+    for checking in [ours().spawn_bfs(), ours().spawn(), ours().visitor(seen).spawn_bfs()] {
+        let checking = checking.join();
+        assert!(!checking.is_done() && checking.discoveries().is_empty());
+        assert!(checking.remarks()[0].contains("have the same `Hash`"));
     }
+    assert_eq!(ours().report().expect("a report").verdict, Verdict::Inconclusive);
+}
+
+#[test]
+fn a_violation_that_only_the_second_search_sees_is_reported() {
+    let walk = Walk { too_many: 100 };
+    walk.clone().checker().spawn_bfs().join().assert_properties();
+    let found = walk.quorate().spawn_bfs().join().assert_any_discovery("few steps");
+    assert_eq!(found.last_state().steps, 100);
 }

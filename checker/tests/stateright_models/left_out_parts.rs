@@ -234,10 +234,9 @@ impl Dial for Switch {
 #[ignore = "slow"]
 fn a_search_ends_although_only_the_hash_of_an_actor_omits_its_steps() {
     let checking = turners::<Switch>(1).quorate().spawn_bfs().join();
-    checking.assert_properties();
-    assert_eq!(checking.unique_state_count(), 64);
+    assert!(!checking.is_done() && checking.discoveries().is_empty());
     let remarks = checking.remarks();
-    assert!(remarks.len() == 2 && remarks[1].contains("count as one state"), "{remarks:?}");
+    assert!(remarks.len() == 2 && remarks[1].contains("leave it out of `==` too"), "{remarks:?}");
 }
 
 /// Number of turns up to 300, and a flag that only the last turn can set. The hash omits the flag by mistake.

@@ -168,10 +168,8 @@ fn engines_agree_on_actor_models_with_and_without_exact_search() {
                 let what = format!("{name}, {engine}, exact: {exact}");
                 let counts = |report: &ActorReport<_, _>| (report.distinct, report.generated);
                 assert_eq!(counts(&report), counts(&truth), "{what}");
-                // Expects that the report calls Quorate's breadth-first search exact even without the option
-                // `exact`, because this search compares complete rows and not fingerprints.
-                let is_exact = exact || engine == Engine::Quorate;
-                assert_eq!((report.exact, report.verdict), (is_exact, truth.verdict), "{what}");
+                // Even without the option `exact`, both engines compare complete rows and not fingerprints.
+                assert_eq!((report.exact, report.verdict), (true, truth.verdict), "{what}");
                 let taken: u64 = report.coverage.iter().map(|(_, times)| times).sum();
                 assert_eq!(taken, report.generated - 1, "{what}");
             }

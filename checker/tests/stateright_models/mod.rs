@@ -9,5 +9,5 @@ mod like_stateright;
 mod many_histories;
 mod random_actor_models;
 mod random_left_out_parts;
+mod rare_violations;
 mod stateright_defects;
-mod what_properties_read;

@@ -20,6 +20,7 @@ pub struct Watch {
     cut: AtomicU8,
     /// Set even if `cut` has an earlier reason.
     is_interrupted: AtomicBool,
+    has_hidden_states: AtomicBool,
     /// Number of generated states at which the search ends; 0 if there is no such limit.
     aim: AtomicU64,
     remarks: Mutex<Vec<String>>,
@@ -98,6 +99,18 @@ impl Watch {
         self.remarks.lock().unwrap_or_else(PoisonError::into_inner).push(text);
     }
 
+    /// Notes that different states have counted as one, with a `remark` that says why.
+    pub(crate) fn note_hidden_states(&self, remark: String) {
+        if !self.has_hidden_states.swap(true, Relaxed) {
+            self.remark(remark);
+        }
+    }
+
+    /// Whether a collision is known to have hidden states, so that no limit explains why the search is incomplete.
+    pub(crate) fn has_hidden_states(&self) -> bool {
+        self.has_hidden_states.load(Relaxed)
+    }
+
     /// Ends the search for this reason, unless it already has another reason to end.
     pub(crate) fn stop(&self, cut: Cut) {
         let code = CUTS.iter().position(|&c| c == cut).map_or(0, |index| index as u8 + 1);
@@ -148,6 +161,7 @@ impl Watch {
         if self.is_interrupted.load(Relaxed) {
             self.stop(Cut::Interrupt);
         }
+        self.has_hidden_states.store(false, Relaxed);
         self.remarks.lock().unwrap_or_else(PoisonError::into_inner).clear();
         self.totals.lock().unwrap_or_else(PoisonError::into_inner).clear();
         self.restart();

@@ -24,9 +24,7 @@ use crate::search::common::watch::Watch;
 use crate::search::models::erased::Erased;
 use crate::search::models::typed::{Callbacks, Typed};
 use crate::search::run::run;
-use crate::search::spaces::interned::{
-    ActorModelMachine, Reading, SharedActor, TentativeMachine, is_tester,
-};
+use crate::search::spaces::interned::{ActorModelMachine, Reading, SharedActor, TentativeMachine};
 use crate::search::strategies::{explore, explore_rows};
 use crate::search::visited::collision_detection::CollisionSamples;
 
@@ -111,12 +109,11 @@ where
         Erased::new(typed, move |state| actor_fingerprint::<A, H>(state.0.get(), &samples));
     let actors = Actors {
         has_declarations: !declared.readings.is_empty(),
-        has_tester: is_tester::<H>(),
         prints: |state| {
             let states = state.0.get::<ActorModelState<A, H>>().actor_states.iter();
             states.map(|state| quick_fingerprint(state).print).collect()
         },
-        machine: &|deepest| Box::new(ActorModelMachine::new(model, &declared.readings, deepest)),
+        machine: &|| Box::new(ActorModelMachine::new(model, &declared.readings)),
     };
     search_erased(erased, &actors, options, settings.map(|(settings, _)| settings), watch)
         .map(typed_report)
@@ -125,10 +122,9 @@ where
 /// The facts about an actor model that its erased form does not tell.
 struct Actors<'a> {
     has_declarations: bool,
-    has_tester: bool,
     prints: choice_of_storage::ActorPrints,
-    /// Calls [`ActorModelMachine::new`] with this last argument.
-    machine: &'a dyn Fn(Option<usize>) -> Box<dyn TentativeMachine + 'a>,
+    /// Calls [`ActorModelMachine::new`].
+    machine: &'a dyn Fn() -> Box<dyn TentativeMachine + 'a>,
 }
 
 /// Does the work of [`search_actors_as`] without the types of the model, so that it is compiled only once.
@@ -155,13 +151,7 @@ fn search_erased(
         if let Some(findings) = settings.map(in_order).transpose()?.flatten() {
             return Ok(findings);
         }
-        // Finds out which `always` properties read only the history, by evaluating them on sample states. Such a
-        // property then needs to be evaluated only once for each history. The search looks for these properties
-        // only if the history is one of stateright's consistency testers. In small models and exact searches,
-        // every property is evaluated in every state, unless the user has declared what the property reads.
-        let supposes =
-            !plan.exact && actors.has_tester && (settings.is_some() || !whole.is_small());
-        let reason = match by_components(&model, actors, supposes, (plan, watch))? {
+        let reason = match by_components(&model, actors, plan, watch)? {
             ByComponents::Found(findings) => return Ok(findings),
             ByComponents::TooLarge => return whole.by(explore),
             ByComponents::Void(reason) => reason,
@@ -189,21 +179,16 @@ enum ByComponents {
     Void(String),
 }
 
-/// Explores an actor model by components. With `supposes`, tries to find out which properties read only the history.
+/// Explores an actor model by components.
 fn by_components(
     model: &Erased,
     actors: &Actors<'_>,
-    supposes: bool,
-    (plan, watch): (&Plan, &Watch),
+    plan: &Plan,
+    watch: &Watch,
 ) -> Result<ByComponents, SearchError> {
     watch.restart();
-    let deepest = plan.first_unjudged_depth.or(plan.limits.depth);
-    let deepest = supposes.then(|| deepest.map_or(usize::MAX, |steps| steps as usize));
-    let machine = guarded(|| (actors.machine)(deepest))?;
+    let machine = guarded(actors.machine)?;
     let found = explore_rows(&*machine, plan, watch);
-    if machine.is_mistaken() {
-        return by_components(model, actors, false, (plan, watch));
-    }
     if let Some(reason) = machine.reason_for_whole_states() {
         return Ok(ByComponents::Void(reason.to_owned()));
     }

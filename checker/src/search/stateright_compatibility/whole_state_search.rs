@@ -19,8 +19,8 @@ use crate::search::common::watch::Watch;
 use crate::search::spaces::whole_states::WholeStates;
 
 /// Limit on the states of the second, exact search in `without_collisions`: the number of states in the first
-/// search, multiplied by the first of these numbers, plus the second. If the second search exceeds this limit, the
-/// `Hash` of the model's states is assumed to leave something out on purpose and not by mistake.
+/// search, multiplied by the first of these numbers, plus the second. It has a limit because it may
+/// never end, as when `Hash` leaves out a number of steps.
 const MOST_MORE: (u64, u64) = (8, 20_000);
 
 /// Findings of a search, or `None` if it has given up in favour of another kind of search.
@@ -86,17 +86,6 @@ impl<'a, M: Subject> WholeSearch<'a, M> {
             .transpose()
     }
 
-    /// Whether the model has at most one block of states. Finds this out by a search that evaluates no property.
-    pub(crate) fn is_small(&self) -> bool {
-        let options = Options { coverage: false, keep_going: true, ..self.plan.options.clone() };
-        let plan = Plan::of(&options, Vec::new());
-        // Counts the model as large if this search fails. The main search then fails too, and reports the error.
-        let search = WholeSearch { plan: &plan, ..*self };
-        let found = search.in_order(&StaterightSettings::default(), &|_| Next::GiveUp);
-        self.watch.restart();
-        found.is_ok_and(|found| found.is_some())
-    }
-
     fn ordered(&self, settings: &StaterightSettings, policy: Policy<'_, M::State>) -> Attempt<M> {
         self.without_collisions(&|whole, plan| {
             guarded(|| OrderedSearch::new(whole, settings, plan, self.watch))?.explore(policy)
@@ -113,7 +102,21 @@ impl<'a, M: Subject> WholeSearch<'a, M> {
         let is_exact = self.plan.exact || few.is_ok_and(|few| few.is_some_and(|few| few.exact));
         let whole = guarded(|| self.space(self.plan, is_exact))?;
         let search = guarded(|| OrderedSearch::new(&whole, settings, self.plan, self.watch))?;
-        search.explore(&|_| Next::AllThreads)
+        let found = search.explore(&|_| Next::AllThreads)?;
+        Ok(found.map(|found| match whole.has_merged() {
+            true => self.incomplete(found, "a search with a visitor cannot begin again"),
+            false => found,
+        }))
+    }
+
+    /// Returns findings that say nothing about the states which a collision has hidden. `why` says why these were not
+    /// explored.
+    fn incomplete(&self, found: Findings<M::Action>, why: &str) -> Findings<M::Action> {
+        self.watch.note_hidden_states(format!(
+            "some states differ by `==` but have the same `Hash`, and {why}. If a part of them matters, add it to \
+             `Hash` or call `.exact()`; if not, leave it out of `==` too"
+        ));
+        Findings { exhausted: false, ..found }
     }
 
     fn space(&self, plan: &Plan, is_exact: bool) -> WholeStates<'a, M> {
@@ -121,9 +124,8 @@ impl<'a, M: Subject> WholeSearch<'a, M> {
     }
 
     /// Explores a model whose states are distinguished by fingerprints. If different states shared a fingerprint,
-    /// explores again with all states stored whole. If this second search finds many times more states, or does
-    /// not end, the `Hash` is assumed to leave something out on purpose, such as a number of steps. Then the
-    /// findings of the first search are returned.
+    /// explores again with all states stored whole. If this second search finds many times more states, it
+    /// ends, and the findings of both together are incomplete.
     fn without_collisions(
         &self,
         explore: &dyn Fn(&WholeStates<'a, M>, &Plan) -> Attempt<M>,
@@ -147,12 +149,14 @@ impl<'a, M: Subject> WholeSearch<'a, M> {
         let plan = Plan { options: Options { limits, ..plan.options.clone() }, ..plan.clone() };
         let before = watch.restart();
         let (again, _) = explore(&plan, true)?;
-        if watch.stopped() == Some(Cut::States) && !is_own {
-            watch.go_back(before);
-            watch.remark(MERGED_ON_PURPOSE.to_owned());
-            return Ok(Some(found));
+        if watch.stopped() != Some(Cut::States) || is_own {
+            return Ok(again);
         }
-        Ok(again)
+        watch.go_back(before);
+        let mut more = again.into_iter().flat_map(|again| again.trails);
+        let trails =
+            found.trails.into_iter().map(|trail| more.next().flatten().or(trail)).collect();
+        Ok(Some(self.incomplete(Findings { trails, ..found }, "they are too many to tell apart")))
     }
 
     /// Returns findings whose paths can be executed again. A breadth-first search combines a path from the keys of
@@ -185,9 +189,6 @@ const PATH_NOT_REAL: &str = "a path could not be executed again, which happens i
      `Hash` behave differently; the search began again on one thread";
 
 const NEVER_GIVES_UP: &str = "this search never gives up";
-
-const MERGED_ON_PURPOSE: &str = "some states differ by `==` but have the same `Hash`, and there are too \
-     many of them to tell apart; they count as one state, as in stateright. Call `.exact()` to explore all";
 
 /// Whether each path in the findings can be executed again, and leads to a state that violates its `always` or
 /// satisfies its `sometimes`.

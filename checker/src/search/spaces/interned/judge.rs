@@ -1,7 +1,5 @@
 //! Evaluates properties. Each is evaluated only once for each combination of the parts of a state that it reads.
 
-use std::panic::resume_unwind;
-
 use smallvec::SmallVec;
 
 use super::Interned;
@@ -13,17 +11,6 @@ use super::worker::Worker;
 use crate::search::common::untyped_values::Part;
 use crate::search::spaces::Sink;
 use crate::search::visited::{Key, place, sum};
-
-/// Odd factor to select a sample of states. A number that identifies a state is multiplied by it, because the upper
-/// bits of the product depend on all bits of the number.
-const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
-
-/// Number of final states (states without successors) in which each thread verifies that some properties read only the
-/// history, as the search assumes. In later final states, it verifies this only in a sample.
-const FIRST_ENDS: u64 = 1024;
-/// After the first [`FIRST_ENDS`] final states (states without successors), each thread verifies only in one of
-/// `ONE_END_OF` final states that some properties read only the history, as the search assumes.
-const ONE_END_OF: u64 = 32;
 
 impl Worker<'_> {
     /// Evaluates the properties in `among`, and returns those that are shown: an `always` that is violated,
@@ -37,8 +24,16 @@ impl Worker<'_> {
         self.shown(self.space.readers.local, &Evidence::Local(slot, local))
     }
 
-    pub(super) fn shown_by_history(&self, history: &Part) -> Set {
-        self.shown(self.space.readers.history, &Evidence::History(history))
+    /// Returns the properties that a history shows. All threads share the result, because evaluating a property on a
+    /// history can take long.
+    pub(super) fn shown_by_history(&self, history: Number) -> Set {
+        let (space, histories) = (self.space, &self.space.tables.histories);
+        if let Some(known) = histories.shown(history) {
+            return space.set(known);
+        }
+        let shown = self.shown(space.readers.history, &Evidence::History(&space.history(history)));
+        histories.set_shown(history, space.number_of(shown));
+        shown
     }
 
     /// Returns the properties that the local states of two actors show together (an `always` violated, a
@@ -121,53 +116,6 @@ impl Worker<'_> {
         self.compare_declared(history | locals, row);
     }
 
-    /// Verifies the assumption that some properties read only the history, but only in one of 128 states. `place` is a
-    /// number that depends only on the state, and decides whether the state belongs to this sample.
-    pub(super) fn verify_sample(&mut self, row: &[Number], place: u64) {
-        if place.wrapping_mul(SPREAD) >> 57 == 0 {
-            self.verify_assumptions(row);
-        }
-    }
-
-    /// Verifies the assumption that some properties read only the history: evaluates them on a whole state, and
-    /// compares the results with those for its history alone. If a result differs, ends the search by a panic. The
-    /// caller then begins another search without such assumptions.
-    pub(super) fn verify_assumptions(&mut self, row: &[Number]) {
-        let supposed = self.space.shape.supposed;
-        if supposed == 0 {
-            return;
-        }
-        let said = self.history(row[self.slots + 1]).shown & supposed;
-        let whole = self.space.decode(row);
-        if self.shown(supposed, &Evidence::State(&whole)) != said {
-            self.machine.was_mistaken();
-            // Panics without a message on the terminal. The user need not know of the wrong assumption, because the
-            // caller begins another search.
-            resume_unwind(Box::new(
-                "a property that was assumed to read only the history reads more".to_owned(),
-            ));
-        }
-    }
-
-    /// Verifies in final states (states without successors) that some properties read only the history, as the search
-    /// assumes: in all of the first final states, and in a sample of the later ones. Final states are important here,
-    /// because many properties can fail only at the end of a run.
-    pub(super) fn verify_final_states(&mut self) {
-        if self.space.shape.supposed == 0 {
-            return;
-        }
-        // Collects the states that have successors, as a bit for each. One word is enough for these bits, because at
-        // most 64 states are expanded together.
-        let go_on = self.moves.iter().fold(0, |set: u64, step| set | 1 << step.parent);
-        for end in (0..self.parents.len()).filter(|index| go_on >> index & 1 == 0) {
-            self.ends += 1;
-            if self.ends <= FIRST_ENDS || self.ends.is_multiple_of(ONE_END_OF) {
-                let row = self.rows[end * self.width..][..self.width].to_vec();
-                self.verify_assumptions(&row);
-            }
-        }
-    }
-
     /// Evaluates the properties of a new state, except those that read only components which are the same as in its
     /// parent. Returns each `always` that is violated and each `sometimes` that is satisfied. `locals` has the local
     /// state of each actor. `changed` has a bit for each actor whose local state differs from that in the parent, and
@@ -195,7 +143,6 @@ impl Worker<'_> {
             }
         }
         if history {
-            self.look_ahead(row);
             set |= self.history(recorded).shown;
             self.compare_declared_of(recorded, row);
         }
@@ -229,12 +176,10 @@ impl Worker<'_> {
         key: Option<Key>,
         sink: &mut Sink<'_, Rows>,
     ) {
-        let wanted = members(shown).filter(|index| sink.wants(*index));
-        let wanted: Vec<_> = wanted.collect();
-        if !wanted.is_empty() {
-            self.verify_assumptions(row);
-        }
-        for index in wanted {
+        for index in members(shown) {
+            if !sink.wants(index) {
+                continue;
+            }
             let key = key.unwrap_or_else(|| self.key_of_row(row));
             sink.show(index, key);
         }

@@ -34,7 +34,6 @@
 
 pub(crate) mod decoupled;
 mod export;
-mod history_lookahead;
 mod judge;
 mod machines;
 mod property_bitsets;
@@ -83,8 +82,9 @@ pub(crate) use self::export::survey::Survey;
 pub(crate) use self::machines::actor_system_interface::Machine;
 pub(crate) use self::machines::quorate_actor_system::SystemMachine;
 pub use self::machines::stateright_actor_system::SharedActor;
-pub(crate) use self::machines::stateright_actor_system::{ActorModelMachine, TentativeMachine};
-pub(crate) use self::machines::what_properties_read::{Reading, is_tester};
+pub(crate) use self::machines::stateright_actor_system::{
+    ActorModelMachine, Reading, TentativeMachine,
+};
 pub(crate) use self::rows::frontier_rows::Rows;
 pub(crate) use self::worker::Worker;
 
@@ -146,6 +146,8 @@ impl<'m> Interned<'m> {
         let reduces = is_breadth_first && options.symmetry && !options.exact;
         let symmetry = if covered && reduces { Symmetry::of(machine, &shape) } else { None };
         let is_by_rows = is_breadth_first && symmetry.is_none();
+        // A fingerprint of the components would merge the states that a user's `Hash` does not tell apart.
+        let is_exact = options.exact || shape.may_leave_out && options.engine == Engine::QuorateDfs;
         covered.then(|| Interned {
             machine,
             tables: Tables::new(&shape),
@@ -158,7 +160,7 @@ impl<'m> Interned<'m> {
             asks_all: AtomicBool::new(machine.has_bound_on_all()),
             counts: options.coverage,
             is_by_rows,
-            exact: (options.exact && !is_by_rows).then(ExactRows::default),
+            exact: (is_exact && !is_by_rows).then(ExactRows::default),
             symmetry,
             twins: Twins::default(),
             may_be_endless: !plan.exact && !plan.is_bounded(),

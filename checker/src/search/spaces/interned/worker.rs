@@ -60,19 +60,6 @@ pub(super) struct CounterFacts {
     pub(super) duplicate: Option<Result<Number, &'static str>>,
 }
 
-/// Whether a thread evaluates the properties first on a later history, which extends the current one: if the later one
-/// violates no property, neither does the current one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Lookahead {
-    /// The thread evaluates the properties only on the current history, for one of these reasons: a violation can
-    /// disappear in a later history; a limit on depth or a boundary forbids looking at later states; most attempts
-    /// to find a later history without a violation have failed; the model panicked in such an attempt.
-    Never,
-    /// Not yet, because evaluating the properties on one history has been fast so far.
-    NotYet,
-    Now,
-}
-
 /// Facts about a state that is being expanded.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Parent {
@@ -250,20 +237,6 @@ pub(crate) struct Worker<'s> {
     pub(super) unnoted: Option<&'static str>,
     /// Name of the bound on lost messages, until it is reported as reached. `None` if it need not be reported.
     pub(super) unnoted_losses: Option<&'static str>,
-    /// Number of states without successors that this thread has met. Counted only if some properties are
-    /// assumed to read only the history, because this assumption is verified in some of these states.
-    pub(super) ends: u64,
-    /// Whether this thread evaluates the properties first on a later history, which extends the current one: if the
-    /// later one violates no property, neither does the current one.
-    pub(super) lookahead: Lookahead,
-    /// Number of times that this thread has looked for a later history, to evaluate the properties there first.
-    pub(super) attempts: u32,
-    /// Number of times that the properties did not have to be evaluated on a history, because a later one violated
-    /// none of them.
-    pub(super) spared: u32,
-    /// A second worker that looks for later histories. The second worker has its own buffers, so that the buffers
-    /// of this worker are not overwritten.
-    pub(super) scout: Option<Box<Worker<'s>>>,
     /// Whether this worker only follows single paths on behalf of the search, and evaluates no properties.
     is_scout: bool,
     /// For each history, whether the conditions that the user has declared have already been compared with those of
@@ -375,11 +348,6 @@ impl<'s> Worker<'s> {
             orbit: 1,
             unnoted: None,
             unnoted_losses: shape.bound_on_losses,
-            ends: 0,
-            lookahead: if shape.may_look_ahead { Lookahead::NotYet } else { Lookahead::Never },
-            attempts: 0,
-            spared: 0,
-            scout: None,
             is_scout: false,
             compared: Vec::new(),
             witnesses: Witnesses::default(),
@@ -456,7 +424,7 @@ impl<'s> Worker<'s> {
         let shown = match self.space.readers.history {
             0 => 0,
             _ if self.is_scout => 0,
-            _ => self.judged(number),
+            _ => self.shown_by_history(number),
         };
         let facts = HistoryFacts { hash, shown, begun };
         if !self.space.shape.has_large_histories || number < CACHED_HISTORIES {

@@ -166,9 +166,6 @@ pub(crate) struct Shape {
     /// Whether the user has declared, for some properties, a second form of the condition that reads only a
     /// part of the state. [`Machine::is_contradicted`] compares both forms.
     pub(crate) declares: bool,
-    /// Properties that seem to read only the history, although nobody has declared it; a bit for each. The
-    /// search verifies this, see [`Machine::was_mistaken`].
-    pub(crate) supposed: u64,
     /// Whether `==` and `Hash` of the components may leave out parts that matter. The search then looks for signs of
     /// this, see [`Machine::needs_whole_states`].
     pub(crate) may_leave_out: bool,
@@ -178,11 +175,6 @@ pub(crate) struct Shape {
     /// by calling [`Machine::record`] again. Changes by [`Machine::begin_event`] would get lost, so this method must
     /// not change a history.
     pub(crate) has_large_histories: bool,
-    /// Whether the search may evaluate the properties first on a later history, which extends the current one: if
-    /// the later one violates no property, neither does the current one. This requires that a violation persists
-    /// in all later histories. Evaluating the later one first also requires that there is no limit on depth and no
-    /// boundary, because the search looks at states that could lie beyond them.
-    pub(crate) may_look_ahead: bool,
     /// Indices of the actors that can be renamed into each other without changing the behaviour of the
     /// system.
     pub(crate) interchangeable: Vec<usize>,
@@ -328,10 +320,6 @@ pub(crate) trait Machine: Sync {
         let _ = (property, state);
         false
     }
-
-    /// Called when a property that was assumed to read only the history turns out to read more. The results of the
-    /// search are void after this call.
-    fn was_mistaken(&self) {}
 
     /// Called when the search gives up, because equal components cannot stand for each other. The results of the
     /// search are void after this call. Called only for systems with [`Shape::may_leave_out`].

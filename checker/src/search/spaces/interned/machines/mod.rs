@@ -5,4 +5,3 @@ pub(crate) mod event_codes;
 pub(crate) mod quorate_actor_system;
 pub(crate) mod stateright_actor_system;
 pub(crate) mod stateright_network;
-pub(crate) mod what_properties_read;

@@ -8,7 +8,6 @@ use std::borrow::Cow;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::mem::needs_drop;
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::ptr::fn_addr_eq;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
@@ -24,9 +23,7 @@ use super::actor_system_interface::{
     Discipline, Effect, Event, Evidence, Input, Machine, OwnEvent, Parts, Piece, Reads, Recorded,
     Rules, Shape,
 };
-use super::event_codes::MOST_SLOTS;
 use super::stateright_network::in_flight;
-use super::what_properties_read::{Reading, find_history_readers, is_tester};
 use crate::search::common::untyped_values::{Opaque, Part, opened};
 
 /// An actor of stateright whose systems can be explored on several threads. Every actor implements this trait
@@ -55,26 +52,24 @@ impl<A> SharedActor for A where
 {
 }
 
+/// The part of a state that a property reads, as its user has declared, with the condition as a function of that part.
+#[derive_where(Clone, Copy)]
+pub(crate) enum Reading<S, H> {
+    History(fn(&H) -> bool),
+    Actors(fn(&[Arc<S>]) -> bool),
+}
+
 /// An actor model of stateright whose states are divided into components: the state of each actor, the messages, the
 /// history, and the rest.
 pub(crate) struct ActorModelMachine<'m, A: SharedActor, C, H: Clone + Debug + Hash> {
     model: &'m ActorModel<A, C, H>,
-    /// For each property, which parts of a state it reads: declared by the user, or found by evaluating the property on
-    /// sample states. `None` means that it reads the whole state.
+    /// For each property, the part of a state that it reads. `None` means the whole state.
     readings: Vec<Option<Reading<A::State, H>>>,
-    /// An initial state. To evaluate a property that is assumed to read only the history, the search replaces the
-    /// history in a copy of this state. `None` if there is no such property.
-    around: Option<StateOf<A, H>>,
-    /// Set when a property that was assumed to read only the history turns out to read more.
-    is_mistaken: AtomicBool,
     /// Set when a condition that the user has declared turns out to be wrong.
     is_declared_wrongly: AtomicBool,
     /// Reason why the search has given up in favour of one by whole states.
     given_up: OnceLock<String>,
     has_boundary: bool,
-    /// Whether the search may evaluate the properties first on a later history, which extends the current one: if the
-    /// later one violates no property, neither does the current one. See [`Shape::may_look_ahead`].
-    may_look_ahead: bool,
 }
 
 /// All that a state contains about one actor.
@@ -108,54 +103,23 @@ where
     H: Clone + Debug + PartialEq + Hash + Send + Sync + 'static,
 {
     /// Prepares a model for a search that divides its states into components (such as the state of an actor, or the
-    /// history). `declared` has the properties for which the user has declared which components they read. If
-    /// `supposes` is a number of steps, evaluates the other properties on states that are at most this many steps from
-    /// an initial one, to find out which of them seem to read only the history.
+    /// history). `declared` has the properties for which the user has declared which components they read.
     pub(crate) fn new(
         model: &'m ActorModel<A, C, H>,
         declared: &[(&'static str, Reading<A::State, H>)],
-        supposes: Option<usize>,
     ) -> Self {
         // Finds out whether the user has set a boundary: if not, `model` has the same default boundary function as
         // this new model. Any other function must be called for each state, even if it always returns true.
         let blank = ActorModel::<A, C, H>::new(model.cfg.clone(), model.init_history.clone());
         let has_boundary = !fn_addr_eq(model.within_boundary, blank.within_boundary);
         let of = |name: &str| declared.iter().find(|(known, _)| *known == name).map(|(_, f)| *f);
-        let mut readings: Vec<_> =
-            model.properties.iter().map(|property| of(property.name)).collect();
-        let deepest = supposes.filter(|_| model.actors.len() <= MOST_SLOTS);
-        let is_final =
-            deepest.is_some_and(|deepest| find_history_readers(model, &mut readings, deepest));
-        // Allows the search to look for later histories only if there is neither a limit on depth nor a boundary. A
-        // later history is found by executing a few more events, which could lead beyond the limit or the boundary.
-        let may_look_ahead = is_final && !has_boundary && supposes == Some(usize::MAX);
-        let supposes = readings.iter().flatten().any(Reading::is_supposed);
-        let around = if supposes { model.init_states().into_iter().next() } else { None };
         ActorModelMachine {
             model,
-            readings,
-            around,
-            is_mistaken: AtomicBool::new(false),
+            readings: model.properties.iter().map(|property| of(property.name)).collect(),
             is_declared_wrongly: AtomicBool::new(false),
             given_up: OnceLock::new(),
             has_boundary,
-            may_look_ahead,
         }
-    }
-
-    /// Evaluates the condition of a property that is assumed to read only the history. The condition is a function of
-    /// a complete state. Therefore `put` receives some state, and returns a copy of it with the history to evaluate.
-    fn asks(&self, property: usize, put: impl FnOnce(&StateOf<A, H>) -> StateOf<A, H>) -> bool {
-        let ask = || {
-            let around = self.around.as_ref().expect("something is supposed");
-            (self.model.properties[property].condition)(self.model, &put(around))
-        };
-        catch_unwind(AssertUnwindSafe(ask)).unwrap_or_else(|panic| {
-            // Treats a panic as a sign that the condition reads more than the history: the rest of the state does not
-            // belong to this history, and can cause such a panic.
-            self.is_mistaken.store(true, Relaxed);
-            resume_unwind(panic)
-        })
     }
 
     fn local(part: &Part) -> &PlainLocal<A> {
@@ -267,10 +231,6 @@ where
 
 /// A machine that rests on assumptions about the model, which a search may refute.
 pub(crate) trait TentativeMachine: Machine {
-    /// Whether a property that was assumed to read only the history has turned out to read more. The results of the
-    /// search are then void.
-    fn is_mistaken(&self) -> bool;
-
     /// Returns the reason why the model has to be explored by whole states, if the search has found one. The results
     /// of the search are then void. A wrong declaration is no such reason, but an error.
     fn reason_for_whole_states(&self) -> Option<&str>;
@@ -280,10 +240,6 @@ impl<A: SharedActor, C, H: Clone + Debug + Hash> TentativeMachine for ActorModel
 where
     Self: Machine,
 {
-    fn is_mistaken(&self) -> bool {
-        self.is_mistaken.load(Relaxed)
-    }
-
     fn reason_for_whole_states(&self) -> Option<&str> {
         self.given_up.get().filter(|_| !self.is_declared_wrongly.load(Relaxed)).map(String::as_str)
     }
@@ -298,26 +254,19 @@ where
     fn shape(&self) -> Shape {
         let reads = |reading: &Option<_>| match reading {
             None => Reads::State,
-            Some(Reading::History(_) | Reading::SeemsHistory) => Reads::History,
+            Some(Reading::History(_)) => Reads::History,
             Some(Reading::Actors(_)) => Reads::Locals,
         };
         let names = self.model.properties.iter().map(|property| property.name);
         let discipline = self.discipline();
-        let is_supposed =
-            |index: &usize| self.readings[*index].as_ref().is_some_and(Reading::is_supposed);
-        // Considers only the first 64 properties, because a set of properties has 64 bits. A model with more properties
-        // is explored by another search, which stores whole states and does not use this result.
-        let supposed = (0..self.readings.len().min(64)).filter(is_supposed);
         Shape {
             slots: self.model.actors.len(),
             discipline,
             properties: names.zip(self.readings.iter().map(reads)).collect(),
-            declares: self.readings.iter().flatten().any(|reading| !reading.is_supposed()),
-            supposed: supposed.fold(0, |set, index| set | 1 << index),
+            declares: self.readings.iter().any(Option::is_some),
             may_leave_out: true,
-            has_tester: is_tester::<H>(),
+            has_tester: std::any::type_name::<H>().starts_with("stateright::semantics::"),
             has_large_histories: needs_drop::<H>(),
-            may_look_ahead: self.may_look_ahead,
             interchangeable: Vec::new(),
             most_copies: usize::MAX,
             purges: false,
@@ -483,10 +432,6 @@ where
         let described = &self.model.properties[property];
         let holds = match (evidence, self.readings[property]) {
             (Evidence::History(history), Some(Reading::History(asks))) => asks(history.get()),
-            (Evidence::History(history), Some(_)) => self.asks(property, |around| StateOf {
-                history: history.get::<H>().clone(),
-                ..around.clone()
-            }),
             (Evidence::Locals(locals), Some(Reading::Actors(asks))) => {
                 let states = locals.iter().map(|local| Arc::clone(&Self::local(local).state));
                 asks(&states.collect::<Vec<_>>())
@@ -502,17 +447,13 @@ where
         let declared = match self.readings[property] {
             Some(Reading::History(asks)) => asks(&state.history),
             Some(Reading::Actors(asks)) => asks(&state.actor_states),
-            Some(Reading::SeemsHistory) | None => return false,
+            None => return false,
         };
         let is_wrong = declared != (self.model.properties[property].condition)(self.model, state);
         if is_wrong {
             self.is_declared_wrongly.store(true, Relaxed);
         }
         is_wrong
-    }
-
-    fn was_mistaken(&self) {
-        self.is_mistaken.store(true, Relaxed);
     }
 
     fn needs_whole_states(&self, reason: String) {

@@ -38,7 +38,6 @@ impl Worker<'_> {
             rows.read(begin..next, &mut self.rows);
             self.load_states();
             self.find_moves(sink.minds_the_order());
-            self.verify_final_states();
             self.take_moves(rows, begin, sink);
             if sink.is_over(next - begin) {
                 break;
@@ -272,17 +271,11 @@ impl Worker<'_> {
         let level = sink.level();
         let offers = Offers { level, packing, words: &words, states: &states, parents: &parents };
         let mut row = std::mem::take(&mut self.one);
-        let supposes = self.space.shape.supposed != 0;
         sink.settle_rows(&offers, |sink, index| {
-            if supposes || states[index].acting != UNSEEN {
+            if states[index].acting != UNSEEN {
                 row.clear();
                 row.extend(packing.numbers(offers.row(index)));
-            }
-            if states[index].acting != UNSEEN {
                 self.judge_new(&row, states[index], None, sink);
-            }
-            if supposes {
-                self.verify_sample(&row, states[index].place);
             }
             let written = offers.row(index);
             if !sink.keep().push_written(packing, written) {
@@ -304,7 +297,6 @@ impl Worker<'_> {
             if state.acting != UNSEEN {
                 self.judge_new(row, state, Some(new.key), sink);
             }
-            self.verify_sample(row, new.key as u64);
             sink.keep().push(row);
         });
         self.offered = offered;

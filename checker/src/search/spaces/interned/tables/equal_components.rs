@@ -24,10 +24,6 @@ const ONE_OF: usize = 32;
 /// Number of records in histories that are remembered, because there is no time to repeat more.
 const MOST_RECORDS: usize = 1 << 16;
 
-/// The `Debug` texts of stateright's testers are compared for one history in this number. The texts are long, and
-/// the operations in them come from messages, all of which are compared.
-const ONE_TESTER_OF: u128 = 64;
-
 /// Lowest average number of local states with the same `Hash` at which a search may never end.
 const MANY_WITH_ONE_HASH: usize = 8;
 /// A search gives up when the number of expanded states, multiplied by the square of the average number of local
@@ -108,10 +104,7 @@ impl Interned<'_> {
 
     /// Compares a history with the equal one that is stored under this number.
     pub(crate) fn meet_history(&self, number: Number, twin: Part) {
-        let is_sampled = self.tables.histories.hash(number).is_multiple_of(ONE_TESTER_OF);
-        if !self.shape.has_tester || is_sampled {
-            self.meet(Stored::History(number), &self.history(number), twin);
-        }
+        self.meet(Stored::History(number), &self.history(number), twin);
     }
 
     /// Remembers a record in a history, so that it can be repeated with twins. Leaves out stateright's testers,
