@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 /// Where the processes of a run see [`Job::directory`], so that its real path cannot change the run.
 pub const DIRECTORY: &str = "/tmp/quorate-run";
 
+/// Name of the folders with the supervisor's own files.
+pub(crate) const OWN_FOLDER: &str = ".supervisor";
+
 /// The argument that turns the host into the supervisor.
 pub(crate) const ARGUMENT: &str = "--be-the-supervisor";
 
@@ -128,6 +131,7 @@ impl Job {
         let mut host = command.spawn()?;
         let end = self.follow(&mut host, listen);
         let status = host.wait()?;
+        drop(std::fs::remove_dir_all(self.directory.join(OWN_FOLDER)));
         end.map_err(|error| Error::Failed(format!("{error} ({status})")))?
     }
 

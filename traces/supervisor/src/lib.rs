@@ -13,7 +13,7 @@ mod linux;
 mod order;
 
 pub use job::{DIRECTORY, Error, Job, Report};
-pub use order::{Cue, Order, STOP};
+pub use order::{CRASH_SIGNALS, Crash, Cue, Order, STOP};
 
 /// If [`Job::run`] has started this process, becomes the supervisor and never returns. Call it first in `main`, because
 /// only a process with a single thread can enter a user namespace.

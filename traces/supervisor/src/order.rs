@@ -18,7 +18,8 @@ pub const STOP: &str = "stop";
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Order {
-    /// The next process that this thread starts belongs to a node, whose disk is this directory.
+    /// The next process that this thread starts belongs to a node, whose data is in this directory. The file `log`
+    /// beside it is no part of its disk.
     Start(usize, PathBuf),
     /// Whether nothing gets from the first node to the second.
     Cut(usize, usize, bool),
@@ -32,18 +33,37 @@ pub enum Order {
     Stall(usize, u64),
     /// Sets a node's wall clock ahead by so many milliseconds, and makes its clocks faster by so many millionths.
     Clock(usize, i64, i64),
-    /// Kills the processes of a node, and loses some of what they have not synced. The answer says what.
+    /// Kills the processes of a node, loses some of what they have not synced, and reboots its machine. The answer says
+    /// what was lost.
     PowerLoss(usize),
     /// Makes everything on the disk of a node durable.
     Sync(usize),
     /// Waits until a node is about to make so many calls of these kinds, but at most for so many milliseconds. If it
     /// does, the answer is not empty, and the node stands still until this thread waits again.
     Await(usize, Vec<Cue>, u32, u64),
+    /// Answers with a list of each [`Crash`] since the last such order, in JSON.
+    Crashes,
     /// Draws all further choices from another seed.
     Reseed(u64),
     /// Passes a text to the caller of the run.
     Tell(String),
 }
+
+/// The death of a process by a signal that stands for a bug, such as `SIGSEGV` or `SIGABRT`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Crash {
+    /// The node to which the process belonged.
+    pub node: usize,
+    /// The name of its program, without the directory.
+    pub program: String,
+    /// The number of the signal.
+    pub signal: i32,
+}
+
+/// The signals of a [`Crash`], which have these numbers on Linux: `SIGILL`, `SIGTRAP`, `SIGABRT`, `SIGBUS`, `SIGFPE`,
+/// `SIGSEGV` and `SIGSYS`.
+pub const CRASH_SIGNALS: [i32; 7] = [4, 5, 6, 7, 8, 11, 31];
 
 /// A kind of system call for which [`Order::Await`] waits.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]

@@ -152,6 +152,8 @@ fn a_loss_of_power_leaves_exactly_the_documented_states() {
         ("careless_replace", "a=o; a=o;b=; a=o;b=n; a=; a=n;"),
         ("replace", "a=o;b=n; a=n;"),
         ("durable_replace", "a=n;"),
+        ("copied", "a=o;b=n; a=on;b=n;"),
+        ("sent", "a=o;b=n; a=?;b=n; a=n;b=n;"),
     ] {
         let report = program.run(case, 0);
         assert_eq!(
@@ -163,6 +165,42 @@ fn a_loss_of_power_leaves_exactly_the_documented_states() {
             report.remarks.iter().any(|remark| remark.contains("keeps changes of data/a"));
         assert_eq!(is_told, case == "large_mapping", "{case}");
     }
+}
+
+#[test]
+fn a_loss_of_power_is_a_reboot() {
+    let Some(program) = Program::compile("machine") else { return };
+    for case in ["a_removal_is_undone_exactly", "temporary_files_are_on_the_disk"] {
+        assert!((0..10).any(|seed| program.run(case, seed).output == "undone\n"), "{case}");
+    }
+    let output = program.run("reboots", 0).output;
+    let lives = Vec::from_iter(output.lines().flat_map(|line| line.split_once(' ')));
+    assert!(lives[0].0 == lives[1].0 && lives[1].0 != lives[2].0, "{output}");
+    // The seconds of the monotonic clock, and whether a file in memory is still there.
+    assert!(lives.iter().map(|life| life.1).eq(["100000 0", "100005 1", "100000 0"]), "{output}");
+}
+
+#[test]
+fn data_in_a_file_of_the_real_machine_is_refused_by_its_name() {
+    let Some(program) = Program::compile("machine") else { return };
+    let outside = program.folder.path().join("db").display().to_string();
+    let run = |case| {
+        supervised(&[&program.path, case], |job| {
+            job.environment.insert("OUTSIDE".into(), outside.clone());
+        })
+    };
+    assert_eq!(run("logs_outside").unwrap().exit_code, 0);
+    for case in ["reads_what_it_wrote_outside", "writes_what_it_read_outside", "syncs_outside"] {
+        let end = run(case);
+        assert!(matches!(&end, Err(Error::Unsupported(why)) if why.contains(&outside)), "{end:?}");
+    }
+}
+
+#[test]
+fn a_program_that_cannot_do_without_a_denied_call_is_not_blamed() {
+    let Some(program) = Program::compile("machine") else { return };
+    let end = supervised(&[&program.path, "needs_splice"], |_| {});
+    assert!(matches!(&end, Err(Error::Unsupported(why)) if why.contains("`splice`")), "{end:?}");
 }
 
 #[test]

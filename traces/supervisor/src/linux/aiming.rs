@@ -24,7 +24,7 @@ impl Machine {
     fn is_cue(&mut self, cue: Cue, thread: &Thread) -> bool {
         use Sysno::*;
         match (cue, Sysno::new(thread.tracee.registers.number())) {
-            (Cue::Call, _) | (Cue::Disk, Some(msync)) => return true,
+            (Cue::Call, _) | (Cue::Disk, Some(msync | copy_file_range)) => return true,
             (_, Some(write | writev | pwrite64 | pwritev | pwritev2 | fsync | fdatasync)) => {}
             (_, Some(sendto | sendmsg | sendmmsg)) => {}
             _ => return false,

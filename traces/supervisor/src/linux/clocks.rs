@@ -24,7 +24,7 @@ pub(super) const FAR: Time = Time::MAX / 2;
 /// The wall clock at the beginning of each run: 2030-01-01.
 pub(super) const EPOCH: Time = 1_893_456_000 * SECOND;
 
-/// The monotonic clock at the beginning. Programs subtract from it.
+/// The monotonic clock after a boot. Programs subtract from it.
 const UPTIME: Time = 100_000 * SECOND;
 
 /// Twice what x86_64.s adds for a read, so that a slow clock never runs backwards.
@@ -68,6 +68,8 @@ pub(super) struct Clocks {
     gained: Time,
     millionths: i64,
     jump: Time,
+    /// How far the clocks had run when the machine last booted.
+    booted: Time,
 }
 
 impl Clocks {
@@ -80,7 +82,25 @@ impl Clocks {
     }
 
     pub fn read(&self, clock: Clock, now: Time) -> Time {
-        now + self.gain(now) + if clock == Clock::Wall { EPOCH + self.jump } else { UPTIME }
+        now + self.gain(now) + self.origin(clock)
+    }
+
+    /// Returns what a clock would have shown at the beginning of the run, as it is set now.
+    fn origin(&self, clock: Clock) -> Time {
+        match clock {
+            Clock::Wall => EPOCH + self.jump,
+            Clock::Monotonic => UPTIME - self.booted,
+        }
+    }
+
+    /// Lets the monotonic clock begin again.
+    pub fn reboot(&mut self, now: Time) {
+        self.booted = now + self.gain(now);
+    }
+
+    /// Returns the seconds of the wall clock that `/proc/stat` has for the last boot.
+    pub fn boot_time(&self) -> Time {
+        (EPOCH + self.booted) / SECOND
     }
 
     pub fn after(&self, length: Time, now: Time) -> Deadline {
@@ -101,7 +121,7 @@ impl Clocks {
 
     pub fn set(&mut self, jump: Time, millionths: i64, now: Time) {
         let (jump, millionths) = (jump.clamp(-EPOCH, EPOCH), millionths.clamp(-250_000, 250_000));
-        *self = Clocks { since: now, gained: self.gain(now), millionths, jump };
+        *self = Clocks { since: now, gained: self.gain(now), millionths, jump, ..*self };
     }
 }
 
@@ -142,7 +162,7 @@ impl ClockPage {
 
     pub fn show(&self, clocks: &Clocks, now: Time) {
         self.words[0].store(clocks.read(Clock::Monotonic, now), Relaxed);
-        self.words[1].store(EPOCH + clocks.jump - UPTIME, Relaxed);
+        self.words[1].store(clocks.origin(Clock::Wall) - clocks.origin(Clock::Monotonic), Relaxed);
         self.words[2].store(MOST_READS, Relaxed);
     }
 

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use super::clocks::{SECOND, Time};
 use super::descriptors::{link, path_of};
 use super::procfs::FileId;
+use super::removed::Removed;
 use super::unsynced::{Fate, Unsynced};
 
 /// Age at which Linux writes data back by default.
@@ -26,14 +27,19 @@ const LARGEST_MAPPED: u64 = 16 << 20;
 
 pub(super) enum Change {
     Created(PathBuf),
-    /// With the file, unless it was a directory.
-    Removed(PathBuf, Option<File>),
-    Renamed {
-        from: PathBuf,
-        to: PathBuf,
-        replaced: Option<File>,
-    },
+    Removed(PathBuf, Removed),
+    Renamed { from: PathBuf, to: PathBuf, replaced: Option<Removed> },
     Resized(FileId, u64),
+}
+
+impl Change {
+    fn removed(&self) -> Option<&Removed> {
+        match self {
+            Change::Removed(_, entry) => Some(entry),
+            Change::Renamed { replaced, .. } => replaced.as_ref(),
+            Change::Created(_) | Change::Resized(..) => None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -62,6 +68,7 @@ pub(super) struct Disk {
 }
 
 impl Disk {
+    /// Whether a path is in the data directory.
     pub fn has(&self, path: &Path) -> bool {
         self.directory.is_absolute() && path.starts_with(&self.directory)
     }
@@ -110,14 +117,15 @@ impl Disk {
     }
 
     pub fn note(&mut self, change: Change) -> io::Result<()> {
-        if let Change::Removed(_, Some(file)) | Change::Renamed { replaced: Some(file), .. } =
-            &change
-        {
-            // An open file keeps its space on the real disk.
-            self.saved_bytes += file.metadata()?.len() as usize;
-        }
+        self.saved_bytes += change.removed().map_or(0, |entry| entry.size as usize);
         self.journal.push(change);
         Ok(())
+    }
+
+    /// Returns the number of links to a file that exist only so that its removal can be undone.
+    pub fn hidden_links(&self, id: FileId) -> u64 {
+        self.journal.iter().filter_map(Change::removed).filter(|entry| entry.id == id).count()
+            as u64
     }
 
     pub fn commit_journal(&mut self) {
@@ -180,8 +188,10 @@ impl Disk {
             }
         }
         for change in undone.into_iter().rev() {
-            losses.push(self.undo(change)?);
+            losses.extend(self.undo(change)?);
         }
+        // Reports show only the first losses, and those of temporary files rarely matter.
+        losses.sort_by_key(|loss| loss.contains(" /"));
         Ok(losses)
     }
 
@@ -190,25 +200,34 @@ impl Disk {
         path.strip_prefix(base).unwrap_or(path).display().to_string()
     }
 
-    fn undo(&self, change: Change) -> io::Result<String> {
-        Ok(match change {
+    /// Returns a few words about the loss. Outside the data directory, another node may have made it impossible.
+    fn undo(&self, change: Change) -> io::Result<Option<String>> {
+        let (path, undone, loss) = match change {
             Change::Created(path) => {
-                fs::remove_file(&path).or_else(|_| fs::remove_dir_all(&path))?;
-                format!("the creation of {}", self.name(&path))
+                let remove_folder = |_| match self.has(&path) {
+                    true => fs::remove_dir_all(&path),
+                    false => fs::remove_dir(&path),
+                };
+                let undone = fs::remove_file(&path).or_else(remove_folder);
+                (path, undone, "the creation of".to_owned())
             }
-            Change::Removed(path, file) => {
-                match file {
-                    Some(file) => drop(fs::copy(link(&file), &path)?),
-                    None => fs::create_dir(&path)?,
-                }
-                format!("the removal of {}", self.name(&path))
+            Change::Removed(path, entry) => {
+                let undone = entry.restore(&path);
+                (path, undone, "the removal of".to_owned())
             }
             Change::Renamed { from, to, replaced } => {
-                fs::rename(&to, &from)?;
-                replaced.map(|file| fs::copy(link(&file), &to)).transpose()?;
-                format!("the renaming of {} to {}", self.name(&from), self.name(&to))
+                let restore = |()| replaced.map_or(Ok(()), |entry| entry.restore(&to));
+                let undone = fs::rename(&to, &from).and_then(restore);
+                (to, undone, format!("the renaming of {} to", self.name(&from)))
             }
-            Change::Resized(_, size) => format!("a change of size to {size} bytes"),
-        })
+            Change::Resized(_, size) => {
+                return Ok(Some(format!("a change of size to {size} bytes")));
+            }
+        };
+        match undone {
+            Ok(()) => Ok(Some(format!("{loss} {}", self.name(&path)))),
+            Err(error) if self.has(&path) => Err(error),
+            Err(_) => Ok(None),
+        }
     }
 }

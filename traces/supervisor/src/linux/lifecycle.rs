@@ -1,7 +1,9 @@
 //! The beginning and the end of threads, processes and programs. The supervisor awaits each, so that none is concurrent.
 
 use std::collections::BTreeMap;
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
+use std::process::ExitStatus;
 use std::rc::Rc;
 
 use nix::libc;
@@ -10,6 +12,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use syscalls::Sysno;
 
+use super::clocks::{MICROSECOND, Time};
 use super::descriptors::{Descriptor, Kind};
 use super::machine::Machine;
 use super::network::{Message, OUTSIDE};
@@ -21,8 +24,15 @@ use super::waiting::Futex;
 use super::x86_64::VDSO_OFFSET;
 use super::{clocks, procfs, raw};
 use crate::job::Error;
+use crate::order::{CRASH_SIGNALS, Crash};
 
 const ANY: Pid = Pid::from_raw(-1);
+
+/// Time on the processor in which a process can report an error and end. It stands for 50 system calls.
+const LAST_WORDS: Time = 50 * MICROSECOND;
+
+/// Bounds the memory for a program that crashes in a loop.
+const MOST_CRASHES: usize = 100;
 
 impl Machine {
     pub fn adopt_first(&mut self, pid: Pid) -> Result<(), Error> {
@@ -38,6 +48,7 @@ impl Machine {
             handle: raw::open_process(pid)?,
             parent,
             node,
+            program: self.processes.get(&parent).map(|one| one.program.clone()).unwrap_or_default(),
             threads: Vec::new(),
             descriptors: BTreeMap::new(),
             shortcuts: Shortcuts::default(),
@@ -45,6 +56,7 @@ impl Machine {
             lender: None,
             fault_handler: self.processes.get(&parent).and_then(|parent| parent.fault_handler),
             used: 0,
+            denied: None,
         };
         self.processes.insert(pid, process);
         Ok(())
@@ -106,7 +118,10 @@ impl Machine {
         if !tracee.registers.is_64_bit() {
             return Err(Error::Unsupported(format!("{} has 32 bits", procfs::name(tracee.tid))));
         }
-        self.note_input(&std::fs::read_link(format!("/proc/{}/exe", thread.pid))?);
+        let program = std::fs::read_link(format!("/proc/{}/exe", thread.pid))?;
+        self.note_input(&program);
+        self.process(thread.pid)?.program =
+            program.file_name().unwrap_or_default().display().to_string();
         let [random] = tracee.words(auxiliary(tracee, libc::AT_RANDOM)?)?;
         tracee.write(random, &self.nodes[thread.node].entropy.u128(..).to_ne_bytes())?;
         let vdso = auxiliary(tracee, libc::AT_SYSINFO_EHDR)?;
@@ -175,10 +190,10 @@ impl Machine {
         let Some(process) = self.processes.remove(&pid) else { return };
         // The kernel reports the first thread only after all others.
         for &tid in process.threads.iter().rev() {
-            let code = reap(tid);
+            let status = reap(tid);
             self.forget_thread(tid);
-            if tid == self.first {
-                self.report.exit_code = code;
+            if tid == pid {
+                self.note_end(pid, &process, status);
             }
         }
         process.descriptors.values().for_each(|one| self.release(one, process.node));
@@ -190,6 +205,27 @@ impl Machine {
         let children = self.processes.iter().filter(|(_, child)| child.parent == pid);
         self.signalled
             .extend(children.map(|(child, _)| (*child, None)).chain([(process.parent, None)]));
+    }
+
+    /// Notes a crash of a node's process, unless the supervisor itself may have caused it.
+    fn note_end(&mut self, pid: Pid, process: &Process, status: ExitStatus) {
+        if pid == self.first {
+            self.report.exit_code = status.code().unwrap_or(128 + status.signal().unwrap_or(0));
+        }
+        let signal = status.signal().filter(|signal| CRASH_SIGNALS.contains(signal));
+        let has_failed = signal.is_some() || status.code().is_some_and(|code| code != 0);
+        if process.node == OUTSIDE || !has_failed {
+            return;
+        }
+        let program = process.program.clone();
+        if let Some((call, _)) = process.denied.filter(|(_, at)| process.used - at < LAST_WORDS) {
+            let call = call.name();
+            let why =
+                format!("{program} has ended after its call of `{call}`, which is not supported");
+            self.fail(Error::Unsupported(why));
+        } else if let Some(signal) = signal.filter(|_| self.crashes.len() < MOST_CRASHES) {
+            self.crashes.push(Crash { node: process.node - 1, program, signal });
+        }
     }
 
     /// Gives up a descriptor that a node closes. Across a fault, the end of a connection travels as its bytes do.
@@ -217,15 +253,14 @@ impl Machine {
     }
 }
 
-/// Returns the exit code of a dying thread, as a shell has it.
-fn reap(tid: Pid) -> i32 {
+/// Waits for a dying thread, and returns how it has ended.
+fn reap(tid: Pid) -> ExitStatus {
     loop {
         let _ = raw::resume(tid, 0, false);
         match raw::wait(tid, 0) {
             Ok((_, status)) if libc::WIFSTOPPED(status) => {}
-            Ok((_, status)) if libc::WIFEXITED(status) => return libc::WEXITSTATUS(status),
-            Ok((_, status)) => return 128 + libc::WTERMSIG(status),
-            Err(_) => return 128 + libc::SIGKILL,
+            Ok((_, status)) => return ExitStatus::from_raw(status),
+            Err(_) => return ExitStatus::from_raw(libc::SIGKILL),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::os::unix::fs::MetadataExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use fastrand::Rng;
@@ -14,13 +14,14 @@ use super::clocks::{self, ClockPage, Clocks, Time};
 use super::descriptors::{Descriptor, errno};
 use super::disk::Disk;
 use super::network::Network;
+use super::places::HostFiles;
 use super::procfs::{self, FileId};
 use super::raw;
 use super::threads::{Process, Thread};
 use super::timers::Timer;
 use super::waiting::Waiting;
 use crate::job::{DIRECTORY, Error, Job, Report};
-use crate::order::Cue;
+use crate::order::{Crash, Cue};
 
 const MOST_NODES: usize = 64;
 const MOST_REMARKS: usize = 20;
@@ -33,8 +34,25 @@ pub(super) struct Node {
     pub entropy: Rng,
     /// Decides what faults do to it, so that these change no other draw.
     pub luck: Rng,
+    /// The files that it has created in memory since its machine has booted.
+    pub in_memory: Vec<PathBuf>,
+    /// Differs between machines, and changes at each boot.
+    pub boot_id: u128,
     pub disk_delay: Time,
     pub longest_stall: Time,
+}
+
+impl Node {
+    /// Does what a loss of power does to a machine without processes. Returns a few words about each loss on its disk.
+    pub fn reboot(&mut self, now: Time) -> std::io::Result<Vec<String>> {
+        self.boot_id += 1;
+        self.clocks.reboot(now);
+        for path in self.in_memory.drain(..).rev() {
+            drop(std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir(&path)));
+        }
+        self.disk.write_back_if_due(now);
+        self.disk.lose_power(&mut self.luck)
+    }
 }
 
 /// An eventfd that stands in for a signalfd.
@@ -84,6 +102,11 @@ pub(super) struct Machine {
     pub began: [u64; 2],
     /// The device of the run's own /tmp.
     temporary: u64,
+    pub host_files: HostFiles,
+    /// The crashes that no order has fetched yet.
+    pub crashes: Vec<Crash>,
+    /// Why the run ends after this turn.
+    pub failure: Option<Error>,
     pub digest: u64,
     pub report: Report,
 }
@@ -91,11 +114,13 @@ pub(super) struct Machine {
 impl Machine {
     pub fn new(job: &Job) -> Result<Machine, Error> {
         let mut random = Rng::with_seed(job.seed);
-        let node = |_| Node {
+        let node = |number| Node {
             clocks: Clocks::default(),
             disk: Disk::default(),
             entropy: random.fork(),
             luck: random.fork(),
+            in_memory: Vec::new(),
+            boot_id: (number as u128) << 96,
             disk_delay: 0,
             longest_stall: 0,
         };
@@ -121,6 +146,9 @@ impl Machine {
             modified: FxHashMap::default(),
             began: [image.mtime() as u64, image.mtime_nsec() as u64],
             temporary: image.dev(),
+            host_files: HostFiles::default(),
+            crashes: Vec::new(),
+            failure: None,
             digest: 0,
             report: Report::default(),
         })
@@ -175,6 +203,10 @@ impl Machine {
         if self.waiting.remove(tid).is_some() {
             self.ready.push(tid);
         }
+    }
+
+    pub fn fail(&mut self, error: Error) {
+        self.failure.get_or_insert(error);
     }
 
     pub fn remark(&mut self, text: String) {

@@ -15,8 +15,10 @@ mod machine;
 mod namespaces;
 mod network;
 mod outside;
+mod places;
 mod procfs;
 mod raw;
+mod removed;
 mod scheduler;
 mod shortcuts;
 mod steady_files;
@@ -37,9 +39,10 @@ pub(crate) fn serve() -> ! {
 fn supervise() -> Result<Report, Error> {
     let job: Job = outside::job()?;
     let _core = namespaces::take_core()?;
-    namespaces::enter(&job)?;
+    let visible = namespaces::enter(&job)?;
     loopback::set_up().map_err(|error| namespaces::forbidden("setting up the loopback", &error))?;
     let mut machine = machine::Machine::new(&job)?;
+    machine.host_files.visible = visible;
     machine.adopt_first(first_process::start(&job)?)?;
     outside::watch(job.patience);
     raw::silence_stops()?;

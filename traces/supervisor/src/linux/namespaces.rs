@@ -14,21 +14,21 @@ use nix::sched::{CloneFlags, CpuSet, sched_getaffinity, sched_getcpu, sched_seta
 use nix::unistd::{Pid, getegid, geteuid, sethostname};
 
 use super::raw;
-use crate::job::{DIRECTORY, Error, Job};
+use crate::job::{DIRECTORY, Error, Job, OWN_FOLDER};
 
 /// Directories that begin empty, because their contents change between runs.
 const PRIVATE: [&str; 4] = ["/tmp", "/var/tmp", "/dev/shm", "/sys/fs/cgroup"];
 
-/// Returns only in the first process of the new namespaces.
-pub(super) fn enter(job: &Job) -> Result<(), Error> {
+/// Returns only in the first process of the new namespaces, with the entries of temporary directories that stay visible.
+pub(super) fn enter(job: &Job) -> Result<Vec<PathBuf>, Error> {
     create().map_err(|error| forbidden("creating namespaces", &error))?;
     if let Some(supervisor) = raw::fork()? {
         let (_, status) = raw::wait(supervisor, 0)?;
         raw::exit(i32::from(status != 0));
     }
     mount_new("proc", "/proc").map_err(|error| forbidden("mounting /proc", &error))?;
-    hide_temporary_files(job).map_err(|error| forbidden("mounting directories", &error))?;
-    sethostname("localhost").map_err(|error| forbidden("setting the host name", &error.into()))
+    sethostname("localhost").map_err(|error| forbidden("setting the host name", &error.into()))?;
+    hide_temporary_files(job).map_err(|error| forbidden("mounting directories", &error))
 }
 
 /// Keeps the run on one core, within which a switch is several times faster. Other runs avoid that core while the
@@ -68,7 +68,7 @@ fn mount_new(kind: &str, place: &str) -> io::Result<()> {
     Ok(mount(Some(kind), place, Some(kind), flags, None::<&str>)?)
 }
 
-fn hide_temporary_files(job: &Job) -> io::Result<()> {
+fn hide_temporary_files(job: &Job) -> io::Result<Vec<PathBuf>> {
     let open = |path: &Path| File::options().read(true).custom_flags(libc::O_PATH).open(path);
     let mut kept = vec![(open(&job.directory)?, PathBuf::from(DIRECTORY))];
     let private = PRIVATE.into_iter().filter(|place| Path::new(place).is_dir());
@@ -79,18 +79,18 @@ fn hide_temporary_files(job: &Job) -> io::Result<()> {
     }
     kept.sort_by(|one, other| one.1.cmp(&other.1));
     private.clone().try_for_each(|place| mount_new("tmpfs", place))?;
-    fs::create_dir("/tmp/.supervisor")?;
-    for (file, path) in kept {
+    fs::create_dir(Path::new("/tmp").join(OWN_FOLDER))?;
+    for (file, path) in &kept {
         if file.metadata()?.is_dir() {
-            fs::create_dir(&path)?
+            fs::create_dir(path)?
         } else {
-            fs::write(&path, "")?
+            fs::write(path, "")?
         }
         let source = format!("/proc/self/fd/{}", file.as_raw_fd());
         let flags = MsFlags::MS_BIND | MsFlags::MS_REC;
-        mount(Some(&*source), &path, None::<&str>, flags, None::<&str>)?;
+        mount(Some(&*source), path, None::<&str>, flags, None::<&str>)?;
     }
-    Ok(())
+    Ok(kept.into_iter().map(|(_, path)| path).filter(|path| path != Path::new(DIRECTORY)).collect())
 }
 
 /// Whether the job mentions this entry of a temporary directory, where its programs may be.

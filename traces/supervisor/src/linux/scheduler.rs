@@ -55,6 +55,7 @@ impl Machine {
                 self.notice_signals();
                 self.collect_orphans();
             }
+            self.failure.take().map_or(Ok(()), Err)?;
         }
         outside::tell(&Event::Digest(second as u64, self.digest));
         self.end_all();

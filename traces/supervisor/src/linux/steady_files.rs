@@ -3,18 +3,15 @@
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 
-use super::clocks::{EPOCH, SECOND, Time};
+use super::clocks::{Clock, SECOND, Time};
 use super::descriptors::Descriptor;
+use super::machine::Node;
 
 /// Bytes of memory that programs see. Runtimes size their heaps by it.
 pub(super) const MEMORY: u64 = 8 << 30;
 
 /// Returns what a program reads in place of a file, if anything.
-pub(super) fn contents(
-    descriptor: &Descriptor,
-    uptime: Time,
-    random: &mut fastrand::Rng,
-) -> Option<String> {
+pub(super) fn contents(descriptor: &Descriptor, node: &mut Node, now: Time) -> Option<String> {
     let real = || text(&descriptor.file);
     let parts = Vec::from_iter(descriptor.path.to_str()?.split('/').skip(1));
     Some(match parts[..] {
@@ -24,10 +21,12 @@ pub(super) fn contents(
             with_values(&first, |name, _| name.starts_with("cpu MHz").then_some("1000.000")) + "\n"
         }
         ["proc", "loadavg"] => "0.00 0.00 0.00 1/1 1\n".to_owned(),
-        ["proc", "uptime"] => format!("{}.00 0.00\n", uptime / SECOND),
+        ["proc", "uptime"] => {
+            format!("{}.00 0.00\n", node.clocks.read(Clock::Monotonic, now) / SECOND)
+        }
         ["proc", "stat"] => {
             let ticks = "0 0 0 1 0 0 0 0 0 0";
-            format!("cpu  {ticks}\ncpu0 {ticks}\nctxt 0\nbtime {}\n", EPOCH / SECOND)
+            format!("cpu  {ticks}\ncpu0 {ticks}\nctxt 0\nbtime {}\n", node.clocks.boot_time())
         }
         ["proc", "meminfo"] => {
             let all = format!("{} kB", MEMORY >> 10);
@@ -35,8 +34,8 @@ pub(super) fn contents(
                 Some(if name.starts_with("Mem") { &all } else { "0 kB" })
             })
         }
-        ["proc", "sys", "kernel", "random", "boot_id"] => uuid(0),
-        ["proc", "sys", "kernel", "random", "uuid"] => uuid(random.u128(..)),
+        ["proc", "sys", "kernel", "random", "boot_id"] => uuid(node.boot_id),
+        ["proc", "sys", "kernel", "random", "uuid"] => uuid(node.entropy.u128(..)),
         ["proc", "diskstats" | "vmstat" | "interrupts"]
         | ["proc", .., "smaps" | "smaps_rollup"] => String::new(),
         ["proc", .., "stat"] => without_usage(&real())?,

@@ -5,6 +5,7 @@ use std::os::fd::OwnedFd;
 use std::rc::Rc;
 
 use nix::unistd::Pid;
+use syscalls::Sysno;
 
 use super::clocks::{Deadline, Time};
 use super::descriptors::Descriptor;
@@ -71,6 +72,8 @@ pub(super) struct Process {
     pub handle: OwnedFd,
     pub parent: Pid,
     pub node: usize,
+    /// The name of its program, without the directory.
+    pub program: String,
     /// In the order of their beginning.
     pub threads: Vec<Pid>,
     /// The descriptors that it has used in traced calls.
@@ -84,6 +87,8 @@ pub(super) struct Process {
     pub fault_handler: Option<[u64; 4]>,
     /// Virtual time of its turns, which it sees as its time on the processor.
     pub used: Time,
+    /// Its last call that Linux has and the supervisor lacks, with the value of `used` at that call.
+    pub denied: Option<(Sysno, Time)>,
 }
 
 /// The calls of a process that need no stop, as shortcuts.rs describes.

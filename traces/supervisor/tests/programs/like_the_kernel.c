@@ -168,6 +168,15 @@ CASE(long_write_to_socket) {
     check_big();
 }
 
+CASE(copies) {
+    int from = open("from", O_CREAT | O_RDWR, 0600), to = open("to", O_CREAT | O_RDWR, 0600);
+    char text[9] = "";
+    write(from, "abcd", 4);
+    SHOW(copy_file_range(from, &(off_t){1}, to, NULL, 1 << 30, 0));
+    SHOW(sendfile(to, from, &(off_t){0}, 2));
+    pread(to, text, 8, 0), puts(text);
+}
+
 CASE(sockets) {
     connect_ends();
     SHOW(recv(ends[0], big, 1, MSG_DONTWAIT));

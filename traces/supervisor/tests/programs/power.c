@@ -58,3 +58,6 @@ CHANGE(folders, mkdir("b", 0700), rename("a", "b/c"))
 CHANGE(careless_replace, put(creat("b", 0600), "n"), rename("b", "a"))
 CHANGE(replace, put(file = creat("b", 0600), "n"), fsync(file), rename("b", "a"))
 CHANGE(durable_replace, change_replace(), fsync(open(".", O_RDONLY)))
+CHANGE(copied, int from = open("b", O_CREAT | O_RDWR, 0600); put(from, "n"), sync();
+       copy_file_range(from, &(off_t){0}, file, &(off_t){PAGE}, 1 << 30, 0))
+CHANGE(sent, int from = open("b", O_CREAT | O_RDWR, 0600); put(from, "n"), sync(); sendfile(file, from, &(off_t){0}, 1 << 30))

@@ -17,8 +17,9 @@ use crate::linux::clocks::{Clock, MICROSECOND, Time};
 use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::disk::{Change, Disk};
 use crate::linux::machine::Machine;
-use crate::linux::network::OUTSIDE;
+use crate::linux::places::{Place, Use};
 use crate::linux::procfs::{self, FileId};
+use crate::linux::removed::Removed;
 use crate::linux::threads::Thread;
 
 const SYNC_TIME: Range<Time> = 100 * MICROSECOND..900 * MICROSECOND;
@@ -31,7 +32,7 @@ type Name = (u64, u64);
 
 impl Machine {
     fn is_followed(&self, thread: &Thread, path: &Path) -> bool {
-        self.follows_disks && self.nodes[thread.node].disk.has(path)
+        self.follows_disks && self.place(thread.node, path) == Place::Disk
     }
 
     /// Tells the disk of a change at `path`. If it cannot follow, everything before becomes durable.
@@ -74,17 +75,22 @@ impl Machine {
         self.nodes[thread.node].disk.write_back_if_due(self.now);
     }
 
-    /// Forgets the time of a file that is about to lose its name, and opens it if its removal may have to be undone.
-    fn before_removal(&mut self, thread: &Thread, path: &Path) -> io::Result<Option<File>> {
-        let Ok(about) = path.symlink_metadata() else { return Ok(None) };
-        self.modified.remove(&(about.dev(), about.ino()));
-        if about.is_dir() || !self.is_followed(thread, path) {
-            Ok(None)
-        } else if about.is_file() {
-            File::open(path).map(Some)
-        } else {
-            Err(io::Error::other("it is no regular file"))
+    /// Executes a call that removes `path` if it exists. Returns the entry if its removal may have to be undone.
+    fn execute_removal(
+        &mut self,
+        thread: &mut Thread,
+        path: &Path,
+    ) -> nix::Result<io::Result<Option<Removed>>> {
+        let about = path.symlink_metadata().ok();
+        let is_full = || path.read_dir().is_ok_and(|mut entries| entries.next().is_some());
+        let can_go = about.as_ref().is_some_and(|about| !(about.is_dir() && is_full()));
+        let kept = (can_go && self.is_followed(thread, path)).then(|| Removed::keep(path));
+        if let Err(error) = thread.tracee.execute() {
+            kept.into_iter().flatten().for_each(|entry| entry.cancel(path));
+            return Err(error);
         }
+        about.inspect(|about| _ = self.modified.remove(&(about.dev(), about.ino())));
+        Ok(kept.transpose())
     }
 
     /// Gives a file the virtual time of a write.
@@ -99,7 +105,25 @@ impl Machine {
     pub(in crate::linux) fn writes_freely(&self, thread: &Thread, file: &Descriptor) -> bool {
         let node = &self.nodes[thread.node];
         let waits = node.disk_delay > 0 || file.flags().contains(OFlag::O_DSYNC);
-        !(node.disk.has(&file.path) && (waits || self.follows_disks))
+        !(self.place(thread.node, &file.path) == Place::Disk && (waits || self.follows_disks))
+    }
+
+    /// `sendfile` or `copy_file_range` from the descriptor `source` into a file.
+    pub(super) fn copy(
+        &mut self,
+        thread: &mut Thread,
+        call: Sysno,
+        source: u64,
+        target: &Descriptor,
+    ) -> Answer {
+        let source = self.descriptor(thread.pid, source)?;
+        // The kernel cannot copy most of these files either. The caller then reads them, and gets steady contents.
+        if ["/proc", "/sys"].iter().any(|folder| source.path.starts_with(folder)) {
+            return Err(nix::errno::Errno::EINVAL);
+        }
+        self.note_input(&source.path);
+        self.note_use(thread, &source.path, Use::Read);
+        self.write_file(thread, call, target)
     }
 
     pub(super) fn write_file(
@@ -109,10 +133,11 @@ impl Machine {
         descriptor: &Descriptor,
     ) -> Answer {
         self.note_write(thread, descriptor.id);
-        let node = &mut self.nodes[thread.node];
-        if !node.disk.has(&descriptor.path) {
+        self.note_use(thread, &descriptor.path, Use::Change);
+        if self.place(thread.node, &descriptor.path) != Place::Disk {
             return Ok(Action::Quiet(None));
         }
+        let node = &mut self.nodes[thread.node];
         node.disk.write_back_if_due(self.now);
         let (flags, own) = (
             descriptor.flags(),
@@ -133,9 +158,10 @@ impl Machine {
             self.nodes[thread.node].disk.sync(|inode| inode == descriptor.id.1);
             return Ok(Action::Return(count));
         }
-        let (mut file, count) = (&descriptor.file, Buffers::of(thread, call)?.length() as u64);
+        let (own_offset, count) = self.extent(thread, call)?;
+        let mut file = &descriptor.file;
         self.follow(thread, &descriptor.path, |disk| {
-            let start = match offset(thread, call) {
+            let start = match own_offset {
                 _ if flags.contains(OFlag::O_APPEND) || own & libc::RWF_APPEND != 0 => {
                     file.metadata()?.len()
                 }
@@ -145,6 +171,20 @@ impl Machine {
             disk.before_write(file, start..start + count)
         });
         Ok(Action::Pass)
+    }
+
+    /// Returns the offset of a write or a copy, if it has its own, and the most bytes that it can change.
+    fn extent(&mut self, thread: &Thread, call: Sysno) -> nix::Result<(Option<u64>, u64)> {
+        let [a, b, _, d, e, _] = thread.arguments();
+        let (source, offset_address, length) = match call {
+            Sysno::sendfile => (b, 0, d),
+            Sysno::copy_file_range => (a, d, e),
+            _ => return Ok((offset(thread, call), Buffers::of(thread, call)?.length() as u64)),
+        };
+        let own_offset = (offset_address != 0).then(|| thread.tracee.words(offset_address));
+        // Callers often ask for far more than the source has.
+        let size = self.descriptor(thread.pid, source)?.file.metadata().map_err(errno)?.len();
+        Ok((own_offset.transpose()?.map(|[offset]| offset), length.min(size)))
     }
 
     /// A sync takes effect at its end, so a loss of power meanwhile loses its data. The real disk is never synced.
@@ -167,14 +207,7 @@ impl Machine {
                 if descriptor.kind != Kind::File {
                     return Ok(Action::Pass);
                 }
-                let path = &descriptor.path;
-                if self.follows_disks
-                    && thread.node != OUTSIDE
-                    && !self.is_followed(thread, path)
-                    && path.is_file()
-                {
-                    self.remark_kept(path, "it is outside the data directory");
-                }
+                self.note_use(thread, &descriptor.path, Use::Sync);
                 Some(vec![descriptor.id.1])
             }
         };
@@ -193,6 +226,9 @@ impl Machine {
         let [_, _, access, flags, number, _] = thread.arguments();
         if access as i32 & libc::PROT_WRITE != 0 && flags as i32 & libc::MAP_ANONYMOUS == 0 {
             let descriptor = self.descriptor(thread.pid, number)?;
+            // A mapping can be both read and changed without a call.
+            self.note_use(thread, &descriptor.path, Use::Read);
+            self.note_use(thread, &descriptor.path, Use::Change);
             self.follow(thread, &descriptor.path, |disk| disk.before_mapping(&descriptor.file));
         }
         Ok(Action::Quiet(None))
@@ -220,6 +256,9 @@ impl Machine {
         }
         let result = thread.tracee.execute()?;
         self.follow(thread, &path, |disk| disk.note(Change::Created(path.clone())));
+        if self.follows_disks && self.place(thread.node, &path) == Place::Memory {
+            self.nodes[thread.node].in_memory.push(path.clone());
+        }
         self.touch(thread, Some(&path));
         self.touch(thread, path.parent());
         quietly(Ok(result))
@@ -227,9 +266,9 @@ impl Machine {
 
     pub(super) fn remove(&mut self, thread: &mut Thread, name: Name) -> Answer {
         let Some(path) = resolve(thread, name) else { return Ok(Action::Pass) };
-        let file = self.before_removal(thread, &path);
-        thread.tracee.execute()?;
-        self.follow(thread, &path, |disk| disk.note(Change::Removed(path.clone(), file?)));
+        if let Some(entry) = self.execute_removal(thread, &path)?.transpose() {
+            self.follow(thread, &path, |disk| disk.note(Change::Removed(path.clone(), entry?)));
+        }
         self.touch(thread, path.parent());
         DONE
     }
@@ -239,11 +278,15 @@ impl Machine {
             return Ok(Action::Pass);
         };
         let is_plain = flags & !libc::RENAME_NOREPLACE == 0 && !to.is_dir();
-        let replaced = self.before_removal(thread, &to);
-        thread.tracee.execute()?;
+        let replaced = match is_plain {
+            true => self.execute_removal(thread, &to)?,
+            false => thread.tracee.execute().map(|_| Ok(None))?,
+        };
+        self.note_use(thread, &to, Use::Change);
+        let is_moved_across = self.place(thread.node, &from) != self.place(thread.node, &to);
         let inside = if self.is_followed(thread, &to) { &to } else { &from };
         self.follow(thread, inside, |disk| {
-            if !is_plain || from.exists() || disk.has(&from) != disk.has(&to) {
+            if !is_plain || from.exists() || is_moved_across {
                 return Err(io::Error::other("its renaming cannot be undone"));
             }
             disk.note(Change::Renamed { from: from.clone(), to: to.clone(), replaced: replaced? })

@@ -17,6 +17,8 @@ impl Machine {
             let mut words = thread.tracee.words::<{ size_of::<stat>() / 8 }>(address)?;
             let id = (words[offset_of!(stat, st_dev) / 8], words[offset_of!(stat, st_ino) / 8]);
             self.replace_times(id, &mut words[offset_of!(stat, st_atime) / 8..][..6], 1);
+            let links = &mut words[offset_of!(stat, st_nlink) / 8];
+            *links = links.saturating_sub(self.nodes[thread.node].disk.hidden_links(id));
             thread.tracee.give(address, words).map(|()| 0)
         }))
     }
@@ -30,6 +32,9 @@ impl Machine {
                 words[offset_of!(statx, stx_ino) / 8],
             );
             self.replace_times(id, &mut words[offset_of!(statx, stx_atime) / 8..][..8], 3);
+            // The number of links is the lower half of its word.
+            let links = &mut words[offset_of!(statx, stx_nlink) / 8];
+            *links -= self.nodes[thread.node].disk.hidden_links(id).min(*links & 0xffff_ffff);
             thread.tracee.give(address, words).map(|()| 0)
         }))
     }

@@ -30,7 +30,7 @@ use super::threads::Thread;
 const ABSENT: &[Sysno] = {
     use Sysno::*;
     &[
-        bpf, cachestat, copy_file_range, futex_waitv, landlock_create_ruleset, map_shadow_stack, mseal, name_to_handle_at,
+        bpf, cachestat, futex_waitv, landlock_create_ruleset, map_shadow_stack, mseal, name_to_handle_at,
         openat2, perf_event_open, rseq, seccomp, userfaultfd,
     ]
 };
@@ -78,17 +78,29 @@ impl Machine {
             getrusage | times | sysinfo | getcpu | sched_getaffinity => self.describe(thread, call),
             sched_setaffinity => DONE,
             // The answer for files that cannot be spliced, upon which callers read and write.
-            splice | tee | vmsplice => Err(Errno::EINVAL),
+            splice | tee | vmsplice => self.deny(thread, call, Errno::EINVAL),
             io_setup | io_uring_setup | timer_create => {
                 self.remark(format!(
                     "`{}` was answered as missing, which not every program can bear",
                     call.name()
                 ));
-                Err(Errno::ENOSYS)
+                // Many real machines lack io_uring, too.
+                if call == io_uring_setup {
+                    Err(Errno::ENOSYS)
+                } else {
+                    self.deny(thread, call, Errno::ENOSYS)
+                }
             }
             _ if ABSENT.contains(&call) => Err(Errno::ENOSYS),
             _ => self.answer_about_files(thread, call),
         }
+    }
+
+    /// Fails a call that works on Linux. If its process then ends with an error, that is no fault of the program.
+    fn deny(&mut self, thread: &Thread, call: Sysno, error: Errno) -> Answer {
+        let process = self.process(thread.pid)?;
+        process.denied = Some((call, process.used));
+        Err(error)
     }
 
     fn transfer(
@@ -135,6 +147,10 @@ impl Machine {
             renameat2 => self.rename(thread, [(a, b), (c, d)], e as u32),
             truncate => self.truncate(thread, (here, a), b),
             ftruncate | fallocate => self.resize(thread, call),
+            copy_file_range => {
+                let target = self.descriptor(thread.pid, c)?;
+                self.copy(thread, call, a, &target)
+            }
             mmap => self.map(thread),
             fsync | fdatasync | msync | sync | syncfs => self.sync(thread, call),
             // This promises nothing about durability.

@@ -90,15 +90,16 @@ impl Machine {
             Order::PowerLoss(node) => {
                 self.remark_unfollowed_mappings(place(node)?);
                 self.processes_of(place(node)?).into_iter().for_each(|pid| self.kill_process(pid));
-                let node = &mut self.nodes[place(node)?];
-                node.disk.write_back_if_due(self.now);
-                return Ok(node.disk.lose_power(&mut node.luck)?.join("\n"));
+                return Ok(self.nodes[place(node)?].reboot(self.now)?.join("\n"));
             }
             Order::Sync(node) => self.nodes[place(node)?].disk.sync(|_| true),
             Order::Await(node, ..) if self.met_aim(place(node)?).is_some() => {
                 return Ok("met".to_owned());
             }
             Order::Await(..) => self.replace_aim(None),
+            Order::Crashes => {
+                return Ok(serde_json::to_string(&std::mem::take(&mut self.crashes))?);
+            }
             Order::Reseed(seed) => {
                 self.random.seed(seed);
                 self.nodes.iter_mut().for_each(|node| node.luck = self.random.fork());

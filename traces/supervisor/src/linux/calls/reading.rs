@@ -12,9 +12,9 @@ use syscalls::Sysno;
 
 use super::action::{Action, Answer, quietly};
 use super::buffers::{Buffers, CHUNK, message_flags, offset};
-use crate::linux::clocks::Clock;
 use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::machine::Machine;
+use crate::linux::places::Use;
 use crate::linux::steady_files;
 use crate::linux::threads::Thread;
 
@@ -73,8 +73,8 @@ impl Machine {
     fn read_file(&mut self, thread: &Thread, call: Sysno, descriptor: &Descriptor) -> Answer {
         let steady = descriptor.steady.get_or_init(|| {
             self.note_input(&descriptor.path);
-            let uptime = self.clocks(thread).read(Clock::Monotonic, self.now);
-            steady_files::contents(descriptor, uptime, &mut self.nodes[thread.node].entropy)
+            self.note_use(thread, &descriptor.path, Use::Read);
+            steady_files::contents(descriptor, &mut self.nodes[thread.node], self.now)
         });
         let Some(text) = steady else { return Ok(Action::Quiet(None)) };
         let (mut file, own_offset) = (&descriptor.file, offset(thread, call));

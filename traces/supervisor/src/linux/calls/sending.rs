@@ -26,7 +26,10 @@ impl Machine {
         match descriptor.kind {
             Kind::Control => self.obey(thread, &descriptor),
             // The answer of old kernels, upon which callers read and write.
-            Kind::File | Kind::Udp if call == Sysno::sendfile => Err(Errno::EINVAL),
+            Kind::Udp if call == Sysno::sendfile => self.deny(thread, call, Errno::EINVAL),
+            Kind::File if call == Sysno::sendfile => {
+                self.copy(thread, call, thread.arguments()[1], &descriptor)
+            }
             Kind::File => self.write_file(thread, call, &descriptor),
             Kind::Random => Ok(Action::Pass),
             _ if offset(thread, call).is_some() => Ok(Action::Pass),
