@@ -19,12 +19,24 @@ import threading
 NUMBER = int(os.environ["QUORATE_NODE"][1:]) - 1
 PEERS = os.environ["QUORATE_PEERS"].split(",")
 values, lock = {}, threading.Lock()
-log = open(os.path.join(os.environ["QUORATE_DATA"], "log"), "a+", buffering=1)
+DATA = os.environ["QUORATE_DATA"]
+log = open(os.path.join(DATA, "log"), "a+", buffering=1)
 
 
 def host_and_port(address):
     host, port = address.rsplit(":", 1)
     return host, int(port)
+
+
+def recover():
+    log.seek(0)
+    # A loss of power can leave the beginning of a last line, which was never acknowledged.
+    lines = [line for line in log if line.endswith("\n")]
+    values.update(line.split() for line in lines)
+    log.truncate(sum(map(len, lines)))
+    # Clients will see all these lines, so they must be on the disk, and so must the name of the file.
+    os.fsync(log.fileno())
+    os.fsync(os.open(DATA, os.O_RDONLY))
 
 
 def execute(command, key, *arguments):
@@ -35,6 +47,7 @@ def execute(command, key, *arguments):
         if command == "CAS" and found != arguments[0]:
             return f"OTHER {found}"
         print(key, arguments[-1], file=log)
+        os.fsync(log.fileno())
         values[key] = arguments[-1]
         return "OK"
 
@@ -65,7 +78,6 @@ class Server(socketserver.ThreadingTCPServer):
     request_queue_size = 128
 
 
-log.seek(0)
-values.update(line.split() for line in log)
+recover()
 threading.Thread(target=Server(host_and_port(PEERS[NUMBER]), Handler).serve_forever).start()
 Server(host_and_port(os.environ["QUORATE_ADDRESS"]), Handler).serve_forever()

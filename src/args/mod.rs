@@ -34,7 +34,7 @@ use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use models::isolation;
 
-use self::shared::{InstanceArgs, MemoryArg, OutputArg, ThreadsArg};
+use self::shared::{InstanceArgs, MemoryArg, OutputArg};
 use crate::runtime::missing_features;
 
 pub(crate) use adapter::{AdapterArgs, KitArg, SkeletonArgs, SkipArg};
@@ -50,9 +50,11 @@ pub(crate) use list::ListArgs;
 pub(crate) use liveness::{FromArg, LivenessArgs};
 pub(crate) use parser_with_help_examples::{command, parse};
 #[cfg(feature = "record")]
-pub(crate) use record::{RecordArgs, all_demonstrations, all_systems, fault_names, object_names};
+pub(crate) use record::{
+    FindingArgs, RecordArgs, all_demonstrations, all_systems, fault_names, object_names,
+};
 pub(crate) use scale::ScaleArgs;
-pub(crate) use shared::{ReportArgs, TimeArg, limits};
+pub(crate) use shared::{ReportArgs, ThreadsArg, TimeArg, limits};
 pub(crate) use simulate::SimulateArgs;
 
 /// The parsed command line: one verb with its arguments.

@@ -5,11 +5,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use clap::builder::NonEmptyStringValueParser;
 use recorder::{Demonstration, Fault, Program, System};
 
-use super::JudgingArgs;
 use super::credentials::CredentialArgs;
 use super::shared::{OutputArg, ThreadsArg};
+use super::{JudgingArgs, parse_size};
 use crate::runtime::command_context::Systems;
 
 /// Options of `validate` that only the files of other tools need.
@@ -107,13 +108,19 @@ pub(crate) struct RecordArgs {
     /// Shell command that makes one cluster of these nodes, once all of them listen
     #[arg(long, value_name = "COMMAND", conflicts_with = "endpoints")]
     pub(crate) join_command: Option<String>,
+    /// Pass this environment variable to the commands of a deterministic run, and never save its value; can be repeated
+    #[arg(long, value_name = "NAME")]
+    pub(crate) env: Vec<String>,
+    /// End a deterministic run once one of its logs has this size
+    #[arg(long, value_name = "SIZE", value_parser = parse_size, default_value = "100MiB")]
+    pub(crate) log_limit: u64,
     /// Let the nodes use this port and the following ones [default: any free ports]
     #[arg(long, value_name = "PORT")]
     pub(crate) base_port: Option<u16>,
     /// Keep the data of the nodes after the recording, and not only their logs
     #[arg(long)]
     pub(crate) keep_data: bool,
-    /// Check the recording afterwards, with the report and the exit code of `validate`
+    /// Check the history afterwards, as `validate` does, and that no node has crashed
     #[arg(long)]
     pub(crate) validate: bool,
     /// Record and check each demonstration this many times, and print a table of the results. Without SYSTEM,
@@ -135,7 +142,21 @@ pub(crate) struct RecordArgs {
     #[command(flatten, next_help_heading = "Search")]
     pub(crate) search: ClusterSearchArgs,
     #[command(flatten, next_help_heading = "With --validate or --search")]
+    pub(crate) findings: FindingArgs,
+    #[command(flatten, next_help_heading = "With --validate or --search")]
     pub(crate) judging: JudgingArgs,
+}
+
+/// What counts as a finding about nodes.
+#[derive(Clone, Debug, Default, PartialEq, Args)]
+pub(crate) struct FindingArgs {
+    /// Count each line of a node's log that contains this text as a finding; can be repeated
+    #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new(), allow_hyphen_values = true)]
+    pub(crate) alarm: Vec<String>,
+    /// Pass over the findings with these names, separated by commas. `abort` and `alarm` stand for all of their kind.
+    /// --validate never passes over a wrong history
+    #[arg(long, value_name = "FINDINGS", value_delimiter = ',')]
+    pub(crate) skip: Vec<String>,
 }
 
 #[derive(Clone, Debug, Args)]
@@ -152,9 +173,11 @@ pub(crate) struct ClusterSearchArgs {
     /// Go on after a finding, and list each distinct one once
     #[arg(long, requires = "search")]
     pub(crate) keep_going: bool,
-    /// Pass over the findings with these names, separated by commas. `abort` and `alarm` stand for all of their kind
-    #[arg(long, value_name = "FINDINGS", value_delimiter = ',', requires = "search")]
-    pub(crate) skip: Vec<String>,
+    /// Draw no faults of these kinds, separated by commas. With `:all`, as in power-loss:all, a kind still hits a
+    /// minority of the nodes
+    #[arg(long, value_name = "FAULTS", value_delimiter = ',', requires = "search")]
+    #[arg(conflicts_with_all = ["schedule", "network", "demo", "bug"])]
+    pub(crate) without: Vec<String>,
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,
 }

@@ -60,7 +60,7 @@ pub(crate) fn limits(time: TimeArg, memory: MemoryArg) -> Limits {
     Limits { time: time.limit, memory: memory::limit(memory.limit), ..Limits::default() }
 }
 
-#[derive(Clone, Copy, Debug, Args)]
+#[derive(Clone, Copy, Debug, Default, Args)]
 pub(crate) struct ThreadsArg {
     /// Worker threads [default: one per core]
     #[arg(id = "threads", long = "threads", value_name = "N", value_parser = parse_threads)]

@@ -46,8 +46,31 @@ pub(crate) struct LogLine {
     pub(crate) text: String,
 }
 
+/// A kind of fault without which a finding has not shown.
+#[derive(Clone, Serialize)]
+pub(crate) struct Need {
+    pub(crate) fault: String,
+    /// The number of nodes that it has hit at once.
+    pub(crate) nodes: usize,
+    /// The number of all nodes.
+    pub(crate) of: usize,
+    /// The value of `--without` that leaves it out, unless the faults are fixed.
+    pub(crate) without: Option<String>,
+}
+
+impl Need {
+    fn text(&self) -> String {
+        let on = match (self.nodes, self.of) {
+            (1, _) => "one node".to_owned(),
+            (nodes, of) if nodes == of => "all nodes at once".to_owned(),
+            (nodes, of) => format!("{nodes} of {of} nodes"),
+        };
+        format!("{} on {on}", self.fault)
+    }
+}
+
 /// How a finding was found and shrunk.
-#[derive(Default, Serialize)]
+#[derive(Clone, Default, Serialize)]
 pub(crate) struct Origin {
     pub(crate) run: u64,
     /// Of all runs up to that one.
@@ -58,6 +81,10 @@ pub(crate) struct Origin {
     /// `None` if the search was stopped before the run was repeated.
     pub(crate) repeats: Option<bool>,
     pub(crate) shrinking_runs: u64,
+    /// Why shrinking has not tried all smaller runs.
+    pub(crate) shrinking_cut_short: Option<&'static str>,
+    /// `None` if shrinking has not got far enough to tell.
+    pub(crate) needs: Option<Vec<Need>>,
 }
 
 #[derive(Default, Serialize)]
@@ -89,6 +116,8 @@ pub(crate) struct SearchReport {
     pub(crate) runs: u64,
     pub(crate) needed_runs: u64,
     pub(crate) stopped: Option<&'static str>,
+    /// The folder of the run that was stopped, if that has left the search without a verdict.
+    pub(crate) stopped_run: Option<PathBuf>,
     pub(crate) undecided: u64,
     pub(crate) why_undecided: Option<String>,
     pub(crate) operations: u64,
@@ -151,10 +180,13 @@ impl Finding {
         };
         let shrunk = match self.origin.repeats {
             Some(true) => format!(
-                "from {} to {}, in {}",
+                "from {} to {}, in {}{}",
                 size(faults_at_first, operations_at_first),
                 size(self.faults.len(), self.operations),
                 counted(self.origin.shrinking_runs, "run"),
+                String::from_iter(
+                    self.origin.shrinking_cut_short.map(|why| format!("; cut short: {why}"))
+                ),
             ),
             Some(false) => {
                 "no, because the run was different a second time; `replay` shows where".to_owned()
@@ -166,10 +198,29 @@ impl Finding {
         let more =
             (runs_with_it > 1).then(|| format!(", and in {} more", thousands(runs_with_it - 1)));
         fact("what", &(one_line(&self.summary) + &when))
+            + &fact("needs", &self.needs())
             + &fact("with it", &self.also.join(", "))
             + &fact("found", &format!("in run {run}{}", more.unwrap_or_default()))
             + &fact("shrunk", &shrunk)
             + &fact("setup", &self.setup)
+    }
+
+    fn needs(&self) -> String {
+        match self.origin.needs.as_deref() {
+            None => "not known, because shrinking has not finished".to_owned(),
+            Some([]) => "no fault".to_owned(),
+            Some(needs) => Vec::from_iter(needs.iter().map(Need::text)).join(", and "),
+        }
+    }
+
+    /// Says how to search a server that does not promise to survive one of the faults.
+    fn how_to_leave_out(&self) -> String {
+        let advice = self.origin.needs.iter().flatten().filter_map(|need| {
+            let title =
+                format!("If your server does not promise to survive {}, search with", need.text());
+            Some(next_steps::commands(&title, &[format!("--without {}", need.without.as_ref()?)]))
+        });
+        advice.collect()
     }
 
     fn details(&self) -> String {
@@ -197,6 +248,7 @@ impl Finding {
             + &history.unwrap_or_default()
             + &next_steps::page(&self.page)
             + &next_steps::commands("To run it again", std::slice::from_ref(&self.replay))
+            + &self.how_to_leave_out()
     }
 }
 
@@ -206,7 +258,8 @@ impl SearchReport {
     }
 
     pub(crate) fn note_remarks(&mut self, of_run: &BTreeSet<String>) {
-        self.remarks.extend(of_run.iter().take(MOST_REMARKS - self.remarks.len()).cloned());
+        self.remarks
+            .extend(of_run.iter().take(MOST_REMARKS.saturating_sub(self.remarks.len())).cloned());
     }
 
     pub(crate) fn progress(&self) -> String {
@@ -273,6 +326,11 @@ impl SearchReport {
             seconds(self.seconds),
             seconds(self.virtual_seconds)
         );
+        let kept = self
+            .stopped_run
+            .iter()
+            .map(|path| format!("; the logs of that run are in {}", path.display()));
+        let kept = String::from_iter(kept);
         let mut text = fact("system", &one_line(&self.version))
             + &fact("operations", &format!("{all}, of which {ok} succeeded, with {writes} writes"))
             + &fact("faults", &listed(&self.faults, thousands))
@@ -281,7 +339,7 @@ impl SearchReport {
                 &listed(&self.skipped, |runs| format!("in {}", counted(runs, "run"))),
             )
             + &fact("undecided", &String::from_iter(undecided))
-            + &fact("stopped", self.stopped.unwrap_or_default())
+            + &fact("stopped", &String::from_iter(self.stopped.map(|why| format!("{why}{kept}"))))
             + &fact("seed", &self.seed.to_string())
             + &fact("took", &took);
         text.extend(self.not_checked().iter().map(|gap| fact("not checked", gap)));

@@ -205,6 +205,15 @@ fn the_released_design_confirms_its_counterexample() {
 }
 
 #[test]
+#[ignore = "starts live servers"]
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+fn the_released_finding_still_shows_its_violation() {
+    let directory = files_of("092a8089");
+    let (code, now) = report("quorate replay finding --trust --format json", directory.path());
+    assert!(code == Some(1) && now["findings"][0]["name"] == "not-linearizable", "{now}");
+}
+
+#[test]
 fn the_sample_logs_are_still_where_the_released_manual_has_them() {
     let command = "quorate validate --protocol zab conformance/data/zookeeper-gap --format json";
     let (code, now) = report(command, Path::new(env!("CARGO_MANIFEST_DIR")));

@@ -1,5 +1,6 @@
 //! The command `record`, on simulated and on real clusters.
 
+mod planted_servers;
 mod record;
 mod record_deterministically;
 mod record_own_systems;

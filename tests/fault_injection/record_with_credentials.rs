@@ -123,7 +123,7 @@ impl Place {
         let run = run_of(&ran.out);
         assert!(run["version"].as_str().is_some_and(|found| found.starts_with(version)), "{run}");
         assert!(
-            run["command"].as_array().is_some_and(|words| words.contains(&"echo ***".into())),
+            run["command"].as_array().is_some_and(|words| words.contains(&"***".into())),
             "{run}"
         );
         let log = std::fs::read_to_string(ran.out.join("commands.log")).expect("text");

@@ -115,7 +115,7 @@ fn shrunk_loss(threads: usize) -> Vec<Value> {
     let finding = &report["findings"][0];
     let faults = finding["faults"].as_array().unwrap();
     assert!(faults.iter().any(|fault| fault["note"].to_string().contains("n2 was ")), "{finding}");
-    assert!(replay(finding).0 == 0 && directory(finding).join("report.html").exists());
+    assert!(replay(finding).0 == 1 && directory(finding).join("report.html").exists());
     assert_eq!(std::fs::read_dir(folder.path().join("run")).unwrap().count(), 1);
     lines_of(directory(finding), "history.jsonl")
 }
@@ -196,11 +196,13 @@ fn a_search_that_has_tested_little_is_inconclusive() {
         assert!(code == 3 && report["outcome"]["headline"].to_string().contains(why), "{report}");
     }
     let folder = tempfile::tempdir().unwrap();
-    let mut search = begin(&["redis", "--search", "--seconds", "80000"], folder.path());
+    let mut search = begin(&["redis", "--search", "--seconds", "8000"], folder.path());
     let entries = || std::fs::read_dir(&folder).unwrap().count();
-    until("a run has begun", || entries() > 0);
+    let has_log = |run: std::fs::DirEntry| run.path().join("n1/log").exists();
+    until("a run has begun", || std::fs::read_dir(&folder).unwrap().flatten().any(has_log));
     signal("INT", search.id());
-    assert_eq!((search.wait().unwrap().code(), entries()), (Some(3), 0));
+    assert_eq!((search.wait().unwrap().code(), entries()), (Some(3), 1));
+    assert!(folder.path().join("stopped/run.json").exists());
 }
 
 #[test]
@@ -236,7 +238,7 @@ fn thorough_redis_cluster_loses_writes() {
     let (_, report, _folder) =
         recorded("redis --search --nodes 6", &["--node-command", &node, "--join-command", &join]);
     assert_eq!(names(&report), ["not-linearizable"]);
-    assert_eq!(replay(&report["findings"][0]).0, 0);
+    assert_eq!(replay(&report["findings"][0]).0, 1);
 }
 
 #[test]
@@ -246,6 +248,10 @@ fn impossible_searches_are_refused() {
         ("etcd --search --endpoints 127.0.0.1:1", "cannot be used with"),
         ("etcd --search --runs 0", "--runs"),
         ("etcd --keep-going", "--search"),
+        ("etcd --alarm oops", "need --validate or --search"),
+        ("etcd --search --without power-los:all", "did you mean `power-loss`"),
+        ("etcd --search --env TOKEN=value", "only the name of a variable"),
+        ("etcd --search --env QUORATE_ABSENT", "which is not set"),
         ("etcd --join-command true", "needs --node-command"),
         ("zookeeper --node-command true", "the protocols of etcd and redis"),
         ("redis --node-command true --set a=b", "put their settings into that command"),

@@ -49,6 +49,7 @@ impl Passwords {
             match option {
                 "--endpoints" => value.split(',').for_each(|one| self.add_from_address(one)),
                 "--user" | "--password" => self.add_from_option(option, value),
+                _ if is_secret(option, value) => self.add(value),
                 _ => {}
             }
         }
@@ -59,8 +60,8 @@ impl Passwords {
         }
     }
 
-    /// Adds the passwords in a shell command: in addresses, in variables whose names say so, and in the options of the
-    /// usual clients. Other programs use these options for other things, as in `docker exec --user 0:0`.
+    /// Adds the passwords in a shell command: in addresses, in variables and options whose names say so, and in the options
+    /// of the usual clients. Other programs use these options for other things, as in `docker exec --user 0:0`.
     pub fn add_from_command(&mut self, command: &str) {
         let words = shell_words(command);
         let has = |client: &str| words.iter().any(|word| word.ends_with(client));
@@ -70,7 +71,7 @@ impl Passwords {
                 "--user" | "-u" => has_user && !value.contains("://") && !value.contains(":$"),
                 "-a" | "--pass" => has_cli,
                 "--password" | "REDISCLI_AUTH" | "ETCDCTL_USER" => true,
-                _ => option.ends_with("PASSWORD"),
+                _ => option.ends_with("PASSWORD") || is_secret(option, value),
             };
             if is_password {
                 self.add_from_option(option, value);
@@ -110,6 +111,37 @@ impl Passwords {
         }
         text
     }
+}
+
+/// Whether the name of an option or a variable says that its value is a secret, as in `--db-password` and `API_TOKEN`.
+fn is_secret(name: &str, value: &str) -> bool {
+    const ENDINGS: [&str; 11] = [
+        "password",
+        "passwd",
+        "passphrase",
+        "requirepass",
+        "masterauth",
+        "primaryauth",
+        "secret",
+        "token",
+        "apikey",
+        "secretkey",
+        "accesskey",
+    ];
+    /// Options of etcd and Cassandra that end like a secret.
+    const PUBLIC: [&str; 2] = ["initialclustertoken", "initialtoken"];
+    /// Values that switch a mechanism on or off, or choose one of etcd's.
+    const SWITCHES: [&str; 9] =
+        ["true", "false", "yes", "no", "on", "off", "none", "simple", "jwt"];
+    let name = name.replace(['-', '_'], "").to_ascii_lowercase();
+    let first_word = value.split(',').next().unwrap_or_default().to_ascii_lowercase();
+    // One or two characters protect nothing, and masking them would garble all texts.
+    let is_other_value = value.len() < 3
+        || value.starts_with(['$', '-', '/'])
+        || SWITCHES.contains(&first_word.as_str());
+    ENDINGS.iter().any(|ending| name.ends_with(ending))
+        && !PUBLIC.iter().any(|ending| name.ends_with(ending))
+        && !is_other_value
 }
 
 /// The parts of an address `scheme://user:password@rest`, as they are written. Missing parts are empty.

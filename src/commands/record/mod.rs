@@ -2,10 +2,15 @@
 
 mod credentials;
 pub(crate) mod demonstration_runs;
+mod examiner;
+mod node_logs;
+mod node_symptoms;
 mod plan;
 mod progress;
 pub(crate) mod replay;
+mod runner;
 mod search;
+mod symptoms;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,8 +20,10 @@ use std::time::Duration;
 use checker::linearize::Attention;
 use recorder::{Program, System, Watch};
 
+use self::node_symptoms::{Manner, Nodes};
+use super::telling::Teller;
 use super::validate;
-use crate::args::{JudgingArgs, RecordArgs, all_systems};
+use crate::args::{FindingArgs, JudgingArgs, RecordArgs, all_systems};
 use crate::output;
 use crate::output::record::RecordReport;
 use crate::runtime::command_context::Context;
@@ -33,6 +40,13 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
         let hint =
             args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
         return Err(Failure::new(Kind::Usage, message).hint(hint));
+    }
+    if args.findings != FindingArgs::default() && (!is_judged || args.demonstrations.is_some()) {
+        return Err(Failure::new(Kind::Usage, "--alarm and --skip need --validate or --search"));
+    }
+    if args.env.iter().any(|name| name.contains('=')) {
+        let message = "--env takes only the name of a variable, whose value it passes on";
+        return Err(Failure::new(Kind::Usage, message).hint("set it in your shell, with `export`"));
     }
     if args.cost {
         return cost(args);
@@ -103,7 +117,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     if is_new {
         drop(std::fs::remove_dir(&directory));
     }
-    let mut teller = teller?;
+    let teller = teller?;
     let watch = watch_until_ctrl_c(Arc::clone(&judging.attention))?;
     let run: Box<dyn FnOnce() -> _> = if args.deterministic {
         let (recipe, directory, watch) = (plan::recipe(system, &plan, args)?, &directory, &watch);
@@ -136,7 +150,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         final_reads: watch.final_reads(),
         is_validated: args.validate,
     };
-    let mut json = output::record::json(&shown);
+    let json = output::record::json(&shown);
     if !args.output.format.is_json() {
         output::print(&output::record::human(&shown))?;
     } else if !args.validate {
@@ -148,11 +162,31 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     // A Ctrl-C that has ended the recording leaves its part to be checked.
     judging.was_interrupted = recorded.is_interrupted;
     judging.attention.interrupt.store(false, Ordering::Relaxed);
-    let validation = validate::validate(&judging)?;
-    validate::write_witness(&judging, &validation, &mut teller);
-    let (outcome, report) = validation.report();
-    json["validation"] = serde_json::json!(report);
-    Ok(teller.tell(outcome, &json, || Ok(validate::page(&judging, &validation, true))))
+    let manner = if seeded.is_some() || system.is_embedded() {
+        Manner::Deterministic
+    } else {
+        Manner::RealTime
+    };
+    judge(&judging, teller, json, &Nodes::read(&directory, manner, &[]), &args.findings)
+}
+
+/// Checks the history and the nodes of a recording, and adds the result to its report `json`.
+fn judge(
+    plan: &validate::Plan<'_>,
+    mut teller: Teller<'_>,
+    mut json: serde_json::Value,
+    nodes: &Nodes<'_>,
+    wanted: &FindingArgs,
+) -> Result<Exit, Failure> {
+    let validation = validate::validate(plan)?;
+    validate::write_witness(plan, &validation, &mut teller);
+    let (mut outcome, report) = validation.report();
+    let mut symptoms = nodes.symptoms(&wanted.alarm);
+    symptoms.retain(|symptom| !symptom.is_among(&wanted.skip));
+    symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
+    (json["validation"], json["findings"]) =
+        (serde_json::json!(report), serde_json::json!(symptoms));
+    Ok(teller.tell(outcome, &json, || Ok(validate::page(plan, &validation, true))))
 }
 
 /// Fails if no operation was executed, because such a recording says nothing about the system.

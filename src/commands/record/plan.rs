@@ -27,6 +27,9 @@ const FIRST_FAULT_MS: u64 = 1000;
 /// that cannot receive from them. Each fault gets one of these kinds at random.
 const ONE_WAY: &str = "one-way";
 
+/// The end of a value of `--without` that leaves out only the faults of all nodes at once.
+pub(super) const ON_ALL_NODES: &str = ":all";
+
 /// Whether clients run transactions: by `--object`, or else by the demonstration.
 pub(super) fn has_transactions(system: &dyn System, args: &RecordArgs) -> bool {
     let mut demonstrations = system.demonstrations_of_transactions().iter();
@@ -60,6 +63,7 @@ fn own_servers(system: &dyn System, args: &RecordArgs) -> OwnServers {
     let mut own = OwnServers::default();
     own.node_command.clone_from(&args.node_command);
     own.join_command.clone_from(&args.join_command);
+    own.secret_variables.clone_from(&args.env);
     own.clients_move = (args.node_command.is_some() || !is_built_in)
         && !has_fixed_sessions(args)
         && args.demo.is_none();
@@ -80,6 +84,8 @@ pub(super) fn recipe(
         args.client.iter().map(|word| word.to_str().map(str::to_owned)).collect();
     recipe.client =
         client.ok_or_else(|| usage("--deterministic needs a client whose command is UTF-8"))?;
+    recipe.log_limit = Some(args.log_limit);
+    recipe.refuse_secrets(system)?;
     Ok(recipe)
 }
 
@@ -114,6 +120,15 @@ pub(super) fn space<'a>(
     space.target = args.target.as_deref().map(str::parse).transpose().map_err(usage)?;
     if !args.faults.is_empty() {
         space.faults = fault_kinds(system, args)?;
+    }
+    for name in &args.search.without {
+        match name.strip_suffix(ON_ALL_NODES) {
+            Some(name) => space.only_on_minority.extend(kinds_named(name)?),
+            None => {
+                let left_out = kinds_named(name)?;
+                space.faults.retain(|kind| !left_out.contains(kind));
+            }
+        }
     }
     Ok(space)
 }
@@ -327,15 +342,18 @@ fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Fai
     }
     let mut kinds = Vec::new();
     for name in args.faults.iter().filter(|name| *name != "none") {
-        if name == ONE_WAY {
-            kinds.extend([Kind::Mute, Kind::Deaf].map(Fault::Basic));
-            continue;
-        }
-        let found = Fault::all().find(|kind| kind.name() == name);
-        let names: Vec<&str> = Fault::all().map(Fault::name).chain([ONE_WAY]).collect();
-        kinds.push(found.ok_or_else(|| unknown("fault", name, &names))?);
+        kinds.extend(kinds_named(name)?);
     }
     Ok(kinds)
+}
+
+fn kinds_named(name: &str) -> Result<Vec<Fault>, Failure> {
+    if name == ONE_WAY {
+        return Ok([Kind::Mute, Kind::Deaf].map(Fault::Basic).to_vec());
+    }
+    let found = Fault::all().find(|kind| kind.name() == name);
+    let names: Vec<&str> = Fault::all().map(Fault::name).chain([ONE_WAY]).collect();
+    Ok(vec![found.ok_or_else(|| unknown("fault", name, &names))?])
 }
 
 /// Fails if the plan has a fault or a target that the system does not support.

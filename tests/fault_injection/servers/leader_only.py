@@ -14,10 +14,18 @@ if is_restarted and "alarm" in sys.argv:
     print("2030-01-01 00:00:00,000 ERROR Digests are not matching", flush=True)
 
 
+def sync(path):
+    descriptor = os.open(path, os.O_RDONLY)
+    os.fsync(descriptor)
+    os.close(descriptor)
+
+
 def save():
     new = file if "in-place" in sys.argv else file.with_suffix(".new")
     new.write_text(json.dumps(values))
+    sync(new)
     new.rename(file)
+    sync(file.parent)
 
 
 def answer(name, *arguments):
@@ -49,6 +57,7 @@ def serve(connection):
                 save()
 
 
+sync(file.parent)
 listener = socket.create_server(("127.0.0.1", int(os.environ["QUORATE_ADDRESS"].split(":")[1])))
 while True:
     threading.Thread(target=serve, args=listener.accept()[:1]).start()

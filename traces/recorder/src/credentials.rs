@@ -5,9 +5,10 @@ use std::path::PathBuf;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use traces::passwords::Passwords;
+use traces::passwords::{MASK, Passwords};
 
 use crate::Plan;
+use crate::supervision::is_supervised;
 
 /// Name of the environment variable with the password. The recorder masks its value, even if no client uses it.
 pub const PASSWORD_VARIABLE: &str = "QUORATE_PASSWORD";
@@ -70,7 +71,26 @@ impl Credentials {
     }
 }
 
-/// Returns the command line of this program, also if it is not UTF-8.
-pub(crate) fn command_line() -> Vec<String> {
-    std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect()
+/// Returns the command line of this program, also if it is not UTF-8. Under the supervisor, it is not the user's.
+fn command_line() -> Vec<String> {
+    let words = std::env::args_os().filter(|_| !is_supervised());
+    words.map(|word| word.to_string_lossy().into_owned()).collect()
+}
+
+/// Returns the command line with the mask in place of each command of the user, which may contain any secret.
+pub(crate) fn masked_command_line() -> Vec<String> {
+    let is_of_command = |option: &str| option.starts_with("--") && option.ends_with("-command");
+    let (mut masked, mut words) = (Vec::new(), command_line().into_iter());
+    while let Some(word) = words.next() {
+        match word.split_once('=') {
+            Some((option, _)) if is_of_command(option) => masked.push(format!("{option}={MASK}")),
+            None if is_of_command(&word) => {
+                words.next();
+                masked.extend([word, MASK.to_owned()]);
+            }
+            None if word == "--" => return [masked, vec![word, MASK.to_owned()]].concat(),
+            _ => masked.push(word),
+        }
+    }
+    masked
 }

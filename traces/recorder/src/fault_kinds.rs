@@ -154,7 +154,8 @@ impl Fault {
     }
 
     /// Whether the fault ends a process, and keeps its disk.
-    pub(crate) fn is_kill(self) -> bool {
+    #[must_use]
+    pub fn is_kill(self) -> bool {
         matches!(self, Fault::Basic(Kind::Kill) | Fault::KillAfterAck | Fault::PowerLoss)
     }
 

@@ -117,11 +117,22 @@ pub struct PlannedFault {
     pub(crate) by_ms: Option<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) aim: Option<Aim>,
+    /// Whether a clock jumps ahead or back. Without it, the seed decides for each node.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) ahead: Option<bool>,
 }
 
 impl From<&Step> for PlannedFault {
     fn from(&Step { at_ms, for_ms, fault, target, by_ms }: &Step) -> PlannedFault {
-        PlannedFault { at_ms, for_ms, fault: Fault::Basic(fault), target, by_ms, aim: None }
+        PlannedFault {
+            at_ms,
+            for_ms,
+            fault: Fault::Basic(fault),
+            target,
+            by_ms,
+            aim: None,
+            ahead: None,
+        }
     }
 }
 
@@ -271,6 +282,7 @@ impl Schedule {
                 target,
                 by_ms,
                 aim: None,
+                ahead: None,
             } => {
                 self.steps.push(Step { at_ms, for_ms, fault, target, by_ms });
             }

@@ -121,10 +121,26 @@ impl Schedule {
             let chosen = if is_minority { Target::Minority } else { chosen };
             let by_ms = fault.amounts().map(|amounts| random.u64(amounts));
             let target = target.unwrap_or(chosen);
-            schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms, aim: None });
+            schedule.add(PlannedFault {
+                at_ms,
+                for_ms,
+                fault,
+                target,
+                by_ms,
+                aim: None,
+                ahead: None,
+            });
             if let Some(&fault) = kill {
                 let (at_ms, for_ms) = (at_ms + for_ms / 2, for_ms - for_ms / 2);
-                schedule.add(PlannedFault { at_ms, for_ms, fault, target, by_ms: None, aim: None });
+                schedule.add(PlannedFault {
+                    at_ms,
+                    for_ms,
+                    fault,
+                    target,
+                    by_ms: None,
+                    aim: None,
+                    ahead: None,
+                });
             }
             at_ms += for_ms + random.u64(pace.gap.0..=pace.gap.1);
         }
@@ -142,6 +158,7 @@ impl Schedule {
             target,
             by_ms: None,
             aim: None,
+            ahead: None,
         });
     }
 }

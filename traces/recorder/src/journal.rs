@@ -21,6 +21,15 @@ pub const HISTORY: &str = "history.jsonl";
 /// Name of the file with the faults.
 pub const FAULTS: &str = "faults.jsonl";
 
+/// The name in [`FAULTS`] of a crash, and of a node that has ended by itself.
+pub const ABORT: &str = "abort";
+
+/// The words before the name of the signal, in the note of an [`ABORT`] that is a crash.
+pub const DIED_OF: &str = "died of";
+
+/// The name in [`FAULTS`] of a node's end while a clock was wrong, which a correct server may choose.
+pub const STOP: &str = "stop";
+
 /// Name of the file with the responses of watches.
 pub(crate) const WATCHES: &str = "watches.jsonl";
 
@@ -186,14 +195,21 @@ impl Journal {
     }
 
     /// Notes the end of the final reads, with the error of each node.
-    pub(crate) fn read_finally(&self, errors: Vec<Option<String>>, watch: &Watch) {
+    pub(crate) fn read_finally(
+        &self,
+        errors: Vec<Option<String>>,
+        recovery: FinalReads,
+        watch: &Watch,
+    ) {
         let unread = errors
             .into_iter()
             .enumerate()
             .filter_map(|(node, why)| Some((Plan::node_name(node), why?)));
-        let _ = watch
-            .final_reads
-            .set(FinalReads { keys: self.changed_keys().len(), unread: unread.collect() });
+        let _ = watch.final_reads.set(FinalReads {
+            keys: self.changed_keys().len(),
+            unread: unread.collect(),
+            ..recovery
+        });
     }
 
     /// Returns the number of a new process in the history. A client continues as a new process after an

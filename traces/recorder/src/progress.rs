@@ -37,14 +37,24 @@ pub struct Watch {
     failed_write: OnceLock<(PathBuf, String)>,
 }
 
-/// The result of reading all written keys at each node, after the faults.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+/// The result of reading all written keys at each node, after the faults. A search also tests whether the cluster has
+/// recovered.
+#[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct FinalReads {
     /// Number of keys.
     pub keys: usize,
     /// The nodes that have not answered for all keys, each with the reason.
     pub unread: BTreeMap<String, String>,
+    /// The nodes that served before the faults and never again, although no other took their place. Each has its error.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub out_of_service: BTreeMap<String, String>,
+    /// One of those nodes, if it led before the faults, and another one leads now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deposed: Option<String>,
+    /// The error of a write, if none has succeeded since the faults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refused_write: Option<String>,
 }
 
 /// Maximum number of lines in `news`. Without this limit, the memory would grow if the caller never fetched

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use serde::{Deserialize, Serialize};
 use traces::passwords::Passwords;
 
-use crate::credentials::command_line;
+use crate::credentials::masked_command_line;
 use crate::{Counts, Error, Plan, TRANSACTIONS, Watch};
 
 /// Name of the file that says how a recording was made.
@@ -91,7 +91,7 @@ impl RunDescription {
             "quorate": env!("CARGO_PKG_VERSION"),
             "system": system,
             "version": null,
-            "command": masked(&command_line(), passwords),
+            "command": masked(&masked_command_line(), passwords),
             "began_unix_seconds": at.as_secs(),
             "seed": plan.seed,
             "nodes": plan.nodes,
@@ -119,7 +119,7 @@ impl RunDescription {
         let fields = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
         let description = RunDescription { path, fields: Mutex::new(fields) };
         description.with(json!({
-            "command": command_line(),
+            "command": masked_command_line(),
             "wall_seconds": took.as_secs_f64(),
             "deterministic": true,
         }));

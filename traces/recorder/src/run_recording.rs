@@ -142,6 +142,11 @@ impl Prepared<'_> {
             .iter()
             .filter(|(name, _)| is_secret(name))
             .for_each(|(_, value)| passwords.add(value));
+        self.own
+            .secret_variables
+            .iter()
+            .flat_map(std::env::var)
+            .for_each(|value| passwords.add(&value));
         let description =
             RunDescription::of(system.name(), system.is_embedded(), plan, &directory, &passwords);
         if transactions.is_some() {

@@ -6,7 +6,7 @@ use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use crate::Error;
+use crate::{Error, process_table};
 
 const CALLS: &str = "write,writev,pwrite64,pwritev,pwritev2,fsync,fdatasync";
 
@@ -81,12 +81,6 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 
 /// Returns a process, and the others of the group that it leads: a user's command may only start the real server.
 fn with_group(leader: u32) -> impl Iterator<Item = u32> {
-    let member = move |entry: std::fs::DirEntry| {
-        let process: u32 = entry.file_name().to_str()?.parse().ok()?;
-        let status = std::fs::read_to_string(entry.path().join("stat")).ok()?;
-        let group: u32 = status.rsplit_once(") ")?.1.split(' ').nth(2)?.parse().ok()?;
-        (group == leader && process != leader).then_some(process)
-    };
-    std::iter::once(leader)
-        .chain(std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(member))
+    let others = process_table::all().filter(move |one| one.group == leader && one.id != leader);
+    std::iter::once(leader).chain(others.map(|one| one.id))
 }

@@ -228,7 +228,7 @@ pub struct Promises {
 
 impl Promises {
     pub(crate) const UNKNOWN: Promises = Promises {
-        excepted: &[Fault::PowerLoss, Fault::Clock, Fault::Compact, Fault::Defragment],
+        excepted: &[Fault::Compact, Fault::Defragment],
         has_fresh_reads: true,
         has_all_objects: false,
         nodes: &[],

@@ -3,13 +3,10 @@
 
 use std::fmt::Write as _;
 
-use crate::workload::{Outcome, Request, Returned, Workload};
+use crate::workload::{Outcome, Request, Returned, STEPS, Workload};
 
 /// Name of the object on the command line and in recordings, if clients run transactions.
 pub const TRANSACTIONS: &str = "transactions";
-
-/// Number of steps in each transaction.
-const STEPS: usize = 3;
 
 /// The kind of keys on which the transactions of a system work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

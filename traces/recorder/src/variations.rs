@@ -11,6 +11,9 @@ pub struct OwnServers {
     pub node_command: Option<String>,
     /// A shell command that makes one cluster of the nodes, once all of them listen.
     pub join_command: Option<String>,
+    /// The names of environment variables with secrets, which all commands get. Their values are never saved.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub secret_variables: Vec<String>,
     /// Whether clients go to another node if theirs refuses, so that only the leader has to answer.
     pub clients_move: bool,
 }

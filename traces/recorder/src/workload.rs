@@ -7,6 +7,9 @@ use std::time::Duration;
 
 use crate::Object;
 
+/// Number of steps in each transaction.
+pub(crate) const STEPS: usize = 3;
+
 /// Time in nanoseconds after which a key is replaced by a new one. Otherwise, a key would have too many
 /// operations to check whether they are linearizable.
 const LIFE_OF_A_KEY: u64 = 5_000_000_000;
@@ -159,6 +162,15 @@ impl Workload {
             step: clients as i64,
             seen: BTreeMap::new(),
         }
+    }
+
+    /// Returns a workload of plain writes, whose values none of the `earlier` operations can have.
+    pub(crate) fn of_final_writes(plan: &crate::Plan, earlier: u64) -> Workload {
+        let crate::Plan { object, clients, rate, seed, .. } = *plan;
+        // An operation that is still open is not counted yet, and a transaction takes a value for each step.
+        let used = (earlier + 1) * clients as u64 * STEPS as u64;
+        let workload = Workload::new(object, Part::Writes, (clients, 1), rate, seed);
+        Workload { has_cas: false, next: used as i64 + 1, ..workload }
     }
 
     /// Returns the next operation. `now` is in nanoseconds since the beginning.

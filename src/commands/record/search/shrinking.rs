@@ -3,10 +3,11 @@
 use base::shrink::leave_out_steps;
 use recorder::seeded::{Recipe, Space};
 
-use super::examiner::{Examined, Examiner};
-use super::symptoms::Symptom;
+use crate::commands::record::examiner::{Examined, Examiner};
+use crate::commands::record::symptoms::Symptom;
 use crate::output::formatting::counted;
 use crate::runtime::error::Failure;
+use crate::runtime::waiting;
 
 /// Number of seeds for what follows a change.
 const SEEDS: u64 = 2;
@@ -27,6 +28,8 @@ pub(super) struct Shrinker<'a> {
     pub(super) symptom: Symptom,
     pub(super) runs: u64,
     spent: u64,
+    /// Whether [`MOST_RUNS`] has kept a candidate from being tried.
+    has_hit_limit: bool,
 }
 
 impl<'a> Shrinker<'a> {
@@ -35,15 +38,15 @@ impl<'a> Shrinker<'a> {
         best: Examined,
         symptom: Symptom,
     ) -> Shrinker<'a> {
-        Shrinker { examiner, best, symptom, runs: 0, spent: 0 }
+        Shrinker { examiner, best, symptom, runs: 0, spent: 0, has_hit_limit: false }
     }
 
     /// Returns whether the run is the same a second time, or `None` if the search has ended meanwhile.
     pub(super) fn repeat(&self) -> Result<Option<bool>, Failure> {
-        let Examined { recipe, seeded, folder, .. } = &self.best;
+        let Examined { recipe, seeded, directory, .. } = &self.best;
         self.examiner.runner.show(format!("repeating {}", self.symptom.name));
         self.examiner.runner.first([recipe.clone()].into_iter(), |run| {
-            let folders = [folder.path(), run.folder.path()];
+            let folders = [directory, run.folder.path()];
             Ok(Some(run.end.is_ok_and(|(_, again)| seeded.compared(&again, folders).is_same())))
         })
     }
@@ -60,12 +63,31 @@ impl<'a> Shrinker<'a> {
         }
         self.end_at_symptom()?;
         // The final reads may show a loss at once.
-        self.end_at(self.best.recipe.end_of_faults()).map(drop)
+        self.end_at(self.best.recipe.end_of_faults())?;
+        self.find_cause()
+    }
+
+    /// Says why a smaller run may have been missed.
+    pub(super) fn cut_short(&self) -> Option<&'static str> {
+        waiting::why_over().or(self.has_hit_limit.then_some("its runs were used up"))
+    }
+
+    /// Makes the faults as mild as the symptom allows. The report names what remains, so this has no limit of runs.
+    fn find_cause(&mut self) -> Result<(), Failure> {
+        if self.has_hit_limit {
+            for kind in self.best.recipe.fault_kinds() {
+                self.try_seeds(SEEDS, |recipe, attempt| recipe.without_kind(kind, attempt))?;
+            }
+        }
+        self.try_seeds(SEEDS, Recipe::without_lost_data)?;
+        self.try_seeds(SEEDS * self.best.recipe.nodes as u64, Recipe::on_one_node).map(drop)
     }
 
     fn leave_out_faults(&mut self) -> Result<(), Failure> {
         let shown_at = self.symptom.at.unwrap_or(u64::MAX);
-        for kept in [self.best.injected().filter(|fault| fault.from_ns <= shown_at).count(), 0] {
+        for kept in
+            [self.best.judgement.injected().filter(|fault| fault.from_ns <= shown_at).count(), 0]
+        {
             let all = self.best.recipe.fault_count();
             self.attempt(1, |recipe, _| {
                 (kept < all && all > 1).then(|| recipe.without_faults(kept..all, 0))
@@ -95,15 +117,25 @@ impl<'a> Shrinker<'a> {
         self.attempt(1, |recipe, _| recipe.ending_at(at_ms + MARGIN_MS))
     }
 
-    /// Tries a change with a few seeds, and returns whether one of them serves.
+    /// Like [`Shrinker::try_seeds`], within the limit of runs.
     fn attempt(
         &mut self,
         seeds: u64,
         change: impl Fn(&Recipe, u64) -> Option<Recipe>,
     ) -> Result<bool, Failure> {
-        if self.spent >= MOST_RUNS {
-            return Ok(false);
+        if self.spent < MOST_RUNS {
+            return self.try_seeds(seeds, change);
         }
+        self.has_hit_limit |= change(&self.best.recipe, 0).is_some();
+        Ok(false)
+    }
+
+    /// Tries a change with a few seeds, and returns whether one of them serves.
+    fn try_seeds(
+        &mut self,
+        seeds: u64,
+        change: impl Fn(&Recipe, u64) -> Option<Recipe>,
+    ) -> Result<bool, Failure> {
         let (examiner, recipe, name) = (self.examiner, &self.best.recipe, &self.symptom.name);
         let faults = counted(recipe.fault_count() as u64, "fault");
         examiner
@@ -114,7 +146,7 @@ impl<'a> Shrinker<'a> {
             self.runs += 1;
             self.spent += 1 + run.watch.counts().operations / OPERATIONS_OF_A_RUN;
             let examined = examiner.examine(run).ok();
-            Ok(examined.and_then(|run| Some((run.symptom(name)?.clone(), run))))
+            Ok(examined.and_then(|run| Some((run.judgement.symptom(name)?.clone(), run))))
         })?;
         let Some(smaller) = smaller else { return Ok(false) };
         (self.symptom, self.best) = smaller;

@@ -148,16 +148,27 @@ impl Client<'_> {
         recovered: u64,
         is_needless: &AtomicBool,
     ) -> Result<(), String> {
+        self.at_own_node(is_needless, |reader| {
+            final_reads::read_all(reader, self.plan, self.output, recovered)
+        })
+    }
+
+    /// Tries one write at that node.
+    pub(super) fn write_finally(&self, write: Task) -> Result<(), String> {
+        self.at_own_node(&AtomicBool::new(false), |reader| reader.attempt(write).map(drop))
+    }
+
+    fn at_own_node<T>(
+        &self,
+        is_needless: &AtomicBool,
+        work: impl FnOnce(&mut dyn Reader) -> T,
+    ) -> T {
         let session = self.left.lock().ok().and_then(|mut left| left.remove(&self.number));
-        let mut reader = FinalReader {
-            client: self,
-            process: self.output.journal.process(),
-            session,
-            is_needless,
-        };
-        let read = final_reads::read_all(&mut reader, self.plan, self.output, recovered);
+        let process = self.output.journal.process();
+        let mut reader = FinalReader { client: self, process, session, is_needless };
+        let result = work(&mut reader);
         self.leave(self.number, reader.session);
-        read
+        result
     }
 
     /// Calls an operation and writes its outcome. Opens a session first if there is none.

@@ -1,11 +1,13 @@
 //! Carries out the schedule of faults on a cluster whose nodes are processes.
 
+use std::collections::BTreeSet;
 use std::sync::RwLock;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use supervisor::Order;
 
+use super::clock_stops::ClockStops;
 use super::log::Log;
 use super::{Clock, Cluster, Server, Setup};
 use crate::fault_schedule::{Moment, RECORDING_ENDED, moment, named, resolve};
@@ -93,7 +95,7 @@ impl DataState {
 pub(crate) struct FaultInjector<'a> {
     pub(super) server: &'a dyn Server,
     pub(super) cluster: &'a mut Cluster,
-    setup: &'a Setup,
+    pub(super) setup: &'a Setup,
     pub(super) plan: &'a Plan,
     pub(super) output: &'a Output,
     pub(super) clock: Clock,
@@ -113,6 +115,9 @@ pub(crate) struct FaultInjector<'a> {
     pub(super) reseeds: usize,
     /// For each node that has ended by itself and is still down, how it has ended.
     pub(super) aborted: Vec<Option<String>>,
+    pub(super) clock_stops: ClockStops,
+    /// The ids of the processes whose crashes are recorded.
+    pub(super) crashed_children: BTreeSet<u32>,
     /// Output of the user's commands, from the first one on.
     log: Option<Log>,
     /// Faults that have begun and are not written to the recording yet, by their index in the schedule.
@@ -154,6 +159,8 @@ impl<'a> FaultInjector<'a> {
             late: 0,
             reseeds: 0,
             aborted: vec![None; plan.nodes],
+            clock_stops: ClockStops::new(plan.nodes),
+            crashed_children: BTreeSet::new(),
             log: None,
             active,
             data,
@@ -240,6 +247,7 @@ impl<'a> FaultInjector<'a> {
             Fault::Network(links) => links.damage(self.plan.nodes, nodes[0], leader),
             _ => Vec::new(),
         };
+        self.notice_crashed_children();
         let note = match step.fault == Fault::KillAfterAck && !self.await_acknowledgement() {
             true => "no write was acknowledged in time".to_owned(),
             false => described(&damage),
@@ -277,25 +285,6 @@ impl<'a> FaultInjector<'a> {
         count() > before
     }
 
-    /// Records each node that has ended by itself, for example by a panic, as the fault `abort`.
-    pub(super) fn notice_aborts(&mut self) {
-        for (node, process) in self.cluster.nodes.iter_mut().enumerate() {
-            let end = process.ended().filter(|_| self.data[node] == DataState::Kept);
-            let note = end.map(|end| format!("{end} by itself; see {}/log", process.name));
-            if let (Some(note), None) = (&note, &self.aborted[node]) {
-                let now = self.clock.now();
-                self.output.journal.fault(
-                    "abort",
-                    &process.name,
-                    (now, now),
-                    note,
-                    &self.output.watch,
-                );
-            }
-            self.aborted[node] = note;
-        }
-    }
-
     fn end(&mut self, index: usize) {
         let Some(active) = &mut self.active[index] else { return };
         if self.steps[index].fault == Kind::Wipe {
@@ -316,9 +305,18 @@ impl<'a> FaultInjector<'a> {
         journal.fault(name, &named(&nodes), (since, now), &note, watch);
         watch.say("");
         self.mark();
-        self.recovered = now + RECOVERY;
         self.adjust(index, &nodes);
-        (self.last_healed, self.writes_at_healing) = (nodes, watch.acknowledged_writes());
+        if let PlannedFault { fault: Fault::Clock, by_ms: Some(jump_ms), .. } = self.steps[index] {
+            self.clock_stops.clocks_are_reset(&nodes, jump_ms, now);
+        }
+        self.note_healing(nodes, now);
+    }
+
+    /// Notes that these nodes have just got rid of a fault.
+    pub(super) fn note_healing(&mut self, nodes: Vec<usize>, now: u64) {
+        self.recovered = now + RECOVERY;
+        self.last_healed = nodes;
+        self.writes_at_healing = self.output.watch.acknowledged_writes();
     }
 
     fn mark(&self) {

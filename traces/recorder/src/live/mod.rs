@@ -10,15 +10,18 @@
 mod aiming;
 pub(crate) mod background;
 mod clients;
+mod clock_stops;
 mod detours;
 mod fault_injection;
 mod kept_logs;
 pub(crate) mod log;
 pub(crate) mod network;
+mod node_ends;
 mod overlapping_faults;
 pub(crate) mod own_nodes;
 pub(crate) mod process;
 mod readmission;
+mod recovery;
 mod starting;
 pub(crate) mod trial;
 
@@ -34,11 +37,11 @@ use self::clients::Client;
 use self::fault_injection::{FaultInjector, FaultyNodes};
 use self::network::{Network, Ports};
 use self::process::Node;
+use self::recovery::Roles;
 use crate::supervision::{is_supervised, look_interval};
 use crate::transaction::Transaction;
 use crate::{
-    Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, final_reads,
-    workload,
+    Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, workload,
 };
 
 /// Maximum time for deleting the keys of a recording from a cluster that already ran before. If a fault has
@@ -47,12 +50,6 @@ const CLEANING_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Time after the end of the recording in which clients can still receive the answers to their last requests.
 const LAST_ANSWERS_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// In a search, the time from the last fault to the final reads, in which a leader can notice that it was replaced.
-const SETTLING_TIME: Duration = Duration::from_secs(3);
-
-/// In a search, the further time in nanoseconds after which a cluster that serves nothing is a finding.
-const LONG_RECOVERY: u64 = 120_000_000_000;
 
 /// Starts and restarts the nodes of a system.
 pub(crate) trait Launcher {
@@ -277,8 +274,7 @@ pub(crate) struct Cluster {
     pub(crate) endpoints: Vec<String>,
     pub(crate) network: Arc<Network>,
     keep_data: bool,
-    /// Whether some nodes have served no read even before the first fault.
-    has_silent_followers: bool,
+    roles: Roles,
 }
 
 impl Drop for Cluster {
@@ -323,18 +319,12 @@ pub(crate) fn record(
         let network = Arc::new(Network::new(plan.nodes));
         let mut endpoints = plan.endpoints.clone();
         endpoints.resize(plan.nodes, String::new());
-        Cluster {
-            nodes: Vec::new(),
-            endpoints,
-            network,
-            keep_data: true,
-            has_silent_followers: false,
-        }
+        Cluster { nodes: Vec::new(), endpoints, network, keep_data: true, roles: Roles::default() }
     };
     let keys = workload::keys(plan.object, plan.rate, plan.duration);
     let setup = Setup { endpoints: cluster.endpoints.clone(), prefix: prefix(), keys };
     let mut ran = RecordedCluster {
-        commands: cluster.nodes.iter().map(|node| node.command.clone()).collect(),
+        commands: cluster.nodes.iter().map(|node| own_nodes::masked(&node.command)).collect(),
         endpoints: if is_ours { &cluster.endpoints } else { &plan.endpoints }.clone(),
         prefix: (!is_ours).then(|| setup.prefix.clone()),
         ..RecordedCluster::default()
@@ -344,7 +334,10 @@ pub(crate) fn record(
     let describe =
         |ran: &RecordedCluster| output.description.started(&ran.masked(&output.passwords)).write();
     describe(&ran)?;
-    cluster.has_silent_followers = trial::try_nodes(server, &setup, plan, is_ours, output)?;
+    cluster.roles.silent = trial::try_nodes(server, &setup, plan, is_ours, output)?;
+    if output.variation.is_some() && server.has_leader() {
+        cluster.roles.leader = server.leader(&setup);
+    }
     ran.start_seconds = began.elapsed().as_secs_f64();
     ran.version = version(server, &setup);
     describe(&ran)?;
@@ -431,7 +424,7 @@ fn run(
         while Instant::now() < until && clients.iter().any(|client| !client.is_finished()) {
             std::thread::sleep(Duration::from_millis(1));
         }
-        read_finally(&mut injector, &(0..plan.nodes).map(client).collect::<Vec<_>>());
+        recovery::finish(&mut injector, &(0..plan.nodes).map(client).collect::<Vec<_>>());
         are_done.store(true, Ordering::Relaxed);
         drop(injector);
         if is_supervised() {
@@ -443,49 +436,4 @@ fn run(
         cluster.nodes.iter_mut().for_each(Node::kill);
     });
     fatal.into_inner()
-}
-
-/// Does the final reads, with one of `readers` for each node.
-fn read_finally(injector: &mut FaultInjector<'_>, readers: &[Client<'_>]) {
-    let Client { output, clock, .. } = readers[0];
-    let is_search = output.variation.is_some() && final_reads::are_due(output);
-    if is_search {
-        let healed = injector.recovered.saturating_sub(final_reads::RECOVERY);
-        std::thread::sleep(
-            SETTLING_TIME.saturating_sub(Duration::from_nanos(clock.now() - healed)),
-        );
-        injector.notice_aborts();
-    }
-    let acknowledged = || output.watch.acknowledged.load(Ordering::Relaxed);
-    let (aborted, one_suffices) = (&injector.aborted, injector.cluster.has_silent_followers);
-    let read = |recovered| {
-        let is_enough = AtomicBool::new(false);
-        final_reads::are_due(output).then(|| {
-            trial::at_each_node(readers.len(), |node| {
-                let recovered = if aborted[node].is_some() { 0 } else { recovered };
-                let error = readers[node].read_finally(recovered, &is_enough).err();
-                is_enough.fetch_or(one_suffices && error.is_none(), Ordering::Relaxed);
-                error
-            })
-        })
-    };
-    output.watch.say("reading all keys");
-    let (before, mut errors) = (acknowledged(), read(injector.recovered));
-    // A client may have received a late acknowledgement meanwhile.
-    if acknowledged() > before {
-        errors = read(injector.recovered);
-    }
-    if is_search
-        && errors.iter().flatten().all(Option::is_some)
-        && aborted.iter().all(Option::is_none)
-    {
-        errors = read(clock.now() + LONG_RECOVERY);
-    }
-    injector.notice_aborts();
-    if let Some(errors) = errors {
-        let errors =
-            errors.into_iter().zip(&injector.aborted).map(|(error, end)| end.clone().or(error));
-        output.journal.read_finally(errors.collect(), &output.watch);
-    }
-    output.watch.say("");
 }

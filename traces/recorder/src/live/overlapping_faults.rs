@@ -43,7 +43,8 @@ impl FaultInjector<'_> {
         let (mut jump, mut drift) = (0, 0);
         for (by_ms, other) in self.in_force(Fault::Clock, node) {
             let mut random = stream(self.plan.seed ^ self.steps[other].at_ms, 7000 + node as u64);
-            jump += by_ms as i64 * if random.bool() { 1 } else { -1 };
+            let is_ahead = self.steps[other].ahead.unwrap_or(random.bool());
+            jump += by_ms as i64 * if is_ahead { 1 } else { -1 };
             drift += random.i64(-MOST_DRIFT..=MOST_DRIFT);
         }
         order(&Order::Clock(node, jump, drift));

@@ -4,6 +4,8 @@
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
+use traces::passwords::MASK;
+
 use crate::live::log::{Log, end_of};
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, shell};
@@ -12,6 +14,9 @@ use crate::{Error, Output, OwnServers, Plan};
 
 /// The variable with the client addresses of all nodes.
 const ADDRESSES: &str = "QUORATE_ADDRESSES";
+
+/// The variable with the directory of a node. It is the last one before the user's command.
+const DATA: &str = "QUORATE_DATA";
 
 const JOIN_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -63,11 +68,19 @@ pub(crate) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec
             format!("QUORATE_ADDRESS={endpoint}"),
             format!("{ADDRESSES}={endpoints}"),
             format!("QUORATE_PEERS={}", peers.join(",")),
-            format!("QUORATE_DATA={}", Node::data(&layout.directories[node]).display()),
+            format!("{DATA}={}", Node::data(&layout.directories[node]).display()),
         ];
         members.push(Member { command: [&before, command].concat(), endpoint });
     }
     Ok(members)
+}
+
+/// Returns the command of a node, with the mask in place of what the user wrote, which may contain any secret.
+pub(super) fn masked(command: &[String]) -> Vec<String> {
+    match command.iter().position(|word| word.starts_with(DATA)) {
+        Some(last) => [&command[..=last], &[MASK.to_owned()]].concat(),
+        None => command.to_vec(),
+    }
 }
 
 /// Whether a node accepts connections at its address for clients.

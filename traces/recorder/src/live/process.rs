@@ -8,6 +8,7 @@
 //! While passwords are known, a process writes to a file without a name, whose lines are masked and copied to its log
 //! at the end.
 
+use std::fmt;
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -17,14 +18,15 @@ use std::time::Duration;
 
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
-use supervisor::Order;
+use supervisor::{CRASH_SIGNALS, Order};
 use traces::passwords::Passwords;
 
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
+use crate::process_table::Process;
 use crate::slow_disk::SlowDisk;
 use crate::supervision::{is_supervised, order};
-use crate::{Error, Output, Plan, Watch};
+use crate::{DIED_OF, Error, Output, Plan, Watch};
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
 /// The node runs in the background, so that Ctrl-C in the terminal does not reach it. The shell exits with
@@ -68,6 +70,37 @@ struct Running {
 
     /// The delay in milliseconds, with the tracer that causes it.
     slow_disk: Option<(u64, SlowDisk)>,
+}
+
+/// How a node has ended, by the exit status of its shell.
+#[derive(Clone, Copy)]
+pub(crate) struct End(ExitStatus);
+
+impl End {
+    /// A shell passes on a fatal signal as 128 plus its number.
+    fn crash_signal(self) -> Option<i32> {
+        Some(self.0.code()? - 128).filter(|signal| CRASH_SIGNALS.contains(signal))
+    }
+
+    pub(crate) fn is_crash(self) -> bool {
+        self.crash_signal().is_some()
+    }
+}
+
+impl fmt::Display for End {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.crash_signal(), self.0.code()) {
+            (Some(signal), _) => f.write_str(&died_of(signal)),
+            // A shell exits with this code if it did not find the command.
+            (_, Some(127)) => f.write_str("could not be started: no such program"),
+            (_, Some(code)) => write!(f, "ended with exit code {code}"),
+            (_, None) => write!(f, "ended: {}", self.0),
+        }
+    }
+}
+
+pub(super) fn died_of(signal: i32) -> String {
+    format!("{DIED_OF} {}", Signal::try_from(signal).map_or("a signal", Signal::as_str))
 }
 
 impl Node {
@@ -127,17 +160,19 @@ impl Node {
         Ok(())
     }
 
-    /// Returns a text that says how the process of the node has ended, or `None` while it runs.
-    pub(crate) fn ended(&mut self) -> Option<String> {
+    /// Returns how the process of the node has ended, or `None` while it runs.
+    pub(crate) fn ended(&mut self) -> Option<End> {
         let running = self.running.as_mut()?;
         let status = running.shell.try_wait();
         running.log.copy();
-        let status = status.ok()??;
-        Some(match status.code() {
-            // A shell exits with this code if it did not find the command.
-            Some(127) => "could not be started: no such program".to_owned(),
-            Some(code) => format!("ended with exit code {code}"),
-            None => format!("ended: {status}"),
+        status.ok()?.map(End)
+    }
+
+    /// Whether a process is one that the node has started.
+    pub(crate) fn has_child(&self, process: &Process) -> bool {
+        self.running.as_ref().is_some_and(|running| {
+            let own = [running.shell.id(), running.pid.as_raw().unsigned_abs()];
+            own.contains(&process.group) && !own.contains(&process.id)
         })
     }
 

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::network::{Network, Ports};
 use super::process::Node;
+use super::recovery::Roles;
 use super::{Cluster, Launcher, Layout, own_nodes};
 use crate::{Error, Output, Plan};
 
@@ -75,7 +76,7 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
         endpoints,
         network,
         keep_data: plan.keep_data,
-        has_silent_followers: false,
+        roles: Roles::default(),
     };
     for node in &mut cluster.nodes {
         node.write_ahead_log = launcher.write_ahead_log();
@@ -97,8 +98,8 @@ fn await_ready(
     };
     while let Some(unready) = first_unready(&cluster.endpoints) {
         for node in &mut cluster.nodes {
-            if let Some(what) = node.ended() {
-                return Err(node.failure(what));
+            if let Some(end) = node.ended() {
+                return Err(node.failure(end.to_string()));
             }
         }
         if output.watch.is_stopped() {

@@ -24,14 +24,14 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// Reads a key from each node, and lets the system create what its keys need. `is_ours` says that the recorder has
-/// just started the nodes. Returns whether some nodes serve no reads, which is allowed if clients move.
+/// just started the nodes. Returns the nodes that serve no reads, which is allowed if clients move.
 pub(super) fn try_nodes(
     server: &dyn Server,
     setup: &Setup,
     plan: &Plan,
     is_ours: bool,
     output: &Output,
-) -> Result<bool, Error> {
+) -> Result<Vec<usize>, Error> {
     let (began, timeout) = (Instant::now(), ANSWER_TIMEOUT.max(plan.timeout * 4 / 5));
     // Begins no attempt in the second half of the time, because its time-out would hide the earlier error.
     let last_attempt = if is_ours { SETTLING_TIMEOUT } else { timeout / 2 };
@@ -41,14 +41,15 @@ pub(super) fn try_nodes(
             step(if is_ours { ATTEMPT_TIMEOUT } else { left })
         })
     };
-    let (first_answer, is_any_silent) = (OnceLock::<Instant>::new(), AtomicBool::new(false));
+    let first_answer = OnceLock::<Instant>::new();
+    let is_silent = Vec::from_iter((0..plan.nodes).map(|_| AtomicBool::new(false)));
     let may_be_silent = || {
         let is_late = first_answer.get().is_some_and(|at| at.elapsed() > FOLLOWER_TIMEOUT);
         is_ours && output.own.clients_move && is_late
     };
-    let probe = |node, timeout| match server.probe(node, setup, timeout) {
+    let probe = |node: usize, timeout| match server.probe(node, setup, timeout) {
         Err(RequestError::Refused(_) | RequestError::UnknownOutcome(_)) if may_be_silent() => {
-            is_any_silent.store(true, Ordering::Relaxed);
+            is_silent[node].store(true, Ordering::Relaxed);
             Ok(())
         }
         answer => answer.inspect(|()| _ = first_answer.set(Instant::now())),
@@ -64,7 +65,7 @@ pub(super) fn try_nodes(
         }
         setup.failure(0..plan.nodes, &error)
     })?;
-    Ok(is_any_silent.into_inner())
+    Ok((0..plan.nodes).filter(|node| is_silent[*node].load(Ordering::Relaxed)).collect())
 }
 
 /// Calls `ask` for all nodes at the same time, so that their time-outs do not add up.

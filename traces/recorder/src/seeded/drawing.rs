@@ -2,7 +2,7 @@
 
 use fastrand::Rng;
 
-use super::drawing_faults::Episodes;
+use super::drawing_faults::{Episodes, can_hit, in_turns_of_families};
 use super::recipe::Recipe;
 use crate::variations::Variation;
 use crate::workload::{pick, stream};
@@ -10,6 +10,12 @@ use crate::{Fault, Kind, Promises, Sessions, System, Target, Watcher};
 
 /// One in so many runs lets a node fall far behind, which takes several times as long as another run.
 const BACKLOG_PERIOD: u64 = 32;
+
+/// The kinds of faults of the first run. Tests without a supervisor cannot cause them, so few servers have met them.
+const FIRST_KINDS: [Fault; 2] = [Fault::PowerLoss, Fault::Clock];
+
+/// So many faults of any length fit into a run of 20 seconds.
+const KINDS_OF_A_FIRST_RUN: usize = 4;
 
 /// A part of a recipe that a search can draw.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,6 +44,8 @@ pub struct Space<'a> {
     pub fixed: Vec<Choice>,
     /// The kinds of faults. At first, those that the system promises to survive.
     pub faults: Vec<Fault>,
+    /// The kinds of faults that never hit a majority of the nodes at once.
+    pub only_on_minority: Vec<Fault>,
     /// The target of all faults, if the user has chosen one.
     pub target: Option<Target>,
 }
@@ -54,7 +62,15 @@ impl<'a> Space<'a> {
             _ => system.supports(*fault) && !promises.excepted.contains(fault),
         };
         let faults = Fault::all().filter(is_promised).collect();
-        Space { system, promises, base, fixed: Vec::new(), faults, target: None }
+        Space {
+            system,
+            promises,
+            base,
+            fixed: Vec::new(),
+            faults,
+            only_on_minority: Vec::new(),
+            target: None,
+        }
     }
 
     /// Whether clients read during faults, and not only at the end.
@@ -70,17 +86,17 @@ impl<'a> Space<'a> {
     /// Returns the run with this number.
     #[must_use]
     pub fn draw(&self, number: u64) -> Recipe {
-        // Readers of JSON keep only 53 bits.
-        let seed = stream(self.base.seed, number + 1).u64(..1 << 48);
-        let (mut recipe, random) = (Recipe { seed, ..self.base.clone() }, &mut stream(seed, 2));
+        let mut recipe = self.base.with_other_seed(number);
+        let random = &mut stream(recipe.seed, 2);
+        let dealt = self.first_runs().into_iter().nth(number as usize);
         let is_backlog = number % BACKLOG_PERIOD == BACKLOG_PERIOD / 2 && self.allows_backlog();
         let mut scale = 1;
         if !is_backlog {
-            if self.is_free(Choice::Seconds) && self.is_free(Choice::Schedule) {
+            if self.is_free(Choice::Seconds) && self.is_free(Choice::Schedule) && dealt.is_none() {
                 scale = pick(random, self.promises.time_scales);
             }
             recipe.duration_ms *= scale as u32;
-            self.draw_nodes(&mut recipe, random);
+            self.draw_nodes(&mut recipe, dealt.as_deref().unwrap_or_default(), random);
         }
         self.draw_clients(&mut recipe, scale as u32, random);
         self.draw_settings(&mut recipe, is_backlog, random);
@@ -89,14 +105,50 @@ impl<'a> Space<'a> {
             false => 0,
         };
         recipe.variation = Some(Variation { reads_in_ten, reseeds: Vec::new() });
-        let episodes = Episodes::new(&recipe, self.target, scale);
+        let episodes = Episodes::new(&recipe, self.target, &self.only_on_minority, scale);
         if is_backlog {
             recipe.schedule = episodes.long_partition();
             self.fill_backlog(&mut recipe);
+        } else if let Some(kinds) = dealt {
+            recipe.schedule = episodes.of_each(&kinds);
         } else if self.is_free(Choice::Schedule) {
             recipe.schedule = episodes.of_some(&self.faults);
         }
         recipe
+    }
+
+    /// Deals all kinds of faults to the first runs, so that even a short search has tried each. The very first run has
+    /// those that servers most often fail to survive.
+    fn first_runs(&self) -> Vec<Vec<Fault>> {
+        if !self.is_free(Choice::Schedule) || self.faults.len() < 2 {
+            return Vec::new();
+        }
+        let sizes = match self.is_free(Choice::Nodes) && !self.promises.nodes.is_empty() {
+            true => self.promises.nodes,
+            false => &[self.base.nodes][..],
+        };
+        let can_share_a_run = |kinds: &[Fault]| {
+            sizes.iter().any(|nodes| kinds.iter().all(|kind| self.fits(*kind, *nodes)))
+        };
+        let mut kinds = in_turns_of_families(&self.faults);
+        kinds.retain(|kind| can_share_a_run(&[*kind]));
+        let first = Vec::from_iter(kinds.extract_if(.., |kind| FIRST_KINDS.contains(kind)));
+        let mut runs: Vec<Vec<Fault>> = Vec::new();
+        for kind in kinds {
+            let has_room = |run: &&mut Vec<Fault>| {
+                run.len() < KINDS_OF_A_FIRST_RUN && can_share_a_run(&[&run[..], &[kind]].concat())
+            };
+            match runs.iter_mut().find(has_room) {
+                Some(run) => run.push(kind),
+                None => runs.push(vec![kind]),
+            }
+        }
+        [first].into_iter().chain(runs).filter(|run| !run.is_empty()).collect()
+    }
+
+    /// Whether a kind of fault can hit a cluster of this size.
+    fn fits(&self, kind: Fault, nodes: usize) -> bool {
+        can_hit(kind, nodes, self.target, &self.only_on_minority)
     }
 
     /// Returns another run with this number of nodes, if they are fewer, and a search could draw them.
@@ -105,7 +157,8 @@ impl<'a> Space<'a> {
         let is_possible = self.is_free(Choice::Nodes)
             && nodes < recipe.nodes
             && self.promises.nodes.contains(&nodes);
-        let faults = recipe.schedule.faults().into_iter().filter(|step| step.fault.fits(nodes));
+        let faults =
+            recipe.schedule.faults().into_iter().filter(|step| self.fits(step.fault, nodes));
         is_possible.then(|| Recipe { nodes, ..recipe.with_faults(faults) }.reseeded(0, attempt))
     }
 
@@ -134,12 +187,14 @@ impl<'a> Space<'a> {
             && self.base.own.node_command.is_none()
     }
 
-    fn draw_nodes(&self, recipe: &mut Recipe, random: &mut Rng) {
+    /// Draws a size that all `dealt` kinds of faults fit.
+    fn draw_nodes(&self, recipe: &mut Recipe, dealt: &[Fault], random: &mut Rng) {
         let fits = |nodes: &&usize| {
             let is_hit = !matches!(self.target, Some(Target::Node(node)) if node >= **nodes);
-            let has_faults =
-                self.faults.is_empty() || self.faults.iter().any(|fault| fault.fits(**nodes));
+            let has_faults = self.faults.is_empty()
+                || self.faults.iter().any(|fault| self.fits(*fault, **nodes));
             is_hit
+                && dealt.iter().all(|fault| self.fits(*fault, **nodes))
                 && has_faults
                 && Recipe { nodes: **nodes, ..recipe.clone() }.plan(self.system).is_ok()
         };
@@ -247,6 +302,47 @@ mod tests {
                 space.faults.iter().filter(|fault| sizes.iter().any(|nodes| fault.fits(*nodes)));
             assert_eq!(kinds, possible.map(|fault| fault.name()).collect());
             assert!(aims.len() == 5 && kinds.contains("power-loss") && !kinds.contains("wipe"));
+        }
+    }
+
+    #[test]
+    fn the_first_runs_have_every_kind_of_fault() {
+        let program = crate::Program::new(vec!["client".into()], Some("node".to_owned()));
+        for (system, runs) in servers().map(|system| (system, 6)).chain([(&program as _, 4)]) {
+            for seed in 0..50 {
+                let mut space = space(system);
+                space.base.seed = seed;
+                let kinds_of = |number| {
+                    space.draw(number).schedule.faults().into_iter().map(|step| step.fault.name())
+                };
+                assert!(BTreeSet::from_iter(kinds_of(0)).iter().eq(&["clock", "power-loss"]));
+                let sizes =
+                    if space.promises.nodes.is_empty() { &[3] } else { space.promises.nodes };
+                let possible = space
+                    .faults
+                    .iter()
+                    .filter(|fault| sizes.iter().any(|nodes| fault.fits(*nodes)));
+                let drawn = BTreeSet::from_iter((0..runs).flat_map(kinds_of));
+                assert_eq!(
+                    drawn,
+                    possible.map(|fault| fault.name()).collect(),
+                    "{}",
+                    system.name()
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_fault_that_is_only_for_a_minority_hits_no_more_at_once() {
+        for mut space in servers().map(space) {
+            space.only_on_minority = vec![Fault::PowerLoss];
+            for recipe in (0..500).map(|number| space.draw(number)) {
+                let mut losses = recipe.schedule.faults();
+                losses.retain(|step| step.fault == Fault::PowerLoss);
+                assert!(losses.iter().all(|step| step.target != Target::All && recipe.nodes > 2));
+                assert!(losses.windows(2).all(|two| two[0].at_ms + two[0].for_ms < two[1].at_ms));
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 //! Draws the faults of one run of a search, in episodes: a fault, and often a second one amid its consequences.
 
+use std::ops::Range;
+
 use fastrand::Rng;
 
 use super::recipe::Recipe;
@@ -12,6 +14,9 @@ const LONG_MS: u64 = 2000;
 
 /// Time after which the work from before a fault has died down.
 const QUIET_MS: u64 = 120;
+
+/// Time between two faults of one of the first runs, which has to find room for each of its kinds.
+const SHORT_GAP_MS: Range<u64> = 300..900;
 
 /// Returns the family of a fault, and in how many of six runs that family has a member. Without families, the many
 /// faults of networks would crowd out the others.
@@ -35,21 +40,59 @@ fn is_sudden(fault: Fault) -> bool {
     )
 }
 
-pub(super) struct Episodes {
+/// Orders kinds of faults so that those which follow each other are of different families.
+pub(super) fn in_turns_of_families(kinds: &[Fault]) -> Vec<Fault> {
+    let mut kinds = kinds.to_vec();
+    kinds.sort_by_key(|kind| family(*kind));
+    let families = kinds.chunk_by(|one, other| family(*one) == family(*other));
+    let mut turns = Vec::from_iter(families.flat_map(|members| members.iter().enumerate()));
+    turns.sort_by_key(|(turn, _)| *turn);
+    turns.into_iter().map(|(_, kind)| *kind).collect()
+}
+
+/// Whether a kind of fault makes sense for this number of nodes, and with the user's choices.
+pub(super) fn can_hit(
+    kind: Fault,
+    nodes: usize,
+    target: Option<Target>,
+    only_on_minority: &[Fault],
+) -> bool {
+    let has_several_targets = matches!(target, Some(Target::All | Target::Minority));
+    let is_too_wide = nodes < 3 || target == Some(Target::All);
+    kind.fits(nodes)
+        && !(has_several_targets && matches!(kind, Fault::Network(_)))
+        && !(is_too_wide && only_on_minority.contains(&kind))
+}
+
+pub(super) struct Episodes<'a> {
     random: Rng,
     nodes: usize,
     duration_ms: u64,
     target: Option<Target>,
+    only_on_minority: &'a [Fault],
     scale: u64,
     /// Whether the faults are many and short.
     is_dense: bool,
 }
 
-impl Episodes {
+impl<'a> Episodes<'a> {
     /// `scale` stretches all times.
-    pub(super) fn new(recipe: &Recipe, target: Option<Target>, scale: u64) -> Episodes {
+    pub(super) fn new(
+        recipe: &Recipe,
+        target: Option<Target>,
+        only_on_minority: &'a [Fault],
+        scale: u64,
+    ) -> Episodes<'a> {
         let (random, duration_ms) = (stream(recipe.seed, 1), recipe.duration_ms.into());
-        Episodes { random, nodes: recipe.nodes, duration_ms, target, scale, is_dense: false }
+        Episodes {
+            random,
+            nodes: recipe.nodes,
+            duration_ms,
+            target,
+            only_on_minority,
+            scale,
+            is_dense: false,
+        }
     }
 
     pub(super) fn long_partition(self) -> Schedule {
@@ -81,17 +124,47 @@ impl Episodes {
         schedule
     }
 
+    /// Returns a schedule in which these kinds take turns, each alone.
+    pub(super) fn of_each(mut self, kinds: &[Fault]) -> Schedule {
+        let (mut schedule, mut at_ms) = (Schedule::of(Vec::new()), self.duration_ms / 20);
+        for (round, kind) in (0..).flat_map(|round| kinds.iter().map(move |kind| (round, *kind))) {
+            if at_ms >= self.duration_ms * 85 / 100 {
+                break;
+            }
+            let step = self.one(kind, at_ms);
+            let step = self.at_its_harshest(step, round);
+            schedule.add(PlannedFault { target: self.target.unwrap_or(step.target), ..step });
+            at_ms += step.for_ms + self.random.u64(SHORT_GAP_MS);
+        }
+        schedule
+    }
+
+    /// Leaves nothing to chance in the first rounds of a loss of power and of a wrong clock.
+    fn at_its_harshest(&self, step: PlannedFault, round: usize) -> PlannedFault {
+        match step.fault {
+            Fault::PowerLoss if round < 2 && !self.only_on_minority.contains(&step.fault) => {
+                PlannedFault { target: Target::All, for_ms: step.for_ms.min(LONG_MS / 2), ..step }
+            }
+            // A lease ends too early at a leader whose clock is ahead, and too late at a follower whose clock is behind.
+            Fault::Clock if round < 4 && self.nodes > 1 => PlannedFault {
+                target: [Target::Leader, Target::Follower][round % 2],
+                ahead: Some(round.is_multiple_of(3)),
+                by_ms: step.fault.amounts().map(|usual| *usual.end()),
+                for_ms: LONG_MS,
+                ..step
+            },
+            _ => step,
+        }
+    }
+
     /// Returns the longest time between two episodes, and of a fault that is not meant to be long.
     fn longest_ms(&self) -> u64 {
         if self.is_dense { 900 } else { 2500 }
     }
 
     fn few_of(&mut self, allowed: &[Fault]) -> Vec<Fault> {
-        let mut possible =
-            Vec::from_iter(allowed.iter().copied().filter(|one| one.fits(self.nodes)));
-        if matches!(self.target, Some(Target::All | Target::Minority)) {
-            possible.retain(|fault| !matches!(fault, Fault::Network(_)));
-        }
+        let mut possible = allowed.to_vec();
+        possible.retain(|kind| can_hit(*kind, self.nodes, self.target, self.only_on_minority));
         possible.sort_by_key(|fault| family(*fault));
         let mut kinds = Vec::new();
         while kinds.is_empty() && !possible.is_empty() {
@@ -115,7 +188,10 @@ impl Episodes {
             _ if fault.is_kill() => &[Leader, Leader, Follower, Random, Minority, All],
             _ => &[Leader, Leader, Follower, Minority],
         };
-        let target = pick(random, targets);
+        let target = match pick(random, targets) {
+            All if self.only_on_minority.contains(&fault) => Minority,
+            other => other,
+        };
         // While all nodes are down, nothing can happen.
         let is_long = random.bool() && target != All && !self.is_dense;
         let length = match is_long {
@@ -135,12 +211,14 @@ impl Episodes {
             _ if fault.is_kill() => &[Aim::Unsynced, Aim::Unsynced, Aim::Busy, Aim::Event],
             _ => &[Aim::Busy],
         };
-        PlannedFault { at_ms, for_ms, fault, target, by_ms, aim: random.choice(aims).copied() }
+        let aim = random.choice(aims).copied();
+        PlannedFault { at_ms, for_ms, fault, target, by_ms, aim, ahead: None }
     }
 
     /// Returns a second fault: amid the work that the `first` causes, in the election after it, or in its recovery.
     fn sequel(&mut self, first: &PlannedFault, kinds: &[Fault]) -> Option<PlannedFault> {
-        let sudden = Vec::from_iter(kinds.iter().copied().filter(|kind| is_sudden(*kind)));
+        let mut sudden = Vec::from_iter(kinds.iter().copied().filter(|kind| is_sudden(*kind)));
+        sudden.retain(|kind| *kind != first.fault || !self.only_on_minority.contains(kind));
         let stays_alone = self.random.u8(..3) == 0 && !first.fault.is_of_disk();
         // With a node that has lost its data, another fault could take the quorum away.
         if sudden.is_empty() || first.fault == Kind::Wipe || stays_alone {

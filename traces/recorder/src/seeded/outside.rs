@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::io::{BufRead, BufReader, Read};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::ops::ControlFlow;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::{Instant, SystemTime};
@@ -50,6 +51,16 @@ pub struct SeededRun {
     pub has_hindered: bool,
 }
 
+impl SeededRun {
+    /// Only the owner may read the file, because its commands can contain secrets that nobody has recognised.
+    fn write(&self, path: &Path) -> Result<(), Error> {
+        let text = serde_json::to_string_pretty(self).map_err(|error| Error::file(path, error))?;
+        let file = File::options().write(true).create_new(true).mode(0o600).open(path);
+        file.and_then(|mut file| writeln!(file, "{text}"))
+            .map_err(|error| Error::file(path, format!("cannot be written: {error}")))
+    }
+}
+
 impl Recipe {
     /// Checks the recipe, and creates the directory for [`Recipe::record`].
     ///
@@ -59,6 +70,10 @@ impl Recipe {
         self.plan(system)?;
         if self.own.node_command.is_none() {
             system.check_installed()?;
+        }
+        let mut variables = self.own.secret_variables.iter();
+        if let Some(name) = variables.find(|name| std::env::var(name).is_err()) {
+            return Err(Error::Plan(format!("--env passes the variable {name}, which is not set")));
         }
         make_directory(directory)
     }
@@ -77,16 +92,19 @@ impl Recipe {
                 Ok(other) => last = Some(other),
                 Err(_) => {}
             }
-            if watch.is_stopped() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            match watch.is_stopped() || self.full_logs(directory).next().is_some() {
+                true => ControlFlow::Break(()),
+                false => ControlFlow::Continue(()),
+            }
         });
+        let report = self
+            .cut_full_logs(directory)
+            .and(report.map_err(|error| Error::Plan(error.to_string())));
         let description = RunDescription::of_supervised(directory, began.elapsed());
-        let end =
-            report.map_err(|error| Error::Plan(error.to_string())).and_then(|report| match last {
-                Some(Message::Recorded { ran, is_interrupted }) => {
-                    Ok((report, ran, is_interrupted))
-                }
-                other => Err(error_of(other, &report, directory)),
-            });
+        let end = report.and_then(|report| match last {
+            Some(Message::Recorded { ran, is_interrupted }) => Ok((report, ran, is_interrupted)),
+            other => Err(error_of(other, &report, directory)),
+        });
         let (report, ran, is_interrupted) = end.inspect_err(|error| match &description {
             Some(description) => drop(description.failed(error).write()),
             None => drop(std::fs::remove_dir(directory)),
@@ -108,10 +126,7 @@ impl Recipe {
                 .map(|(second, digest)| (*second, format!("{digest:016x}")))
                 .collect(),
         };
-        let path = directory.join(REPLAY);
-        let text = serde_json::to_string_pretty(&run).map_err(|error| Error::file(&path, error))?;
-        std::fs::write(&path, text + "\n")
-            .map_err(|error| Error::file(&path, format!("cannot be written: {error}")))?;
+        run.write(&directory.join(REPLAY))?;
         let recorded = Recorded {
             directory: directory.to_owned(),
             ran,
@@ -121,6 +136,21 @@ impl Recipe {
             is_interrupted,
         };
         Ok((recorded, run))
+    }
+
+    /// Returns each log that is larger than its limit, with that limit.
+    fn full_logs(&self, directory: &Path) -> impl Iterator<Item = (PathBuf, u64)> {
+        let logs = self.logs().filter_map(|log| Some((directory.join(log), self.log_limit?)));
+        logs.filter(|(path, limit)| path.metadata().is_ok_and(|about| about.len() > *limit))
+    }
+
+    /// Cuts each log at its limit, and fails if one was longer.
+    fn cut_full_logs(&self, directory: &Path) -> Result<(), Error> {
+        let cut = self.full_logs(directory).map(|(path, limit)| {
+            drop(File::options().write(true).open(&path).and_then(|file| file.set_len(limit)));
+            Error::file(&path, format!("has reached {limit} bytes; log less, or raise --log-limit"))
+        });
+        Vec::from_iter(cut).into_iter().next().map_or(Ok(()), Err)
     }
 
     fn job(&self, directory: &Path) -> std::io::Result<Job> {
@@ -139,6 +169,9 @@ impl Recipe {
         } else {
             job.working_directory.clone_from(&self.working_directory);
         }
+        let secrets = self.own.secret_variables.iter();
+        job.environment
+            .extend(secrets.filter_map(|name| Some((name.clone(), std::env::var(name).ok()?))));
         job.seed = self.seed;
         job.is_disposable = self.variation.is_some();
         job.follows_disks = self.schedule.has(Fault::PowerLoss);

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run_recording::is_secret;
 use crate::variations::{OwnServers, Variation};
+use crate::workload::stream;
 use crate::{Credentials, Error, Object, Plan, Program, Schedule, Sessions, System, Watcher};
 
 /// The variables by which programs are found. Others would let the terminal change a run, or be secret.
@@ -32,7 +33,8 @@ const FIXED: [(&str, &str); 3] =
 pub struct Recipe {
     pub(super) system: String,
     pub(super) seed: u64,
-    pub(super) nodes: usize,
+    /// Number of nodes.
+    pub nodes: usize,
     pub(super) duration_ms: u32,
     pub(super) rate: u32,
     pub(super) clients: usize,
@@ -54,6 +56,9 @@ pub struct Recipe {
     pub own: OwnServers,
     /// The client of the system `command`, with arguments.
     pub client: Vec<String>,
+    /// Size in bytes at which any log ends the run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub log_limit: Option<u64>,
     pub(super) fault_commands: [Option<String>; 2],
     pub(super) working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
@@ -86,6 +91,7 @@ impl Recipe {
             settings: Vec::new(),
             own: OwnServers::default(),
             client: Vec::new(),
+            log_limit: None,
             fault_commands: plan.commands.clone(),
             working_directory: PathBuf::new(),
             environment: BTreeMap::new(),
@@ -117,6 +123,12 @@ impl Recipe {
         let all = inherited.chain(FIXED.map(|(name, value)| (name, value.to_owned())));
         self.environment = all.map(|(name, value)| (name.to_owned(), value)).collect();
         self.working_directory = std::env::current_dir().unwrap_or_else(|_| "/".into());
+    }
+
+    /// Returns the paths of the logs within the recording.
+    pub(super) fn logs(&self) -> impl Iterator<Item = String> + use<> {
+        let of_nodes = (0..self.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
+        ["clients.log", "commands.log"].map(str::to_owned).into_iter().chain(of_nodes)
     }
 
     pub(super) fn program(&self) -> Program {
@@ -156,20 +168,50 @@ impl Recipe {
             base_port: self.base_port,
             keep_data: self.keep_data,
         };
-        let (passwords, commands) =
-            (Credentials::default().passwords(&plan), self.commands(system).join(" "));
         let refusal = if system.is_embedded() {
             "this system runs inside the program, and repeats by --seed without --deterministic or --search"
         } else if system.faults().is_empty() {
             "a deterministic recording must start its nodes; give --node-command"
-        } else if passwords.masked(&commands) != commands
-            || self.settings.iter().any(|one| is_secret(&one.0))
-        {
-            "a deterministic recording saves its commands and settings, so they must have no password"
         } else {
             return plan.check().and_then(|()| system.check(&plan)).map(|()| plan);
         };
         Err(Error::Plan(refusal.to_owned()))
+    }
+
+    /// Fails if a command or a setting seems to contain a secret, which a replay would have to save.
+    ///
+    /// # Errors
+    /// It does, or the recipe is impossible.
+    pub fn refuse_secrets(&self, system: &dyn System) -> Result<(), Error> {
+        let passwords = Credentials::default().passwords(&self.plan(system)?);
+        let commands = self.commands(system);
+        let in_command = commands.iter().find(|command| passwords.masked(command) != **command);
+        let place = match in_command.and_then(|command| command.split(' ').next()) {
+            _ if self.settings.iter().any(|(name, _)| is_secret(name)) => "--set",
+            Some("--") => "the client's command",
+            Some(option) => option,
+            None => return Ok(()),
+        };
+        Err(Error::Plan(format!(
+            "{place} seems to contain a secret, and a deterministic recording saves its commands and settings; put the \
+             secret into a variable, pass that with `--env NAME`, and write \"$NAME\" in a command"
+        )))
+    }
+
+    /// Returns the same faults in another run.
+    #[must_use]
+    pub fn with_other_seed(&self, number: u64) -> Recipe {
+        // Readers of JSON keep only 53 bits.
+        let mut recipe =
+            Recipe { seed: stream(self.seed, number + 1).u64(..1 << 48), ..self.clone() };
+        recipe.variation.iter_mut().for_each(|variation| variation.reseeds.clear());
+        recipe
+    }
+
+    /// Whether this is a run of a search, which waits long for the cluster to recover.
+    #[must_use]
+    pub fn is_of_search(&self) -> bool {
+        self.variation.is_some()
     }
 
     /// Returns what can make this recipe run any code, as options. A setting can load a module.
@@ -191,7 +233,9 @@ impl Recipe {
                 && !system.published_bugs().iter().any(|bug| bug.settings.contains(&(name, value)))
         };
         let settings = self.settings.iter().filter(is_foreign);
-        settings.map(|(name, value)| format!("--set {name}={value}")).chain(commands).collect()
+        let settings = settings.map(|(name, value)| format!("--set {name}={value}"));
+        let variables = self.own.secret_variables.iter().map(|name| format!("--env {name}"));
+        settings.chain(variables).chain(commands).collect()
     }
 }
 

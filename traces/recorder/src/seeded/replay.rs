@@ -1,15 +1,15 @@
-//! Runs a deterministic recording again, and compares the two.
+//! Reads what a deterministic recording has saved for its replay, and compares two runs.
 
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::time::Duration;
 
 use serde::Serialize;
 
 use super::outside::{REPLAY, SCHEMA, SeededRun, checksum};
+use super::recipe::Recipe;
 use crate::journal::WATCHES;
-use crate::{Error, FAULTS, HISTORY, Plan, System, Watch};
+use crate::{Error, FAULTS, HISTORY, System};
 
 /// The comparison of a recording with its replay.
 #[derive(Debug, Default, Serialize)]
@@ -75,12 +75,6 @@ impl SeededRun {
         Err(Error::file(&path, what))
     }
 
-    /// Returns the virtual time during which clients call operations.
-    #[must_use]
-    pub fn duration(&self) -> Duration {
-        Duration::from_millis(self.recipe.duration_ms.into())
-    }
-
     /// Whether a replay would run commands or use settings from the saved file.
     #[must_use]
     pub fn needs_trust(&self, system: &dyn System) -> bool {
@@ -94,18 +88,17 @@ impl SeededRun {
         changed.map(|(path, _)| path.clone()).collect()
     }
 
-    /// Runs the recording of `directory` again, with the program's `own` systems. Its commands, its working directory and
-    /// its environment are used only if it `is_trusted`. Returns `None` if `watch` was stopped.
+    /// Returns the recipe of a replay into the empty `directory`, with the program's `own` systems. The saved commands,
+    /// working directory and environment are used only if the recording `is_trusted`.
     ///
     /// # Errors
-    /// It has commands but is not trusted, or the recording fails.
-    pub fn replay(
+    /// It has commands but is not trusted, or cannot be recorded here.
+    pub fn recipe_of_replay(
         &self,
         directory: &Path,
         own: &[&dyn System],
         is_trusted: bool,
-        watch: &Watch,
-    ) -> Result<Option<Replayed>, Error> {
+    ) -> Result<Recipe, Error> {
         let (mut recipe, program) = (self.recipe.clone(), self.recipe.program());
         let system = recipe.system(own, &program)?;
         if !is_trusted && self.needs_trust(system) {
@@ -118,25 +111,16 @@ impl SeededRun {
         if !is_trusted || !recipe.working_directory.is_dir() {
             recipe.move_here();
         }
-        let again =
-            tempfile::tempdir().map_err(|error| Error::file(&std::env::temp_dir(), error))?;
-        recipe.prepare(system, again.path())?;
-        let run = match recipe.record(again.path(), watch) {
-            _ if watch.is_stopped() => return Ok(None),
-            recorded => recorded?.1,
-        };
-        Ok(Some(self.compared(&run, [directory, again.path()])))
+        recipe.prepare(system, directory)?;
+        Ok(recipe)
     }
 
     /// Compares this run with another `run` of its recipe. `directories` has the files of both.
     #[doc(hidden)]
     #[must_use]
     pub fn compared(&self, run: &SeededRun, directories: [&Path; 2]) -> Replayed {
-        let logs = (0..run.recipe.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
-        let files = [HISTORY, FAULTS, WATCHES, "clients.log", "commands.log"]
-            .map(str::to_owned)
-            .into_iter()
-            .chain(logs);
+        let files =
+            [HISTORY, FAULTS, WATCHES].map(str::to_owned).into_iter().chain(run.recipe.logs());
         let seconds = self.digests.keys().chain(run.digests.keys());
         let inputs = self.inputs.iter().filter(|(path, old)| match run.inputs.get(*path) {
             Some(new) => new != *old,

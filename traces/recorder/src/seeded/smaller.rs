@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::recipe::Recipe;
 use crate::workload::stream;
-use crate::{PlannedFault, Schedule, Sessions};
+use crate::{Fault, Kind, PlannedFault, Schedule, Sessions, Target};
 
 /// Time in which clients work before the first fault of a short run.
 const LEAD_MS: u64 = 1000;
@@ -35,6 +35,54 @@ impl Recipe {
         let mut faults = self.schedule.faults();
         let from_ms = faults.drain(stretch).map(|step| step.at_ms).min().unwrap_or(0);
         self.with_faults(faults).reseeded(from_ms, attempt)
+    }
+
+    /// Returns the kinds of the planned faults.
+    #[must_use]
+    pub fn fault_kinds(&self) -> Vec<Fault> {
+        let mut kinds = Vec::from_iter(self.schedule.faults().iter().map(|step| step.fault));
+        kinds.sort_by_key(|kind| kind.name());
+        kinds.dedup();
+        kinds
+    }
+
+    /// Leaves out all faults of a kind.
+    #[must_use]
+    pub fn without_kind(&self, kind: Fault, attempt: u64) -> Option<Recipe> {
+        self.with_changed(attempt, |step| (step.fault != kind).then_some(step))
+    }
+
+    /// Replaces each loss of power by a kill, which is milder. Returns `None` if there is none.
+    #[must_use]
+    pub fn without_lost_data(&self, attempt: u64) -> Option<Recipe> {
+        self.with_changed(attempt, |step| match step.fault {
+            Fault::PowerLoss => Some(PlannedFault { fault: Fault::Basic(Kind::Kill), ..step }),
+            _ => Some(step),
+        })
+    }
+
+    /// Lets each fault that hits all nodes hit only one of them. The attempts try each node twice, unless it is the only
+    /// one.
+    #[must_use]
+    pub fn on_one_node(&self, attempt: u64) -> Option<Recipe> {
+        let nodes = self.nodes as u64;
+        let target = Target::Node((attempt % nodes) as usize);
+        let narrowed = self.with_changed(attempt / nodes, |step| match step.target {
+            Target::All if step.fault != Kind::Command => Some(PlannedFault { target, ..step }),
+            _ => Some(step),
+        });
+        narrowed.filter(|_| nodes > 1 && attempt < 2 * nodes)
+    }
+
+    /// Returns `None` if no fault changes. The run stays the same up to the first that does.
+    fn with_changed(
+        &self,
+        attempt: u64,
+        change: impl Fn(PlannedFault) -> Option<PlannedFault>,
+    ) -> Option<Recipe> {
+        let faults = self.schedule.faults();
+        let from_ms = faults.iter().find(|step| change(**step) != Some(**step))?.at_ms;
+        Some(self.with_faults(faults.into_iter().filter_map(change)).reseeded(from_ms, attempt))
     }
 
     /// Returns a short run with only the last few faults, or `None` if there are no more than these.

@@ -7,6 +7,7 @@ mod calls;
 mod clocks;
 mod descriptors;
 mod disk;
+mod file_uses;
 mod filter;
 mod first_process;
 mod lifecycle;

@@ -26,7 +26,7 @@ const fn demonstration(
 }
 
 const fn fault(at_ms: u64, fault: Fault, target: Target, for_ms: u64) -> PlannedFault {
-    PlannedFault { at_ms, for_ms, fault, target, by_ms: None, aim: None }
+    PlannedFault { at_ms, for_ms, fault, target, by_ms: None, aim: None, ahead: None }
 }
 
 /// A single member elects itself within this time after a restart, so that many kills fit into a recording.

@@ -417,7 +417,7 @@ impl<'a> Simulation<'a> {
         self.nodes[node].crash(self.now);
         self.node_faults[node].down += 1;
         self.output.watch.say(format!("n{}: {what}", node + 1));
-        self.after(RESTART_DELAY, Event::Return { node, what: "abort", since: self.now });
+        self.after(RESTART_DELAY, Event::Return { node, what: crate::ABORT, since: self.now });
     }
 
     fn kill(&mut self, node: usize) {

@@ -33,6 +33,7 @@ pub(super) const ALL: &[PublishedBug] = &[PublishedBug {
             target: Target::Follower,
             by_ms: Some(STALL_MS),
             aim: None,
+            ahead: None,
         },
         // By now, the follower has logged later writes, which hide the gap from a leader. All nodes restart, because a
         // schedule cannot name the same follower again.
@@ -43,6 +44,7 @@ pub(super) const ALL: &[PublishedBug] = &[PublishedBug {
             target: Target::All,
             by_ms: None,
             aim: None,
+            ahead: None,
         },
     ],
 }];

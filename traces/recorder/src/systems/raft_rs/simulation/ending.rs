@@ -32,7 +32,8 @@ impl Simulation<'_> {
             let read = |node| {
                 final_reads::read_all(&mut AtNode(self, node), plan, output, recovered).err()
             };
-            output.journal.read_finally((0..plan.nodes).map(read).collect(), &output.watch);
+            let errors = (0..plan.nodes).map(read).collect();
+            output.journal.read_finally(errors, crate::FinalReads::default(), &output.watch);
         }
         (0..self.steps.len()).for_each(|step| self.give_up(step));
     }

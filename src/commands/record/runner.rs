@@ -39,6 +39,8 @@ pub(super) struct Runner<'a> {
     threads: usize,
     bar: ProgressBar,
     last_line: Cell<Instant>,
+    /// The files of the earliest run that Ctrl-C or the time limit has kept from its verdict.
+    pub(super) stopped: Cell<Option<TempDir>>,
 }
 
 impl Runner<'_> {
@@ -47,7 +49,13 @@ impl Runner<'_> {
         if let Ok(style) = ProgressStyle::with_template("{spinner:.cyan} {elapsed} {wide_msg}") {
             bar.set_style(style);
         }
-        Runner { directory, threads, bar, last_line: Cell::new(Instant::now()) }
+        Runner {
+            directory,
+            threads,
+            bar,
+            last_line: Cell::new(Instant::now()),
+            stopped: Cell::new(None),
+        }
     }
 
     /// Shows the state of the search.
@@ -80,8 +88,9 @@ impl Runner<'_> {
         mut examine: impl FnMut(Run) -> Result<Option<T>, Failure>,
     ) -> Result<Option<T>, Failure> {
         let (sender, ended) = channel();
-        std::thread::scope(|scope| {
-            let (mut running, mut waiting) = (Running::default(), BTreeMap::new());
+        let mut waiting = BTreeMap::new();
+        let found = std::thread::scope(|scope| {
+            let mut running = Running::default();
             let (mut recipes, mut next) = (recipes.enumerate().fuse(), 0);
             while waiting::why_over().is_none() {
                 if let Some(run) = waiting.remove(&next) {
@@ -110,7 +119,12 @@ impl Runner<'_> {
                 self.bar.tick();
             }
             Ok(None)
-        })
+        });
+        if waiting::why_over().is_some() {
+            waiting.extend(ended.try_iter());
+            self.stopped.set(waiting.pop_first().map(|(_, run)| run.folder));
+        }
+        found
     }
 }
 

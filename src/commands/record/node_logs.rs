@@ -28,8 +28,17 @@ pub(super) struct NodeLogs<'a> {
     pub(super) sizes: &'a [(u64, Vec<u64>)],
 }
 
-/// A line, with a time by which it was written.
-pub(super) type Timed = (u64, LogLine);
+/// A line, with a time by which it was written, if the log was measured.
+pub(super) type Timed = (Option<u64>, LogLine);
+
+/// The line that says best why a node has ended.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct LastWords {
+    /// Whether it is the message of a crash, and not merely the last line.
+    pub(super) names_cause: bool,
+    pub(super) line: usize,
+    pub(super) text: String,
+}
 
 impl NodeLogs<'_> {
     pub(super) fn lines(&self, node: usize) -> impl Iterator<Item = Timed> {
@@ -42,7 +51,7 @@ impl NodeLogs<'_> {
             next += usize::from(*bytes.last()? == b'\n');
             offset += bytes.len() as u64;
             let later = self.sizes.partition_point(|(_, sizes)| sizes[node] < offset);
-            let at = self.sizes.get(later).or(self.sizes.last()).map_or(0, |(at, _)| *at);
+            let at = self.sizes.get(later).or(self.sizes.last()).map(|(at, _)| *at);
             let text = String::from_utf8_lossy(&bytes).trim_end().to_owned();
             Some((at, LogLine { node: name.clone(), line, text }))
         });
@@ -52,18 +61,23 @@ impl NodeLogs<'_> {
     /// Returns the lines up to the first measurement after a moment.
     fn until(&self, node: usize, moment: u64) -> impl Iterator<Item = Timed> {
         let end = self.sizes.iter().map(|(at, _)| *at).find(|at| *at >= moment).unwrap_or(u64::MAX);
-        self.lines(node).take_while(move |(at, _)| *at <= end)
+        self.lines(node).take_while(move |(at, _)| *at <= Some(end))
     }
 
-    /// Returns why a node has ended shortly before a moment, with the number of that line.
-    pub(super) fn last_words(&self, node: usize, moment: u64) -> Option<(usize, String)> {
-        let recent = self.until(node, moment).filter(|(at, _)| at + NOTICE >= moment);
+    /// Returns why a node has ended shortly before a moment.
+    pub(super) fn last_words(&self, node: usize, moment: u64) -> Option<LastWords> {
+        let recent =
+            self.until(node, moment).filter(|(at, _)| at.is_none_or(|at| at + NOTICE >= moment));
         let ranked =
             recent.map(|(_, LogLine { line, text, .. })| match conformance::crash_in(&text) {
-                Some(message) => (true, line, message),
-                None => (CAUSES.iter().any(|words| text.contains(words)), line, text),
+                Some(text) => LastWords { names_cause: true, line, text },
+                None => LastWords {
+                    names_cause: CAUSES.iter().any(|words| text.contains(words)),
+                    line,
+                    text,
+                },
             });
-        ranked.max().map(|(_, line, text)| (line, text))
+        ranked.max()
     }
 
     /// Returns the lines of a node around one of them, or else its last ones at a moment.

@@ -1,0 +1,270 @@
+//! Tests the defaults of `record` on small servers in C, each of which has one planted bug or none.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use std::io::{BufRead, BufReader};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::common::quorate;
+use crate::common::record_command::{assert_nowhere, lines_of};
+
+const SERVERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/servers");
+
+/// Options for a short recording of one node.
+const SHORT: &str = "--nodes 1 --seconds 3 --rate 20 --clients 2 --faults none";
+
+/// A working directory with the programs `kv`, `kv_client` and `store`.
+struct Workshop(TempDir);
+
+impl Workshop {
+    fn new() -> Workshop {
+        // In /tmp, the files of a node would belong to its disk.
+        let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+        for name in ["kv", "kv_client", "store"] {
+            let mut compiler = Command::new("cc");
+            compiler.args(["-w", "-pthread", "-o", name, &format!("{SERVERS}/{name}.c")]);
+            assert!(compiler.current_dir(&folder).status().unwrap().success());
+        }
+        Workshop(folder)
+    }
+
+    fn path(&self, name: &str) -> std::path::PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn quorate(&self, words: &str) -> Command {
+        let mut command = Command::new(quorate());
+        command.args(words.split_whitespace()).args(["--format", "json"]).current_dir(&self.0);
+        command.env("TOKEN", "made-up");
+        command
+    }
+
+    /// Returns the command that records the server of `node` into the folder `out`, which it empties.
+    fn recorder(&self, options: &str, node: &str) -> Command {
+        drop(std::fs::remove_dir_all(self.path("out")));
+        let (system, client) = match node.starts_with("./store") {
+            true => ("redis", &[][..]),
+            false => ("command", &["--", "./kv_client"][..]),
+        };
+        let mut command = self.quorate(&format!("record {system} --out out {options}"));
+        command.args(["--node-command", node]).args(client);
+        command
+    }
+
+    fn record(&self, options: &str, node: &str) -> (i32, Value) {
+        result(self.recorder(options, node))
+    }
+
+    fn replay(&self, folder: &str) -> (i32, Value) {
+        result(self.quorate(&format!("replay {folder} --trust")))
+    }
+
+    /// Asserts that the first run of a default search has a finding. Skipping it saves the time of shrinking.
+    fn assert_found_at_once(&self, node: &str, options: &str, name: &str) {
+        let (_, report) = self.record(&format!("--search --runs 1 --skip {name} {options}"), node);
+        assert!(
+            report["skipped"][name] == 1 && report["findings"] == json!([]),
+            "{node}: {report}"
+        );
+    }
+
+    fn assert_passes(&self, node: &str, options: &str) -> Value {
+        let (code, report) = self.record(&format!("--search {options}"), node);
+        assert_eq!(code, 0, "{node}: {report}");
+        report
+    }
+}
+
+fn result(mut command: Command) -> (i32, Value) {
+    let output = command.output().unwrap();
+    let report = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
+    (output.status.code().unwrap(), report)
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn the_first_run_of_a_default_search_finds_each_bug() {
+    let workshop = Workshop::new();
+    for (mode, name) in [
+        ("lease-wall", "not-linearizable"),
+        ("no-fsync /var/tmp/quorate-db", "not-linearizable"),
+        ("read-only", "no-writes"),
+        ("writes-hang", "no-writes"),
+        ("never-rejoins", "node-out-of-service"),
+        ("stuck-at-restart", "node-out-of-service"),
+    ] {
+        workshop.assert_found_at_once(&format!("./kv {mode}"), "", name);
+    }
+    assert!(!Path::new("/var/tmp/quorate-db-1").exists());
+    let child = "sh -c 'sleep 2; kill -SEGV $$' & exec ./kv ok";
+    workshop.assert_found_at_once(child, SHORT, "abort-sigsegv");
+    let logs = "echo 12:00 applied ahead of commit >&2; exec ./kv ok";
+    workshop.assert_found_at_once(logs, &format!("{SHORT} --alarm ahead"), "alarm-ahead");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn correct_servers_pass_a_default_search_that_has_had_all_faults() {
+    let workshop = Workshop::new();
+    let report = workshop.assert_passes("./kv lease-ok", "--runs 4");
+    let gaps = report["outcome"]["not_checked"].to_string();
+    // The two networks need five nodes.
+    assert!(gaps.contains("no run had: wipe, quorum-loss and constrained-election\""), "{gaps}");
+    workshop.assert_passes("./kv rename-ok", "--runs 1");
+    workshop.assert_passes("./store copies", "--runs 1 --nodes 1 --seconds 5");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn thorough_correct_servers_pass_long_searches() {
+    let workshop = Workshop::new();
+    for mode in ["ok", "lease-ok", "rename-ok"] {
+        workshop.assert_passes(&format!("./kv {mode}"), "--runs 24");
+    }
+    workshop
+        .assert_passes("./store same-boot", "--runs 20 --nodes 1 --seconds 10 --faults power-loss");
+    let examples = concat!(env!("CARGO_MANIFEST_DIR"), "/examples");
+    let mut search = workshop.quorate("record command --search --runs 8 --out example");
+    search.args(["--node-command", &format!("/usr/bin/python3 -S '{examples}/small_store.py'")]);
+    search.args(["--", "/usr/bin/python3", "-S", &format!("{examples}/small_store_client.py")]);
+    let (code, report) = result(search);
+    assert_eq!(code, 0, "{report}");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_server_may_stop_at_a_wrong_clock() {
+    let node = "./kv ok & old=$(date +%s)
+        while sleep 0.5; do new=$(date +%s); [ $((new - old)) -gt 9 -o $new -lt $old ] && exit 1; old=$new; done";
+    let report =
+        Workshop::new().assert_passes(node, "--runs 1 --nodes 2 --seconds 10 --faults clock");
+    assert!(report["remarks"].to_string().contains("stopped while a clock was wrong"), "{report}");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_finding_names_its_fault_and_its_replay_is_a_regression_test() {
+    let workshop = Workshop::new();
+    let write =
+        |mode: &str| std::fs::write(workshop.path("node"), format!("exec ./kv {mode}")).unwrap();
+    write("no-fsync");
+    let (code, report) = workshop.record("--search --clients 2 --seconds 8", "sh node");
+    let finding = &report["findings"][0];
+    assert!(
+        code == 1 && finding["run"] == 1 && finding["shrinking_cut_short"].is_null(),
+        "{report}"
+    );
+    let need = json!({"fault": "power-loss", "nodes": 1, "of": 3, "without": "power-loss"});
+    assert_eq!(finding["needs"], json!([need]));
+
+    let replay = || workshop.replay("out/not-linearizable");
+    let (code, same) = replay();
+    assert!(code == 1 && same["same"] == true && same["runs"] == 1, "{same}");
+    std::fs::write(workshop.path("node"), "sleep 0.1; echo new; exec ./kv no-fsync").unwrap();
+    let (code, changed) = replay();
+    assert!(code == 1 && changed["same"] == false, "{changed}");
+    write("ok");
+    let (code, repaired) = replay();
+    assert!(code == 0 && repaired["runs"] == 33, "{repaired}");
+
+    let report = workshop.assert_passes("./kv no-fsync", "--runs 1 --without power-loss");
+    assert!(report["faults"]["power-loss"].is_null(), "{report}");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_finding_is_saved_before_it_is_shrunk() {
+    let workshop = Workshop::new();
+    for (signal, expected) in [("KILL", None), ("INT", Some(1))] {
+        let mut search = workshop.recorder("--search --clients 2 --seconds 8", "./kv memory");
+        let mut search = search.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut lines = BufReader::new(search.stderr.take().unwrap()).lines();
+        assert!(lines.any(|line| line.unwrap().contains("has found")));
+        crate::common::record_command::signal(signal, search.id());
+        let output = search.wait_with_output().unwrap();
+        assert_eq!(output.status.code(), expected);
+        if expected.is_some() {
+            let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+            assert_eq!(report["findings"][0]["shrinking_cut_short"], "interrupted");
+        }
+        assert!(workshop.path("out/not-linearizable/report.html").exists());
+        assert_eq!(workshop.replay("out/not-linearizable").0, 1);
+    }
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_crash_fails_a_single_recording_too() {
+    let workshop = Workshop::new();
+    let ending = |end: &str| format!("./kv ok & sleep 2; kill {end}");
+    for (options, node, expected, name) in [
+        ("--deterministic", ending("-ABRT $!; wait $!"), 1, json!("abort-sigabrt")),
+        ("", ending("-SEGV $!; wait $!"), 1, json!("abort-sigsegv")),
+        ("", "sh -c 'sleep 1; kill -FPE $$' & exec ./kv ok".to_owned(), 1, json!("abort-sigfpe")),
+        ("", ending("$!; echo port is taken; exit 1"), 3, json!("abort-port-is-taken")),
+        ("--deterministic", ending("-STOP $!; wait"), 3, json!("no-service")),
+        (
+            "--deterministic --skip abort",
+            "sh -c 'kill -BUS $$'; exec ./kv ok".to_owned(),
+            0,
+            json!(null),
+        ),
+    ] {
+        let (code, report) = workshop.record(&format!("{SHORT} --validate {options}"), &node);
+        assert_eq!((code, &report["findings"][0]["name"]), (expected, &name), "{node}: {report}");
+        if !options.is_empty() {
+            assert_eq!(workshop.replay("out").0, expected, "{node}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn data_that_all_runs_would_share_is_refused_by_its_name() {
+    let workshop = Workshop::new();
+    for _ in 0..2 {
+        let (code, report) = workshop.record("--search --runs 1", "./kv ok db");
+        assert!(code == 2 && report["error"].to_string().contains("db-1/log"), "{report}");
+    }
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_log_has_a_cap() {
+    let workshop = Workshop::new();
+    let (code, report) = workshop.record("--search --log-limit 5MB", "./kv flood");
+    assert!(code == 2 && report["error"].to_string().contains("--log-limit"), "{report}");
+    assert_eq!(workshop.path("out/undecided/n1/log").metadata().unwrap().len(), 5_000_000);
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn no_secret_reaches_a_file_that_others_can_read() {
+    let (workshop, options) = (Workshop::new(), format!("--deterministic {SHORT}"));
+    for node in [
+        "API_TOKEN=made-up ./kv ok",
+        "./kv ok # --requirepass made-up",
+        "./kv ok # --db-password=made-up",
+    ] {
+        let (code, report) = workshop.record(&options, node);
+        assert!(code == 2 && report["error"].to_string().contains("--env NAME"), "{report}");
+        assert!(
+            !report.to_string().contains("made-up") && !workshop.path("out").exists(),
+            "{report}"
+        );
+    }
+    let node = "echo $TOKEN; [ ${#TOKEN} = 7 ] && exec ./kv ok # unrecognised";
+    let (code, report) = workshop.record(&format!("{options} --env TOKEN"), node);
+    assert!(code == 0 && !lines_of(&workshop.path("out"), "history.jsonl").is_empty(), "{report}");
+    assert_eq!(workshop.replay("out").0, 0);
+    assert_nowhere("made-up", &workshop.path("out"));
+    let saved = workshop.path("out/replay.json");
+    assert_eq!(saved.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    std::fs::remove_file(saved).unwrap();
+    assert_nowhere("unrecognised", &workshop.path("out"));
+}

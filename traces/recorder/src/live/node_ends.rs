@@ -1,0 +1,112 @@
+//! Notices the processes of nodes that end without a fault of the schedule: by a crash, by an error, or on purpose
+//! because a clock is wrong.
+
+use std::time::Duration;
+
+use supervisor::{CRASH_SIGNALS, Crash, Order};
+
+use super::clock_stops::RESTART_INTERVAL;
+use super::fault_injection::{DataState, FaultInjector};
+use super::process::died_of;
+use crate::supervision::{is_supervised, order};
+use crate::{ABORT, Fault, Plan, STOP, process_table};
+
+impl FaultInjector<'_> {
+    /// Records each crash of a process, and each node that has ended by itself, as the fault [`ABORT`]. Restarts the nodes
+    /// that have stopped at a wrong clock.
+    pub(super) fn notice_aborts(&mut self) {
+        let mut crashes: Vec<Crash> =
+            serde_json::from_str(&order(&Order::Crashes)).unwrap_or_default();
+        crashes.dedup_by_key(|crash| crash.node);
+        for Crash { node, program, signal, .. } in &crashes {
+            self.record_end(ABORT, *node, &format!("`{program}` {}", died_of(*signal)));
+        }
+        for node in 0..self.cluster.nodes.len() {
+            let has_crashed = crashes.iter().any(|crash| crash.node == node);
+            let end =
+                self.cluster.nodes[node].ended().filter(|_| self.data[node] == DataState::Kept);
+            match end {
+                None => (self.aborted[node], self.clock_stops.since[node]) = (None, None),
+                Some(_) if self.aborted[node].is_some() => {}
+                Some(_) if self.clock_stops.since[node].is_some() => self.restart_if_due(node),
+                Some(end) if !has_crashed && !end.is_crash() && self.may_stop_at_clock(node) => {
+                    self.clock_stops.since[node] = Some(self.clock.now());
+                    if !self.clock_stops.stopped.contains(&node) {
+                        self.clock_stops.stopped.push(node);
+                        self.record_end(STOP, node, &format!("{end} while a clock was wrong"));
+                    }
+                }
+                Some(end) => {
+                    let how =
+                        if end.is_crash() { end.to_string() } else { format!("{end} by itself") };
+                    if !has_crashed {
+                        self.record_end(ABORT, node, &how);
+                    }
+                    self.aborted[node] = Some(with_log(&how, node));
+                }
+            }
+        }
+    }
+
+    /// In real time, records the crashed children that their nodes have not collected. A kill would remove them.
+    pub(super) fn notice_crashed_children(&mut self) {
+        if is_supervised() {
+            return;
+        }
+        for process in process_table::all() {
+            let signal = process.fatal_signal.filter(|signal| CRASH_SIGNALS.contains(signal));
+            let node = self.cluster.nodes.iter().position(|node| node.has_child(&process));
+            if let Some((signal, node)) = signal.zip(node)
+                && self.crashed_children.insert(process.id)
+            {
+                self.record_end(ABORT, node, &format!("`{}` {}", process.program, died_of(signal)));
+            }
+        }
+    }
+
+    /// After the last fault, waits until no node can stop at a wrong clock any more, if one has done so. Returns whether it
+    /// had to wait.
+    pub(super) fn await_right_clocks(&mut self) -> bool {
+        let began = self.clock.now();
+        while self.clock.now() < self.clock_stops.settled_at() && !self.output.watch.is_stopped() {
+            std::thread::sleep(Duration::from_nanos(RESTART_INTERVAL / 2));
+            self.notice_aborts();
+        }
+        began < self.clock_stops.settled_at() && !self.output.watch.is_stopped()
+    }
+
+    fn is_any_clock_wrong(&self) -> bool {
+        !self.faulty_nodes.with(Fault::Clock).is_empty()
+    }
+
+    fn may_stop_at_clock(&self, node: usize) -> bool {
+        self.is_any_clock_wrong() || self.clock.now() < self.clock_stops.excused_until[node]
+    }
+
+    fn restart_if_due(&mut self, node: usize) {
+        let now = self.clock.now();
+        let is_due =
+            self.clock_stops.since[node].is_some_and(|since| now >= since + RESTART_INTERVAL);
+        if is_due && !self.is_any_clock_wrong() {
+            self.clock_stops.since[node] = None;
+            self.cluster.nodes[node].kill();
+            drop(self.cluster.nodes[node].start());
+            self.note_healing(vec![node], now);
+        }
+    }
+
+    fn record_end(&self, kind: &str, node: usize, how: &str) {
+        let (now, output) = (self.clock.now(), self.output);
+        output.journal.fault(
+            kind,
+            &Plan::node_name(node),
+            (now, now),
+            &with_log(how, node),
+            &output.watch,
+        );
+    }
+}
+
+fn with_log(how: &str, node: usize) -> String {
+    format!("{how}; see {}/log", Plan::node_name(node))
+}
