@@ -79,6 +79,9 @@ impl Problem {
             Problem::Unknown { nearest: Some(nearest), .. } => {
                 Some(format!("did you mean `{nearest}`?"))
             }
+            Problem::Unknown { what: "recording" | "stored trace" | "run", .. } => {
+                Some("The server was restarted, or no longer keeps it. Reload the page.".to_owned())
+            }
             Problem::Path(WalkError::Impossible { possible, .. }) if !possible.is_empty() => {
                 Some(format!("events that are possible at this step: {}", possible.join("; ")))
             }

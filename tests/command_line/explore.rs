@@ -104,10 +104,12 @@ fn the_server_prints_its_address_and_ends_with_ctrl_c() {
     // Starts a long check, and a client that watches it. Neither may delay the end of the program after
     // Ctrl-C.
     let order = json!({ "protocol": "raft", "scope": "large", "threads": 1 }).to_string();
-    assert_eq!(explorer.client.post("/runs", order).status, 201);
-    let address = explorer.client.0;
+    let started: serde_json::Value =
+        serde_json::from_str(&explorer.client.post("/runs", order).body).unwrap();
+    let (address, path) =
+        (explorer.client.0, format!("/runs/{}/events", started["id"].as_str().unwrap()));
     let watching = std::thread::spawn(move || {
-        let caught = std::panic::catch_unwind(|| Client(address).events("/runs/1/events"));
+        let caught = std::panic::catch_unwind(|| Client(address).events(&path));
         caught.map_or(0, |events| events.len())
     });
     assert_eq!(explorer.interrupt(), Some(0));
@@ -149,7 +151,9 @@ fn explore_opens_a_counterexample_and_a_report_of_a_check() {
     let open = |file: &str| {
         let opened = Explorer::new(&[file, "--port", "0"], directory.path()).opened();
         assert_eq!(opened["kind"], "trace", "{opened}");
-        opened["trace"].clone()
+        let mut trace = opened["trace"].clone();
+        trace["handle"].take();
+        trace
     };
     let trace = open("cex.json");
     assert_eq!(

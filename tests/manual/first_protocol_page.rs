@@ -110,9 +110,11 @@ fn assert_explores_chain(mut explore: Command) {
     let trace = std::panic::catch_unwind(|| {
         let address = line.trim().trim_start_matches("http://").trim_end_matches('/');
         let client = Client(address.parse().expect("an address"));
-        assert_eq!(client.post("/runs", r#"{"protocol":"chain","bug":"all-read"}"#).status, 201);
-        client.events("/runs/1/events");
-        client.api("/runs/1/traces/linearizable").to_string()
+        let started = client.post("/runs", r#"{"protocol":"chain","bug":"all-read"}"#);
+        let started: serde_json::Value = serde_json::from_str(&started.body).expect("JSON");
+        let id = started["id"].as_str().expect("an id");
+        client.events(&format!("/runs/{id}/events"));
+        client.api(&format!("/runs/{id}/traces/linearizable")).to_string()
     });
     process.kill().and_then(|()| process.wait()).expect("it ends");
     let trace = trace.expect("a counterexample");

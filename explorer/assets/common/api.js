@@ -82,13 +82,15 @@ export function watchServer(onChange) {
   return () => clearInterval(timer);
 }
 
-/** Follows the progress of a check, until it ends or the returned function is called. */
-export function followRun(id, onProgress, onFinished) {
+/** Follows the progress of a check, until it ends or the returned function is called. Calls `onLost` if the server does
+ * not know the check any more. */
+export function followRun(id, onProgress, onFinished, onLost) {
   const source = new EventSource(`/api/v1/runs/${encodeURIComponent(id)}/events`);
   source.addEventListener('progress', (event) => onProgress(JSON.parse(event.data)));
   source.addEventListener('finished', (event) => {
     source.close();
     onFinished(JSON.parse(event.data));
   });
+  source.addEventListener('error', () => source.readyState === EventSource.CLOSED && onLost());
   return () => source.close();
 }

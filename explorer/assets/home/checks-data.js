@@ -52,7 +52,8 @@ export class Runs {
       this.followed.delete(id);
       this.take(event.run ?? event);
     };
-    this.followed.set(id, followRun(id, onProgress, onFinished));
+    const onLost = () => onFinished({ ...this.runs.get(id), status: 'failed', error: 'The server was restarted, which has ended this check.' });
+    this.followed.set(id, followRun(id, onProgress, onFinished, onLost));
   }
 
   sample(id, progress, seconds) {

@@ -54,8 +54,22 @@ impl Explorer {
     /// # Panics
     /// The program ends without printing a URL.
     pub fn start(arguments: &[&str]) -> Explorer {
+        Explorer::start_at("0", arguments)
+    }
+
+    /// Stops the program, and starts it on the same port with other arguments.
+    ///
+    /// # Panics
+    /// The program ends without printing a URL.
+    pub fn restart(self, arguments: &[&str]) -> Explorer {
+        let port = self.address.rsplit(':').next().unwrap_or_default().to_owned();
+        drop(self);
+        Explorer::start_at(&port, arguments)
+    }
+
+    fn start_at(port: &str, arguments: &[&str]) -> Explorer {
         let mut command = Command::new(program());
-        command.args(["explore", "--port", "0"]).args(arguments).current_dir(root());
+        command.args(["explore", "--port", port]).args(arguments).current_dir(root());
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().expect("quorate runs");
         let lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();

@@ -8,6 +8,7 @@ mod answer;
 mod api;
 mod catalogue;
 mod guard;
+mod handles;
 mod liveness;
 mod measuring_api;
 mod pages_api;

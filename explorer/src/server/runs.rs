@@ -11,6 +11,7 @@ use checker::{Engine, Limits, Options, Verdict, Watch};
 use registry::{CheckReport, GoalView, Instance, Listed, Network, SavedBound};
 use serde::{Deserialize, Serialize};
 
+use super::handles;
 use super::liveness::{self, LivenessView};
 use crate::instance_description::property;
 use crate::view_helpers::Bounds;
@@ -118,12 +119,12 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 pub(crate) struct Runs {
     registry: Registry,
     memory: Option<u64>,
-    runs: Mutex<(u64, Vec<Arc<Run>>)>,
+    runs: Mutex<Vec<Arc<Run>>>,
 }
 
 impl Runs {
     pub(crate) fn new(registry: Registry, memory: Option<u64>) -> Runs {
-        Runs { registry, memory, runs: Mutex::new((0, Vec::new())) }
+        Runs { registry, memory, runs: Mutex::default() }
     }
 
     /// Starts a check on a thread of its own, unless [`MOST_RUNNING`] checks are running.
@@ -137,15 +138,13 @@ impl Runs {
             false => wanted.instance(self.registry)?,
         });
         let mut runs = locked(&self.runs);
-        let (number, runs) = &mut *runs;
         if runs.iter().filter(|run| run.is_running()).count() >= MOST_RUNNING {
             let message = format!("{MOST_RUNNING} checks run already; stop one of them first");
             return Err(Problem::TooMuch(message));
         }
-        *number += 1;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let run = Arc::new(Run {
-            id: number.to_string(),
+            id: handles::new(),
             subject: Subject::of(self.registry, &*instance),
             instance,
             options,
@@ -172,7 +171,7 @@ impl Runs {
 
     /// Returns all stored checks, the oldest first.
     pub(crate) fn all(&self) -> Vec<Arc<Run>> {
-        locked(&self.runs).1.clone()
+        locked(&self.runs).clone()
     }
 
     /// Finds the check with this id.

@@ -3,6 +3,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use super::handles;
 use crate::{Problem, Recording};
 
 /// Largest number of recordings that are stored. Each can take hundreds of megabytes.
@@ -14,7 +15,6 @@ pub(super) struct StoredRecordings(Mutex<RecordingList>);
 
 #[derive(Default)]
 struct RecordingList {
-    number: u64,
     /// Number of recordings at the beginning of the list that are never removed. This is 1 if the command
     /// line opened a recording, because links to it must stay valid.
     permanent: usize,
@@ -25,8 +25,7 @@ impl StoredRecordings {
     /// Stores a recording and returns its handle. The oldest upload is removed if there are too many.
     pub(super) fn store(&self, recording: Recording) -> String {
         let mut list = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        list.number += 1;
-        let handle = list.number.to_string();
+        let handle = handles::new();
         list.recordings.push((handle.clone(), Arc::new(recording)));
         if list.recordings.len() > MOST_STORED {
             let oldest = list.permanent;

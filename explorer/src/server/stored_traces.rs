@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use registry::{Instance, Mark, Walk};
 
+use super::handles;
 use crate::reached_state::{Possibilities, possibilities};
 use crate::trace::{KEYFRAME, catch_panics};
 use crate::{Action, Problem, Trace};
@@ -26,7 +27,6 @@ pub(super) struct StoredTraces(Mutex<TraceList>);
 
 #[derive(Default)]
 struct TraceList {
-    number: u64,
     traces: Vec<(String, Arc<StoredPath>)>,
 }
 
@@ -50,8 +50,7 @@ impl StoredTraces {
             marks: Mutex::default(),
         };
         let mut list = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        list.number += 1;
-        let handle = list.number.to_string();
+        let handle = handles::new();
         trace.handle = Some(handle.clone());
         list.traces.push((handle, Arc::new(path)));
         while list.traces.len() > 1

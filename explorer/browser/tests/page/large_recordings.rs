@@ -65,6 +65,22 @@ fn any_key_of_a_large_recording_is_shown_and_judged() {
 }
 
 #[test]
+fn a_page_takes_no_verdict_from_the_next_server_on_its_port() {
+    with_browser(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = large(folder.path(), "2000", "29");
+        let explorer = Explorer::start(&[&file]);
+        browser.goto(&explorer.page("")).await;
+        browser.until("document.querySelectorAll('g.bar.core').length === 3").await;
+        choose(browser, "28").await;
+        let _next = explorer.restart(&[&file]);
+        browser.click(".keys-panel li .link-button").await;
+        browser.until("document.body.textContent.includes('Reload the page')").await;
+        assert_eq!(browser.text(".keys-panel li .verdict").await, "not judged");
+    });
+}
+
+#[test]
 fn exporting_a_single_key_preserves_its_verdict() {
     with_browser(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
