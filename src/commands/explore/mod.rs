@@ -271,7 +271,7 @@ fn recording(
         validate::Plan::new(context, &judging, args.what.iter().map(PathBuf::from).collect())?;
     (plan.object, plan.is_served) = (args.object.clone(), true);
     plan.model = model;
-    let mut teller = plan.teller()?;
+    let mut teller = validate::teller(plan.format, &judging)?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     let validation = validate::validate(&plan)?;
     let (outcome, _) = validation.report();

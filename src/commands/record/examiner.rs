@@ -69,7 +69,7 @@ pub(super) struct Examiner<'a> {
 }
 
 impl Examiner<'_> {
-    pub(super) fn plan(&self, directory: &Path) -> Result<validate::Plan<'_>, Failure> {
+    pub(super) fn plan(&self, directory: &Path) -> Result<validate::Plan, Failure> {
         let mut plan = judging(self.context, self.args, directory)?;
         plan.format = Format::Json;
         plan.time_limit = Some(waiting::at_most(JUDGING_TIME_LIMIT).max(LEAST_JUDGING_TIME));

@@ -113,7 +113,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let mut judging = judging(context, args, &directory)?;
     // The reports may go into the directory of the recording. If it cannot be made, preparing says so.
     let is_new = !directory.exists() && std::fs::create_dir_all(&directory).is_ok();
-    let teller = judging.teller();
+    let teller = validate::teller(judging.format, &args.judging);
     if is_new {
         drop(std::fs::remove_dir(&directory));
     }
@@ -172,7 +172,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
 
 /// Checks the history and the nodes of a recording, and adds the result to its report `json`.
 fn judge(
-    plan: &validate::Plan<'_>,
+    plan: &validate::Plan,
     mut teller: Teller<'_>,
     mut json: serde_json::Value,
     nodes: &Nodes<'_>,
@@ -215,11 +215,11 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
 }
 
 /// Returns the plan for checking the recording in a directory.
-fn judging<'a>(
-    context: &'a Context,
-    args: &'a RecordArgs,
+fn judging(
+    context: &Context,
+    args: &RecordArgs,
     directory: &Path,
-) -> Result<validate::Plan<'a>, Failure> {
+) -> Result<validate::Plan, Failure> {
     let mut plan = validate::Plan::new(context, &args.judging, vec![directory.to_owned()])?;
     plan.format = args.output.format;
     plan.time_limit.get_or_insert(JUDGING_TIME_LIMIT);

@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use checker::linearize::Level;
+use checker::linearize::{Level, Reason};
 use models::guarantees;
 use models::isolation::{self, OBJECT, Undecided, Verdict};
 use models::judge::Answer;
@@ -14,14 +14,16 @@ use traces::{FailedCas, Format, Function, History, Outcome};
 use super::plan::Plan;
 use super::{judging, own_model, reasoning, transactions};
 use crate::output::validate::{Judged, Operations, Recording, Survey, Transactions};
+use crate::progress;
 use crate::runtime::error::{Failure, Kind};
+use crate::runtime::waiting;
 
-/// `is_in_full` says that the report will have more than one line.
+/// `is_in_full` says that the report will have more than one line. The inner error is the limit at which the history was given up.
 pub(super) fn check(
-    plan: &Plan<'_>,
+    plan: &Plan,
     (files, mut history): (&RecordingFiles, History),
     is_in_full: bool,
-) -> Result<Recording, Failure> {
+) -> Result<Result<Recording, Reason>, Failure> {
     let (began, missing) = (Instant::now(), files.missing());
     if missing.lacks_lines {
         // The calls behind the last recorded return would look like an outage.
@@ -34,7 +36,10 @@ pub(super) fn check(
     };
     let view = match &plan.model {
         Some(model) => View::Operations(Box::new(own_model::judge(model, plan, history)?)),
-        None => judge_firmly(plan, history)?,
+        None => match within_limits(plan, history) {
+            Ok(view) => view?,
+            Err(reason) => return Ok(Err(reason)),
+        },
     };
     let (survey, judged): (_, Box<dyn Judged>) = match view {
         View::Transactions(mut judged) => {
@@ -56,7 +61,7 @@ pub(super) fn check(
             (survey, judged)
         }
     };
-    Ok(Recording {
+    Ok(Ok(Recording {
         files: files.clone(),
         judged,
         survey,
@@ -64,7 +69,19 @@ pub(super) fn check(
         was_interrupted: plan.was_interrupted,
         began: plan.context.began,
         memory_limit: plan.memory_limit,
-    })
+    }))
+}
+
+/// Judges on a thread of its own, which is left behind if it overruns a limit. Engines stop by themselves, but they and
+/// the objects have phases that cannot, and some histories make these long.
+fn within_limits(plan: &Plan, history: History) -> Result<Result<View, Failure>, Reason> {
+    let name = history.files.first().map(|span| span.name.clone()).unwrap_or_default();
+    let (own, has_transactions) = (plan.clone(), history.has_transactions());
+    let work = || waiting::until(plan.overrun(), move || judge_firmly(&own, history));
+    match has_transactions {
+        true => progress::during("judging transactions", work),
+        false => progress::judging(&name, &plan.attention, work),
+    }
 }
 
 /// The view of a history that decides its verdict.
@@ -112,7 +129,7 @@ const TIME_FOR_GUESSES: Duration = Duration::from_secs(30);
 const TRIALS: u32 = 100;
 
 /// Judges a history, and makes the verdict unknown if something that was ignored or assumed can have decided it.
-fn judge_firmly(plan: &Plan<'_>, mut history: History) -> Result<View, Failure> {
+fn judge_firmly(plan: &Plan, mut history: History) -> Result<View, Failure> {
     let began = Instant::now();
     let (time, stop) = (plan.time_limit.unwrap_or(TIME_FOR_GUESSES), plan.stop());
     guarantees::question(&mut history, &retrial(plan, time), &|| stop().is_some());
@@ -145,7 +162,7 @@ fn judge_firmly(plan: &Plan<'_>, mut history: History) -> Result<View, Failure> 
 }
 
 /// Returns a check for other readings of a history, all of which share `time`.
-fn retrial(plan: &Plan<'_>, time: Duration) -> impl Fn(History) -> Option<bool> {
+fn retrial(plan: &Plan, time: Duration) -> impl Fn(History) -> Option<bool> {
     let began = Instant::now();
     let plan = Plan { time_limit: Some(time), explain_time: Some(Duration::ZERO), ..plan.clone() };
     let stop = plan.stop();
@@ -158,14 +175,14 @@ fn retrial(plan: &Plan<'_>, time: Duration) -> impl Fn(History) -> Option<bool> 
 
 /// Single operations lack what ties the keys of a request together, and transactions lack failed conditions. If the
 /// first view lacks something, a pass at the strongest level needs the other view too.
-fn judge(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+fn judge(plan: &Plan, history: History) -> Result<View, Failure> {
     match transactions::are_wanted(plan, &history)? {
         true => transactions_first(plan, history),
         false => operations_first(plan, history),
     }
 }
 
-fn operations_first(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+fn operations_first(plan: &Plan, history: History) -> Result<View, Failure> {
     let began = Instant::now();
     let needs_both = plan.level == Level::Linearizable && history.has_split_transactions();
     let copy = needs_both.then(|| history.clone());
@@ -182,7 +199,7 @@ fn operations_first(plan: &Plan<'_>, history: History) -> Result<View, Failure> 
     Ok(View::Operations(Box::new(single)))
 }
 
-fn transactions_first(plan: &Plan<'_>, history: History) -> Result<View, Failure> {
+fn transactions_first(plan: &Plan, history: History) -> Result<View, Failure> {
     let began = Instant::now();
     let copy = loses_evidence_as_transactions(&history).then(|| history.clone());
     let whole = transactions::judge(plan, history)?;

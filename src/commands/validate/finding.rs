@@ -22,7 +22,7 @@ pub(super) type Logs = (&'static dyn Listed, Result<conformance::Found, Reason>)
 const ADVICE_TIME: Duration = Duration::from_secs(2);
 
 /// Finds the files, and checks that the plan is possible for them.
-pub(super) fn find(plan: &Plan<'_>) -> Result<(Found, Option<Logs>), Failure> {
+pub(super) fn find(plan: &Plan) -> Result<(Found, Option<Logs>), Failure> {
     let Some(protocol) = plan.protocol else {
         let program = plan.context.program();
         plan.paths.iter().try_for_each(|path| file_kinds::refuse_counterexample(path, &program))?;
@@ -78,7 +78,7 @@ fn among_logs(paths: &[PathBuf], logs: &BTreeSet<String>) -> Vec<RecordingFiles>
     found.flat_map(|found| found.recordings).filter(is_history).collect()
 }
 
-fn histories(plan: &Plan<'_>, paths: &[PathBuf]) -> Result<Found, Failure> {
+fn histories(plan: &Plan, paths: &[PathBuf]) -> Result<Found, Failure> {
     // Limits the size of unpacked archives, because a small archive can fill a disk.
     let (mut unpacked, mut stopped, began) = (0_u64, None, Instant::now());
     let mut go_on = |bytes: u64| {
@@ -94,7 +94,7 @@ fn histories(plan: &Plan<'_>, paths: &[PathBuf]) -> Result<Found, Failure> {
     if let Some(reason) = stopped {
         return Err(Failure::new(
             Kind::Stopped,
-            format!("{}: nothing was judged", plan.why_stopped(reason)),
+            format!("{}: nothing was judged", plan.why_stopped(reason, false)),
         ));
     }
     let mut found = found.map_err(|error| Failure::new(Kind::File, error.to_string()))?;
@@ -122,7 +122,7 @@ fn histories(plan: &Plan<'_>, paths: &[PathBuf]) -> Result<Found, Failure> {
 }
 
 /// Returns where the history of the clients is: in the directory of a recording, or in named files with operations.
-fn beside_logs(plan: &Plan<'_>, found: &conformance::Found) -> Vec<PathBuf> {
+fn beside_logs(plan: &Plan, found: &conformance::Found) -> Vec<PathBuf> {
     let is_recording = |path: &&PathBuf| {
         ["history.jsonl", "history.jsonl.gz"].iter().any(|name| path.join(name).is_file())
     };
@@ -188,7 +188,7 @@ pub(super) fn advice(paths: &[PathBuf]) -> Option<String> {
 }
 
 /// Adds that advice to the failure to read a history.
-pub(super) fn advised(plan: &Plan<'_>, failure: Failure) -> Failure {
+pub(super) fn advised(plan: &Plan, failure: Failure) -> Failure {
     let applies = failure.kind == Kind::File && plan.protocol.is_none();
     Failure { hint: applies.then(|| advice(&plan.paths)).flatten().or(failure.hint), ..failure }
 }

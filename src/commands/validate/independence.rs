@@ -17,7 +17,7 @@ pub(super) const ADVICE: &str =
 
 /// Returns a warning if the files look independent. `exit` is their verdict together, which `took` this long.
 pub(super) fn warning(
-    plan: &Plan<'_>,
+    plan: &Plan,
     recording: &Recording,
     exit: Exit,
     took: Duration,
@@ -69,14 +69,14 @@ fn shared_processes(history: &History) -> (bool, bool) {
 }
 
 /// Checks the parts one by one as far as `time` allows, and counts those that pass and those that fail.
-fn passes_alone(plan: &Plan<'_>, parts: &[RecordingFiles], time: Duration) -> (usize, usize) {
+fn passes_alone(plan: &Plan, parts: &[RecordingFiles], time: Duration) -> (usize, usize) {
     let plan = Plan { time_limit: Some(time), explain_time: Some(Duration::ZERO), ..plan.clone() };
     let (began, stop) = (Instant::now(), plan.stop());
     let verdict = |part: &RecordingFiles| {
         let Read::Recorded(history) = reading::read(&plan.since(began), part).ok()? else {
             return None;
         };
-        let recording = checking::check(&plan.since(began), (part, *history), false).ok()?;
+        let recording = checking::check(&plan.since(began), (part, *history), false).ok()?.ok()?;
         Some(recording.section(false).outcome.exit())
     };
     // A pipe cannot be read again.

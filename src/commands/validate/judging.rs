@@ -10,23 +10,19 @@ use super::initial_values;
 use super::other_conventions::Retrial;
 use super::plan::Plan;
 use crate::output::validate::{Operations, Remarks};
-use crate::progress;
 use crate::runtime::command_context::Context;
 use crate::runtime::error::{Failure, Kind};
 
-pub(super) fn judge(plan: &Plan<'_>, mut history: History) -> Result<Operations, Failure> {
+pub(super) fn judge(plan: &Plan, mut history: History) -> Result<Operations, Failure> {
     let began = Instant::now();
     let recorded = history.operations.len();
-    let name = history.files.first().map(|span| span.name.clone()).unwrap_or_default();
     let mut values =
         plan.args.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
-    let (object, decision) = progress::judging(&name, &plan.attention, || {
-        let (object, decision) = by_object(plan, &mut history, plan.time_limit)?;
-        let Some(values) = &mut values else { return Ok((object, decision)) };
+    let (object, mut decision) = by_object(plan, &mut history, plan.time_limit)?;
+    if let Some(values) = &mut values {
         let retrial = Retrial { plan, object, began, time: plan.time_limit };
-        with_other_initial_values(&retrial, &mut history, values, decision)
-            .map(|decision| (object, decision))
-    })?;
+        decision = with_other_initial_values(&retrial, &mut history, values, decision)?;
+    }
     let first_values = values.map_or(0, |values| values.count());
     let remarks = Remarks { first_values, ..Remarks::default() };
     Ok(Operations { history, recorded, object, decision, remarks })
@@ -57,11 +53,11 @@ fn with_other_initial_values(
 /// Judges the recording within `time`, by the object that the options or the recording name, or else by the first
 /// one that has all functions of the recording.
 fn by_object(
-    plan: &Plan<'_>,
+    plan: &Plan,
     history: &mut History,
     time: Option<Duration>,
 ) -> Result<(&'static dyn Judge, Decision), Failure> {
-    let (context, objects) = (plan.context, plan.context.objects);
+    let (context, objects) = (&plan.context, plan.context.objects);
     let limits = plan.limits(history.operations.len(), time);
     // Judges that cannot stop at the verdict use the time for the explanation here.
     let options = plan.options(&limits, plan.explain_time(Duration::ZERO) / 2);

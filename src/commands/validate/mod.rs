@@ -37,7 +37,7 @@ use crate::runtime::command_context::Context;
 use crate::runtime::error::{Exit, Failure, Kind};
 use crate::runtime::{interrupt, waiting};
 use crate::{files, output};
-pub(crate) use plan::Plan;
+pub(crate) use plan::{Plan, teller};
 use reading::Read;
 pub(crate) use running_model::OwnModel;
 
@@ -51,7 +51,7 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
     // Earlier versions had no `--input-format`, and used `--format` for the recording, too.
     let format = args.format.iter().find_map(|name| traces::Format::named(name));
     plan.reading.format = plan.reading.format.or(format);
-    let mut teller = plan.teller()?;
+    let mut teller = teller(plan.format, &args.judging)?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     args.model.kit.folder.as_deref().map(kit::clear).transpose()?;
     plan.hidden_folder = args.model.hide_folder.clone().unwrap_or_default();
@@ -90,7 +90,7 @@ fn paths_and_model(args: &ValidateArgs) -> (Vec<PathBuf>, &[OsString]) {
 }
 
 /// Checks all that a plan names. Fails only if nothing has a verdict.
-pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
+pub(crate) fn validate(plan: &Plan) -> Result<Validation, Failure> {
     let began = Instant::now();
     if plan.model.is_some() {
         own_model::refuse_other_options(plan)?;
@@ -132,7 +132,7 @@ pub(crate) fn validate(plan: &Plan<'_>) -> Result<Validation, Failure> {
 
 /// Reads and checks one history. If the files are something else, leaves them out and returns the reason.
 fn add_history(
-    plan: &Plan<'_>,
+    plan: &Plan,
     files: &RecordingFiles,
     is_in_full: bool,
     all: &mut Validation,
@@ -146,17 +146,24 @@ fn add_history(
         Some(_) => Read::Stopped(Reason::Interrupt),
         None => reading::read(plan, files)?,
     };
+    let given_up =
+        |reason, is_read| Section::unread(files.name(), reason, plan.why_stopped(reason, is_read));
     match read {
         Read::NotARecording(failure) => {
             let reason = "contains no operations in a known format";
             all.left_out.push(LeftOut::new(&files.name(), reason));
             return Ok(Some(failure));
         }
-        Read::Stopped(reason) => {
-            all.histories.push(Section::unread(files.name(), reason, plan.why_stopped(reason)));
-        }
+        Read::Stopped(reason) => all.histories.push(given_up(reason, false)),
         Read::Recorded(history) => {
-            let recording = checking::check(&plan.since(began), (files, *history), is_in_full)?;
+            let recording =
+                match checking::check(&plan.since(began), (files, *history), is_in_full)? {
+                    Ok(recording) => recording,
+                    Err(reason) => {
+                        all.histories.push(given_up(reason, true));
+                        return Ok(None);
+                    }
+                };
             let mut section = recording.section(plan.format.is_json());
             let warning =
                 independence::warning(plan, &recording, section.outcome.exit(), began.elapsed());
@@ -168,7 +175,7 @@ fn add_history(
     Ok(None)
 }
 
-pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &mut Teller<'_>) {
+pub(crate) fn write_witness(plan: &Plan, validation: &Validation, teller: &mut Teller<'_>) {
     let recording = validation.last.as_ref().filter(|_| plan.args.witness.is_some());
     let text =
         recording.ok_or("no history was checked").and_then(|Recording { judged, .. }| {
@@ -182,7 +189,7 @@ pub(crate) fn write_witness(plan: &Plan<'_>, validation: &Validation, teller: &m
 }
 
 /// Returns the page with the history and the logs, for a file or for a server.
-pub(crate) fn page(plan: &Plan<'_>, validation: &Validation, is_file: bool) -> Page {
+pub(crate) fn page(plan: &Plan, validation: &Validation, is_file: bool) -> Page {
     let mut page = Page::default();
     if let Some(recording) = validation.last.as_ref().filter(|_| validation.histories.len() == 1) {
         let operations = recording.judged.history().operations.len();
@@ -204,7 +211,7 @@ pub(crate) fn page(plan: &Plan<'_>, validation: &Validation, is_file: bool) -> P
 /// Returns the page of a validation with its outcome, and the whole history for the server.
 #[cfg(feature = "explore")]
 pub(crate) fn for_server(
-    plan: &Plan<'_>,
+    plan: &Plan,
     validation: Validation,
 ) -> (Page, Option<explorer::Recording>) {
     let mut page = page(plan, &validation, false);

@@ -14,7 +14,7 @@ use crate::output::validate::{NilReads, OtherConventions, Remarks, Undone};
 /// Judges variants of a recording, as long as time is left.
 #[derive(Clone, Copy)]
 pub(super) struct Retrial<'a> {
-    pub plan: &'a Plan<'a>,
+    pub plan: &'a Plan,
     pub object: &'static dyn Judge,
     pub began: Instant,
     /// Time from `began` on for all variants together, or `None` for no limit.

@@ -16,7 +16,7 @@ use crate::runtime::error::{Failure, Kind};
 
 pub(super) fn judge(
     model: &OwnModel,
-    plan: &Plan<'_>,
+    plan: &Plan,
     mut history: History,
 ) -> Result<Operations, Failure> {
     let (began, recorded) = (Instant::now(), history.operations.len());
@@ -36,7 +36,7 @@ pub(super) fn judge(
 }
 
 /// Finds the states before a violation, and then its core. The verdict `took` this long.
-pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration) {
+pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration) {
     let Operations { history, object, decision, remarks, .. } = judged;
     let Answer::NotLinearizable(core) = &decision.judgement.answer else { return };
     // Finding the first operation that does not fit takes several searches like that of the verdict.
@@ -56,8 +56,9 @@ pub(super) fn explain(plan: &Plan<'_>, judged: &mut Operations, took: Duration) 
 }
 
 /// Refuses the options that say what operations mean, which would have no effect.
-pub(super) fn refuse_other_options(plan: &Plan<'_>) -> Result<(), Failure> {
-    let JudgingArgs { time, explain_time, memory, level, witness, reports, .. } = plan.args.clone();
+pub(super) fn refuse_other_options(plan: &Plan) -> Result<(), Failure> {
+    let JudgingArgs { time, explain_time, memory, level, witness, reports, .. } =
+        (*plan.args).clone();
     let allowed = JudgingArgs {
         time,
         explain_time,

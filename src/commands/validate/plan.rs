@@ -29,14 +29,20 @@ const USUAL_EXPLAIN_TIME: Duration = Duration::from_millis(450);
 /// Minimum time for the work after a verdict, even if the verdict has used up `--time-limit`.
 const LEAST_EXPLAIN_TIME: Duration = Duration::from_millis(300);
 
+/// Time after its limit in which a search can end by itself, with its verification and the trials of other readings.
+const OVERRUN_TIME: Duration = Duration::from_secs(1);
+
+/// Memory that any search may take, because it looks at its limit only now and then.
+const OVERRUN_BYTES: u64 = 32 << 20;
+
 /// Estimated memory in bytes that judging needs for each operation, in addition to the memory of a search.
 const BYTES_PER_OPERATION: u64 = 160;
 
 /// Everything that the steps of `validate` need to know of the command line.
 #[derive(Clone)]
-pub(crate) struct Plan<'a> {
-    pub(super) context: &'a Context,
-    pub(super) args: &'a JudgingArgs,
+pub(crate) struct Plan {
+    pub(super) context: Arc<Context>,
+    pub(super) args: Arc<JudgingArgs>,
     /// The model against which logs are checked.
     pub(super) protocol: Option<&'static dyn Listed>,
     /// Lets Ctrl-C end the work, and shows its progress.
@@ -67,12 +73,12 @@ pub(crate) struct Plan<'a> {
     pub(crate) was_interrupted: bool,
 }
 
-impl<'a> Plan<'a> {
+impl Plan {
     pub(crate) fn new(
-        context: &'a Context,
-        args: &'a JudgingArgs,
+        context: &Context,
+        args: &JudgingArgs,
         paths: Vec<PathBuf>,
-    ) -> Result<Plan<'a>, Failure> {
+    ) -> Result<Plan, Failure> {
         let isolation = args.level.as_deref().and_then(isolation::Level::named);
         if args.any_initial && args.level.is_some() && isolation.is_none() {
             let message = "the argument '--any-initial' cannot be used with a consistency level of single operations";
@@ -93,8 +99,8 @@ impl<'a> Plan<'a> {
         });
         let is_named = |one: &Assumption| args.assume.iter().any(|name| name == one.name());
         Ok(Plan {
-            context,
-            args,
+            context: Arc::new(context.clone()),
+            args: Arc::new(args.clone()),
             protocol: args.protocol.as_deref().map(|name| protocol(context, name)).transpose()?,
             attention: Arc::default(),
             paths: paths.into(),
@@ -114,11 +120,6 @@ impl<'a> Plan<'a> {
             is_served: false,
             was_interrupted: false,
         })
-    }
-
-    pub(crate) fn teller(&self) -> Result<Teller<'a>, Failure> {
-        let witness = (&self.args.witness, ResultFile::Witness);
-        Ok(Teller::new(self.format, &self.args.reports, &[witness])?.with_whole_lines())
     }
 
     /// Returns the paths as the user knows them.
@@ -152,7 +153,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Leaves a moment for a quick check, even if a search has used up the time.
-    pub(super) fn with_grace(&self) -> Plan<'a> {
+    pub(super) fn with_grace(&self) -> Plan {
         Plan { time_limit: self.time_limit.map(|left| left.max(waiting::GRACE)), ..self.clone() }
     }
 
@@ -198,8 +199,22 @@ impl<'a> Plan<'a> {
             .or(is_late.then_some(Reason::Time))
     }
 
+    /// Starts the clock, and returns a function that says when to give up a search for a verdict that has missed its limits.
+    pub(super) fn overrun(&self) -> impl Fn() -> Option<Reason> + use<> {
+        let slack = self.explain_time.unwrap_or_default().saturating_add(OVERRUN_TIME);
+        let least = memory::resident() + OVERRUN_BYTES;
+        let meter = Meter::start(
+            self.time_limit.map(|most| most.saturating_add(slack)),
+            self.memory_limit.map(|most| most.saturating_add(most / 8).max(least)),
+        );
+        move || match meter.exceeded()? {
+            Resource::Time => Some(Reason::Time),
+            Resource::Memory => Some(Reason::Memory),
+        }
+    }
+
     /// Returns the plan for the rest of a work that has begun at this time.
-    pub(super) fn since(&self, began: Instant) -> Plan<'a> {
+    pub(super) fn since(&self, began: Instant) -> Plan {
         let time_limit = self.time_limit.map(|most| most.saturating_sub(began.elapsed()));
         Plan { time_limit, ..self.clone() }
     }
@@ -218,15 +233,22 @@ impl<'a> Plan<'a> {
         (is_interrupted && operations > QUICKLY_DRAWN).then_some("interrupted")
     }
 
-    /// Explains why a recording was not read to its end.
-    pub(super) fn why_stopped(&self, reason: Reason) -> &'static str {
+    /// Explains why a recording was given up.
+    pub(super) fn why_stopped(&self, reason: Reason, is_read: bool) -> &'static str {
         match (reason, self.args.memory.limit.is_some()) {
             (Reason::Interrupt, _) => "interrupted while reading",
+            (Reason::Time, _) if is_read => "the time limit was reached",
             (Reason::Time, _) => "--time-limit was reached while reading",
             (_, true) => "the recording takes more memory than --memory-limit allows",
             (_, false) => "the recording takes more than three quarters of the available memory",
         }
     }
+}
+
+/// Returns the teller of a command that checks recordings.
+pub(crate) fn teller(format: Format, args: &JudgingArgs) -> Result<Teller<'_>, Failure> {
+    let witness = (&args.witness, ResultFile::Witness);
+    Ok(Teller::new(format, &args.reports, &[witness])?.with_whole_lines())
 }
 
 fn reading_options(context: &Context, args: &JudgingArgs) -> traces::Options {

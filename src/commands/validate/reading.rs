@@ -32,7 +32,7 @@ const LOOK_EVERY: u64 = 4 << 20;
 
 /// Reads the files on a thread of their own, because a pipe can block for ever.
 fn within_limits(
-    plan: &Plan<'_>,
+    plan: &Plan,
     files: &RecordingFiles,
 ) -> Result<Result<History, traces::Error>, Reason> {
     let (most, began) = (plan.memory_limit, Instant::now());
@@ -68,7 +68,7 @@ fn within_limits(
 }
 
 /// Reads one recording. Stops early on Ctrl-C or at a limit.
-pub(super) fn read(plan: &Plan<'_>, files: &RecordingFiles) -> Result<Read, Failure> {
+pub(super) fn read(plan: &Plan, files: &RecordingFiles) -> Result<Read, Failure> {
     let history = match within_limits(plan, files) {
         Ok(history) => history,
         Err(reason) => return Ok(Read::Stopped(reason)),

@@ -14,12 +14,7 @@ use crate::output::validate::{Operations, Undone};
 use crate::progress;
 
 /// Explains a verdict that `took` this long. Judges the weaker levels only if `shows_weaker`.
-pub(super) fn explain(
-    plan: &Plan<'_>,
-    judged: &mut Operations,
-    took: Duration,
-    shows_weaker: bool,
-) {
+pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration, shows_weaker: bool) {
     progress::during("explaining the verdict", || match plan.model {
         Some(_) => own_model::explain(plan, judged, took),
         None => add_reasons(plan, judged, took, shows_weaker),
@@ -40,7 +35,7 @@ pub(super) fn explain(
     remarks.undone.sort_unstable();
 }
 
-fn add_reasons(plan: &Plan<'_>, judged: &mut Operations, took: Duration, shows_weaker: bool) {
+fn add_reasons(plan: &Plan, judged: &mut Operations, took: Duration, shows_weaker: bool) {
     let Operations { history, object, decision, remarks, .. } = judged;
     let (began, time) = (Instant::now(), plan.explain_time(took));
     let left = || time.saturating_sub(began.elapsed());

@@ -9,7 +9,7 @@ use crate::output::validate::{Joined, ServerLogs, Validation};
 use crate::progress;
 use crate::runtime::error::{Failure, Kind};
 
-pub(super) fn check(plan: &Plan<'_>, (protocol, found): Logs, all: &mut Validation) {
+pub(super) fn check(plan: &Plan, (protocol, found): Logs, all: &mut Validation) {
     let judged =
         all.last.as_ref().filter(|_| all.histories.len() == 1).map(|recording| &recording.judged);
     let joined = judged.and_then(|judged| Joined::of(judged.history(), judged.decision()?));

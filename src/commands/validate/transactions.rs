@@ -9,11 +9,10 @@ use traces::{History, NilRead, StepKind};
 
 use super::plan::Plan;
 use crate::output::validate::Transactions;
-use crate::progress;
 use crate::runtime::error::{Failure, Kind};
 
 /// Whether a recording is judged as transactions: because it has some, or because the user asks for it.
-pub(super) fn are_wanted(plan: &Plan<'_>, history: &History) -> Result<bool, Failure> {
+pub(super) fn are_wanted(plan: &Plan, history: &History) -> Result<bool, Failure> {
     let object = plan.object.as_deref().or(history.header.object.as_deref());
     let is_needed = history.has_transactions()
         || history.annotations.has_no_clock
@@ -38,7 +37,7 @@ pub(super) fn are_wanted(plan: &Plan<'_>, history: &History) -> Result<bool, Fai
 }
 
 /// Judges a recording. Single operations become transactions of one step.
-pub(super) fn judge(plan: &Plan<'_>, history: History) -> Result<Transactions, Failure> {
+pub(super) fn judge(plan: &Plan, history: History) -> Result<Transactions, Failure> {
     let level = level(plan, &history)?;
     let history =
         as_transactions(history).map_err(|error| Failure::new(Kind::File, error.to_string()))?;
@@ -54,15 +53,12 @@ pub(super) fn judge(plan: &Plan<'_>, history: History) -> Result<Transactions, F
     (options.level, options.any_initial) = (level, plan.args.any_initial);
     (options.assumptions, options.time_for_others) = (plan.assumptions.clone(), plan.explain_time);
     (options.limits.time, options.limits.memory) = (plan.time_limit, plan.memory_limit);
-    let interrupt = &plan.attention.interrupt;
-    let report = progress::during("judging transactions", || {
-        isolation::judge(&history, &options, interrupt)
-    });
+    let report = isolation::judge(&history, &options, &plan.attention.interrupt);
     Ok(Transactions { history, options, report, depends_on: Vec::new() })
 }
 
 /// Returns the isolation level that the user has asked for, or the one that corresponds to their consistency level.
-fn level(plan: &Plan<'_>, history: &History) -> Result<Level, Failure> {
+fn level(plan: &Plan, history: &History) -> Result<Level, Failure> {
     match (plan.isolation, plan.level) {
         // Only sessions lead from a single read to a write.
         (Some(level @ Level { timing: Timing::Any, isolation: Isolation::Causal }), _)
@@ -89,7 +85,7 @@ fn level(plan: &Plan<'_>, history: &History) -> Result<Level, Failure> {
 
 /// Finds the options with which registers would keep the level that they break. Tests of Jepsen that are not made for
 /// Elle often have another initial value than nil, and may mean by nil that a read has no result.
-pub(super) fn explain(plan: &Plan<'_>, judged: &mut Transactions) {
+pub(super) fn explain(plan: &Plan, judged: &mut Transactions) {
     if judged.result() != Verdict::Broken || judged.report.lists > 0 {
         return;
     }

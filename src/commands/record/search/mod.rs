@@ -18,6 +18,7 @@ use super::runner::{Run, Runner};
 use super::symptoms::Symptom;
 use super::{judging, plan};
 use crate::args::{RecordArgs, fault_names};
+use crate::commands::validate;
 use crate::output::cluster_search::{Finding, Origin, SearchReport};
 use crate::output::formatting::counted;
 use crate::output::record::print_line;
@@ -85,7 +86,8 @@ impl Search<'_> {
     fn run(mut self) -> Result<Exit, Failure> {
         let Examiner { context, args, runner, attention } = self.examiner;
         let (space, directory) = (self.space, self.keeper.directory);
-        let mut teller = judging(context, args, directory)?.teller()?;
+        let mut teller =
+            validate::teller(judging(context, args, directory)?.format, &args.judging)?;
         interrupt::end_judging_on_ctrl_c(attention)?;
         waiting::limit_to(args.judging.time.limit);
         let is_open_ended = args.search.runs.is_none() && args.judging.time.limit.is_some();

@@ -18,6 +18,7 @@ mod short_reason;
 mod sources;
 mod translate;
 mod vacuous_verdicts;
+mod verification;
 mod weaker_levels;
 
 use std::time::{Duration, Instant};
@@ -405,7 +406,13 @@ impl<'a> Numbered<'a> {
         let mut contradiction = None;
         let answer = match &report.verdict {
             Verdict::Unknown(reason) => Answer::Unknown(*reason),
-            Verdict::Linearizable(orders) => self.linearizable(orders),
+            Verdict::Linearizable(orders) => {
+                let objection =
+                    verification::objection((limits, report.elapsed), attention, |goes_on| {
+                        verify_untyped(self.object, &self.entries, orders, goes_on)
+                    });
+                objection.unwrap_or_else(|| self.linearizable(orders))
+            }
             Verdict::NotLinearizable(Contradiction { members, suspects }) => {
                 let (members, suspects) = (self.in_history(members), self.in_history(suspects));
                 let of = |place: &u32| &self.history.operations[*place as usize];
@@ -501,13 +508,9 @@ impl<'a> Numbered<'a> {
         all.filter(|&entry| is_wanted[self.places[entry as usize] as usize]).collect()
     }
 
-    /// Verifies the orders with code that is independent of the engines, and converts them to indices in the
-    /// history.
+    /// Completes verified orders, and converts them to indices in the history.
     fn linearizable(&self, orders: &[Vec<u32>]) -> Answer {
         let Numbered { object, entries, processes, .. } = self;
-        if let Err(mistake) = verify_untyped(*object, entries, orders) {
-            return Answer::Contradictory(mistake.to_string());
-        }
         let orders = with_silent_operations(
             *object,
             entries,

@@ -8,7 +8,7 @@ use crate::linearize::{
 };
 
 use super::restore_ignored_operations::with_silent_operations;
-use super::{Answer, JudgeOptions, Numbered};
+use super::{Answer, JudgeOptions, Numbered, verification};
 
 /// The verdict on a weaker level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,10 +29,15 @@ pub(super) fn answer(
     attention: &Attention,
 ) -> Option<Answer> {
     let Numbered { object, entries, processes, .. } = recorded;
+    let began = Instant::now();
     Some(match level_untyped(level, *object, entries, processes, limits, attention) {
         LevelVerdict::Yes(Some(order)) => {
-            match verify_sequential_untyped(*object, entries, processes, &order) {
-                Ok(()) => {
+            let objection =
+                verification::objection((limits, began.elapsed()), attention, |goes_on| {
+                    verify_sequential_untyped(*object, entries, processes, &order, goes_on)
+                });
+            match objection {
+                None => {
                     let order = with_silent_operations(
                         *object,
                         entries,
@@ -42,7 +47,7 @@ pub(super) fn answer(
                     );
                     Answer::Kept(order.first().map(|order| recorded.in_history(order)))
                 }
-                Err(mistake) => Answer::Contradictory(mistake.to_string()),
+                Some(answer) => answer,
             }
         }
         LevelVerdict::Yes(None) => Answer::Kept(None),

@@ -41,18 +41,20 @@ pub fn verify<T: Object>(
 }
 
 /// Like [`verify`], for a type-erased object and the orders of several parts. Does not look for missing operations.
+/// Fails once `goes_on` returns false.
 #[cfg(feature = "recordings")]
 pub(crate) fn verify_untyped(
     object: &dyn crate::linearize::common::untyped_object::Untyped,
     history: &[Entry<u32>],
     orders: &[Vec<u32>],
+    goes_on: &mut dyn FnMut() -> bool,
 ) -> Result<(), Mistake> {
     // A table for each part would take quadratic time with many keys.
     let mut expected = vec![false; history.len()];
     let times = |place: usize| (history[place].call, history[place].end);
     orders.iter().try_for_each(|order| {
         let mut run = object.run();
-        let mut apply = |place: usize| run.apply(history[place].operation);
+        let mut apply = |place: usize| goes_on() && run.apply(history[place].operation);
         verify_order(&mut expected, order, order, &times, &mut apply)
     })
 }

@@ -37,14 +37,17 @@ impl Object for Log {
     }
 
     fn step(&self, state: &Vec<u32>, call: &Call) -> Option<Vec<u32>> {
+        let mut next = state.clone();
+        self.apply(&mut next, call).then_some(next)
+    }
+
+    fn apply(&self, state: &mut Vec<u32>, call: &Call) -> bool {
         match &call.action {
             Action::Append(entry, index) => {
-                let is_there = index.is_none_or(|index| usize::try_from(index) == Ok(state.len()));
-                is_there.then(|| [&state[..], &[*entry]].concat())
+                state.push(*entry);
+                index.is_none_or(|index| usize::try_from(index) == Ok(state.len() - 1))
             }
-            Action::Read(entries) => {
-                entries.as_ref().is_none_or(|entries| entries == state).then(|| state.clone())
-            }
+            Action::Read(entries) => entries.as_ref().is_none_or(|entries| entries == state),
         }
     }
 

@@ -44,12 +44,19 @@ pub struct Source {
     reader: Box<dyn Read>,
     /// Whether an unfinished last line is left out.
     is_cut: Arc<AtomicBool>,
+    /// The callbacks of [`Source::watched`].
+    watchers: Vec<Box<dyn FnMut(usize) -> bool>>,
 }
 
 impl Source {
     /// Returns a source that reads from `reader`. Error messages call it `name`.
     pub fn new(name: impl Into<String>, reader: impl Read + 'static) -> Source {
-        Source { name: name.into(), reader: Box::new(reader), is_cut: Arc::default() }
+        Source {
+            name: name.into(),
+            reader: Box::new(reader),
+            is_cut: Arc::default(),
+            watchers: Vec::new(),
+        }
     }
 
     /// Opens a file. Error messages name its path.
@@ -76,11 +83,11 @@ impl Source {
     }
 
     /// Returns the source with a callback for progress and interruption. The callback receives the number of
-    /// bytes of each read, and returns whether to continue reading.
+    /// bytes of each read, after decompression, and returns whether to continue reading.
     #[must_use]
-    pub fn watched(self, go_on: impl FnMut(usize) -> bool + 'static) -> Source {
-        let reader = Box::new(Watched { reader: self.reader, go_on });
-        Source { reader, ..self }
+    pub fn watched(mut self, go_on: impl FnMut(usize) -> bool + 'static) -> Source {
+        self.watchers.push(Box::new(go_on));
+        self
     }
 
     /// Returns the source without the text after its last line break. The program that wrote this text was
@@ -105,12 +112,12 @@ impl Source {
     }
 }
 
-struct Watched<F> {
-    reader: Box<dyn Read>,
+struct Watched<R, F> {
+    reader: R,
     go_on: F,
 }
 
-impl<F: FnMut(usize) -> bool> Read for Watched<F> {
+impl<R: Read, F: FnMut(usize) -> bool> Read for Watched<R, F> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let read = self.reader.read(buffer)?;
         if (self.go_on)(read) { Ok(read) } else { Err(io::Error::other("interrupted")) }
@@ -151,6 +158,9 @@ impl Input {
         let mut input = Input::begun(source.reader)?;
         if input.window().starts_with(&[0x1f, 0x8b]) {
             input = Input::begun(Box::new(gzip::Decoder::new(input.rest())))?;
+        }
+        for go_on in source.watchers {
+            input = Input::begun(Box::new(Watched { reader: input.rest(), go_on }))?;
         }
         let foreign = FOREIGN.iter().find(|(begin, _)| input.window().starts_with(begin));
         if let Some((_, name)) = foreign {

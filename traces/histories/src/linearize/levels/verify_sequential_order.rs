@@ -20,15 +20,16 @@ pub fn verify_sequential<T: Object>(
     order: &[u32],
 ) -> Result<(), Mistake> {
     let (typed, numbered) = Typed::new(object, history);
-    verify_sequential_untyped(&typed, &numbered, processes, order)
+    verify_sequential_untyped(&typed, &numbered, processes, order, &mut || true)
 }
 
-/// Like [`verify_sequential`], for a type-erased object.
+/// Like [`verify_sequential`], for a type-erased object. Fails once `goes_on` returns false.
 pub(crate) fn verify_sequential_untyped(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     processes: &[u32],
     order: &[u32],
+    goes_on: &mut dyn FnMut() -> bool,
 ) -> Result<(), Mistake> {
     let mut is_there = vec![false; history.len()];
     let mut runs: FxHashMap<Option<u32>, Box<dyn Run + '_>> = FxHashMap::default();
@@ -40,7 +41,7 @@ pub(crate) fn verify_sequential_untyped(
         }
         let operation = history[next as usize].operation;
         let key = object.key(operation).filter(|_| is_by_key);
-        if !runs.entry(key).or_insert_with(|| object.run()).apply(operation) {
+        if !goes_on() || !runs.entry(key).or_insert_with(|| object.run()).apply(operation) {
             return Err(Mistake::Impossible(next));
         }
     }

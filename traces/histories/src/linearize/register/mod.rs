@@ -230,17 +230,37 @@ impl Register {
     /// Among equal pending operations, those that were called first are enough.
     pub(super) fn drop_needless(&mut self) {
         let observers = self.observers();
-        let mut kept: FxHashMap<Effect, u32> = FxHashMap::default();
+        // For each effect, the number of further pending operations that may be needed.
+        let mut wanted: FxHashMap<Effect, u32> = FxHashMap::default();
         let mut operations = std::mem::take(&mut self.operations);
         operations.retain(|operation| {
             if !operation.is_pending() {
                 return true;
             }
-            let kept = kept.entry(operation.effect).or_insert(0);
-            *kept += 1;
-            *kept <= self.written(operation.effect).map(|value| observers.of(value)).sum()
+            let all = || self.written(operation.effect).map(|value| observers.of(value)).sum();
+            let wanted = wanted.entry(operation.effect).or_insert_with(all);
+            wanted.checked_sub(1).map(|fewer| *wanted = fewer).is_some()
         });
         self.operations = operations;
+    }
+
+    /// Returns the effects of the pending operations, or of the others, each with a count. Equal appends come together,
+    /// because each has a long list of additions.
+    fn effects(&self, are_pending: bool) -> impl Iterator<Item = (Effect, u32)> {
+        let chosen =
+            self.operations.iter().filter(move |operation| operation.is_pending() == are_pending);
+        let effects = chosen.map(|operation| operation.effect);
+        let mut counts = vec![0; self.additions.len()];
+        for effect in effects.clone().filter(|_| !self.additions.is_empty()) {
+            if let Effect::Append(word) = effect {
+                counts[word as usize] += 1;
+            }
+        }
+        let appends = (0..).map(Effect::Append).zip(counts).filter(|(_, count)| *count > 0);
+        effects
+            .filter(|effect| !matches!(effect, Effect::Append(_)))
+            .map(|effect| (effect, 1))
+            .chain(appends)
     }
 
     /// Counts the operations that may observe each value. A pending operation counts only if the value that
@@ -251,30 +271,27 @@ impl Register {
             failed: 0,
             differing: vec![0; self.values as usize],
         };
-        for operation in self.operations.iter().filter(|operation| !operation.is_pending()) {
-            for value in self.needed(operation.effect) {
-                observers.needing[value as usize] += 1;
+        for (effect, count) in self.effects(false) {
+            for value in self.needed(effect) {
+                observers.needing[value as usize] += count;
             }
-            if let Effect::Differs(value) = operation.effect {
-                observers.differing[value as usize] += 1;
-                observers.failed += 1;
+            if let Effect::Differs(value) = effect {
+                observers.differing[value as usize] += count;
+                observers.failed += count;
             }
         }
-        let mut waiting: FxHashMap<u32, Vec<u32>> = FxHashMap::default();
-        for operation in self.operations.iter().filter(|operation| operation.is_pending()) {
-            let swap =
-                if let Effect::Cas(from, to) = operation.effect { Some((from, to)) } else { None };
-            for (from, to) in
-                swap.into_iter().chain(self.additions(operation.effect).iter().copied())
-            {
-                waiting.entry(to).or_default().push(from);
+        let mut waiting: FxHashMap<u32, Vec<(u32, u32)>> = FxHashMap::default();
+        for (effect, count) in self.effects(true) {
+            let swap = if let Effect::Cas(from, to) = effect { Some((from, to)) } else { None };
+            for (from, to) in swap.into_iter().chain(self.additions(effect).iter().copied()) {
+                waiting.entry(to).or_default().push((from, count));
             }
         }
         let mut needed: Vec<u32> =
             waiting.keys().copied().filter(|&to| observers.of(to) > 0).collect();
         while let Some(value) = needed.pop() {
-            for from in waiting.remove(&value).unwrap_or_default() {
-                observers.needing[from as usize] += 1;
+            for (from, count) in waiting.remove(&value).unwrap_or_default() {
+                observers.needing[from as usize] += count;
                 if waiting.contains_key(&from) {
                     needed.push(from);
                 }

@@ -41,10 +41,10 @@ pub(crate) fn refute(register: &Register) -> Option<Outcome> {
 fn ambiguous(register: &Register) -> Vec<bool> {
     let mut writers = vec![0_u32; register.values as usize];
     writers[register.initial as usize] = 1;
+    for &(_, value) in register.additions.iter().flatten() {
+        writers[value as usize] = 2;
+    }
     for operation in &register.operations {
-        for &(_, value) in register.additions(operation.effect) {
-            writers[value as usize] = 2;
-        }
         if let Some(value) = operation.effect.written() {
             writers[value as usize] += 1;
         }

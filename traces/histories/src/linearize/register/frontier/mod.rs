@@ -30,16 +30,15 @@
 mod configuration;
 mod order_from_steps;
 mod pending_counts;
+mod unwritten_value;
 
 use base::sort::SharedSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Effect, Operation, Register};
 use crate::linearize::common::budget::{Allowance, Reason, STEPS_BETWEEN_CHECKS};
-use crate::linearize::common::object::Access;
 use crate::linearize::common::operation_slots::assign_slots;
 use crate::linearize::common::outcome::Outcome;
-use crate::linearize::preparation::unwritten_values::{self, TimedAccess};
 use configuration::{Configuration, Next, Set, Situation, Wanted};
 use pending_counts::{Counting, NONE_USED, Pending};
 
@@ -47,7 +46,7 @@ use pending_counts::{Counting, NONE_USED, Pending};
 pub(crate) fn search(register: &Register, budget: &mut Allowance<'_>) -> Option<Outcome> {
     let mut register = register.clone();
     register.drop_needless();
-    if let Some(place) = find_unwritten_value(&register) {
+    if let Some(place) = unwritten_value::find(&register) {
         return Some(Outcome::Violation(vec![place]));
     }
     let has_pending = register.operations.iter().any(Operation::is_pending);
@@ -92,27 +91,6 @@ fn search_with(
         17..=64 => Some(Frontier::<64>::new(register, slot, by_end, pending).run(budget)),
         _ => None,
     }
-}
-
-/// Finds an operation that returned a value before any operation can have written this value. Returns its
-/// index in the history.
-fn find_unwritten_value(register: &Register) -> Option<u32> {
-    // The effect of an append depends on the text before it, which is unknown. Each possible effect therefore
-    // counts as a pending compare-and-set, which may have happened or not.
-    let accesses_of = |(index, operation): (usize, &Operation)| {
-        let Operation { effect, call, end, .. } = *operation;
-        let known = effect.access().map(|access| (access, operation.is_pending()));
-        let additions = register.additions(effect).iter();
-        let additions = additions.map(|&(from, to)| (Access::Cas(from, to), true));
-        let timed = move |(access, is_pending)| {
-            (index, TimedAccess { key: 0, access, call, end, is_pending })
-        };
-        known.into_iter().chain(additions).map(timed)
-    };
-    let accesses = register.operations.iter().enumerate().flat_map(accesses_of);
-    let place =
-        unwritten_values::find(register.initial, accesses.clone().map(|(_, access)| access))?;
-    accesses.map(|(index, _)| register.operations[index].place).nth(place)
 }
 
 /// Stands for no step and no event.
