@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::formatting::{BAD, BOLD, and, counted, fact, paragraph, seconds, thousands, width};
 use super::next_steps;
 use super::outcome::{Check, Outcome};
-use super::record::NOT_EXPLORED;
+use super::record::{NOT_EXPLORED, UNREAD};
 use super::style::one_line;
 use crate::runtime::error::Exit;
 
@@ -295,8 +295,7 @@ impl SearchReport {
         absent.retain(|name| !self.faults.contains_key(*name));
         let faults =
             (!absent.is_empty()).then(|| format!("faults that no run had: {}", and(&absent)));
-        let reads = (!self.has_reads)
-            .then(|| "reads during faults, which may be stale; --reads adds them".to_owned());
+        let reads = (!self.has_reads).then(|| UNREAD.to_owned());
         let unread = self.unread.as_ref().map(|(runs, first)| {
             format!(
                 "the final state of some nodes, in {} ({})",

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use recorder::seeded::SeededRun;
 use recorder::{
-    Cost, Demonstration, Fault, FinalReads, Plan, PublishedBug, Recorded, System, Watch,
+    Cost, Demonstration, Fault, FinalReads, Plan, PublishedBug, ReadMode, Recorded, System, Watch,
 };
 use serde_json::json;
 
@@ -19,6 +19,9 @@ use crate::runtime::error::Failure;
 
 /// What no deterministic run can show.
 pub(super) const NOT_EXPLORED: [&str; 2] = ["races between two system calls", "several processors"];
+
+/// What a recording with only final reads cannot show.
+pub(super) const UNREAD: &str = "reads during faults, which may be stale; --reads adds them";
 
 /// A completed recording, with everything that its report needs.
 pub(crate) struct RecordReport<'a> {
@@ -150,6 +153,9 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     }
     line("faults", format!("{}, in {place}/{}", thousands(counts.faults), recorder::FAULTS));
     line("final reads", final_reads(shown.final_reads, plan.nodes));
+    if *plan.reads == ReadMode::FINAL {
+        line("not checked", UNREAD.to_owned());
+    }
     line("seed", plan.seed.to_string());
     line("took", seconds(recorded.wall_seconds));
     of_seeded_run(shown).into_iter().for_each(|(name, said)| line(name, said));

@@ -51,10 +51,7 @@ fn replay(folder: &Path, options: &[&str]) -> (i32, Value) {
 fn assert_repeats((code, report, folder): (i32, Value, TempDir), options: &[&str]) {
     assert!(code == 0 && report["ok"].as_u64() > Some(10) && report["faults"] != 0, "{report}");
     let (code, again) = replay(folder.path(), options);
-    // ZooKeeper and the replicas of Redis may serve stale reads.
-    let (verdict, _) =
-        json(&quorate(), &["validate", folder.path().to_str().unwrap(), "--format", "json"]);
-    assert_eq!((code, &again["same"]), (verdict, &json!(true)), "{report}\n{again}");
+    assert_eq!((code, &again["same"]), (0, &json!(true)), "{report}\n{again}");
 }
 
 fn assert_error((code, report): (i32, Value), words: &str) {

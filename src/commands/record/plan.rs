@@ -101,10 +101,6 @@ pub(super) fn space<'a>(
         (Choice::Seconds, args.seconds.is_some()),
         (Choice::Rate, args.rate.is_some()),
         (Choice::Clients, args.clients.is_some()),
-        (
-            Choice::Reads,
-            args.reads.is_some() || args.sessions.as_deref() == Some(Sessions::Split.name()),
-        ),
         (Choice::Object, args.object.is_some() || args.judging.level.is_some()),
         (Choice::Sessions, has_fixed_sessions(args)),
         (Choice::Timeout, args.timeout.is_some()),
@@ -205,13 +201,14 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         _ => nodes,
     });
     let nodes = if endpoints.is_empty() { args.nodes.unwrap_or(usual) } else { endpoints.len() };
+    let needs_reads = sessions == Sessions::Split || args.judging.level.is_some();
     let plan = Plan {
         nodes,
         duration,
         seed: args.seed,
         rate: args.rate.or(demo.map(|demo| demo.rate)).unwrap_or(defaults.rate),
         clients: args.clients.or(demo.map(|demo| demo.clients)).unwrap_or(defaults.clients),
-        reads: reads(system, args.reads.as_deref().or(demo.map(|demo| demo.reads)))?,
+        reads: reads(system, args.reads.as_deref().or(demo.map(|demo| demo.reads)), needs_reads)?,
         object: object(system, args)?,
         sessions,
         timeout: args.timeout.unwrap_or(Duration::from_millis(defaults.timeout_ms)),
@@ -278,10 +275,16 @@ fn bug(system: &dyn System, name: &str) -> Result<&'static recorder::Bug, Failur
     find_named(&format!("bug of {}", system.name()), name, &all, |bug| bug.name)
 }
 
-fn reads(system: &dyn System, name: Option<&str>) -> Result<&'static ReadMode, Failure> {
+fn reads(
+    system: &dyn System,
+    name: Option<&str>,
+    are_needed: bool,
+) -> Result<&'static ReadMode, Failure> {
     let all: Vec<&'static ReadMode> = system.reads().iter().collect();
     match name {
-        None => Ok(all[0]),
+        None => {
+            Ok(all.iter().find(|mode| !are_needed || ***mode != ReadMode::FINAL).unwrap_or(&all[0]))
+        }
         Some(name) => {
             find_named(&format!("way to read {}", system.name()), name, &all, |mode| mode.name)
         }

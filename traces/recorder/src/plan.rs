@@ -16,6 +16,14 @@ pub struct ReadMode {
     pub summary: &'static str,
 }
 
+impl ReadMode {
+    /// No reads but those after the faults, for a system that does not promise fresh ones.
+    pub const FINAL: ReadMode = ReadMode {
+        name: "final",
+        summary: "only after the faults have healed, because any earlier read may be stale",
+    };
+}
+
 /// Everything that determines how a system is recorded.
 #[derive(Debug, Clone)]
 pub struct Plan {

@@ -210,8 +210,6 @@ impl Output {
 pub struct Promises {
     /// The faults that it need not survive, beside a wipe.
     pub(crate) excepted: &'static [Fault],
-    /// Whether its default reads are linearizable during faults. If not, only the final reads are made.
-    pub(crate) has_fresh_reads: bool,
     /// Whether its clients know all of [`System::objects`], and not only the first.
     pub(crate) has_all_objects: bool,
     /// Sizes of clusters, the frequent ones several times. Empty if only the default is known to work.
@@ -229,7 +227,6 @@ pub struct Promises {
 impl Promises {
     pub(crate) const UNKNOWN: Promises = Promises {
         excepted: &[Fault::Compact, Fault::Defragment],
-        has_fresh_reads: true,
         has_all_objects: false,
         nodes: &[],
         time_scales: &[1, 1, 3, 10],

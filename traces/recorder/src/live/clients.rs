@@ -51,6 +51,8 @@ impl Client<'_> {
         workload.has_cas = self.server.has_cas();
         if let Some(variation) = &self.output.variation {
             workload.reads_in_ten = variation.reads_in_ten;
+        } else if *self.plan.reads == crate::ReadMode::FINAL {
+            workload.reads_in_ten = 0;
         }
         workload
     }

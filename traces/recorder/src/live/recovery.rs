@@ -10,9 +10,9 @@ use super::fault_injection::FaultInjector;
 use super::trial::at_each_node;
 use crate::transaction::Task;
 use crate::workload::Workload;
-use crate::{FinalReads, Plan, final_reads};
+use crate::{FinalReads, Plan, ReadMode, final_reads};
 
-/// In a search, the time from the last fault to the final reads, in which a leader can notice that it was replaced.
+/// The time from the last fault to the final reads, in which a leader can notice that it was replaced.
 const SETTLING_TIME: Duration = Duration::from_secs(3);
 
 /// In a search, the further time in nanoseconds after which a cluster or a node that does not serve is a finding. Even
@@ -46,7 +46,7 @@ pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
     }
     output.watch.say("reading all keys");
     let is_search = output.variation.is_some();
-    if is_search {
+    if is_search || *injector.plan.reads == ReadMode::FINAL {
         let healed = injector.recovered.saturating_sub(final_reads::RECOVERY);
         let passed = Duration::from_nanos(injector.clock.now() - healed);
         std::thread::sleep(SETTLING_TIME.saturating_sub(passed));

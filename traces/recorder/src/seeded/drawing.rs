@@ -6,7 +6,7 @@ use super::drawing_faults::{Episodes, can_hit, in_turns_of_families};
 use super::recipe::Recipe;
 use crate::variations::Variation;
 use crate::workload::{pick, stream};
-use crate::{Fault, Kind, Promises, Sessions, System, Target, Watcher};
+use crate::{Fault, Kind, Promises, ReadMode, Sessions, System, Target, Watcher};
 
 /// One in so many runs lets a node fall far behind, which takes several times as long as another run.
 const BACKLOG_PERIOD: u64 = 32;
@@ -26,7 +26,6 @@ pub enum Choice {
     Seconds,
     Rate,
     Clients,
-    Reads,
     Object,
     Sessions,
     Timeout,
@@ -76,7 +75,7 @@ impl<'a> Space<'a> {
     /// Whether clients read during faults, and not only at the end.
     #[must_use]
     pub fn has_reads(&self) -> bool {
-        self.promises.has_fresh_reads || !self.is_free(Choice::Reads)
+        self.base.reads != ReadMode::FINAL.name
     }
 
     fn is_free(&self, choice: Choice) -> bool {

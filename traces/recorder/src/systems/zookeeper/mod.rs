@@ -54,6 +54,8 @@ const STATUS_TIMEOUT: Duration = Duration::from_millis(400);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 
 const READS: &[ReadMode] = &[
+    // Not even a read after `sync` is fresh, as the demonstration `paused-leader` shows.
+    ReadMode::FINAL,
     ReadMode {
         name: "plain",
         summary: "ZooKeeper's default: the server answers from its own data, which may be old",
@@ -148,8 +150,6 @@ impl System for ZooKeeper {
 
     fn promises(&self) -> Promises {
         Promises {
-            // Not even after a `sync`, as the demonstration `paused-leader` shows.
-            has_fresh_reads: false,
             nodes: &[3, 3, 3, 3, 3, 5],
             settings: &[("snapCount", &["10", "100"]), ("preAllocSize", &["8"])],
             backlog: 500,
