@@ -7,7 +7,7 @@ use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
 use traces::directory::Unpacked;
 
-use crate::judging::{data, files, judge_named, unpacked};
+use crate::judging::{data, files, judge_named, judge_with, unpacked};
 
 fn contents(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     files(folder)
@@ -66,7 +66,11 @@ fn a_transaction_that_one_server_lacks_is_refused_also_at_the_end_of_an_epoch() 
         let mut files = contents(&data("made-up/06-datalogdir"));
         let (_, log) = files.iter_mut().find(|(name, _)| name.starts_with("z2/datalog")).unwrap();
         log.drain(16 + 68 * record..16 + 68 * (record + 1));
-        let refusal = judge_named("zab", &files).unwrap().remove(0).refusal.unwrap();
+        // A snapshot that was deleted could explain the gap.
+        assert_eq!(judge_named("zab", &files).unwrap()[0].verdict, Verdict::Unknown);
+        let mut options = conformance::Options::default();
+        options.is_complete = true;
+        let refusal = judge_with("zab", &files, &options).unwrap().remove(0).refusal.unwrap();
         assert_eq!(refusal.invariant, Some(invariant));
     }
 }

@@ -42,8 +42,8 @@ const VIEWS: [(&str, View); 6] = [
     ("no match index", |line| Some(line.text(true).replace("match_index", "unknown_field"))),
 ];
 
-/// Good runs that are wrongly refused if only the disks are shown: the search does not find the hidden steps of a server
-/// that passes through a term, or leads, between two writes. `docs/trace-validation.md` names this limit.
+/// Good runs whose verdict is unknown if only the disks are shown: the search does not find the hidden steps of a server
+/// that passes through a term, or leads, between two writes.
 const BEYOND_THE_SEARCH: [u64; 5] = [215, 310, 547, 756, 940];
 
 fn text(lines: &[Line], view: View) -> String {
@@ -59,15 +59,14 @@ fn good_logs_conform_however_little_they_show() {
             let cluster = Cluster::run(seed, 4000, "");
             // A single voter needs no messages, so only its states can show what it does.
             let is_alone = cluster.lines.iter().any(has_single_voter);
-            let views = VIEWS
-                .into_iter()
-                .filter(move |(name, _)| !is_alone || !matches!(*name, "messages" | "disks"));
-            views.filter_map(move |(name, view)| {
+            VIEWS.into_iter().filter_map(move |(name, view)| {
                 let log = text(&cluster.lines, view);
                 let report = judge("raft", &[&log]);
-                let is_beyond = name == "disks" && BEYOND_THE_SEARCH.contains(&seed);
-                (report.verdict != if is_beyond { Verdict::Refused } else { Verdict::Conforms })
-                    .then(|| kept(&format!("good {seed} {name}"), &log, &report))
+                let may_be_unknown = name == "disks" && BEYOND_THE_SEARCH.contains(&seed)
+                    || is_alone && matches!(name, "messages" | "disks");
+                let is_right = report.verdict == Verdict::Conforms
+                    || may_be_unknown && report.verdict == Verdict::Unknown;
+                (!is_right).then(|| kept(&format!("good {seed} {name}"), &log, &report))
             })
         })
         .collect();

@@ -206,9 +206,14 @@ impl<'a, P: Protocol> Case<'a, P> {
                     Gaps::Lines if unit == "line" => "lines may be missing",
                     _ => "files may be missing or out of order",
                 };
-                let excuse = match self.logs.cuts != Cuts::None {
-                    true => "a file is cut off".to_owned(),
-                    false => format!("{missing} (if not, give --complete)"),
+                let excuse = match self.hidden(blocked) {
+                    _ if self.logs.cuts != Cuts::None => "a file is cut off".to_owned(),
+                    Some(hidden) if self.logs.gaps == Gaps::None => {
+                        format!(
+                            "{hidden}, and may hide more steps than the search finds (--complete refuses it anyway)"
+                        )
+                    }
+                    _ => format!("{missing} (if not, give --complete)"),
                 };
                 return Some(format!(
                     "the model has no step for {at}, where {server} {label}{why}, but {excuse}"
@@ -284,6 +289,11 @@ impl<'a, P: Protocol> Case<'a, P> {
         self.contradiction().filter(|found| found.place == place || found.earlier == Some(place))
     }
 
+    /// Says why the search may have missed the steps before a line that breaks no invariant.
+    fn hidden(&self, blocked: &Blocked) -> Option<&'static str> {
+        P::hidden(&self.survey).filter(|_| blocked.invariant.is_none() && !self.logs.is_complete)
+    }
+
     /// Returns whether nothing that the logs may lack could explain a line.
     fn is_refused(&self, blocked: &Blocked) -> bool {
         let is_certain = match self.logs.gaps {
@@ -293,7 +303,8 @@ impl<'a, P: Protocol> Case<'a, P> {
             Gaps::Lines => self.logs.is_complete && self.logs.obstacle.is_none(),
             Gaps::Origin => false,
         };
-        is_certain && blocked.lacks.is_empty() || self.contradiction_at(blocked.place).is_some()
+        is_certain && blocked.lacks.is_empty() && self.hidden(blocked).is_none()
+            || self.contradiction_at(blocked.place).is_some()
     }
 
     fn contradicted(&self, found: &Contradiction) -> Refusal {

@@ -58,6 +58,12 @@ pub trait Protocol: Sync + 'static {
     /// The model cannot represent this cluster, as the text explains.
     fn conclude(survey: &mut Self::Survey, format: &str, names: &Names) -> Result<usize, String>;
 
+    /// Says what the lines leave out, if the search may then miss the steps that explain one of them.
+    #[doc(hidden)]
+    fn hidden(_survey: &Self::Survey) -> Option<&'static str> {
+        None
+    }
+
     /// Returns the model before the first line.
     fn begin<'a>(survey: &'a Self::Survey, names: &'a Names, setup: Setup) -> Self::Run<'a>;
 }

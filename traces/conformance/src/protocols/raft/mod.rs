@@ -71,6 +71,10 @@ impl Protocol for Raft {
  ))
     }
 
+    fn hidden(survey: &Survey) -> Option<&'static str> {
+        survey.hidden()
+    }
+
     fn conclude(survey: &mut Survey, format: &str, names: &Names) -> Result<usize, String> {
         survey.conclude(names, formats::shows(format))?;
         // The libraries behind the other formats act by a configuration when they have applied it. For the user's own

@@ -49,6 +49,8 @@ pub(crate) struct Survey {
     pub(super) has_payloads: bool,
     /// Whether the beginning of some log is missing.
     pub(super) begins_late: bool,
+    /// Whether a line has a role, other than at a start or a write to the disk.
+    shows_each_role: bool,
     sent: Kinds,
     received: Kinds,
     /// Kinds of messages that some line shows only in part.
@@ -144,6 +146,8 @@ impl Survey {
         let own = &mut self.servers[usize::from(server)];
         own.add(line);
         let term = own.term;
+        self.shows_each_role |=
+            line.seen.role.is_some() && !matches!(line.event, Event::Start | Event::Persist { .. });
         self.involved =
             self.involved.with(server).union(line.seen.vote.flatten().into_iter().collect());
         if line.seen.vote.flatten().is_some()
@@ -265,6 +269,32 @@ impl Survey {
             )),
             _ => Ok(()),
         }
+    }
+
+    /// Says what the lines leave out, if a server can win an election and lead without a line about it.
+    pub(super) fn hidden(&self) -> Option<&'static str> {
+        if self.shows_each_role {
+            None
+        } else if self.sent.0 | self.received.0 == 0 {
+            Some("the logs show neither messages nor each change of a role")
+        } else {
+            self.has_single_voter()
+                .then_some("the logs show only messages, of which a single voter needs none")
+        }
+    }
+
+    /// Whether the cluster has one voter at any time, or may have.
+    fn has_single_voter(&self) -> bool {
+        let mut voters = self.voters;
+        let mut after = |change: &Change| {
+            voters = match *change {
+                Change::To(members) => members.voters,
+                Change::By { added, removed, .. } => voters.union(added).except(removed),
+                Change::LeaveJoint => voters,
+            };
+            voters.len()
+        };
+        self.voters.len() == 1 || self.changes.values().any(|change| after(change) <= 1)
     }
 
     /// Returns the last term whose beginning the logs do not show: because they begin later, or because the cluster

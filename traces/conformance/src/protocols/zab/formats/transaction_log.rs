@@ -171,11 +171,12 @@ impl History<'_, '_> {
         let earlier = &snapshots[..snapshots.partition_point(|snapshot| *snapshot < zxid)];
         let snapshot = earlier.last().copied().filter(|snapshot| Some(*snapshot) > before);
         self.checks.content(id, place, zxid, digest);
-        // Without an older snapshot, one that explains a gap may have been purged, or not have been given.
+        // A snapshot that explains a gap may have been deleted, or not have been given.
+        let has_all_snapshots = logs.is_complete && !earlier.is_empty();
         if let Some(before) = before.filter(|before| {
             !is_repeated
                 && snapshot.is_none()
-                && (!earlier.is_empty() || needs_no_snapshot(*before, zxid, bytes))
+                && (has_all_snapshots || needs_no_snapshot(*before, zxid, bytes))
         }) {
             self.checks.link(Link { server: id, place, zxid, before, is_adjacent: place.line > 1 });
         }
