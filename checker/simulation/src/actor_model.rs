@@ -40,7 +40,7 @@ pub struct ActorOutcome<A: Actor, H> {
 }
 
 /// Takes random runs of a model, until one violates an `always` property or a limit is reached. `eventually` properties
-/// are not evaluated.
+/// are not evaluated, and make a pass inconclusive.
 ///
 /// # Errors
 /// The model panics, has no initial state, or is not deterministic.

@@ -120,6 +120,9 @@ impl Summary {
             _ if self.runs == 0 => Some("no run has ended"),
             _ if self.steps == 0 && self.requests.is_none() => Some("no event is possible"),
             _ if is_vacuous => Some("no `sometimes` property was reached"),
+            _ if self.properties.iter().any(|one| one.expectation == Expectation::Eventually) => {
+                Some("random runs do not check `eventually`")
+            }
             _ => self.doubt_on_recovery(),
         }
     }

@@ -71,6 +71,9 @@ fn each_network_has_the_violations_and_the_lengths_of_a_search() {
 fn runs_that_reach_nothing_are_no_pass() {
     let safe = || model(Network::new_ordered([]), &[2]);
     simulate_actors(&safe(), &Settings::with_runs(10)).expect("an outcome").assert_no_violation();
+    let unchecked = safe().property(Expectation::Eventually, "never", |_, _| false);
+    let outcome = simulate_actors(&unchecked, &Settings::with_runs(10)).expect("an outcome");
+    assert_eq!(outcome.verdict, Verdict::Inconclusive);
     let idle = safe().property(Expectation::Sometimes, "luck", |_, _| false).property(
         Expectation::Eventually,
         "end",

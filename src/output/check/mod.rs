@@ -25,7 +25,9 @@ use self::provisos::{
 use self::result_data::CheckRun;
 use self::scale as check_scale;
 use super::counterexample::ShownPath;
-use super::formatting::{OPEN, UNBROKEN, and, counted, paragraph, shell_word, thousands, width};
+use super::formatting::{
+    OPEN, UNBROKEN, and, counted, paragraph, probability, shell_word, thousands, width,
+};
 use super::next_steps;
 use super::outcome::Outcome;
 
@@ -371,6 +373,11 @@ fn holds(run: &CheckRun<'_>) -> Vec<String> {
          says nothing about a larger one."
             .to_owned(),
     ];
+    let report = &run.checked.report;
+    sentences.extend((report.collision_probability > 0.0).then(|| {
+        let chance = probability(report.collision_probability);
+        format!("The chance that a collision of fingerprints hid a state is {chance}.")
+    }));
     sentences.extend(out_of_reach(run));
     sentences.push(bounds_reached(run));
     sentences.extend(run.instance.bug().map(|bug| harmless_bug(run.instance, bug)));

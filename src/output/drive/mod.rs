@@ -20,7 +20,7 @@ use super::formatting::{
 use super::outcome::{Check, Outcome};
 
 /// Headings of the rows that say what a verdict leaves out.
-const GAPS: [&str; 4] = ["not asked", "not shown", "ignored", "allowed"];
+const GAPS: [&str; 5] = ["not asked", "not shown", "ignored", "allowed", "left out"];
 
 /// Everything that the report of `drive` shows.
 pub(crate) struct DriveRun<'a> {
@@ -143,6 +143,10 @@ fn rows(run: &DriveRun<'_>) -> Vec<(&'static str, String)> {
     rows.push(("allowed", with_counts(&used.collect(), "time")));
     if report.verdict() == Verdict::Holds && !run.is_replay {
         let unused = run.allowed.0.iter().filter(|rule| !report.tally.allowed.contains_key(rule));
+        rows.push((
+            "left out",
+            "which timers are set, events within a step, and larger scopes".to_owned(),
+        ));
         rows.push(("unneeded", listed(unused.map(ToString::to_string).collect::<BTreeSet<_>>())));
     }
     if let Some(path) = run.suggested {

@@ -136,8 +136,10 @@ fn first_leaders(judged: &NetworkRun) -> Option<String> {
 fn meaning(judged: &NetworkRun, states: u64) -> Vec<String> {
     let mut sentences = vec![format!(
         "No safety property is violated in the {} reachable states of the scope. When the faults end, all messages in \
-         flight are lost. From then on, no bounds apply, and the timeouts of a round come in any order.",
-        thousands(states)
+         flight are lost. From then on, no bounds apply, and the timeouts of a round come in any order. Counters such \
+         as terms keep their order, and their distances up to {}.",
+        thousands(states),
+        judged.max_distance
     )];
     let advice = judged.worst().and_then(|goal| match goal.outlook {
         Outlook::Undecided(Undecided::MissingLeaders) => {

@@ -243,6 +243,9 @@ impl ServerLogs {
             coverage(&report.coverage).iter().for_each(|(name, said)| text += &fact(name, said));
         }
         unchecked(&report.fields).iter().for_each(|(name, said)| text += &fact(name, said));
+        if report.verdict == Verdict::Conforms {
+            text += &fact("not checked", NOT_IN_LOGS);
+        }
         let notes = report.notes.iter().filter(|note| !report.missing.contains(note));
         text.extend(notes.map(|note| fact("note", note)));
         text += &fact(
@@ -266,6 +269,9 @@ impl ServerLogs {
         text
     }
 }
+
+/// What no log of a server is checked for.
+const NOT_IN_LOGS: &str = "reads, leases, and how a candidate is chosen";
 
 fn coverage(coverage: &Coverage) -> Vec<(&'static str, String)> {
     let (taken, untaken): (Vec<_>, Vec<_>) =
