@@ -206,7 +206,12 @@ fn a_crash_fails_a_single_recording_too() {
         ("--deterministic", ending("-ABRT $!; wait $!"), 1, json!("abort-sigabrt")),
         ("", ending("-SEGV $!; wait $!"), 1, json!("abort-sigsegv")),
         ("", "sh -c 'sleep 1; kill -FPE $$' & exec ./kv ok".to_owned(), 1, json!("abort-sigfpe")),
-        ("", ending("$!; echo port is taken; exit 1"), 3, json!("abort-port-is-taken")),
+        (
+            "",
+            ending("$!; echo ERROR port is taken; echo bye; exit 1"),
+            3,
+            json!("abort-error-port-is-taken"),
+        ),
         ("--deterministic", ending("-STOP $!; wait"), 3, json!("no-service")),
         (
             "--deterministic --skip abort",

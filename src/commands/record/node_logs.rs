@@ -22,6 +22,8 @@ const NOTICE: u64 = 3_000_000_000;
 const CAUSES: [&str; 6] =
     ["Assertion", "panicked at", "' is not true", "crashed by signal", "Error: ", "Exception: "];
 
+const ERROR_LEVELS: [&str; 4] = ["ERROR", "FATAL", "level=error", "level=fatal"];
+
 pub(super) struct NodeLogs<'a> {
     pub(super) directory: &'a Path,
     /// Times, each with the length of each log.
@@ -36,6 +38,8 @@ pub(super) type Timed = (Option<u64>, LogLine);
 pub(super) struct LastWords {
     /// Whether it is the message of a crash, and not merely the last line.
     pub(super) names_cause: bool,
+    /// Whether it is logged as an error, after which many servers still say goodbye.
+    is_error: bool,
     pub(super) line: usize,
     pub(super) text: String,
 }
@@ -68,15 +72,12 @@ impl NodeLogs<'_> {
     pub(super) fn last_words(&self, node: usize, moment: u64) -> Option<LastWords> {
         let recent =
             self.until(node, moment).filter(|(at, _)| at.is_none_or(|at| at + NOTICE >= moment));
-        let ranked =
-            recent.map(|(_, LogLine { line, text, .. })| match conformance::crash_in(&text) {
-                Some(text) => LastWords { names_cause: true, line, text },
-                None => LastWords {
-                    names_cause: CAUSES.iter().any(|words| text.contains(words)),
-                    line,
-                    text,
-                },
-            });
+        let ranked = recent.map(|(_, LogLine { line, text, .. })| {
+            let (crash, has) = (conformance::crash_in(&text), |words: &&str| text.contains(words));
+            let names_cause = crash.is_some() || CAUSES.iter().any(has);
+            let is_error = !names_cause && ERROR_LEVELS.iter().any(has);
+            LastWords { names_cause, is_error, line, text: crash.unwrap_or(text) }
+        });
         ranked.max()
     }
 

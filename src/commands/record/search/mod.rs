@@ -192,7 +192,8 @@ impl Search<'_> {
         if let Some(node) = run.judgement.unread.first() {
             report.unread.get_or_insert_with(|| (0, node.clone())).0 += 1;
         }
-        if run.judgement.faults.iter().any(|fault| fault.fault == recorder::STOP) {
+        let has = |kind| run.judgement.faults.iter().any(|fault| fault.fault == kind);
+        if has(recorder::STOP) && !has(recorder::ABORT) {
             report.remarks.insert(
                 "a node has stopped while a clock was wrong, and was started again".to_owned(),
             );
