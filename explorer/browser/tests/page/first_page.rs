@@ -25,7 +25,7 @@ fn start_is_on_the_first_screen_and_the_new_check_comes_into_view() {
             assert_eq!(ways, ["Check a protocol", "Open a file", "Measure"]);
             assert_eq!(rows(browser, ".ways > section").await, if look.0 > 860 { 1 } else { 2 });
             browser.click("button[type=submit]").await;
-            let verdict = format!(".run[data-run=\"{number}\"][data-status=finished] .badge");
+            let verdict = format!(".run[data-run$=\"-{number}\"][data-status=finished] .badge");
             assert_eq!(browser.text(&verdict).await, "violated");
             browser.until(&crate::in_view(&verdict)).await;
             let lines = "document.querySelector('.run .steps').getBoundingClientRect().height / 18";
@@ -86,7 +86,7 @@ fn scopes_are_compared_and_each_path_can_be_opened() {
         let runs = browser
             .js("fetch('/api/v1/runs').then((one) => one.json()).then((all) => all.runs.length)");
         assert_eq!(runs.await, 2, "a reload checks nothing again");
-        browser.click(".scopes a[href$='/2/not%20linearizable']").await;
+        browser.click(".scopes a[href$='-2/not%20linearizable']").await;
         let statement = browser.text(".trace-page .statement").await;
         assert!(statement.starts_with("not linearizable is reached"), "{statement}");
         // The server executes this path again, and has to know the question then, too.

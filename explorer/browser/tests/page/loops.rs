@@ -37,7 +37,7 @@ fn the_page_checks_liveness_in_the_chosen_network() {
     with_browser(async |browser| {
         let explorer = Explorer::start(&["raft", "--bug", "no-heartbeats"]);
         let of_run = |number: u8, part: &str| {
-            format!(".run[data-run=\"{number}\"][data-status=finished] {part}")
+            format!(".run[data-run$=\"-{number}\"][data-status=finished] {part}")
         };
         browser.goto(&explorer.page("")).await;
         assert_eq!(browser.text(&of_run(1, ".badge")).await, "violated");
