@@ -230,6 +230,20 @@ fn a_crash_fails_a_single_recording_too() {
 
 #[test]
 #[ignore = "starts live servers"]
+fn a_crashed_worker_is_noticed_in_real_time_although_its_parent_collects_it() {
+    let node = "setsid sh -c 'sleep 1; kill -SEGV $$' & ./kv ok; exit";
+    let (code, report) = Workshop::new().record(&format!("{SHORT} --validate"), node);
+    let release = std::fs::read_to_string("/proc/sys/kernel/osrelease").unwrap();
+    let version: Vec<u32> = release.split('.').take(2).flat_map(str::parse).collect();
+    if version >= vec![6, 15] {
+        assert!(code == 1 && report["findings"][0]["name"] == "abort-sigsegv", "{report}");
+    } else {
+        assert!(report.to_string().contains("Linux 6.15"), "{report}");
+    }
+}
+
+#[test]
+#[ignore = "starts live servers"]
 fn data_that_all_runs_would_share_is_refused_by_its_name() {
     let workshop = Workshop::new();
     for _ in 0..2 {

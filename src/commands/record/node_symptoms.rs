@@ -97,7 +97,8 @@ impl<'a> Nodes<'a> {
     pub(super) fn not_checked(&self) -> Option<&'static str> {
         let has_started_nodes = !self.description.node_commands.is_empty();
         (self.manner == Manner::RealTime && has_started_nodes).then_some(
-            "crashes of child processes that a node has collected; --deterministic notices them",
+            "crashes of child processes that live for under 0.2 s, or of any before Linux 6.15; \
+             --deterministic notices them",
         )
     }
 

@@ -5,17 +5,27 @@ pub(crate) struct Process {
     pub(crate) id: u32,
     pub(crate) group: u32,
     pub(crate) program: String,
-    /// The signal that has ended it, if its parent has not collected it yet.
-    pub(crate) fatal_signal: Option<i32>,
+    /// Present if it has ended, and its parent has not collected it yet.
+    pub(crate) wait_status: Option<i32>,
 }
 
 /// Returns no processes on a system without `/proc`.
 pub(crate) fn all() -> impl Iterator<Item = Process> {
     let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries.filter_map(|entry| {
-        let id = entry.file_name().to_str()?.parse().ok()?;
-        parse(id, &std::fs::read_to_string(entry.path().join("stat")).ok()?)
-    })
+    entries.filter_map(|entry| find(entry.file_name().to_str()?.parse().ok()?))
+}
+
+pub(crate) fn find(id: u32) -> Option<Process> {
+    parse(id, &std::fs::read_to_string(format!("/proc/{id}/stat")).ok()?)
+}
+
+/// Returns the ids of the children of a process, of their children, and so on.
+pub(crate) fn descendants(id: u32) -> Vec<u32> {
+    let threads = std::fs::read_dir(format!("/proc/{id}/task")).into_iter().flatten().flatten();
+    let lists = threads.flat_map(|thread| std::fs::read_to_string(thread.path().join("children")));
+    let words = Vec::from_iter(lists).join(" ");
+    let children = words.split_whitespace().flat_map(str::parse);
+    children.flat_map(|child| std::iter::once(child).chain(descendants(child))).collect()
 }
 
 fn parse(id: u32, stat: &str) -> Option<Process> {
@@ -23,8 +33,7 @@ fn parse(id: u32, stat: &str) -> Option<Process> {
     let fields = Vec::from_iter(rest.split_whitespace());
     // proc_pid_stat(5) counts from 1, and begins with the id and the program.
     let field = |number: usize| fields.get(number - 3).copied();
-    let wait_status: Option<i32> =
+    let wait_status =
         field(52).filter(|_| field(3) == Some("Z")).and_then(|text| text.parse().ok());
-    let fatal_signal = wait_status.map(|status| status & 0x7f).filter(|signal| *signal != 0);
-    Some(Process { id, group: field(5)?.parse().ok()?, program: program.to_owned(), fatal_signal })
+    Some(Process { id, group: field(5)?.parse().ok()?, program: program.to_owned(), wait_status })
 }

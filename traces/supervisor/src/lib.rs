@@ -11,9 +11,11 @@ mod job;
 #[cfg(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu"))]
 mod linux;
 mod order;
+mod process_handle;
 
 pub use job::{DIRECTORY, Error, Job, Report};
 pub use order::{CRASH_SIGNALS, Crash, Cue, Order, STOP};
+pub use process_handle::ProcessHandle;
 
 /// If [`Job::run`] has started this process, becomes the supervisor and never returns. Call it first in `main`, because
 /// only a process with a single thread can enter a user namespace.

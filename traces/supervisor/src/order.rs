@@ -51,7 +51,6 @@ pub enum Order {
 
 /// The death of a process by a signal that stands for a bug, such as `SIGSEGV` or `SIGABRT`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Crash {
     /// The node to which the process belonged.
     pub node: usize,

@@ -1,12 +1,12 @@
 //! Carries out the schedule of faults on a cluster whose nodes are processes.
 
-use std::collections::BTreeSet;
 use std::sync::RwLock;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use supervisor::Order;
 
+use super::child_processes::ChildProcesses;
 use super::clock_stops::ClockStops;
 use super::log::Log;
 use super::{Clock, Cluster, Server, Setup};
@@ -24,7 +24,7 @@ const LEADER_WAIT: Duration = Duration::from_millis(1500);
 /// Time after which a command of the user is killed.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Interval between two attempts to bring back a node that has lost its data.
+/// Interval between two looks for crashes, and between two attempts to bring back a node that has lost its data.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Longest time that a kill waits for the acknowledgement of a write.
@@ -116,8 +116,7 @@ pub(crate) struct FaultInjector<'a> {
     /// For each node that has ended by itself and is still down, how it has ended.
     pub(super) aborted: Vec<Option<String>>,
     pub(super) clock_stops: ClockStops,
-    /// The ids of the processes whose crashes are recorded.
-    pub(super) crashed_children: BTreeSet<u32>,
+    pub(super) children: ChildProcesses,
     /// Output of the user's commands, from the first one on.
     log: Option<Log>,
     /// Faults that have begun and are not written to the recording yet, by their index in the schedule.
@@ -160,7 +159,7 @@ impl<'a> FaultInjector<'a> {
             reseeds: 0,
             aborted: vec![None; plan.nodes],
             clock_stops: ClockStops::new(plan.nodes),
-            crashed_children: BTreeSet::new(),
+            children: ChildProcesses::default(),
             log: None,
             active,
             data,
@@ -247,7 +246,7 @@ impl<'a> FaultInjector<'a> {
             Fault::Network(links) => links.damage(self.plan.nodes, nodes[0], leader),
             _ => Vec::new(),
         };
-        self.notice_crashed_children();
+        self.discover_children();
         let note = match step.fault == Fault::KillAfterAck && !self.await_acknowledgement() {
             true => "no write was acknowledged in time".to_owned(),
             false => described(&damage),
@@ -343,6 +342,7 @@ impl<'a> FaultInjector<'a> {
                 return true;
             }
             if now >= next_check {
+                self.discover_children();
                 self.notice_aborts();
                 (0..self.active.len()).for_each(|index| self.readmit(index));
                 next_check = self.clock.now() + CHECK_INTERVAL.as_nanos() as u64;

@@ -9,6 +9,7 @@
 
 mod aiming;
 pub(crate) mod background;
+mod child_processes;
 mod clients;
 mod clock_stops;
 mod detours;

@@ -3,22 +3,24 @@
 
 use std::time::Duration;
 
-use supervisor::{CRASH_SIGNALS, Crash, Order};
+use supervisor::{Crash, Order};
 
 use super::clock_stops::RESTART_INTERVAL;
 use super::fault_injection::{DataState, FaultInjector};
 use super::process::died_of;
 use crate::supervision::{is_supervised, order};
-use crate::{ABORT, Fault, Plan, STOP, process_table};
+use crate::{ABORT, Fault, Plan, STOP};
 
 impl FaultInjector<'_> {
     /// Records each crash of a process, and each node that has ended by itself, as the fault [`ABORT`]. Restarts the nodes
     /// that have stopped at a wrong clock.
     pub(super) fn notice_aborts(&mut self) {
-        let mut crashes: Vec<Crash> =
-            serde_json::from_str(&order(&Order::Crashes)).unwrap_or_default();
+        let mut crashes: Vec<Crash> = match is_supervised() {
+            true => serde_json::from_str(&order(&Order::Crashes)).unwrap_or_default(),
+            false => self.children.crashes(),
+        };
         crashes.dedup_by_key(|crash| crash.node);
-        for Crash { node, program, signal, .. } in &crashes {
+        for Crash { node, program, signal } in &crashes {
             self.record_end(ABORT, *node, &format!("`{program}` {}", died_of(*signal)));
         }
         for node in 0..self.cluster.nodes.len() {
@@ -48,19 +50,10 @@ impl FaultInjector<'_> {
         }
     }
 
-    /// In real time, records the crashed children that their nodes have not collected. A kill would remove them.
-    pub(super) fn notice_crashed_children(&mut self) {
-        if is_supervised() {
-            return;
-        }
-        for process in process_table::all() {
-            let signal = process.fatal_signal.filter(|signal| CRASH_SIGNALS.contains(signal));
-            let node = self.cluster.nodes.iter().position(|node| node.has_child(&process));
-            if let Some((signal, node)) = signal.zip(node)
-                && self.crashed_children.insert(process.id)
-            {
-                self.record_end(ABORT, node, &format!("`{}` {}", process.program, died_of(signal)));
-            }
+    /// In real time, looks for new child processes, so that `notice_aborts` learns of their crashes.
+    pub(super) fn discover_children(&mut self) {
+        if !is_supervised() {
+            self.children.discover(&mut self.cluster.nodes);
         }
     }
 

@@ -23,7 +23,6 @@ use traces::passwords::Passwords;
 
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
-use crate::process_table::Process;
 use crate::slow_disk::SlowDisk;
 use crate::supervision::{is_supervised, order};
 use crate::{DIED_OF, Error, Output, Plan, Watch};
@@ -168,12 +167,11 @@ impl Node {
         status.ok()?.map(End)
     }
 
-    /// Whether a process is one that the node has started.
-    pub(crate) fn has_child(&self, process: &Process) -> bool {
-        self.running.as_ref().is_some_and(|running| {
-            let own = [running.shell.id(), running.pid.as_raw().unsigned_abs()];
-            own.contains(&process.group) && !own.contains(&process.id)
-        })
+    /// Returns the id of the node's first process, while it runs. Later, another process may get that id.
+    pub(crate) fn process_id(&mut self) -> Option<u32> {
+        let is_running = self.ended().is_none();
+        let running = self.running.as_ref().filter(|_| is_running)?;
+        Some(running.pid.as_raw().unsigned_abs())
     }
 
     /// Kills the node, and waits until its shell has ended.

@@ -40,7 +40,7 @@ pub(super) struct Roles {
 /// Does the final reads, with one of `clients` for each node, and writes their result.
 pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
     let output = injector.output;
-    injector.notice_crashed_children();
+    injector.discover_children();
     if !final_reads::are_due(output) {
         return injector.notice_aborts();
     }

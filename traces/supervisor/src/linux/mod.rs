@@ -18,7 +18,7 @@ mod network;
 mod outside;
 mod places;
 mod procfs;
-mod raw;
+pub(crate) mod raw;
 mod removed;
 mod scheduler;
 mod shortcuts;

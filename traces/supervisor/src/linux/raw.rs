@@ -21,8 +21,19 @@ fn new_descriptor(call: i64, arguments: [i64; 4]) -> nix::Result<OwnedFd> {
     with_numbers(call, arguments).map(|number| unsafe { OwnedFd::from_raw_fd(number as i32) })
 }
 
-pub(super) fn open_process(pid: Pid) -> nix::Result<OwnedFd> {
+pub(crate) fn open_process(pid: Pid) -> nix::Result<OwnedFd> {
     new_descriptor(libc::SYS_pidfd_open, [pid.as_raw().into(), 0, 0, 0])
+}
+
+/// Returns the wait status of a process that has been collected. Linux keeps it since version 6.15.
+pub(crate) fn collected_status(process: &File) -> Option<i32> {
+    let wanted = u64::from(libc::PIDFD_INFO_EXIT);
+    // SAFETY: the struct has only numbers.
+    let mut info: libc::pidfd_info = unsafe { std::mem::zeroed() };
+    info.mask = wanted;
+    // SAFETY: the request includes the size of the struct, which outlives the call.
+    let result = unsafe { libc::ioctl(process.as_raw_fd(), libc::PIDFD_GET_INFO, &raw mut info) };
+    (result == 0 && info.mask & wanted != 0).then_some(info.exit_code)
 }
 
 /// Duplicates a descriptor of another process.
