@@ -151,6 +151,8 @@ fn an_abort_is_named_by_its_cause_and_a_fault_changes_nothing_before_it() {
     let mut saved: Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
     let step = saved["recipe"]["schedule"]["steps"].as_array_mut().unwrap().remove(0);
     std::fs::write(&path, saved.to_string()).unwrap();
+    // Without its abort, the recording has no finding that the replay would seek with further seeds.
+    std::fs::write(directory(finding).join("faults.jsonl"), "").unwrap();
     let (_, again) = replay(finding);
     let first = again["comparison"]["differences"][0]["recorded"].as_str().unwrap();
     let first: Value = serde_json::from_str(first).unwrap();

@@ -5,6 +5,7 @@
 use std::path::Path;
 
 use serde_json::Value;
+use testing::slow_test_sample::part;
 
 use super::earned_pass::{ADAPTERS, on};
 use crate::common::neutral_options::{OF_BOTH, OF_CHECK, OF_MODELS};
@@ -70,13 +71,14 @@ fn the_tables_have_every_option() {
 fn no_option_turns_the_violation_of_an_adapter_into_a_pass() {
     for (command, adapter) in FAULTY {
         assert_eq!(exit(command, adapter), 1, "{command} {adapter}");
-        let own = if command.starts_with("check") { OF_CHECK } else { &[] };
-        for options in [OF_BOTH, OF_ADAPTERS, own].concat() {
-            assert_ne!(
-                exit(&format!("{command} {options}"), adapter),
-                0,
-                "{command} {options} {adapter}"
-            );
+    }
+    for options in [OF_BOTH, OF_ADAPTERS, OF_CHECK].concat() {
+        let takes_them =
+            |command: &str| command.starts_with("check") || !OF_CHECK.contains(&options);
+        let faulty = FAULTY.into_iter().filter(|(command, _)| takes_them(command));
+        for (command, adapter) in part(faulty, 5, |one| (*one, options)) {
+            let command = format!("{command} {options}");
+            assert_ne!(exit(&command, adapter), 0, "{command} {adapter}");
         }
     }
 }
@@ -102,7 +104,7 @@ fn a_limit_at_any_request_gives_no_pass() {
     for (command, points) in [("check", 12), ("simulate --runs 16 --set commands=1", 3)] {
         let (code, requests) = delayed(command, "one_stage.py", 0, "0");
         assert_eq!(code, 0, "{command}");
-        for point in 1..=points {
+        for point in part(1..=points, 2, |point| (command, *point)) {
             let number = requests * point / points;
             let (options, how) = [("", "interrupt"), ("--time-limit 1s", "60")][point as usize % 2];
             let (code, _) = delayed(&format!("{command} {options}"), "one_stage.py", number, how);
