@@ -22,6 +22,7 @@ const NOTICE: u64 = 3_000_000_000;
 const CAUSES: [&str; 6] =
     ["Assertion", "panicked at", "' is not true", "crashed by signal", "Error: ", "Exception: "];
 
+/// How common formats of logs mark an error.
 const ERROR_LEVELS: [&str; 4] = ["ERROR", "FATAL", "level=error", "level=fatal"];
 
 pub(super) struct NodeLogs<'a> {

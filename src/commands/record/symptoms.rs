@@ -1,4 +1,5 @@
-//! What can be wrong with a run, and what its history shows of that. Two runs have the same finding if a symptom has the same name in both.
+//! What can be wrong with a run, and what its history shows of that. Two runs have the same finding if a symptom has
+//! the same name in both.
 
 use std::fs::File;
 use std::io::{BufRead, BufReader};

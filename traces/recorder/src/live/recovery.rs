@@ -65,6 +65,7 @@ pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
     output.watch.say("");
 }
 
+/// A cluster whose faults have healed, with a client for each node.
 struct Recovery<'a, 'b> {
     injector: &'a mut FaultInjector<'b>,
     clients: &'a [Client<'a>],
