@@ -237,8 +237,10 @@ fn a_report_says_what_a_loss_of_power_has_discarded() {
 fn thorough_redis_cluster_loses_writes() {
     let [node, join] =
         ["node", "join"].map(|part| format!("'{ROOT}/examples/redis_cluster.sh' {part}"));
-    let (_, report, _folder) =
-        recorded("redis --search --nodes 6", &["--node-command", &node, "--join-command", &join]);
+    let commands = ["--node-command", &node, "--join-command", &join];
+    let (_, report, _) = recorded("redis --search --nodes 6", &commands);
+    assert_eq!(report["findings"][0]["needs"][0]["without"], "power-loss", "{report}");
+    let (_, report, _folder) = recorded("redis --search --nodes 6 --without power-loss", &commands);
     assert_eq!(names(&report), ["not-linearizable"]);
     assert_eq!(replay(&report["findings"][0]).0, 1);
 }
