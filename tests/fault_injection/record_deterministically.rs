@@ -48,10 +48,15 @@ fn replay(folder: &Path, options: &[&str]) -> (i32, Value) {
     (output.status.code().unwrap(), serde_json::from_slice(&output.stdout).unwrap())
 }
 
+/// The findings by which real bugs of ZooKeeper 3.8.0 show under these faults; see docs/track-record.md.
+const BUGS_OF_ZOOKEEPER: [&str; 2] =
+    ["abort-ioexception-no-snapshot-found-but-there", "alarm-dead-log-writer"];
+
 fn assert_repeats((code, report, folder): (i32, Value, TempDir), options: &[&str]) {
     assert!(code == 0 && report["ok"].as_u64() > Some(10) && report["faults"] != 0, "{report}");
     let (code, again) = replay(folder.path(), options);
-    assert_eq!((code, &again["same"]), (0, &json!(true)), "{report}\n{again}");
+    let has_known_bug = BUGS_OF_ZOOKEEPER.iter().any(|name| again["findings"][0]["name"] == *name);
+    assert_eq!((code, &again["same"]), (has_known_bug.into(), &json!(true)), "{report}\n{again}");
 }
 
 fn assert_error((code, report): (i32, Value), words: &str) {
