@@ -141,7 +141,11 @@ impl Browser {
         let metrics =
             json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.devtools("Emulation.setDeviceMetricsOverride", metrics).await;
-        // A chart learns its new size only while the next frame is drawn.
+        self.next_frame().await;
+    }
+
+    /// Waits until a frame has been drawn. Only then does a chart or a diagram know its new size.
+    pub async fn next_frame(&self) {
         self.js("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
             .await;
     }

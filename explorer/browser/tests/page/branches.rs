@@ -4,7 +4,7 @@
 use quorate_browser::Browser;
 
 use crate::readability::assert_readable;
-use crate::{VERDICT, count, in_all_looks, on_trace, step};
+use crate::{VERDICT, count, drawn_rows, in_all_looks, on_trace, step};
 
 const IS_BRANCH: &str =
     "document.querySelector('.tab.on')?.textContent.includes('Branch 1') ?? false";
@@ -85,7 +85,7 @@ fn a_branch_has_a_link_and_can_be_left_and_closed() {
 #[test]
 fn minimising_a_trace_keeps_the_selected_step() {
     crate::on_detours(async |browser| {
-        let long = count(browser, ".row").await;
+        let long = drawn_rows(browser).await;
         let is_form = |name: &str| {
             format!(
                 "[...document.querySelectorAll('.tab.on')].some((one) => one.textContent === '{name}')"
@@ -93,7 +93,7 @@ fn minimising_a_trace_keeps_the_selected_step() {
         };
         browser.keys("m").await;
         browser.until(&is_form("minimised")).await;
-        assert!(count(browser, ".row").await < long);
+        assert!(drawn_rows(browser).await < long);
         assert_eq!(
             count(browser, ".row.now.violation").await,
             1,

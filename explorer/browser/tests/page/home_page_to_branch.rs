@@ -3,7 +3,7 @@
 use fantoccini::key::Key;
 use quorate_browser::{Browser, Explorer, with_browser};
 
-use crate::{assert_no_errors, count, open_trace, save_counterexample, step};
+use crate::{assert_no_errors, count, drawn_rows, open_trace, save_counterexample, step};
 
 #[test]
 fn a_seeded_bug_is_found_and_its_trace_explored() {
@@ -189,15 +189,15 @@ fn a_trace_can_be_switched_between_minimised_and_as_found() {
         let file = save_counterexample(folder.path(), &crate::SEEDED);
         let explorer = Explorer::start(&[&file]);
         open_trace(browser, &explorer).await;
-        let found = count(browser, ".row").await;
+        let found = drawn_rows(browser).await;
         browser.keys("m").await;
         let on = "document.querySelector('.tab.on')?.textContent === 'minimised'";
         browser.until(on).await;
-        assert!(count(browser, ".row").await <= found);
+        assert!(drawn_rows(browser).await <= found);
         assert_eq!(browser.text("h1").await, crate::VERDICT);
         browser.keys("m").await;
         browser.until("document.querySelector('.tab.on')?.textContent === 'as found'").await;
-        assert_eq!(count(browser, ".row").await, found);
+        assert_eq!(drawn_rows(browser).await, found);
         assert_no_errors(browser, explorer.address(), None).await;
     });
 }

@@ -139,6 +139,12 @@ async fn count(browser: &Browser, selector: &str) -> usize {
     browser.client().find_all(Locator::Css(selector)).await.expect("a selector").len()
 }
 
+/// Counts the rows of the diagram, which draws only as many as fit the size that it has measured.
+async fn drawn_rows(browser: &Browser) -> usize {
+    browser.next_frame().await;
+    count(browser, ".row").await
+}
+
 /// Returns the texts of the elements that a CSS selector finds.
 async fn texts(browser: &Browser, selector: &str) -> Vec<String> {
     let all = format!("[...document.querySelectorAll('{selector}')]");

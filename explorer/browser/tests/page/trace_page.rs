@@ -8,8 +8,8 @@ use serde_json::json;
 
 use crate::readability::assert_readable;
 use crate::{
-    VERDICT, assert_no_errors, count, in_all_looks, looks, open_trace, save_counterexample,
-    set_look,
+    VERDICT, assert_no_errors, count, drawn_rows, in_all_looks, looks, open_trace,
+    save_counterexample, set_look,
 };
 
 /// Replaces the content of a text field, as a user does by typing.
@@ -57,7 +57,7 @@ fn a_search_also_finds_steps_by_the_state_that_they_change() {
 #[test]
 fn hidden_actors_and_messages_stay_hidden_after_a_reload() {
     in_all_looks(&crate::SEEDED, async |browser| {
-        let all = count(browser, ".row").await;
+        let all = drawn_rows(browser).await;
         browser.click(".diagram-bar > .text-button:last-of-type").await;
         assert_readable(browser, "a filter").await;
         let of = |name: &str, what: &str| {
@@ -68,17 +68,17 @@ fn hidden_actors_and_messages_stay_hidden_after_a_reload() {
         browser.js(&of("S2", "button")).await;
         browser.until("document.querySelectorAll('.lane').length === 1").await;
         // The rows are: the only event of S2, the initial state, and the selected step.
-        assert_eq!(count(browser, ".row").await, 3);
+        assert_eq!(drawn_rows(browser).await, 3);
         browser.until("location.hash.includes('without=S1&without=S3')").await;
         browser.client().refresh().await.expect("it loads again");
         browser.until("document.querySelectorAll('.lane').length === 1").await;
         browser.js("[...document.querySelectorAll('.filter > .link-button')].pop().click()").await;
         browser.until("document.querySelectorAll('.lane').length === 3").await;
-        assert_eq!(count(browser, ".row").await, all);
+        assert_eq!(drawn_rows(browser).await, all);
         let arrows = count(browser, "path.message").await;
         browser.js(&of("VoteReply", "input")).await;
         assert!(count(browser, "path.message").await < arrows);
-        assert!(count(browser, ".row").await < all);
+        assert!(drawn_rows(browser).await < all);
     });
 }
 
