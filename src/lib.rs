@@ -89,7 +89,7 @@
 //! | check the isolation of transactions | [`isolation`] |
 //! | record a cluster under fault injection | `recording` |
 //!
-//! These modules are the supported API. Paths of earlier versions, such as `quorate::checker`, keep compiling.
+//! These modules are the supported API.
 //!
 //! # Features
 //!
@@ -98,38 +98,32 @@
 //! to `record`.
 
 mod api;
-mod args;
-mod command_dispatch;
-mod commands;
-mod files;
-mod output;
-mod progress;
-mod runtime;
+#[cfg(feature = "bench")]
+mod bench;
+mod cli;
+#[cfg(feature = "explore")]
+mod explore;
+mod harness;
+mod protocols;
+mod replay;
+mod shared;
+mod traces;
 
 #[cfg(feature = "record")]
 pub use api::recording;
 pub use api::{
-    history, implementation, isolation, linearizability, model_checking, protocol, registry,
-    simulation,
+    history, implementation, isolation, linearizability, model_checking, models, protocol,
+    registry, simulation,
 };
 #[doc(inline)]
 pub use checker::{Quorate, QuorateActors};
 pub use {serde, stateright};
 
 #[cfg(feature = "record")]
-pub use command_dispatch::main_with_systems;
-pub use command_dispatch::{main, main_with_objects, main_with_suite};
+pub use cli::dispatch::main_with_systems;
+pub use cli::dispatch::{main, main_with_objects, main_with_suite};
 
-// Paths that released programs use.
-#[doc(hidden)]
 pub use ::bench::suite_types as suite;
-#[doc(hidden)]
-pub use checker::{CheckerBuilder, Engine, Verdict, search};
-#[cfg(feature = "record")]
-#[doc(hidden)]
-pub use recorder;
-#[doc(hidden)]
-pub use {checker, models, traces};
 
 /// Runs the examples of `docs/stateright.md` as tests.
 #[cfg(doctest)]

@@ -242,8 +242,8 @@ fn engines_and_judges_are_built_without_recorder_and_server() {
     assert!(["quorate-recorder", "axum"].iter().all(is_there), "{with_everything:?}");
     let mut wrong = Vec::new();
     for (package, options) in [
-        ("quorate-traces", &[][..]),
-        ("quorate-histories", &[]),
+        ("quorate-formats", &[][..]),
+        ("quorate-consistency", &[]),
         ("quorate-checker", &[]),
         ("quorate-models", &[]),
         ("quorate", &["--no-default-features"]),
@@ -252,8 +252,8 @@ fn engines_and_judges_are_built_without_recorder_and_server() {
         let heavy = LEFT_OUT.into_iter().filter(|name| built.contains(*name));
         wrong.extend(heavy.map(|name| format!("`{package}` builds `{name}`")));
     }
-    if built_for("quorate-checker", &[]).contains("quorate-traces") {
-        wrong.push("`quorate-checker` builds `quorate-traces`, which reads recordings".to_owned());
+    if built_for("quorate-checker", &[]).contains("quorate-formats") {
+        wrong.push("`quorate-checker` builds `quorate-formats`, which reads recordings".to_owned());
     }
     assert_none(
         "the crates with engines, models and judges do not need the recorder or a server",
@@ -380,10 +380,10 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
     for source in crates().into_keys().flat_map(|name| files(&sources_of(&name))) {
         let is_list = source.path == "models/src/lib.rs";
         // `bench` may name protocols, because it lists those on which the program `quorate` is measured.
-        let is_figure = source.path.starts_with("support/bench/");
+        let is_figure = source.path.starts_with("tools/bench/");
         // A recorded system may have the same name as its protocol. Only the files of that system contain the
         // name.
-        let is_system = source.path.starts_with("traces/recorder/src/systems/");
+        let is_system = source.path.starts_with("harness/recorder/src/systems/");
         let is_own = ["models/src/protocols/", "traces/conformance/src/protocols/"]
             .iter()
             .any(|folder| source.path.starts_with(folder));

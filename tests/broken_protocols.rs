@@ -12,8 +12,10 @@ use std::borrow::Cow;
 use std::process::{Command, ExitCode, Output};
 use std::sync::LazyLock;
 
-use quorate::checker::system::{Condition, Environment, Ignored, Pending, Property, Protocol};
-use quorate::models::registry::{Bug, Describe, Scope, SimulationHints};
+use checker::system::Ignored;
+use quorate::protocol::{Condition, Environment, Pending, Property, Protocol};
+use quorate::registry::{Bug, Describe, Scope};
+use quorate::simulation::SimulationHints;
 use quorate::stateright::actor::{Actor, Id, Out};
 
 /// Variable that makes this program a command line instead of a test.
@@ -171,7 +173,7 @@ fn run(arguments: &[&str], exit_code: i32) -> serde_json::Value {
 
 struct Broken;
 
-quorate::models::bounds! {
+quorate::registry::bounds! {
     /// Bounds of the protocol.
     pub struct Bounds {
         /// commands of clients, although the protocol has none

@@ -1,10 +1,8 @@
-//! Engines that explore the states of models, and judges of recorded histories.
+//! Engines that explore the states of models.
 //!
 //! [`search()`] explores the states of any [`stateright::Model`] and judges its properties. [`system`] builds
 //! such a model from stateright actors, and adds a network with bounded faults, storage that survives crashes,
 //! clients, and an auxiliary history.
-//!
-//! [`linearize`] judges recorded histories.
 //!
 //! A user of stateright begins with [`Quorate`]: `model.quorate().spawn()` is a
 //! [`stateright::Checker`].
@@ -19,21 +17,7 @@ pub mod library;
 pub mod oracle;
 mod path;
 pub mod search;
-#[cfg(feature = "linearize")]
-mod stateright_specifications;
 pub mod system;
-
-/// Re-exports the judges of recorded histories from the crate `histories`, so that programs written before the
-/// judges moved there still find them here. Also has an adapter for stateright's sequential specifications.
-#[cfg(feature = "linearize")]
-pub mod linearize {
-    pub use histories::linearize::*;
-
-    /// Old name of [`TotalEq`], kept for programs that still use it.
-    #[doc(hidden)]
-    pub use crate::stateright_specifications::TotalEq as Whole;
-    pub use crate::stateright_specifications::{Specified, TotalEq};
-}
 
 pub use function_per_property::MOST_PROPERTIES;
 pub use library::{CheckerBuilder, Checking, Quorate, QuorateActors, Search};

@@ -5,12 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use checker::linearize::{Core, Level};
-use histories::judge::{Answer, Judge, Judgement, ShortReason, Unproved, Weaker};
+use consistency::judge::{Answer, Judge, Judgement, ShortReason, Unproved, Weaker};
+use formats::JsonLines;
+use history::{FaultPeriod, Format, Function, History, Key, Operation, Outcome, Timeline, Value};
+use linearize::{Core, Level};
 use serde::Serialize;
-use traces::{
-    FaultPeriod, Format, Function, History, JsonLines, Key, Operation, Outcome, Timeline, Value,
-};
 
 use crate::SCHEMA;
 

@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use checker::linearize::Limits;
-use histories::guarantees;
-use histories::judge::{Answer, Decision, Judge, JudgeOptions, KeyStates, states_of_key};
+use consistency::guarantees;
+use consistency::judge::{Answer, Decision, Judge, JudgeOptions, KeyStates, states_of_key};
+use history::{History, Key};
+use linearize::Limits;
 use serde::Serialize;
-use traces::{History, Key};
 
 use crate::history::{contradicting_operations, key_name, keys_in_order, view_around};
 use crate::survey::SurveyView;
@@ -171,7 +171,7 @@ pub struct ExplanationRow {
 impl Explanation {
     pub(crate) fn of(history: &History, decision: &Decision, words: &Words) -> Option<Explanation> {
         let reason = decision.summary(history, words.operation)?;
-        let row = |row: histories::judge::Row| ExplanationRow {
+        let row = |row: consistency::judge::Row| ExplanationRow {
             operations: row.operations[row.operations.len().saturating_sub(MOST_IN_A_ROW)..]
                 .to_vec(),
             summary: row.summary,

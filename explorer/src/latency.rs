@@ -1,9 +1,9 @@
 //! The plot of latency and throughput over time. It is a grid of a fixed size over all operations, so a page draws a
 //! million of them as fast as a thousand, and a report covers those that it leaves out.
 
-use histories::survey::{longest_outage, recorded, span};
+use consistency::survey::{longest_outage, recorded, span};
+use history::{History, Outcome, Timeline};
 use serde::Serialize;
-use traces::{History, Outcome, Timeline};
 
 /// Number of columns of dots.
 const COLUMNS: usize = 480;

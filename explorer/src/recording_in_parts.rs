@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use histories::guarantees;
-use histories::isolation::{Level, Report};
-use histories::judge::{Answer, Judge, JudgeOptions, Judgement};
+use consistency::guarantees;
+use consistency::isolation::{Level, Report};
+use consistency::judge::{Answer, Judge, JudgeOptions, Judgement};
+use history::{History, Key, Operation, Outcome, Text, Timeline};
 use serde::Serialize;
 use serde_json::json;
-use traces::{History, Key, Operation, Outcome, Text, Timeline};
 
 use crate::history::{
     contradicting_operations, core_view, key_name, keys_in_order, operation, places_in_order,

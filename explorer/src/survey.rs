@@ -1,9 +1,9 @@
 //! The parts of a recording's page that no level decides: the broken guarantees of the store, and the plot of latency.
 
-use histories::guarantees::{self, Finding, Row};
+use consistency::guarantees::{self, Finding, Row};
+use history::revisions::Origin;
+use history::{History, Timeline};
 use serde::Serialize;
-use traces::revisions::Origin;
-use traces::{History, Timeline};
 
 use crate::latency::LatencyView;
 

@@ -1,8 +1,8 @@
 //! The page of a recording of transactions: the verdicts for the isolation levels, and the cycle of an anomaly.
 
-use histories::guarantees;
-use histories::isolation::{Dependency, Finding, Level, OBJECT, Report};
-use traces::{History, Timeline};
+use consistency::guarantees;
+use consistency::isolation::{Dependency, Finding, Level, OBJECT, Report};
+use history::{History, Timeline};
 
 use crate::history::{Judged, LevelView, core_of, key_name, view_of};
 use crate::survey::SurveyView;

@@ -30,7 +30,7 @@ impl TestServer {
         };
         let config = Config {
             registry: models::PROTOCOLS,
-            objects: models::OBJECTS,
+            objects: consistency::OBJECTS,
             words,
             opened,
             memory: None,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::common::{FOUND, FoundPath};
 use explorer::trace::{KEYFRAME, Trace};
-use models::registry::StateView;
+use registry::StateView;
 use serde_json::{Value, json};
 
 /// Computes all states of a trace from its patches.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::common::{FOUND, FoundPath};
 use explorer::trace::Trace;
 use explorer::{Form, export};
-use models::registry::SavedCounterexample;
+use registry::SavedCounterexample;
 
 fn exported(form: Form, found: &FoundPath, trace: &Trace) -> explorer::Exported {
     export(form, models::PROTOCOLS, &*found.instance, trace).expect("an export")

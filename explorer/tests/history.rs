@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use checker::linearize::{Attention, Level, Limits};
+use consistency::judge::{JudgeOptions, fitting};
 use explorer::{HistoryView, Words, history_view};
-use models::judge::{JudgeOptions, fitting};
-use traces::{History, Options, Source};
+use formats::{Options, Source};
+use history::History;
+use linearize::{Attention, Level, Limits};
 
 const WORDS: Words = Words {
     operation: |history, operation| operation.function.name(&history.names).to_owned(),
@@ -16,12 +17,12 @@ const WORDS: Words = Words {
 
 fn read(text: &str) -> History {
     let source = Source::bytes("a.jsonl", text);
-    traces::read([source], &Options::default()).expect("a recording")
+    formats::read([source], &Options::default()).expect("a recording")
 }
 
 fn view(text: &str) -> HistoryView {
     let history = read(text);
-    let judge = fitting(models::OBJECTS, &history)[0];
+    let judge = fitting(consistency::OBJECTS, &history)[0];
     let limits = Limits { time: None, memory: None, steps: None };
     let core_time = std::time::Duration::from_secs(60);
     let options = JudgeOptions {
@@ -156,7 +157,7 @@ fn an_exported_history_equals_the_recording() {
         let (again, before) = (read(&lines.join("\n")), read(text));
         let shown = |history: &History| {
             let mut text = Vec::new();
-            traces::write_json_lines(history, &mut text).expect("it is written");
+            formats::write_json_lines(history, &mut text).expect("it is written");
             String::from_utf8(text).expect("text").split_once('\n').expect("a header").1.to_owned()
         };
         assert_eq!(shown(&again), shown(&before));

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use checker::fingerprint::fingerprint;
 use checker::system::Kind;
-use models::registry::play::{Adopted, Ending, PLAY_SCOPE, PlayMenu, run_on};
-use models::registry::{EventView, Listed, Request};
+use registry::play::{Adopted, Ending, PLAY_SCOPE, PlayMenu, run_on};
+use registry::{EventView, Listed, Request};
 use serde_json::{Value, json};
 
 use crate::api::TestServer;
@@ -220,7 +220,7 @@ fn the_limit_of_a_counter_is_named_when_it_is_reached() {
     ] {
         let path: Vec<_> = moves.iter().cycle().take(steps).collect();
         let path: Vec<EventView> = serde_json::from_value(json!(path)).expect("events");
-        let listed = models::registry::find(models::PROTOCOLS, protocol).expect("a protocol");
+        let listed = registry::find(models::PROTOCOLS, protocol).expect("a protocol");
         let limits = |path| {
             let instance = listed.instance(&in_play()).expect("an instance");
             run_on(&*instance, path, &[], 0).expect("a game").positions.remove(0).limits
@@ -288,7 +288,7 @@ fn a_search_without_a_finding_counts_the_states_of_whole_levels() {
     assert!(depth >= 2, "{found}");
     let limits = checker::Limits { depth: Some(depth), ..Default::default() };
     let options = checker::Options { limits, ..Default::default() };
-    let listed = models::registry::find(models::PROTOCOLS, "zab").expect("a protocol");
+    let listed = registry::find(models::PROTOCOLS, "zab").expect("a protocol");
     let instance = listed.instance(&in_play()).expect("an instance");
     let checked = instance.check(&options, &checker::Watch::new()).expect("a report");
     assert_eq!(found["states"], checked.report.distinct);

@@ -3,13 +3,38 @@
 
 use std::hash::Hash;
 
-use histories::linearize::{Access, Attention, Entry, Level, LevelVerdict, Limits, check_level};
-use histories::objects::{Register, RegisterCall};
+use linearize::Object;
+use linearize::{Access, Attention, Entry, Level, LevelVerdict, Limits, check_level};
 
-use crate::register_histories::{Call, History, Operation};
+use registry::register_histories::{Call, History, Operation};
 
-#[doc(hidden)]
-pub use self::satisfies as keeps;
+/// A single register whose values are numbers, and which holds 0 at first.
+struct Register;
+
+impl Object for Register {
+    type State = u32;
+    type Operation = Access;
+
+    fn initial(&self) -> u32 {
+        0
+    }
+
+    fn step(&self, value: &u32, access: &Access) -> Option<u32> {
+        access.step(*value)
+    }
+
+    fn is_read_only(&self, access: &Access) -> bool {
+        access.is_read_only()
+    }
+
+    fn initial_value(&self) -> Option<u32> {
+        Some(0)
+    }
+
+    fn access(&self, access: &Access) -> Option<Access> {
+        Some(*access)
+    }
+}
 
 /// Returns whether `history` satisfies the consistency level `level`. `client` receives the number that
 /// identifies an operation in the history, and returns the client that called the operation; operations without
@@ -30,16 +55,15 @@ pub fn satisfies<V: Clone + Ord + Hash>(
             // A get that has not returned has no result, and therefore cannot violate any level.
             (Call::Get, None) => continue,
         };
-        let operation = RegisterCall { key: 0, access };
         let called = 2 * called as u64;
         entries.push(match returned {
-            Some((returned, _)) => Entry::complete(called, 2 * returned as u64 + 1, operation),
-            None => Entry::pending(called, operation),
+            Some((returned, _)) => Entry::complete(called, 2 * returned as u64 + 1, access),
+            None => Entry::pending(called, access),
         });
         processes.push(u32::from(process));
     }
     let (limits, attention) = (Limits::default(), Attention::default());
-    let kept = check_level(level, &Register::holding(0), &entries, &processes, &limits, &attention);
+    let kept = check_level(level, &Register, &entries, &processes, &limits, &attention);
     matches!(kept, LevelVerdict::Yes(_))
 }
 

@@ -5,26 +5,11 @@
 //! states) all read that list; nothing else names a protocol. This crate contains no search engine: it
 //! describes protocols, and the crate `checker` searches them.
 //!
-//! The crate `registry` defines how a protocol describes itself. This crate re-exports
-//! [`registry`](mod@registry), [`register_histories`], [`bounds!`] and [`seeded_bugs!`].
-//!
-//! The crate `histories` defines the objects by which recordings are judged. This crate re-exports its
-//! [`OBJECTS`], [`judge`], [`objects`] and [`generate`].
+//! The crate `registry` defines how a protocol describes itself.
 
 pub mod clients;
 pub mod consistency_levels;
 pub mod protocols;
-
-pub use histories::{OBJECTS, generate, isolation, judge, objects};
-#[doc(hidden)]
-pub use histories::{guarantees, survey};
-#[doc(hidden)]
-pub use registry::flaws;
-pub use registry::{self, bounds, register_histories, seeded_bugs};
-
-// Older name of this module, which programs that use this crate may still contain.
-#[doc(hidden)]
-pub use consistency_levels as levels;
 
 /// The protocols that Quorate comes with, in the order in which users see them.
 // The list generates most of the code of this crate, and no unit test uses it.

@@ -2,9 +2,9 @@
 
 use checker::{Options, Watch};
 use models::protocols::omni_paxos::{Bounds, Cluster, OmniPaxos};
-use models::registry::{AddedBounds, Bug, Describe, Listed, Request, Scope};
+use registry::{AddedBounds, Bug, Describe, Listed, Request, Scope};
 
-models::bounds! {
+registry::bounds! {
     /// The bounds of a later version.
     pub struct Later {
         /// 1: only two servers, with one timeout; 2 is impossible

@@ -3,7 +3,7 @@
 
 use checker::search::scale::ScaleReport;
 use checker::{Limits, Options, Watch};
-use models::registry::CheckReport;
+use registry::CheckReport;
 use testing::at_scale::{Place, WAYS, Way, of_build, search_in};
 use testing::slow_test_sample;
 

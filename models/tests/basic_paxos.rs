@@ -2,7 +2,7 @@
 
 use checker::search::PropertyVerdict;
 use checker::{Options, Watch};
-use models::registry::{BoundSpec, CheckReport, Instance, Request, find};
+use registry::{BoundSpec, CheckReport, Instance, Request, find};
 
 fn instance(scope: &str, bug: Option<&str>, set: &[(&str, &str)]) -> Box<dyn Instance> {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();

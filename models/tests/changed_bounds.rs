@@ -6,10 +6,10 @@ use std::borrow::Cow;
 use checker::search::PropertyVerdict;
 use checker::system::{Condition, Environment, Property, Protocol};
 use checker::{Options, Verdict, Watch};
-use models::registry::{Bug, Describe, Instance, Listed, Request, Scope};
+use registry::{Bug, Describe, Instance, Listed, Request, Scope};
 use stateright::actor::{Actor, Id, Out};
 
-models::bounds! {
+registry::bounds! {
     /// Bounds of the test protocol `Toss`.
     pub struct Bounds {
         /// coins on the table

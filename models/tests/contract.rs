@@ -5,7 +5,7 @@ use crate::common::Selection::Fast;
 use crate::common::{golden_counterexamples, golden_counts, instance, protocol_contract};
 use checker::Engine;
 use checker::system::Kind;
-use models::registry::{BoundSpec, Request};
+use registry::{BoundSpec, Request};
 use testing::slow_test_sample;
 
 #[test]

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use checker::{Engine, Limits, Options, Watch};
 use fastrand::Rng;
 use models::PROTOCOLS;
-use models::registry::{ReplayError, Request, SavedCounterexample, find};
+use registry::{ReplayError, Request, SavedCounterexample, find};
 use testing::slow_test_sample;
 
 /// Number of damaged versions of each counterexample. `QUORATE_TESTS=all` tests many more.

@@ -4,7 +4,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use models::registry::measure::{Experiment, Plan, measure, published, settings};
+use registry::measure::{Experiment, Plan, measure, published, settings};
 
 use crate::common::protocol_contract::{is_kebab_case, repeated};
 

@@ -4,8 +4,8 @@ use std::sync::atomic::AtomicBool;
 
 use checker::search::liveness::{MAX_DISTANCE, Outlook, Starts};
 use checker::{Engine, Verdict, Watch};
-use models::registry::measure::{Plan, measure, settings};
-use models::registry::{GoalView, Instance, LivenessBug, Network, Request, instance_in_network};
+use registry::measure::{Plan, measure, settings};
+use registry::{GoalView, Instance, LivenessBug, Network, Request, instance_in_network};
 use testing::slow_test_sample;
 
 use crate::common::golden_counts::is_updating;

@@ -16,7 +16,6 @@ mod long;
 mod message_behind_gap;
 mod named_bound_values;
 mod networks;
-mod old_rust_names;
 mod own_clients;
 mod raft_and_zab_elections;
 mod random_bounds;

@@ -1,7 +1,7 @@
 //! Replays a saved run of Totem in which a processor broadcasts a and b, and crashes. Only b has arrived, and b may
 //! depend on a, so the other processors must not deliver b.
 
-use models::registry::{Instance, ReplayError, SavedCounterexample, find};
+use registry::{Instance, ReplayError, SavedCounterexample, find};
 
 use crate::common::instance;
 

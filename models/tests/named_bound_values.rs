@@ -5,12 +5,12 @@ use std::borrow::Cow;
 
 use checker::system::{Condition, Environment, Property, Protocol};
 use checker::{Options, Watch};
-use models::registry::{
+use registry::{
     BoundSet, Bug, Describe, Listed, Request, RequestError, SavedCounterexample, Scope,
 };
 use stateright::actor::{Actor, Id, Out};
 
-models::bounds! {
+registry::bounds! {
     /// Bounds of the test protocol `Toss`.
     pub struct Bounds {
         /// coins on the table
@@ -168,7 +168,7 @@ fn a_counterexample_is_saved_with_the_name_and_replays() {
 #[test]
 fn a_saved_bound_must_be_a_name_or_a_number_from_0_to_255() {
     for wrong in ["300", "-1", "1.5", "null", "[1]"] {
-        let error = serde_json::from_str::<models::registry::SavedBound>(wrong).unwrap_err();
+        let error = serde_json::from_str::<registry::SavedBound>(wrong).unwrap_err();
         assert!(error.to_string().contains("expected a number from 0 to 255"), "{error}");
     }
 }

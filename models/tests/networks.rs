@@ -2,7 +2,7 @@
 
 use checker::Watch;
 use checker::search::liveness::{MAX_DISTANCE, Starts};
-use models::registry::{GoalView, Instance, Network, Request, find, instance_in_network};
+use registry::{GoalView, Instance, Network, Request, find, instance_in_network};
 use testing::slow_test_sample;
 
 use crate::common::liveness_verdicts::{judge, word};

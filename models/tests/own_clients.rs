@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use checker::system::{Condition, Environment, Property, Protocol, Step};
 use checker::{Engine, Options, Watch};
 use models::clients::{Call, History, Register, SendToClient};
-use models::registry::{Bug, CheckReport, Describe, Instance, Listed, Request, Scope};
+use registry::{Bug, CheckReport, Describe, Instance, Listed, Request, Scope};
 use serde::Serialize;
 use stateright::actor::{Actor, Id, Out};
 
@@ -19,7 +19,7 @@ enum Message {
     Reply(u8, Option<char>),
 }
 
-models::bounds! {
+registry::bounds! {
     /// Bounds of a scope.
     pub struct Bounds {
         /// servers; a minority of them may crash
@@ -177,7 +177,7 @@ fn each_kind_of_command_has_a_line_of_coverage() {
     for engine in [Engine::Quorate, Engine::QuorateDfs] {
         let lines = |set, bug| {
             let coverage = check(set, bug, engine).1.coverage.into_iter();
-            let line = |line: models::registry::Covered| {
+            let line = |line: registry::Covered| {
                 format!("{} {}", line.subject().unwrap_or("-"), line.fired)
             };
             coverage.map(line).collect::<Vec<_>>()

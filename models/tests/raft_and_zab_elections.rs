@@ -9,7 +9,7 @@ use checker::system::{Event, Protocol, System, SystemState};
 use checker::{Limits, Options, Verdict, Watch};
 use models::protocols::raft::{self, Raft};
 use models::protocols::zab::{self, Zab};
-use models::registry::{CheckReport, Describe, Listed, Request};
+use registry::{CheckReport, Describe, Listed, Request};
 use stateright::Model;
 use stateright::actor::{Actor, Id};
 

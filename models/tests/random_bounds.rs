@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use checker::search::liveness::{LivenessQuestion, MAX_DISTANCE, Outlook, Starts, Undecided};
 use checker::system::Kind;
 use checker::{Limits, Options, Watch};
-use models::registry::{BoundSetting, Instance, Network, Request, find};
+use registry::{BoundSetting, Instance, Network, Request, find};
 use testing::slow_test_sample;
 
 use crate::common::protocol_contract::assert_none;

@@ -5,10 +5,10 @@ use std::borrow::Cow;
 
 use checker::system::{Condition, Environment, Property, Protocol};
 use checker::{Options, Watch};
-use models::registry::{Bug, Describe, Listed, Request, Scope};
+use registry::{Bug, Describe, Listed, Request, Scope};
 use stateright::actor::{Actor, Id, Out};
 
-models::bounds! {
+registry::bounds! {
     /// Bounds of the test protocol `Toss`.
     pub struct Bounds {
         /// has no effect

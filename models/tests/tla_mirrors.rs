@@ -9,7 +9,7 @@ use std::path::Path;
 use checker::Engine;
 use checker::search::PropertyVerdict;
 use models::protocols::tla_mirrors::{ALL, MEASURED, Mirror, QUICK};
-use models::registry::{CheckReport, find};
+use registry::{CheckReport, find};
 use stateright::Expectation;
 
 use crate::common::{self, Selection};

@@ -2,7 +2,7 @@
 
 use checker::{Limits, Options, Verdict, Watch};
 use models::protocols::*;
-use models::registry::{
+use registry::{
     CheckReport, Describe, Instance, Request, UNBOUNDED_FAULTS, find, system, within_bounds,
 };
 use testing::slow_test_sample;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use checker::search::PropertyVerdict;
 use checker::system::Kind;
 use checker::{Engine, Limits, Options, Watch};
-use models::registry::{Instance, PropertyInfo};
+use registry::{Instance, PropertyInfo};
 use testing::slow_test_sample;
 
 use crate::common::golden_counts::{Golden, Key};
@@ -171,7 +171,7 @@ fn every_violation_names_the_responsible_actors() {
 #[ignore = "slow"]
 fn every_example_of_raft_totem_and_gossip_has_a_sentence_of_its_own() {
     for name in ["raft", "totem", "gossip"] {
-        let protocol = models::registry::find(models::PROTOCOLS, name).expect("a protocol");
+        let protocol = registry::find(models::PROTOCOLS, name).expect("a protocol");
         let mut open = protocol.properties();
         open.retain(|property| property.kind == Kind::Sometimes);
         let (golden, mut scopes) = (Golden::read(name), protocol.scopes());
@@ -198,7 +198,7 @@ fn every_example_of_raft_totem_and_gossip_has_a_sentence_of_its_own() {
 
 #[test]
 fn the_entry_of_a_crashed_leader_is_overwritten_by_another_command() {
-    let raft = models::registry::find(models::PROTOCOLS, "raft").expect("raft");
+    let raft = registry::find(models::PROTOCOLS, "raft").expect("raft");
     let instance = instance(raft, "leader-crash-2", None, &[]);
     let checked = check(&*instance, Engine::Quorate, 2, MOST_STATES);
     let lost = checked.report.property("the entry is overwritten").expect("the property");

@@ -13,8 +13,11 @@
 //! ```
 
 #[doc(inline)]
-pub use traces::{
-    Dialect, Error as ReadError, Fault, FieldMeaning, Format, Function, Header, History, Key,
-    Names, Operation, Options as ReadOptions, Outcome, OutcomeMeaning, Source, Value, Warning,
-    read, read_with, write_jepsen_edn, write_json_lines,
+pub use formats::{
+    Dialect, Options as ReadOptions, Source, read, read_with, write_jepsen_edn, write_json_lines,
+};
+#[doc(inline)]
+pub use history::{
+    Error as ReadError, Fault, FieldMeaning, Format, Function, Header, History, Key, Names,
+    Operation, Outcome, OutcomeMeaning, Value, Warning,
 };

@@ -47,7 +47,7 @@
 //! ```
 
 #[doc(inline)]
-pub use ::implementation::{
+pub use ::adapter::{
     Cause, Check, CountedTimer, Error, Event, Facts, LargestField, Outbox, Outcome, Server, Stage,
     Unchecked,
 };

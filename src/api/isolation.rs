@@ -21,7 +21,7 @@
 //! ```
 
 #[doc(inline)]
-pub use models::isolation::{
+pub use consistency::isolation::{
     Anomaly, Assumption, Dependency, DependencyKind, Finding, Isolation, Level,
     Options as IsolationOptions, Report as IsolationReport, Timing, Undecided,
     Verdict as IsolationVerdict, judge as check,

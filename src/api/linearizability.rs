@@ -20,17 +20,17 @@
 
 use std::time::Duration;
 
-use traces::History;
+use history::History;
 
 #[doc(inline)]
-pub use checker::linearize::{Attention, Core, Level, Limits, Object, Reason};
-#[doc(inline)]
-pub use models::judge::{
+pub use consistency::judge::{
     Answer, Judge, JudgeOptions, Judgement, Misuse, Of, Recorded, Refusal, Translated, has_failed,
     has_result, judge_as, key, operations_with,
 };
 #[doc(inline)]
-pub use models::{OBJECTS, objects};
+pub use consistency::{OBJECTS, objects};
+#[doc(inline)]
+pub use linearize::{Attention, Core, Level, Limits, Object, Reason};
 
 /// Time for shrinking a violation, and again for the weaker levels.
 const EXPLAIN_TIME: Duration = Duration::from_millis(500);
@@ -53,5 +53,5 @@ pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusa
         judge_as(OBJECTS, None, history, &options)
             .map(|(object, judgement)| (object, judgement.into()))
     };
-    Ok(models::judge::firmly(OBJECTS, None, history, &options, judge)?.1.judgement)
+    Ok(consistency::judge::firmly(OBJECTS, None, history, &options, judge)?.1.judgement)
 }

@@ -5,6 +5,7 @@ pub mod implementation;
 pub mod isolation;
 pub mod linearizability;
 pub mod model_checking;
+pub mod models;
 pub mod protocol;
 #[cfg(feature = "record")]
 pub mod recording;

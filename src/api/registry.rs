@@ -16,10 +16,12 @@
 //! ```
 
 #[doc(inline)]
-pub use models::registry::{
+pub use models::PROTOCOLS;
+#[doc(inline)]
+pub use registry::{
     AddedBounds, BoundSet, BoundSetting, BoundSpec, Bug, CheckReport, Describe, EventView,
     Instance, Listed, LivenessBug, Picture, Request, RequestError, SavedCounterexample, Scope,
     StateView, Table, Variant, find,
 };
 #[doc(inline)]
-pub use models::{PROTOCOLS, bounds, seeded_bugs};
+pub use registry::{bounds, seeded_bugs};

@@ -22,4 +22,4 @@ pub use ::simulation::{
     Summary, Symptom, simulate_actors,
 };
 #[doc(inline)]
-pub use models::registry::SimulationHints;
+pub use registry::SimulationHints;

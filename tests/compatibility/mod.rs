@@ -2,4 +2,3 @@
 
 mod exported_regression_tests;
 mod released;
-mod released_paths;

@@ -81,7 +81,7 @@ fn a_kill_follows_an_acknowledgement_and_its_schedule_repeats() {
 
 #[test]
 fn a_cluster_is_out_of_service_where_the_model_never_recovers() {
-    for network in models::registry::NETWORKS {
+    for network in registry::NETWORKS {
         let (code, report, _) = record_words(&format!(
             "raft-rs --seconds 10 --rate 100 --network {network} --validate"
         ));

@@ -1,4 +1,4 @@
-//! Runs `check`, `replay` and `bench` on real code behind a pipe. `implementations/implementation/tests` has the invariants and faults,
+//! Runs `check`, `replay` and `bench` on real code behind a pipe. `harness/adapter/tests` has the invariants and faults,
 //! and `transcripts/9-real-code.txt` the texts of errors.
 
 #![cfg(unix)]

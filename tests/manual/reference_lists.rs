@@ -50,11 +50,14 @@ fn assert_lists(text: &str, names: &BTreeSet<String>) {
 #[test]
 fn the_reference_has_exactly_the_reasons_for_an_unknown_verdict() {
     let reasons = [
-        names_in_method("traces/histories/src/linearize/common/budget.rs", "impl Reason"),
-        names_in_method("traces/histories/src/judge/vacuous_verdicts.rs", "impl Unproved"),
-        names_in_method("traces/histories/src/isolation/report.rs", "fn reason("),
-        captured(&format!(r"Doubt \{{\s*name: {NAME}"), &read("traces/src")),
-        captured(&format!(r"Verdict::(?:unknown|cut_short)\([^,]+,\s*{NAME}"), &read("src/output")),
+        names_in_method("traces/linearize/src/common/budget.rs", "impl Reason"),
+        names_in_method("traces/consistency/src/judge/vacuous_verdicts.rs", "impl Unproved"),
+        names_in_method("traces/consistency/src/isolation/report.rs", "fn reason("),
+        captured(&format!(r"Doubt \{{\s*name: {NAME}"), &read("traces/history/src")),
+        captured(
+            &format!(r"Verdict::(?:unknown|cut_short)\([^,]+,\s*{NAME}"),
+            &read("src/traces/output"),
+        ),
     ];
     let reasons: BTreeSet<_> = reasons.into_iter().flatten().collect();
     let table = part("docs/json.md", "### Reasons for an unknown verdict", "\n#");
@@ -64,9 +67,9 @@ fn the_reference_has_exactly_the_reasons_for_an_unknown_verdict() {
 #[test]
 fn the_reference_has_every_kind_of_error_limit_and_undone_work() {
     for (list, end, file, start) in [
-        ("## Errors", "\n#", "src/runtime/error.rs", "impl Kind"),
+        ("## Errors", "\n#", "src/shared/runtime/error.rs", "impl Kind"),
         ("| `limit_reached`", "\n", "checker/src/search/common/report.rs", "impl Cut"),
-        ("| `undone`", "\n", "src/output/validate/remarks.rs", "impl Undone"),
+        ("| `undone`", "\n", "src/traces/output/remarks.rs", "impl Undone"),
     ] {
         assert_lists(&part("docs/json.md", list, end), &names_in_method(file, start));
     }

@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use checker::system::Kind;
-use models::registry::{Listed, Scenario};
+use registry::{Listed, Scenario};
 
 fn path(file: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(file)

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use models::registry::SHORT_LIST;
+use registry::SHORT_LIST;
 
 use crate::common;
 

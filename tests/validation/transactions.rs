@@ -1,5 +1,5 @@
 //! Judges recordings of transactions on the command line: in every format, with the options, and as `generate` and
-//! `record` write them. `traces/histories/tests/isolation.rs` tests the judge itself.
+//! `record` write them. `traces/consistency/tests/isolation.rs` tests the judge itself.
 
 use std::path::Path;
 

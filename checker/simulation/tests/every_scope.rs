@@ -18,7 +18,7 @@ use std::time::Instant;
 
 use checker::search::liveness::MAX_DISTANCE;
 use checker::{Limits, Options, Verdict};
-use models::registry::{Covered, Listed, Request, never_fired};
+use registry::{Covered, Listed, Request, never_fired};
 use simulation::{Settings, Simulation};
 
 /// Limits on the number of states in each scope. The test begins with the lowest limit, because few states are

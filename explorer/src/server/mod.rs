@@ -24,7 +24,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::sync::{Arc, Mutex};
 
-use histories::judge::Judge;
+use consistency::judge::Judge;
 use tokio::sync::Notify;
 
 use self::pages_api::{LogJudge, UploadJudge, UploadsAtWork};

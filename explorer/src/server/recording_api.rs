@@ -8,11 +8,11 @@ use axum::extract::{DefaultBodyLimit, Path, Query, State};
 use axum::http::header;
 use axum::response::IntoResponse;
 use axum::routing::{get, post};
-use checker::linearize::{Attention, Level, Limits};
-use histories::judge::{JudgeOptions, Refusal, as_transactions, decide_as, firmly, is_explained};
-use histories::{guarantees, isolation};
+use consistency::judge::{JudgeOptions, Refusal, as_transactions, decide_as, firmly, is_explained};
+use consistency::{guarantees, isolation};
+use history::guesses::{Guesses, Judged};
+use linearize::{Attention, Level, Limits};
 use serde::{Deserialize, Serialize};
-use traces::guesses::{Guesses, Judged};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread, parse_json};
@@ -58,23 +58,24 @@ pub(super) fn judged(
     bytes: &[u8],
 ) -> Result<HistoryPage, Problem> {
     let format = recording.format.as_deref().filter(|name| !name.is_empty());
-    let is_plume = format == Some(traces::Format::PLUME);
+    let is_plume = format == Some(history::Format::PLUME);
     let format = format
         .filter(|_| !is_plume)
         .map(|name| {
-            let names = traces::Format::names();
-            traces::Format::named(name).ok_or_else(|| Problem::unknown("format", name, names))
+            let names = history::Format::names();
+            history::Format::named(name).ok_or_else(|| Problem::unknown("format", name, names))
         })
         .transpose()?;
-    let options = traces::Options { format, ..traces::Options::default() };
+    let options = formats::Options { format, ..formats::Options::default() };
     let name = recording.name.as_deref().unwrap_or("the recording");
-    let malformed = |error: traces::Error| Problem::Malformed(error.to_string());
-    let mut dialect = traces::Dialect::default();
+    let malformed = |error: history::Error| Problem::Malformed(error.to_string());
+    let mut dialect = formats::Dialect::default();
     (dialect.keeps_times, dialect.is_plume) = (true, is_plume);
     // A small file may unpack to any size.
     let meter = base::limits::Meter::start(Some(JUDGING_TIME_LIMIT), all.config.memory);
-    let sources = [traces::Source::bytes(name, bytes).watched(move |_| meter.exceeded().is_none())];
-    let mut history = traces::read_with(sources, &options, &dialect).map_err(malformed)?;
+    let sources =
+        [formats::Source::bytes(name, bytes).watched(move |_| meter.exceeded().is_none())];
+    let mut history = formats::read_with(sources, &options, &dialect).map_err(malformed)?;
     if history.operations.is_empty() {
         let format = history.format_name();
         let message =
@@ -122,8 +123,8 @@ pub(super) fn judged(
 
 fn judged_transactions(
     all: &Shared,
-    mut as_read: traces::History,
-) -> Result<HistoryPage, traces::Error> {
+    mut as_read: history::History,
+) -> Result<HistoryPage, history::Error> {
     let (level, words) = (isolation::Level::strongest_for(&as_read), all.config.words);
     let mut options = isolation::Options::default();
     (options.level, options.limits) = (level, limits(all));

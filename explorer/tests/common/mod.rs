@@ -6,10 +6,8 @@ use checker::search::{Path, PropertyVerdict};
 use checker::{Engine, Limits, Options, Watch};
 use explorer::trace::Trace;
 use explorer::{Action, Subject, TraceRequest};
-use models::registry::{
-    EventView, Instance, Request, SavedCounterexample, SavedStep, StateView, find,
-};
 use rayon::prelude::*;
+use registry::{EventView, Instance, Request, SavedCounterexample, SavedStep, StateView, find};
 use serde_json::Value;
 
 /// A path to a violation that a seeded bug causes.

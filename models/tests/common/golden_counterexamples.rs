@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use models::registry::{CheckReport, Instance};
+use registry::{CheckReport, Instance};
 
 use super::golden_counts::{Golden, Key, is_updating};
 use super::protocol_contract::assert_none;

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use checker::Engine;
 use checker::search::PropertyVerdict;
-use models::registry::{CheckReport, ScopeInfo};
+use registry::{CheckReport, ScopeInfo};
 use stateright::Expectation;
 use testing::slow_test_sample;
 

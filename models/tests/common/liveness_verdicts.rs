@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use checker::search::liveness::{Outlook, Starts};
 use checker::{Limits, Options, Watch};
-use models::registry::{
+use registry::{
     GoalView, Instance, Listed, NETWORKS, Network, Request, group_by_scope, instance_in_network,
 };
 

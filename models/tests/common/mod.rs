@@ -19,9 +19,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use checker::search::PropertyReport;
 use checker::{Engine, Limits, Options, Watch};
-use models::registry::{
-    Bug, CheckReport, EventView, Instance, Listed, Request, ScopeInfo, StateView,
-};
+use registry::{Bug, CheckReport, EventView, Instance, Listed, Request, ScopeInfo, StateView};
 
 /// Largest number of distinct states of a fast search.
 pub const FAST: u64 = 120_000;

@@ -4,11 +4,11 @@
 use checker::oracle::Exploration;
 use checker::search::PropertyVerdict;
 use checker::{Engine, Limits, Options, Verdict, Watch};
-use models::registry::{
+use rayon::prelude::*;
+use registry::{
     Bug, CheckReport, Covered, Instance, Listed, ReplayError, SavedCounterexample, ScopeInfo,
     never_fired,
 };
-use rayon::prelude::*;
 use stateright::Expectation;
 use testing::slow_test_sample;
 

@@ -6,7 +6,7 @@
 
 use checker::search::PropertyVerdict;
 use checker::{Engine, Verdict};
-use models::registry::CheckReport;
+use registry::CheckReport;
 use testing::slow_test_sample;
 
 use super::protocol_contract::assert_none;

@@ -7,7 +7,7 @@
 
 use checker::search::PropertyVerdict;
 use checker::{Limits, Options, Watch};
-use models::registry::{CheckReport, Covered};
+use registry::{CheckReport, Covered};
 
 use super::protocol_contract::{RepeatedSearch, assert_none, repeated_searches};
 use super::{Protocol, Selection, explored, instance, steps};

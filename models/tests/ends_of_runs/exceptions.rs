@@ -5,7 +5,7 @@ use std::sync::Arc;
 use checker::system::Cue::{self, Client, Crash, Deliver, Timeout};
 use checker::system::{Linked, Links, Network, Protocol, System, SystemState};
 use models::protocols::{gossip, raft, zab};
-use models::registry::Describe;
+use registry::Describe;
 
 use super::{holds, system};
 

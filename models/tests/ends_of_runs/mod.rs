@@ -4,7 +4,7 @@ mod exceptions;
 mod totem;
 
 use checker::system::{Protocol, System, SystemState};
-use models::registry::Describe;
+use registry::Describe;
 
 fn system<D: Describe>(
     protocol: &D,

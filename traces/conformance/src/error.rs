@@ -37,8 +37,8 @@ impl Error {
     }
 }
 
-impl From<traces::Error> for Error {
-    fn from(error: traces::Error) -> Error {
+impl From<history::Error> for Error {
+    fn from(error: history::Error) -> Error {
         Error::at(&error.file, error.line, error.problem.to_string())
     }
 }

@@ -1,6 +1,6 @@
 //! The result of holding logs against a model. The JSON of these types is that of `validate --protocol`.
 
-use models::registry::Picture;
+use registry::Picture;
 use serde::Serialize;
 
 use crate::account::Account;

@@ -135,8 +135,8 @@ fn corrupt_data_is_an_error() {
 fn a_history_that_is_cut_off_is_an_error() {
     let bytes = packed(text("etcd-cut-off-member/history.jsonl.gz").as_bytes());
     for end in (2..bytes.len()).rev().step_by(101) {
-        let source = traces::Source::bytes("history.jsonl.gz", &bytes[..end]);
-        let error = traces::read(vec![source], &traces::Options::default()).unwrap_err();
+        let source = formats::Source::bytes("history.jsonl.gz", &bytes[..end]);
+        let error = formats::read(vec![source], &formats::Options::default()).unwrap_err();
         assert!(error.to_string().contains("the compressed file is cut off"), "{error}");
     }
 }

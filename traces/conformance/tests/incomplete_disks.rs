@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use conformance::Verdict;
+use formats::directory::Unpacked;
 use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
-use traces::directory::Unpacked;
 
 use crate::judging::{data, files, judge_named, judge_with, unpacked};
 

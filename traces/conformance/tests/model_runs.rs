@@ -3,8 +3,8 @@
 
 use checker::{Options, Watch};
 use conformance::{PROTOCOLS, Verdict};
-use models::registry::{EventView, Instance, MessageView, Request, SentView, StateView, find};
 use rayon::prelude::*;
+use registry::{EventView, Instance, MessageView, Request, SentView, StateView, find};
 use serde_json::{Value, json};
 use testing::slow_test_sample::{is_everything, part, say_left_out, seeds};
 
@@ -20,7 +20,7 @@ impl Log {
     /// Follows the script of a scope, and then the events that `choose` picks among the possible ones.
     fn of(
         instance: &dyn Instance,
-        mut choose: impl FnMut(&dyn models::registry::Walk) -> Option<EventView>,
+        mut choose: impl FnMut(&dyn registry::Walk) -> Option<EventView>,
     ) -> String {
         let mut walk = instance.begin();
         let mut log = Log { text: String::new(), state: walk.state() };

@@ -28,7 +28,7 @@
 //! verification of obsolete messages needs every transition that any process has met.
 //!
 //! The search knows other processes only by the trait `Peers`. `exchange.rs` builds barriers on it, at which a process
-//! also tells the others why it has to stop. The program implements the trait in `src/commands/check/processes/`, on
+//! also tells the others why it has to stop. The program implements the trait in `src/protocols/check/processes/`, on
 //! the communication layer of timely dataflow. timely's operators and its tracking of progress are not used: a level is
 //! a fixed sequence of exchanges, and each ends with one message from every process. A connection begins with a
 //! challenge and a response under HMAC-SHA-256 (`handshake.rs`), and its frames have at most 4 MiB.

@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::Parliament;
 use super::algorithm::Role;
 use super::state::{Acceptor, Acceptors, Message, Name, Proposal, Proposer, State, Value};
-use crate::register_histories::{self, Call};
+use registry::register_histories::{self, Call};
 
 /// Proposals, acceptances and client operations so far. All lists are sorted, so that equal
 /// histories have equal fingerprints.

@@ -97,11 +97,11 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::play::FreePlay;
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SimulationHints, SystemStateOf};
 use algorithm::{Agent, Role, Rules};
 use bugs::SeededBug;
 use ghost_history::History;
+use registry::play::FreePlay;
+use registry::{Bug, Describe, Naming, Picture, Scope, SimulationHints, SystemStateOf};
 pub use scopes::{AcceptRule, AcceptorRule, Beginning, Bounds, Numbering, PrepareRule};
 use state::{Message, State, Timer};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::Parliament;
 use super::state::{Acceptor, Name, Number, State, Stored};
-use crate::registry::{Ballot, BallotCell, Picture, SystemStateOf};
+use registry::{Ballot, BallotCell, Picture, SystemStateOf};
 
 type Local = checker::system::Local<super::Agent>;
 

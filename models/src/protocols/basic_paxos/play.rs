@@ -6,7 +6,7 @@ use stateright::actor::Id;
 use super::algorithm::Role;
 use super::state::{Phase, State, Timer};
 use super::{AcceptorRule, Bounds, Numbering, Parliament};
-use crate::registry::play::{Badge, FreePlay, MOST_IN_PLAY, Settings};
+use registry::play::{Badge, FreePlay, MOST_IN_PLAY, Settings};
 
 /// Bound on gets. The check of linearizability has room for 64 operations.
 const MOST_GETS: u8 = 50;

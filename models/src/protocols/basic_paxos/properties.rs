@@ -13,7 +13,7 @@ use super::ghost_history::History;
 use super::scopes::{Beginning, Numbering};
 use super::state::{Phase, Proposal, Proposer, State, Value};
 use super::{Bounds, Parliament};
-use crate::register_histories::{Call, Register};
+use registry::register_histories::{Call, Register};
 
 /// Returns the properties that are checked in scopes with these bounds. A reachability property is
 /// left out if the bounds make it impossible.

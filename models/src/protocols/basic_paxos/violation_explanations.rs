@@ -4,13 +4,12 @@
 use checker::system::{Course, Place, Witness};
 use stateright::actor::Id;
 
-use super::Parliament;
-use super::labels;
 use super::properties::{
     conflicting_choices, contradicted_choice, duplicate_number, learned_wrongly, never_put,
 };
 use super::state::{Message, Proposal, State};
-use crate::register_histories::{Call, Register, unexplained};
+use super::{Parliament, labels};
+use registry::register_histories::{Call, Register, unexplained};
 
 type Run<'a> = Course<'a, Parliament>;
 

@@ -41,9 +41,9 @@ mod violation_explanations;
 
 use checker::system::{Course, Environment, Event, Pending, Property, Protocol, Together, Witness};
 
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use algorithm::{GeneralActor, general};
 use bugs::SeededBug;
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 pub use scopes::{Bounds, Messages};
 use state::{General, Message, Order, State, Timer};
 

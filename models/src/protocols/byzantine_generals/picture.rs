@@ -4,7 +4,7 @@ use super::algorithm::general;
 use super::labels::{told, word};
 use super::state::COMMANDER;
 use super::{Army, ByzantineGenerals};
-use crate::registry::{Cell, LogEntry, LogOf, Picture, SystemStateOf, Table};
+use registry::{Cell, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(army: &Army, state: &SystemStateOf<ByzantineGenerals>) -> Picture {
     Picture::Logs { servers: rows(army, state) }

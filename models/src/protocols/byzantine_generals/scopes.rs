@@ -1,8 +1,7 @@
 //! Scopes of the Byzantine generals: the finite instances that can be checked, and the bounds that define
 //! them.
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of the Byzantine generals. Users see the comment of each field as the description of

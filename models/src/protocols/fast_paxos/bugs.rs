@@ -1,7 +1,7 @@
 //! Seeded bugs of Fast Paxos: deliberate mistakes in the algorithm, so that users can see how a search finds
 //! a violation. Each bug is off unless the user names it with `--bug`.
 
-use crate::seeded_bugs;
+use registry::seeded_bugs;
 
 seeded_bugs! {
     /// Seeded bug: a deliberate mistake in the algorithm, which a search has to find.

@@ -133,11 +133,11 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf};
 use algorithm::Agent;
 use bugs::SeededBug;
 use ghost_history::History;
 use quorums::Quorums;
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf};
 pub use scopes::Bounds;
 use state::COORDINATORS;
 use state::{Acceptor, Message, State, Timer, Value};

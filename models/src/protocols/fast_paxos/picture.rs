@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::Agents;
 use super::state::{Acceptor, AcceptorState, Round, Stable, State};
-use crate::registry::{Ballot, BallotCell, Picture, SystemStateOf};
+use registry::{Ballot, BallotCell, Picture, SystemStateOf};
 
 type Local = checker::system::Local<super::Agent>;
 

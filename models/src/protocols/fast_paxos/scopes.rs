@@ -4,8 +4,7 @@ use checker::system::Cue::{self, Choose, Crash, Deliver, Lose, Timeout};
 
 use super::quorums::Quorums;
 use super::state::COORDINATORS;
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of Fast Paxos. Users see the comment of each field as the description of the bound.

@@ -70,11 +70,11 @@ use checker::system::{
 };
 
 use crate::protocols::shared::{Name, Servers, check_restarts};
-use crate::registry::measure::Experiment;
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use bugs::SeededBug;
 use config::Site;
 use ghost_history::History;
+use registry::measure::Experiment;
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 pub use scopes::{Answer, Bounds, Comparing, Direction, Interest, Partners, Spreading};
 use state::{Coin, Key, Message, State, Timer};
 

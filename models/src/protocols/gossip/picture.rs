@@ -2,7 +2,7 @@
 
 use super::state::{Entries, Entry, Key, Rumours, State, letter};
 use super::{Bounds, Cluster, Gossip};
-use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
+use registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(protocol: &Cluster, state: &SystemStateOf<Gossip>) -> Picture {
     let nothing = Entries::new();

@@ -1,7 +1,6 @@
 //! Scopes of gossip: the finite instances that can be checked, and the bounds that define them.
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of gossip. Users see the comment of each field as the description of the bound.

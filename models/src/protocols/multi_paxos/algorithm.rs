@@ -13,7 +13,7 @@ use super::state::{
     Value, Vote, operation,
 };
 use crate::protocols::shared::{ANY_TIME, Optional, Stable, majority};
-use crate::register_histories::Call;
+use registry::register_histories::Call;
 
 /// Server of a cluster. "Each process plays the role of proposer, acceptor, and learner" (section
 /// 2.5), and the three roles exchange no messages within a server.

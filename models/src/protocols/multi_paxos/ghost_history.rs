@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::Cluster;
 use super::state::{Answer, Ballot, Instance, Message, Name, Servers, Value, operation};
-use crate::register_histories;
+use registry::register_histories;
 
 /// All proposals and all operations of clients in the run up to now.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]

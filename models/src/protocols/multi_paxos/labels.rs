@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::state::{Answer, Instance, Message, Role, Servers, State, Value, Vote, operation};
-use crate::register_histories::Call;
+use registry::register_histories::Call;
 
 /// Describes a command by its letter and its operation. For example, command 1 is `a:write 1`.
 pub(super) fn command(number: u8) -> String {

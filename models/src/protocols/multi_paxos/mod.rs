@@ -104,13 +104,13 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::play::FreePlay;
-use crate::registry::{
-    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Table, Variant,
-};
 use algorithm::Server;
 use bugs::SeededBug;
 use ghost_history::History;
+use registry::play::FreePlay;
+use registry::{
+    Bug, Describe, LivenessBug, Picture, Scope, SimulationHints, SystemStateOf, Table, Variant,
+};
 pub use scopes::{Bounds, Elections};
 use state::{Message, State, Timer};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::labels::value;
 use super::state::{Name, Persistent, Role};
-use crate::registry::{Cell, LogEntry, LogOf, Picture, SystemStateOf, Table};
+use registry::{Cell, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 fn entries(persistent: &Persistent) -> Vec<LogEntry> {
     let known = persistent.accepted.keys().chain(persistent.chosen.keys());

@@ -5,7 +5,7 @@ use stateright::actor::Id;
 
 use super::state::{Role, State, Timer};
 use super::{Bounds, Cluster};
-use crate::registry::play::{Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, Settings};
+use registry::play::{Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, Settings};
 
 pub(super) struct Play;
 

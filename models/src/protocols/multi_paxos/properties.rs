@@ -14,7 +14,7 @@ use super::algorithm::Server;
 use super::ghost_history::{History, Proposal};
 use super::state::{Instance, State, Timer, Value};
 use super::{Bounds, Cluster};
-use crate::register_histories::Register;
+use registry::register_histories::Register;
 
 /// Returns the properties that are checked in scopes with these bounds. A reachability property is
 /// left out if the bounds make it impossible.

@@ -2,8 +2,7 @@
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Timeout};
 
-use crate::bounds;
-use crate::registry::{Scope, Variant};
+use registry::{Scope, Variant, bounds};
 
 bounds! {
     /// Bounds of a scope of Multi-Paxos. Users see the comment of each field as the description of the bound.

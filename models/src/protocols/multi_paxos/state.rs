@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use serde::Serialize;
 
 use crate::protocols::shared::Optional;
-use crate::register_histories::Call;
+use registry::register_histories::Call;
 
 pub use crate::protocols::shared::{Name, Servers};
 

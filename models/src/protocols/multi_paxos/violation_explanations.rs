@@ -4,15 +4,14 @@
 use checker::system::{Course, Place, Witness};
 use stateright::actor::Id;
 
-use super::Cluster;
 use super::ghost_history::Proposal;
-use super::labels;
 use super::properties::{
     conflicting_choices, contradicted_choice, duplicate_number, executed_twice, has_no_gap,
     learned_wrongly, never_issued, stuck,
 };
 use super::state::{State, Vote};
-use crate::register_histories::{Call, Register, unexplained};
+use super::{Cluster, labels};
+use registry::register_histories::{Call, Register, unexplained};
 
 type Run<'a> = Course<'a, Cluster>;
 

@@ -1,6 +1,6 @@
 //! Seeded bugs of the election of Omni-Paxos. Each bug is off unless the user names it with `--bug`.
 
-use crate::seeded_bugs;
+use registry::seeded_bugs;
 
 seeded_bugs! {
     /// Seeded bug: a deliberate mistake in the algorithm, which a search has to find.

@@ -27,10 +27,10 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Property, Protocol, Step, Witness};
 use stateright::actor::Id;
 
-use crate::registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Table, Variant};
 use algorithm::Server;
 use bugs::SeededBug;
 use properties::History;
+use registry::{Bug, Describe, LivenessBug, Picture, Scope, SystemStateOf, Table, Variant};
 pub use scopes::Bounds;
 use state::{Message, Reply, State, Timer};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::OmniPaxos;
 use super::state::{Name, State};
-use crate::registry::{Ballot, BallotCell, Cell, Picture, SystemStateOf, Table};
+use registry::{Ballot, BallotCell, Cell, Picture, SystemStateOf, Table};
 
 /// Returns a table with a row for each ballot that a server has, has elected or has promised.
 pub(super) fn picture(state: &SystemStateOf<OmniPaxos>) -> Picture {

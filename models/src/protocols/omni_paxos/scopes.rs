@@ -1,7 +1,6 @@
 //! Scopes of the election of Omni-Paxos, and the bounds that define them.
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of Omni-Paxos. Users see the comment of each field as the description of the bound.

@@ -10,7 +10,7 @@ use super::Register;
 use super::algorithm::Operation;
 use super::state::{Message, Role, Timer, Value};
 use crate::protocols::shared::{Name, Optional};
-use crate::register_histories::{self, Call};
+use registry::register_histories::{self, Call};
 
 /// Facts about past events of a run that the properties need.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -68,10 +68,10 @@ use checker::system::{Course, Environment, Pending, Property, Protocol, Step, Wi
 use stateright::actor::Id;
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use algorithm::Node;
 use bugs::SeededBug;
 use ghost_history::History;
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 pub use scopes::Bounds;
 use state::{Message, Replica, State, Timer};
 

@@ -2,7 +2,7 @@
 
 use super::state::{ClientState, Phase, Record, ReplicaStorage, Role, State};
 use super::{QuorumRegister, Register};
-use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
+use registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(protocol: &Register, state: &SystemStateOf<QuorumRegister>) -> Picture {
     let servers = state.locals.iter().enumerate().map(|(index, local)| {

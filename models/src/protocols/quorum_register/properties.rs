@@ -2,7 +2,7 @@
 //! interesting situations, because a model that does nothing would violate no other property.
 
 use checker::system::{Condition, Network, Property, Returning, SystemState, View};
-use histories::linearize::Level;
+use linearize::Level;
 use stateright::actor::Id;
 
 use super::algorithm::Operation;
@@ -11,7 +11,7 @@ use super::state::{Phase, Record, Role, State, Timer, Value};
 use super::{Bounds, Register};
 use crate::consistency_levels;
 use crate::protocols::shared::Name;
-use crate::register_histories::{self, Call};
+use registry::register_histories::{self, Call};
 
 /// Returns the properties that are checked in scopes with these bounds.
 pub(super) fn properties(bounds: &Bounds) -> Vec<Property<Register>> {

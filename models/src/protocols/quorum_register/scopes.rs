@@ -1,8 +1,7 @@
 //! Scopes of the register on quorums: the finite instances that can be checked, and the bounds that define
 //! them.
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of the register. Users see the comment of each field as the description of the bound.

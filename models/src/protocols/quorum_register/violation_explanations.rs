@@ -11,7 +11,7 @@ use super::properties::{
     unanswered, unrepaired,
 };
 use super::state::{Record, Value};
-use crate::register_histories::{self, Call};
+use registry::register_histories::{self, Call};
 
 type Run<'a> = Course<'a, Register>;
 

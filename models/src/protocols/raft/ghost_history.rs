@@ -10,7 +10,7 @@ use super::Cluster;
 use super::scopes::{Bounds, Effect};
 use super::state::{Entry, Index, Message, Name, Role, Servers, State, Term, Timer};
 use crate::protocols::shared::Optional;
-use crate::register_histories;
+use registry::register_histories;
 
 /// The facts about a run so far that its current state does not show.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]

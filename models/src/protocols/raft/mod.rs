@@ -97,31 +97,23 @@ use checker::system::{
     Witness,
 };
 
-use self::display::example_explanations;
-use self::display::picture;
-use self::display::violation_explanations;
-use self::experiments::election_experiment;
-use self::experiments::network_experiment;
-use self::extensions::leader_contact;
-use self::extensions::lease;
-use self::extensions::network_partition;
-use self::extensions::sessions;
+use self::display::{example_explanations, picture, violation_explanations};
+use self::experiments::{election_experiment, network_experiment};
+use self::extensions::{leader_contact, lease, network_partition, sessions};
 use self::properties::entries_after_leader_crash;
-use self::scopes::cluster_operation_scopes;
-use self::scopes::combined_scopes;
-use self::scopes::disk_scopes;
-use self::scopes::leader_crash_scopes;
-use self::scopes::leader_scopes;
-use self::scopes::network_scopes;
-use crate::protocols::shared::{Optional, check_restarts};
-use crate::registry::measure::Experiment;
-use crate::registry::play::FreePlay;
-use crate::registry::{
-    Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
+use self::scopes::{
+    cluster_operation_scopes, combined_scopes, disk_scopes, leader_crash_scopes, leader_scopes,
+    network_scopes,
 };
+use crate::protocols::shared::{Optional, check_restarts};
 use algorithm::Server;
 use bugs::SeededBug;
 use ghost_history::{Contacts, History};
+use registry::measure::Experiment;
+use registry::play::FreePlay;
+use registry::{
+    Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
+};
 use scopes::Parts;
 pub use scopes::{Bounds, Effect, Fate, Reading};
 use state::{Message, Name, Request, Servers, State, Timer};

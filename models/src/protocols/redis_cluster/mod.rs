@@ -76,10 +76,10 @@ use checker::system::{
 };
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table, Variant};
 use bugs::SeededBug;
 use config::{NodeActor, SharedConfig};
 use ghost_history::History;
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table, Variant};
 pub use scopes::{Begins, Bounds, Replicas};
 use state::{Message, Node, State, Timer};
 

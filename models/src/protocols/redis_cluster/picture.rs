@@ -4,7 +4,7 @@
 use super::labels::{data as writes, letter, names};
 use super::state::{Config, Node, Nodes, State};
 use super::{Cluster, RedisCluster};
-use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
+use registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(protocol: &Cluster, state: &SystemStateOf<RedisCluster>) -> Picture {
     let servers = state.locals.iter().enumerate().map(|(index, local)| {

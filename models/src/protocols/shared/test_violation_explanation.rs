@@ -5,7 +5,7 @@ use checker::system::{Course, Piece, Place, SystemState};
 use stateright::Model;
 use stateright::actor::Id;
 
-use crate::registry::{Describe, Request, system};
+use registry::{Describe, Request, system};
 
 /// Returns the text that explains why `property` is violated after `step` has changed the initial state of this
 /// scope. `step` counts as an action of the first actor. In the text, an actor appears as its index, followed

@@ -70,10 +70,10 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table, Variant};
 use bugs::SeededBug;
 use config::{NO_LAST_TOKEN, ProcessorActor};
 use ghost_history::History;
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table, Variant};
 pub use scopes::{Bounds, Service};
 use state::{Message, Processor, State, Timer};
 

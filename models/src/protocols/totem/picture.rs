@@ -7,7 +7,7 @@ use stateright::actor::Id;
 use super::labels::{delivered, names, phase, text};
 use super::state::{Message, Phase, Processor, RingState, State};
 use super::{Group, Totem};
-use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table, TokenRing};
+use registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table, TokenRing};
 
 pub(super) fn picture(protocol: &Group, state: &SystemStateOf<Totem>) -> Picture {
     Picture::Logs { servers: rows(protocol, state) }

@@ -2,8 +2,7 @@
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose, Timeout};
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of Totem. Users see the comment of each field as the description of the bound.

@@ -7,7 +7,6 @@ use super::Transaction;
 use super::config::Agent;
 use super::scopes::Variant;
 use super::state::{Acceptor, Leading, State, Status, Timer};
-use crate::registry;
 
 /// The forms of atomic commit that the table of networks compares.
 pub(super) const VARIANTS: &[registry::Variant] = &[

@@ -68,10 +68,10 @@ use std::borrow::Cow;
 use checker::system::{Course, Environment, Liveness, Pending, Property, Protocol, Step, Witness};
 
 use crate::protocols::shared::{Optional, check_restarts};
-use crate::registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 use bugs::SeededBug;
 use config::{Agent, SharedConfig};
 use ghost_history::{ByHand, History};
+use registry::{Bug, Describe, Naming, Picture, Scope, SystemStateOf, Table};
 pub use scopes::{Bounds, Variant};
 use state::{Decision, Message, Participant, State, Timer};
 
@@ -194,7 +194,7 @@ impl Describe for TwoPhaseCommit {
         bugs::BUGS
     }
 
-    fn variants(&self) -> &'static [crate::registry::Variant] {
+    fn variants(&self) -> &'static [registry::Variant] {
         liveness::VARIANTS
     }
 

@@ -3,7 +3,7 @@
 use super::labels::{outcome, phase, status};
 use super::state::{CoordinatorLog, Disk, ParticipantStorage, Record, State};
 use super::{Transaction, TwoPhaseCommit};
-use crate::registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
+use registry::{Cell, Describe, LogEntry, LogOf, Picture, SystemStateOf, Table};
 
 pub(super) fn picture(protocol: &Transaction, state: &SystemStateOf<TwoPhaseCommit>) -> Picture {
     Picture::Logs { servers: rows(protocol, state) }

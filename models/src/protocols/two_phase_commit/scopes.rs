@@ -3,8 +3,7 @@
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Restart, Timeout};
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of two-phase commit and Paxos Commit. Users see the comment of each field as the

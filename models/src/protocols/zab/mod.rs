@@ -110,13 +110,13 @@ use checker::system::{
 };
 
 use crate::protocols::shared::check_restarts;
-use crate::registry::play::FreePlay;
-use crate::registry::{
+use bugs::SeededBug;
+use ghost_history::History;
+use registry::play::FreePlay;
+use registry::{
     AddedBounds, Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints,
     SystemStateOf, Variant,
 };
-use bugs::SeededBug;
-use ghost_history::History;
 use scopes::{Added, SyncBy};
 pub use scopes::{Bounds, Elections, Logs, WhenBehind, Writes};
 use server::Server;

@@ -2,7 +2,7 @@
 
 use super::labels::{command, role};
 use super::state::{Persistent, State};
-use crate::registry::{EpochEntry, EpochsOf, Picture, SystemStateOf};
+use registry::{EpochEntry, EpochsOf, Picture, SystemStateOf};
 
 pub(super) fn picture(state: &SystemStateOf<super::Zab>) -> Picture {
     let blank = Persistent::default();

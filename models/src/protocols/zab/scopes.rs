@@ -2,8 +2,7 @@
 
 use checker::system::Cue::{self, Crash, Deliver, Timeout};
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 use super::state::{Persistent, Transaction, Zxid};
 

@@ -6,13 +6,13 @@ use std::fmt::Debug;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use checker::system::Cue::{Choose, Deliver, Timeout};
-use checker::system::{Cue, System};
+use checker::system::Cue::{self, Choose, Deliver, Timeout};
+use checker::system::System;
 use checker::{Options, Verdict, Watch, search};
 use models::protocols::basic_paxos::{self, BasicPaxos};
 use models::protocols::fast_paxos::{Bounds, FastPaxos};
 use models::protocols::two_phase_commit::{self, TwoPhaseCommit};
-use models::registry::Describe;
+use registry::Describe;
 use stateright::{Checker, Model};
 
 use super::observed;

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex};
 use checker::system::{Condition, Cue, Environment, Pending, Property, Protocol, Step, System};
 use checker::{Options, Verdict, Watch, search_system};
 use models::protocols::multi_paxos::{Bounds, Cluster, MultiPaxos};
-use models::registry::Describe;
+use registry::Describe;
 use stateright::actor::{Actor, Out};
 
 use super::mapping::{self, Message, Server, ServerState};

@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashSet};
 
 use checker::system::Cue::{Client, Deliver, Lose, Timeout};
 use models::protocols::multi_paxos::{Bounds, MultiPaxos};
-use models::registry::Describe;
+use registry::Describe;
 
 use crate::common::specifications::paxos::{Paxos, Votes};
 use lockstep::Scope;

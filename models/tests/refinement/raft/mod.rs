@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use checker::system::System;
 use models::protocols::raft::{Cluster, Raft};
-use models::registry::{self, Describe, Request};
+use registry::{Describe, Request};
 use stateright::Model;
 
 use check::Check;

@@ -12,8 +12,8 @@ mod view;
 use std::collections::BTreeSet;
 
 use models::protocols::zab::{Bounds, Elections, Logs, WhenBehind, Writes, Zab};
-use models::registry::Describe;
 use rayon::prelude::*;
+use registry::Describe;
 
 use differences::DIFFERENCES;
 use search::{Scope, refine};

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use checker::system::{Event, Protocol, System};
 use models::protocols::zab::single_step::{Persistent, Timer};
 use models::protocols::zab::{Bounds, Zab};
-use models::registry::Describe;
+use registry::Describe;
 use stateright::Model;
 
 use super::differences::Extended;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use base::pace::Pace;
 use flate2::read::MultiGzDecoder;
+use formats::directory::Unpacked;
+use formats::{Source, TextLines};
 use tempfile::{NamedTempFile, TempPath};
-use traces::directory::Unpacked;
-use traces::{Source, TextLines};
 
 use crate::error::Error;
 use crate::input::cuts::{Cut, UpToCut};

@@ -240,7 +240,7 @@ impl<'a, P: Protocol> Case<'a, P> {
     /// hide the cause long before a line shows it. Returns `None` if the search was stopped.
     fn diagnose(&self, ended: &Ended, refused: &Blocked) -> Result<Option<Vec<Suspect>>, Error> {
         let server = usize::from(refused.server);
-        let try_bug = |bug: &'static models::registry::Bug, variant: usize| {
+        let try_bug = |bug: &'static registry::Bug, variant: usize| {
             let setup =
                 Setup { variant, suspect: Some(bug.name), measures_coverage: false, ..ended.setup };
             let mut pass = self.pass((setup, Order::Greedy), &mut |_, _, _, _| {})?;

@@ -1,6 +1,6 @@
 //! The traits with which a protocol declares how its logs are read, and how a line agrees with the model.
 
-use models::registry::{Bug, Picture};
+use registry::{Bug, Picture};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -1,6 +1,6 @@
 //! Ends an excerpt with the refused line, and with the values that this line reports instead of the model's.
 
-use models::registry::{Picture, compact};
+use registry::{Picture, compact};
 
 use crate::fields::Difference;
 use crate::report::{Excerpt, Refusal, ShownLine, Snapshot};

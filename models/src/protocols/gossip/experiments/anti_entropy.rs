@@ -3,7 +3,7 @@
 
 use super::super::scopes::{Comparing, Direction};
 use super::{ARRIVALS, LOSS, SITES, is_lost, other};
-use crate::registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
+use registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
 
 /// Experiment that simulates anti-entropy.
 pub struct AntiEntropy;

@@ -11,7 +11,7 @@ mod tests;
 pub(super) use anti_entropy::AntiEntropy;
 pub(super) use rumours::Rumours;
 
-use crate::registry::measure::{Curve, Parameter, Rng};
+use registry::measure::{Curve, Parameter, Rng};
 
 /// Parameter of the simulations: the number of sites.
 const SITES: Parameter = Parameter::number("sites", "number of sites", (2, 1_000_000), 1_000);

@@ -4,9 +4,7 @@
 use super::super::interest::{Decision, InterestRule};
 use super::super::scopes::{Answer, Interest};
 use super::{ARRIVALS, LOSS, SITES, is_lost, other};
-use crate::registry::measure::{
-    Curve, Experiment, Parameter, Published, Quantity, Rng, Sample, Settings,
-};
+use registry::measure::{Curve, Experiment, Parameter, Published, Quantity, Rng, Sample, Settings};
 
 /// Experiment that simulates rumours.
 pub struct Rumours;

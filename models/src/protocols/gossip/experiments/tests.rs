@@ -4,7 +4,7 @@
 use std::sync::atomic::AtomicBool;
 
 use super::{AntiEntropy, Rumours};
-use crate::registry::measure::{
+use registry::measure::{
     Experiment, Measured, Plan, agrees, measure, measure_each, published, settings,
 };
 

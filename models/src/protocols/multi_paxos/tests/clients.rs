@@ -5,7 +5,7 @@ use checker::system::{Cause, Envelope, Protocol, Step};
 use super::*;
 use crate::protocols::multi_paxos::ghost_history::History;
 use crate::protocols::multi_paxos::{Bounds, Cluster};
-use crate::register_histories::{Call, Register};
+use registry::register_histories::{Call, Register};
 
 #[test]
 fn a_chosen_command_behind_a_gap_is_not_applied_until_the_gap_is_filled() {

@@ -12,7 +12,7 @@ use crate::protocols::multi_paxos::bugs::{BUGS, SeededBug};
 use crate::protocols::multi_paxos::ghost_history::{History, Proposal};
 use crate::protocols::multi_paxos::state::operation;
 use crate::protocols::multi_paxos::{Bounds, Cluster};
-use crate::register_histories;
+use registry::register_histories;
 
 /// Generator of random numbers (SplitMix64), which begins with a seed. The seed is enough to repeat
 /// a failing case.

@@ -5,10 +5,9 @@ use crate::protocols::raft::Cluster;
 use crate::protocols::raft::extensions::disk::is_written;
 use crate::protocols::raft::extensions::lease::has_lease;
 use crate::protocols::raft::extensions::network_partition::is_cut_off;
-use crate::protocols::raft::labels;
-use crate::protocols::raft::labels::{command, content};
+use crate::protocols::raft::labels::{self, command, content};
 use crate::protocols::raft::state::{Entry, Name, Persistent, Role, State};
-use crate::registry::{LogEntry, LogOf, Picture, SystemStateOf};
+use registry::{LogEntry, LogOf, Picture, SystemStateOf};
 
 pub(crate) fn picture(
     cluster: &Cluster,

@@ -10,7 +10,7 @@ use crate::protocols::raft::Bounds;
 use crate::protocols::raft::algorithm::Server;
 use crate::protocols::raft::scopes::Parts;
 use crate::protocols::raft::state::{State, Timer};
-use crate::registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
+use registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
 
 /// The simulation of a leader's crash and the elections after it.
 pub struct Elections;
@@ -151,7 +151,7 @@ mod tests {
     use std::sync::atomic::AtomicBool;
 
     use super::*;
-    use crate::registry::measure::{Estimate, Plan, measure, settings};
+    use registry::measure::{Estimate, Plan, measure, settings};
 
     fn downtime(spread: &str) -> Estimate {
         let set = [("spread".to_owned(), spread.to_owned())];

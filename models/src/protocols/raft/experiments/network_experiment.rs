@@ -7,12 +7,12 @@ use std::time::Duration;
 use checker::system::{Linked, Links, Protocol, Timed, Wait};
 use stateright::actor::Id;
 
-use crate::bounds;
 use crate::protocols::raft::algorithm::Server;
 use crate::protocols::raft::liveness::leader;
 use crate::protocols::raft::state::Timer;
 use crate::protocols::raft::{Bounds, Cluster};
-use crate::registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
+use registry::bounds;
+use registry::measure::{Curve, Experiment, Parameter, Quantity, Rng, Sample, Settings};
 
 /// The simulation of a cluster in which some links fail for ever.
 pub struct PartialNetworks;

@@ -16,7 +16,7 @@ use crate::protocols::raft::ghost_history::History;
 use crate::protocols::raft::labels::command;
 use crate::protocols::raft::scopes::{Bounds, Reading};
 use crate::protocols::raft::state::{Entry, FIRST_READ, Index, Message, Name, State};
-use crate::register_histories::{self, Call, Register};
+use registry::register_histories::{self, Call, Register};
 
 /// Returns the operation of a request: a command writes its own number, and a read is a get.
 pub fn operation(request: u8) -> Call<u8> {

@@ -4,7 +4,7 @@
 use checker::system::Cue::{Client, Deliver, Lose, Timeout};
 
 use super::{Bounds, Effect, Reading, S1, S2, S3, S4, election};
-use crate::registry::Scope;
+use registry::Scope;
 
 pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let base = Bounds::default();

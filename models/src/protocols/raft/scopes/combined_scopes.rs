@@ -3,7 +3,7 @@
 
 use super::disk_scopes::elected_on_disk;
 use super::{Bounds, Effect, Reading, S1, S2, S3, election};
-use crate::registry::Scope;
+use registry::Scope;
 
 pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let calm = Bounds { terms: 1, crashes: 0, restarts: 0, progress: 1, ..Bounds::default() };

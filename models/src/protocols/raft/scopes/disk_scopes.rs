@@ -4,7 +4,7 @@
 use checker::system::Cue::{self, Client, Deliver, Timeout};
 
 use super::{Bounds, Effect, Reading, S1, S2, S3, S4, S5};
-use crate::registry::Scope;
+use registry::Scope;
 
 pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let base = Bounds::default();

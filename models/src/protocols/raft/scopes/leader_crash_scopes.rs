@@ -3,7 +3,7 @@
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose};
 
 use super::{Bounds, Fate, S1, S2, S3, election};
-use crate::registry::Scope;
+use registry::Scope;
 
 /// Scopes that begin when the leader has just crashed. They differ in how far the leader's first command was
 /// replicated before the crash. The messages that were in flight at the crash are lost, except for those from

@@ -4,7 +4,7 @@
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose, Restart, Timeout};
 
 use super::{Bounds, Effect, Reading, S1, S2, S3, S4, S5, election};
-use crate::registry::Scope;
+use registry::Scope;
 
 pub(crate) fn scopes() -> Vec<Scope<Bounds>> {
     let calm = Bounds { crashes: 0, restarts: 0, ..Bounds::default() };

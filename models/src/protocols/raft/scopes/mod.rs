@@ -10,8 +10,7 @@ pub(crate) mod network_scopes;
 
 use checker::system::Cue::{self, Client, Crash, Deliver, Lose, Restart, Timeout};
 
-use crate::bounds;
-use crate::registry::Scope;
+use registry::{Scope, bounds};
 
 bounds! {
     /// Bounds of a scope of Raft. Users see the comment of each field as the description of the bound.

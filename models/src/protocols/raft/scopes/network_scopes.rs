@@ -1,7 +1,7 @@
 //! Scopes of Raft in which `check --network` begins.
 
 use crate::protocols::raft::Bounds;
-use crate::registry::{Scope, Variant};
+use registry::{Scope, Variant};
 
 /// The forms of Raft that the table of networks compares.
 pub(crate) const VARIANTS: &[Variant] = &[

@@ -12,7 +12,7 @@ use crate::protocols::raft::state::{
     Clock, Configuration, Disk, FIRST_READ, Link, PartStates, Reads, Snapshot, Unconfirmed, Waiting,
 };
 use crate::protocols::raft::{Bounds, Cluster};
-use crate::registry::Picture;
+use registry::Picture;
 
 /// Returns what the picture of a single server in this state shows: the role, and the labels of the
 /// entries.

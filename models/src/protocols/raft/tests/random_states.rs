@@ -19,7 +19,7 @@ use crate::protocols::raft::state::{
 };
 use crate::protocols::raft::{Bounds, Cluster, Effect, Fate};
 use crate::protocols::shared::Optional;
-use crate::register_histories;
+use registry::register_histories;
 
 /// A generator of pseudo-random numbers (SplitMix64). The seed alone reproduces a failing case.
 pub struct Random(pub u64);

@@ -3,7 +3,7 @@
 use checker::{Limits, Options, Verdict, Watch};
 
 use crate::protocols::raft::Raft;
-use crate::registry::{Listed, Request};
+use registry::{Listed, Request};
 
 /// Scopes with changed bounds. In the first two, the disk writes entries before a server knows which configuration is
 /// committed. In the last one, a refusal with pipelining shows that its sender is alive.

@@ -2,7 +2,7 @@
 //! something that the lines show.
 
 use models::protocols::raft::single_step::{SeededBug, bug_named};
-use models::registry::Describe;
+use registry::Describe;
 
 use super::kernel::{Belief, Disk, Kernel, State, Step, Surroundings, bugs_of};
 use super::line::{Kinds, Message};

@@ -1,6 +1,6 @@
 //! Short texts for lines, steps and states, and the picture of the servers.
 
-use models::registry::{LogEntry, LogOf, Picture};
+use registry::{LogEntry, LogOf, Picture};
 
 use super::kernel::{Fault, Kernel, State, Step};
 use super::line::{Detail, Envelope, Event, Line, Message, Role, Seen};

@@ -1,7 +1,7 @@
 //! Describes a line that no step explains: the reason, the fields that differ, and the nearest steps.
 
 use base::sort::SharedSort;
-use models::registry::compact;
+use registry::compact;
 
 use super::goal::Goal;
 use super::kernel::{Disk, State, Step};

@@ -1,6 +1,6 @@
 //! Texts for lines, steps and states, the picture of the servers, and the description of a line that no step explains.
 
-use models::registry::{EpochEntry, EpochsOf, Picture};
+use registry::{EpochEntry, EpochsOf, Picture};
 use serde_json::{Value, json};
 
 use super::goal::Goal;
@@ -78,9 +78,8 @@ fn seen(run: &Run<'_>, state: &State) -> Seen {
 }
 
 fn pairs(seen: &Seen) -> Vec<(String, String)> {
-    let pair = |(name, value): (&String, &Value)| {
-        (name.replace('_', " "), models::registry::compact(value))
-    };
+    let pair =
+        |(name, value): (&String, &Value)| (name.replace('_', " "), registry::compact(value));
     variables(seen).as_object().into_iter().flatten().map(pair).collect()
 }
 

@@ -20,7 +20,7 @@ mod survey;
 mod tests;
 
 use models::protocols::zab::single_step::bug_named;
-use models::registry::{Bug, Describe, Picture};
+use registry::{Bug, Describe, Picture};
 
 use crate::cluster::servers::{Names, Server};
 use crate::lines::observation::Observation;

@@ -1,7 +1,7 @@
 //! One pass over the logs: takes each server through its lines, and records what it has said.
 
 use models::protocols::zab::single_step::{SeededBug, bug_named};
-use models::registry::Describe;
+use registry::Describe;
 
 use super::goal::{Goal, Histories};
 use super::kernel::{Call, Kernel, Step, bugs_of};

@@ -2,8 +2,8 @@
 
 use std::hash::{Hash, Hasher};
 
+use formats::passwords::Passwords;
 use serde_json::{Map, Value};
-use traces::passwords::Passwords;
 
 use super::levels::{self, Level};
 use crate::input::timestamps;

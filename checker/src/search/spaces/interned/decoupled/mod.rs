@@ -11,7 +11,7 @@
 //! `interchangeable`.
 //!
 //! `docs/internals/unbounded-faults.md` says why the search is exact. The oracles in
-//! `support/testing/src/unbounded_faults.rs` are a plain search that keeps all messages, and bounded searches.
+//! `tools/testing/src/unbounded_faults.rs` are a plain search that keeps all messages, and bounded searches.
 
 mod closure;
 mod dead_messages;

@@ -14,7 +14,7 @@ use crate::protocols::raft::state::{
 };
 use crate::protocols::shared::Optional;
 use crate::protocols::shared::test_violation_explanation::witness;
-use crate::register_histories::Call;
+use registry::register_histories::Call;
 
 const A: Entry = Entry::command(1, 1);
 const B: Entry = Entry::command(2, 2);

@@ -1,0 +1,153 @@
+//! The log of a process, in which no password may stand.
+
+use std::fs::{File, OpenOptions};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::sync::Arc;
+
+use formats::passwords::Passwords;
+
+use crate::Watch;
+
+/// Length in bytes at which a line is broken, so that output without line breaks cannot fill the memory.
+const LONGEST_LINE: usize = 16 << 20;
+
+/// Number of bytes at the end of a log that are searched for its last lines, which the user sees if a process
+/// does not start.
+const SHOWN: usize = 2_000;
+
+/// A file to which the output of processes is appended.
+///
+/// If passwords are known, the processes write to a file without a name, and [`Log::copy`] masks and copies their
+/// lines. A pipe would not do: a server that a command of the user has started in the background would die of
+/// `SIGPIPE` after this program has ended.
+pub(crate) struct Log {
+    file: File,
+    unmasked: Option<Unmasked>,
+}
+
+struct Unmasked {
+    writer: File,
+    reader: BufReader<File>,
+    /// Beginning of a line whose end was not written yet.
+    line: Vec<u8>,
+    passwords: Passwords,
+    path: PathBuf,
+    watch: Arc<Watch>,
+}
+
+impl Log {
+    /// Opens a log. Any failure to write it, now or later, ends the recording.
+    pub(crate) fn open(path: &Path, passwords: &Passwords, watch: &Arc<Watch>) -> io::Result<Log> {
+        Log::create(path, passwords, watch).inspect_err(|error| watch.fail(path, error))
+    }
+
+    fn create(path: &Path, passwords: &Passwords, watch: &Arc<Watch>) -> io::Result<Log> {
+        let file = OpenOptions::new().create(true).append(true).open(path)?;
+        if passwords.is_empty() {
+            return Ok(Log { file, unmasked: None });
+        }
+        let named =
+            tempfile::Builder::new().append(true).tempfile_in(path.parent().unwrap_or(path))?;
+        let (reader, writer) = (BufReader::new(named.reopen()?), named.into_file());
+        Ok(Log {
+            file,
+            unmasked: Some(Unmasked {
+                writer,
+                reader,
+                line: Vec::new(),
+                passwords: passwords.clone(),
+                path: path.to_owned(),
+                watch: Arc::clone(watch),
+            }),
+        })
+    }
+
+    /// Returns an output stream for a process.
+    pub(crate) fn stream(&self) -> io::Result<Stdio> {
+        Ok(self
+            .unmasked
+            .as_ref()
+            .map_or(&self.file, |unmasked| &unmasked.writer)
+            .try_clone()?
+            .into())
+    }
+
+    /// Copies the complete lines that processes have written since the last call.
+    pub(crate) fn copy(&mut self) {
+        let Some(unmasked) = &mut self.unmasked else { return };
+        loop {
+            let Unmasked { reader, line, .. } = unmasked;
+            let Ok(1..) = reader.take((LONGEST_LINE - line.len()) as u64).read_until(b'\n', line)
+            else {
+                return;
+            };
+            if line.len() == LONGEST_LINE {
+                line.push(b'\n');
+            }
+            if line.ends_with(b"\n") {
+                unmasked.write_line(&mut self.file);
+            }
+        }
+    }
+}
+
+impl Drop for Log {
+    fn drop(&mut self) {
+        self.copy();
+        if let Some(unmasked) = &mut self.unmasked {
+            unmasked.write_line(&mut self.file);
+        }
+    }
+}
+
+impl Unmasked {
+    /// Masks the line and writes it, unless a write has failed: a gap in a log could accuse its server.
+    fn write_line(&mut self, file: &mut File) {
+        let masked = self.passwords.masked(&String::from_utf8_lossy(&self.line));
+        if self.watch.written().is_ok()
+            && let Err(error) = file.write_all(masked.as_bytes())
+        {
+            self.watch.fail(&self.path, &error);
+        }
+        self.line.clear();
+    }
+}
+
+/// Returns the last lines of a log, indented.
+pub(crate) fn end_of(path: &Path) -> String {
+    let read = || -> io::Result<String> {
+        let mut file = File::open(path)?;
+        let length = file.metadata()?.len();
+        file.seek(SeekFrom::Start(length.saturating_sub(SHOWN as u64)))?;
+        let mut bytes = Vec::new();
+        file.read_to_end(&mut bytes)?;
+        Ok(String::from_utf8_lossy(&bytes).into_owned())
+    };
+    let text = read().unwrap_or_default();
+    let lines: Vec<&str> = text.lines().rev().take(12).collect();
+    lines.into_iter().rev().map(|line| format!("  {line}\n")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_password_that_is_written_in_two_parts_is_masked() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let (path, mut passwords) = (folder.path().join("log"), Passwords::default());
+        passwords.add("s3cret");
+        let mut log = Log::open(&path, &passwords, &Arc::default()).expect("a log");
+        for part in ["one\ntwo s3", "cret\nthree s3c", "ret"] {
+            let mut printing = std::process::Command::new("printf");
+            printing.arg(part).stdout(log.stream().expect("a stream")).status().expect("it runs");
+            log.copy();
+        }
+        assert_eq!(std::fs::read_dir(folder.path()).expect("files").count(), 1);
+        assert_eq!(end_of(&path), "  one\n  two ***\n");
+        drop(log);
+        assert_eq!(end_of(&path), "  one\n  two ***\n  three ***\n");
+    }
+}

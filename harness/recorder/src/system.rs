@@ -1,0 +1,347 @@
+//! The interface between a system that can be recorded and the rest of the program.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use formats::passwords::Passwords;
+
+use crate::run_json::{RecordedCluster, RunDescription};
+use crate::variations::{OwnServers, Variation};
+use crate::{
+    Credentials, Error, Fault, Journal, Kind, Object, Pace, Plan, PlannedFault, ReadMode,
+    RepeatedFault, Schedule, Sessions, TransactionKeys, Watch, Watcher,
+};
+
+/// The faults that can happen to nodes that the recorder runs as processes.
+pub(crate) const PROCESS_FAULTS: &[Kind] =
+    &[Kind::Kill, Kind::Pause, Kind::Partition, Kind::Mute, Kind::Deaf, Kind::Delay, Kind::Wipe];
+
+/// A system that can be recorded. Only `name`, `summary` and `record` have no default.
+pub trait System: Sync {
+    /// Returns the name on the command line.
+    fn name(&self) -> &'static str;
+
+    /// Returns a short description of the system.
+    fn summary(&self) -> &'static str;
+
+    /// Returns the ways in which clients can read. The first one is the default.
+    fn reads(&self) -> &'static [ReadMode] {
+        &[ReadMode { name: "default", summary: "the client decides" }]
+    }
+
+    /// Returns the types of objects that clients can use. The first one is the default.
+    fn objects(&self) -> &'static [Object] {
+        &[Object::Register]
+    }
+
+    /// Returns the kind of keys on which clients can run transactions, or `None` if they cannot.
+    fn transaction_keys(&self) -> Option<TransactionKeys> {
+        None
+    }
+
+    /// Returns the program and the arguments that run one node of a system of your own, if the recorder can start its
+    /// nodes. The environment variables `QUORATE_NODE`, `QUORATE_ADDRESS`, `QUORATE_PEERS` and `QUORATE_DATA` tell the
+    /// node its name, its address for clients, the addresses for peers, and its directory.
+    fn node_command(&self) -> Option<Vec<String>> {
+        None
+    }
+
+    /// Returns the kinds of faults that can happen to this system. By default, these are all kinds if the recorder
+    /// starts the nodes. Faults of the kind [`Kind::Command`] need no entry.
+    fn faults(&self) -> &'static [Kind] {
+        if self.node_command().is_some() { PROCESS_FAULTS } else { &[] }
+    }
+
+    /// Whether a fault can happen to this system. The default follows from [`System::faults`].
+    fn supports(&self, fault: Fault) -> bool {
+        let has = |kind| self.faults().contains(&kind);
+        match fault {
+            Fault::Basic(kind) => has(kind),
+            Fault::KillAfterAck => has(Kind::Kill),
+            Fault::SlowDisk
+            | Fault::Disconnect
+            | Fault::Stall
+            | Fault::Clock
+            | Fault::PowerLoss => has(Kind::Kill) && !self.is_embedded(),
+            Fault::Network(_) => has(Kind::Kill) && has(Kind::Partition),
+            Fault::Compact | Fault::Defragment => self.has_watches(),
+        }
+    }
+
+    /// Whether the system keeps old revisions, which can be watched and compacted. Only for built-in systems.
+    #[doc(hidden)]
+    fn has_watches(&self) -> bool {
+        false
+    }
+
+    /// Whether the recorder can pass settings to the nodes. Only for built-in systems.
+    #[doc(hidden)]
+    fn has_settings(&self) -> bool {
+        false
+    }
+
+    /// Whether the clients can use other servers with the same protocol. Only for built-in systems.
+    #[doc(hidden)]
+    fn takes_own_servers(&self) -> bool {
+        false
+    }
+
+    /// Returns what a search may draw. Only for built-in systems.
+    #[doc(hidden)]
+    fn promises(&self) -> Promises {
+        Promises::UNKNOWN
+    }
+
+    /// Returns `revision` or `zxid` if the versions of all keys come from one counter, which `validate` then checks.
+    fn versions(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns further demonstrations, of bugs that releases of the system had.
+    fn published_bugs(&self) -> &'static [PublishedBug] {
+        &[]
+    }
+
+    /// Returns the seeded bugs that can be switched on.
+    fn bugs(&self) -> &'static [Bug] {
+        &[]
+    }
+
+    /// Returns ready-made recordings, each of which demonstrates a behaviour of the system.
+    fn demonstrations(&self) -> &'static [Demonstration] {
+        &[]
+    }
+
+    /// Returns further demonstrations, in which clients run transactions.
+    fn demonstrations_of_transactions(&self) -> &'static [Demonstration] {
+        &[]
+    }
+
+    /// Returns the values of a plan for options that the user has not given.
+    fn defaults(&self) -> Defaults {
+        let starts_nodes = self.node_command().is_some();
+        Defaults {
+            nodes: if starts_nodes { 3 } else { 1 },
+            rate: 300,
+            clients: 9,
+            timeout_ms: 5000,
+            pace: Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) },
+            faults: if starts_nodes { &[Kind::Kill, Kind::Pause, Kind::Partition] } else { &[] },
+        }
+    }
+
+    /// Returns the value of `failed_cas` in the header of its recordings. With `observed`, a failed
+    /// compare-and-set proves that the register had another value than the expected one. With `absent`, it
+    /// proves nothing.
+    fn failed_cas(&self) -> &'static str {
+        "observed"
+    }
+
+    /// Returns the name of the model against which the logs in a recording of this system can be held, if any.
+    fn protocol(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns whether the cluster is simulated inside this process. Time is virtual then, so the same seed
+    /// always gives the same recording.
+    fn is_embedded(&self) -> bool {
+        false
+    }
+
+    /// Checks that this system can carry out the plan.
+    ///
+    /// # Errors
+    /// The plan asks for something that this system cannot do.
+    fn check(&self, _plan: &Plan) -> Result<(), Error> {
+        Ok(())
+    }
+
+    /// Checks that the programs of the system are installed.
+    ///
+    /// # Errors
+    /// A program is missing. The error names the packages that contain it.
+    fn check_installed(&self) -> Result<(), Error> {
+        Ok(())
+    }
+
+    /// Runs the cluster and its clients as planned, and writes their operations to `output`. A system of your own
+    /// calls [`record_with`](crate::record_with) for this.
+    ///
+    /// # Errors
+    /// The cluster does not start.
+    fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error>;
+}
+
+/// The files to which a recording is written, and its progress, which the caller watches.
+pub struct Output {
+    /// Directory of the recording, which exists.
+    pub directory: PathBuf,
+    /// Writer of operations and faults.
+    pub journal: Journal,
+    /// Contents of `run.json` so far.
+    pub(crate) description: RunDescription,
+    /// Whether a simulated cluster writes down what its servers do.
+    pub(crate) keeps_server_logs: bool,
+    /// The keys on which clients run transactions; `None` if they call single operations.
+    pub(crate) transactions: Option<TransactionKeys>,
+    pub(crate) watchers: Vec<Watcher>,
+    /// Names and values of further settings for each node.
+    pub(crate) settings: Vec<(String, String)>,
+    pub(crate) own: OwnServers,
+    pub(crate) variation: Option<Variation>,
+    /// The means by which clients log in to a cluster that already runs.
+    pub(crate) credentials: Credentials,
+    /// Passwords that are masked in everything that is written.
+    pub(crate) passwords: Passwords,
+    /// Progress of the recording, and the switch that stops it.
+    pub watch: Arc<Watch>,
+}
+
+impl Output {
+    /// Whether to be ready for a fault. A search always is, so that leaving one out changes nothing before it.
+    pub(crate) fn may_have(&self, plan: &Plan, fault: Fault) -> bool {
+        self.variation.is_some() || plan.schedule.has(fault)
+    }
+}
+
+/// The conditions under which a system is meant to stay correct.
+#[doc(hidden)]
+pub struct Promises {
+    /// The faults that it need not survive, beside a wipe.
+    pub(crate) excepted: &'static [Fault],
+    /// Whether its clients know all of [`System::objects`], and not only the first.
+    pub(crate) has_all_objects: bool,
+    /// Sizes of clusters, the frequent ones several times. Empty if only the default is known to work.
+    pub(crate) nodes: &'static [usize],
+    /// Factors for the lengths of faults, likewise. A fault must be able to outlast the system's timeouts.
+    pub(crate) time_scales: &'static [u64],
+    /// Settings that weaken no guarantee, with values that make rare work frequent.
+    pub(crate) settings: &'static [(&'static str, &'static [&'static str])],
+    /// Pairs of settings. If the user sets the second, a drawn value of the first might not fit it.
+    pub(crate) tied_settings: &'static [[&'static str; 2]],
+    /// Number of writes that a node has to miss under these settings, until it needs a snapshot.
+    pub(crate) backlog: u32,
+}
+
+impl Promises {
+    pub(crate) const UNKNOWN: Promises = Promises {
+        excepted: &[Fault::Compact, Fault::Defragment],
+        has_all_objects: false,
+        nodes: &[],
+        time_scales: &[1, 1, 3, 10],
+        settings: &[],
+        tied_settings: &[],
+        backlog: 1000,
+    };
+
+    pub(crate) const DURABLE: Promises =
+        Promises { excepted: &[], has_all_objects: true, time_scales: &[1], ..Promises::UNKNOWN };
+}
+
+/// A seeded bug: a deliberate mistake in a system, which the user can switch on.
+#[derive(Debug)]
+pub struct Bug {
+    /// Name on the command line.
+    pub name: &'static str,
+    /// Short description of what the system does wrong.
+    pub summary: &'static str,
+    /// Faults that reveal the bug when they are repeated.
+    pub cues: &'static [RepeatedFault],
+}
+
+/// A ready-made recording that demonstrates a behaviour of a system.
+#[derive(Debug)]
+pub struct Demonstration {
+    /// Name on the command line.
+    pub name: &'static str,
+    /// Short description of the behaviour.
+    pub summary: &'static str,
+    /// Whether the recording is expected not to be linearizable, or not to be strictly serializable.
+    pub violates: bool,
+    /// Name of the [`ReadMode`] that clients use.
+    pub reads: &'static str,
+    /// Name of the seeded bug that is switched on; `None` if the behaviour needs no bug.
+    pub bug: Option<&'static str>,
+    /// How clients choose the node for an operation.
+    pub sessions: Sessions,
+    /// Duration in seconds.
+    pub seconds: u64,
+    /// Operations per second, of all clients together.
+    pub rate: u32,
+    /// Number of clients.
+    pub clients: usize,
+    /// Faults, which are repeated until the end.
+    pub cues: &'static [RepeatedFault],
+}
+
+/// A demonstration of a bug that some releases of a system have.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct PublishedBug {
+    /// The name and the clients.
+    pub demonstration: Demonstration,
+    /// Number of nodes.
+    pub nodes: usize,
+    /// Type of the objects that clients use.
+    pub object: Object,
+    /// Names and values of further settings for each node.
+    pub settings: &'static [(&'static str, &'static str)],
+    /// The clients that watch keys.
+    pub watchers: &'static [Watcher],
+    /// Faults that begin again when the last of them has ended.
+    pub(crate) faults: &'static [PlannedFault],
+    /// The first repaired release of each series, in ascending order.
+    pub(crate) repaired_in: &'static [[u32; 3]],
+}
+
+impl PublishedBug {
+    /// Returns the schedule for a recording of this length, and the kinds of faults that the bug needs.
+    #[must_use]
+    pub fn schedule(&self, duration: Duration) -> (Schedule, Vec<Fault>) {
+        let period = self.faults.iter().map(|one| one.at_ms + one.for_ms).max().unwrap_or(u64::MAX);
+        let mut schedule = Schedule::of(Vec::new());
+        for round in 0..duration.as_millis() as u64 / period {
+            for one in self.faults {
+                schedule.add(PlannedFault { at_ms: round * period + one.at_ms, ..*one });
+            }
+        }
+        (schedule, self.faults.iter().map(|one| one.fault).collect())
+    }
+
+    /// Whether a release has the bug. `version` ends with its number, as [`RecordedCluster::version`] does.
+    #[must_use]
+    pub fn affects(&self, version: &str) -> bool {
+        let mut numbers = version.rsplit(' ').take(1).flat_map(|last| last.split(['.', '-']));
+        let release: [u32; 3] =
+            std::array::from_fn(|_| numbers.next().and_then(|one| one.parse().ok()).unwrap_or(0));
+        self.repaired_in
+            .iter()
+            .find(|repaired| release[..2] <= repaired[..2])
+            .is_some_and(|repaired| release < *repaired)
+    }
+}
+
+/// Values of a [`Plan`] for options that the user has not given.
+#[derive(Debug, Clone, Copy)]
+pub struct Defaults {
+    /// Number of nodes.
+    pub nodes: usize,
+    /// Operations per second, of all clients together.
+    pub rate: u32,
+    /// Number of clients.
+    pub clients: usize,
+    /// Time that a client waits for an answer, in milliseconds.
+    pub timeout_ms: u64,
+    /// Times between generated faults, and their durations.
+    pub pace: Pace,
+    /// Kinds of generated faults.
+    pub faults: &'static [Kind],
+}
+
+/// Returns the known name with the smallest edit distance to `name`, if the distance is small enough for a
+/// typing error.
+#[must_use]
+pub fn nearest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
+    base::nearest_name::closest(&name.to_lowercase(), known, |_| 1 + name.len() / 3)
+}

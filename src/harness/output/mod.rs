@@ -1,0 +1,7 @@
+//! The reports of `drive` and `record`.
+
+#[cfg(feature = "record")]
+pub(crate) mod cluster_search;
+pub(crate) mod drive;
+#[cfg(feature = "record")]
+pub(crate) mod record;

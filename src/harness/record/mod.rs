@@ -1,0 +1,256 @@
+//! `record`: runs clients and faults against a cluster, and records what the clients see.
+
+mod credentials;
+pub(crate) mod demonstration_runs;
+mod examiner;
+mod node_logs;
+mod node_symptoms;
+mod plan;
+mod progress;
+pub(crate) mod replay;
+mod runner;
+mod search;
+mod symptoms;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use linearize::Attention;
+use recorder::{Program, System, Watch};
+
+use self::node_symptoms::{Manner, Nodes};
+use crate::harness::args::{FindingArgs, RecordArgs, all_systems};
+use crate::harness::output::record::RecordReport;
+use crate::shared::output;
+use crate::shared::runtime::command_context::Context;
+use crate::shared::runtime::error::{Exit, Failure, Kind};
+use crate::shared::runtime::interrupt;
+use crate::shared::telling::Teller;
+use crate::traces::args::JudgingArgs;
+use crate::traces::validate;
+
+/// Time limit for judging the recording, unless the user sets one.
+const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
+
+pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure> {
+    let is_judged = args.validate || args.search.is_wanted;
+    if args.judging != JudgingArgs::default() && (!is_judged || args.demonstrations.is_some()) {
+        let message = "the options of `validate` need --validate, and a single recording";
+        let hint =
+            args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
+        return Err(Failure::new(Kind::Usage, message).hint(hint));
+    }
+    if args.findings != FindingArgs::default() && (!is_judged || args.demonstrations.is_some()) {
+        return Err(Failure::new(Kind::Usage, "--alarm and --skip need --validate or --search"));
+    }
+    if args.env.iter().any(|name| name.contains('=')) {
+        let message = "--env takes only the name of a variable, whose value it passes on";
+        return Err(Failure::new(Kind::Usage, message).hint("set it in your shell, with `export`"));
+    }
+    if args.cost {
+        return cost(args);
+    }
+    let program = Program::new(args.client.clone(), args.node_command.clone());
+    let systems = all_systems(context.systems, &program);
+    let system = args.system.as_deref().map(|name| named(&systems, name)).transpose()?;
+    check_own_servers(args, system)?;
+    match (args.demonstrations, system) {
+        (None, Some(system)) if args.search.is_wanted => search::run(context, args, system),
+        (None, Some(system)) => record(context, args, system),
+        (times, _) => {
+            let systems = system.map_or(systems, |system| vec![system]);
+            demonstration_runs::run(
+                context,
+                args,
+                &systems,
+                times.unwrap_or(1),
+                &watch_until_ctrl_c(Arc::default())?,
+            )
+        }
+    }
+}
+
+fn check_own_servers(args: &RecordArgs, system: Option<&dyn System>) -> Result<(), Failure> {
+    let has_nodes = args.node_command.is_some();
+    let message = if !args.client.is_empty()
+        && args.system.as_deref() != Some(Program::default().name())
+    {
+        "a client after -- is only for the system `command`"
+    } else if has_nodes && !system.is_some_and(System::takes_own_servers) {
+        "--node-command is only for the system `command`, and for the protocols of etcd and redis"
+    } else if has_nodes && !args.set.is_empty() {
+        "--set does not reach the servers of --node-command; put their settings into that command"
+    } else if args.join_command.is_some()
+        && !has_nodes
+        && system.and_then(System::node_command).is_none()
+    {
+        "--join-command needs --node-command"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::new(Kind::Usage, message))
+}
+
+/// Returns a watch that the first Ctrl-C stops, as it stops `judging`.
+fn watch_until_ctrl_c(judging: Arc<Attention>) -> Result<Arc<Watch>, Failure> {
+    let watch = Arc::new(Watch::default());
+    let interrupted = Arc::clone(&watch);
+    interrupt::on_first_ctrl_c(move || {
+        judging.interrupt.store(true, Ordering::Relaxed);
+        interrupted.stop.store(true, Ordering::Relaxed);
+    })?;
+    Ok(watch)
+}
+
+/// Makes one recording, and prints its report.
+fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<Exit, Failure> {
+    let (plan, left_out) = plan::plan(system, args)?;
+    // Asks for the password first, so that Ctrl-C still ends the program at the prompt.
+    let credentials = credentials::credentials(system, args)?;
+    let default = || PathBuf::from(format!("recording-{}-{}", system.name(), plan.seed));
+    let directory = args.out.clone().unwrap_or_else(default);
+    let mut judging = judging(context, args, &directory)?;
+    // The reports may go into the directory of the recording. If it cannot be made, preparing says so.
+    let is_new = !directory.exists() && std::fs::create_dir_all(&directory).is_ok();
+    let teller = validate::teller(judging.format, &args.judging);
+    if is_new {
+        drop(std::fs::remove_dir(&directory));
+    }
+    let teller = teller?;
+    let watch = watch_until_ctrl_c(Arc::clone(&judging.attention))?;
+    let run: Box<dyn FnOnce() -> _> = if args.deterministic {
+        let (recipe, directory, watch) = (plan::recipe(system, &plan, args)?, &directory, &watch);
+        recipe.prepare(system, directory)?;
+        Box::new(move || recipe.record(directory, watch).map(|(all, run)| (all, Some(run))))
+    } else {
+        let prepared =
+            plan::prepare(system, &plan, args, &directory)?.with_credentials(credentials);
+        Box::new(|| prepared.record(&watch).map(|all| (all, None)))
+    };
+    crate::harness::output::record::print_beginning(system, &plan, &left_out, &directory);
+    let (recorded, seeded) = progress::with_faults_and_bar(&watch, system, &plan, run)?;
+    got_through(&watch, &directory)?;
+    if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
+        return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
+    }
+    let object = if plan::has_transactions(system, args) {
+        recorder::TRANSACTIONS
+    } else {
+        plan.object.name()
+    };
+    let shown = RecordReport {
+        context,
+        system,
+        plan: &plan,
+        object,
+        recorded: &recorded,
+        seeded: seeded.as_ref(),
+        refusals: watch.refusals(),
+        final_reads: watch.final_reads(),
+        is_validated: args.validate,
+    };
+    let json = crate::harness::output::record::json(&shown);
+    if !args.output.format.is_json() {
+        output::print(&crate::harness::output::record::human(&shown))?;
+    } else if !args.validate {
+        output::print(&output::json::text(&json)?)?;
+    }
+    if !args.validate {
+        return Ok(Exit::Holds);
+    }
+    // A Ctrl-C that has ended the recording leaves its part to be checked.
+    judging.was_interrupted = recorded.is_interrupted;
+    judging.attention.interrupt.store(false, Ordering::Relaxed);
+    let manner = if seeded.is_some() || system.is_embedded() {
+        Manner::Deterministic
+    } else {
+        Manner::RealTime
+    };
+    judge(&judging, teller, json, &Nodes::read(&directory, manner, &[]), &args.findings)
+}
+
+/// Checks the history and the nodes of a recording, and adds the result to its report `json`.
+fn judge(
+    plan: &validate::Plan,
+    mut teller: Teller<'_>,
+    mut json: serde_json::Value,
+    nodes: &Nodes<'_>,
+    wanted: &FindingArgs,
+) -> Result<Exit, Failure> {
+    let validation = validate::validate(plan)?;
+    validate::write_witness(plan, &validation, &mut teller);
+    let (mut outcome, report) = validation.report();
+    let mut symptoms = nodes.symptoms(&wanted.alarm);
+    symptoms.retain(|symptom| !symptom.is_among(&wanted.skip));
+    symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
+    (json["validation"], json["findings"]) =
+        (serde_json::json!(report), serde_json::json!(symptoms));
+    Ok(teller.tell(outcome, &json, || Ok(validate::page(plan, &validation, true))))
+}
+
+/// Fails if no operation was executed, because such a recording says nothing about the system.
+fn got_through(watch: &Watch, directory: &Path) -> Result<(), Failure> {
+    match watch.obstacle() {
+        None => Ok(()),
+        Some(why) => {
+            let place = directory.display();
+            Err(Failure::new(Kind::Cluster, format!("{why}; the recording is in {place}")))
+        }
+    }
+}
+
+/// Measures and prints the time that it takes on this machine to record an operation.
+fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
+    let folder = tempfile::tempdir().map_err(|error| {
+        Failure::new(Kind::File, format!("no temporary directory can be created: {error}"))
+    })?;
+    let cost = recorder::cost(folder.path())?;
+    output::print(&if args.output.format.is_json() {
+        crate::harness::output::record::cost_json(&cost)?
+    } else {
+        crate::harness::output::record::cost(&cost)
+    })?;
+    Ok(Exit::Holds)
+}
+
+/// Returns the plan for checking the recording in a directory.
+fn judging(
+    context: &Context,
+    args: &RecordArgs,
+    directory: &Path,
+) -> Result<validate::Plan, Failure> {
+    let mut plan = validate::Plan::new(context, &args.judging, vec![directory.to_owned()])?;
+    plan.format = args.output.format;
+    plan.time_limit.get_or_insert(JUDGING_TIME_LIMIT);
+    Ok(plan)
+}
+
+/// Returns the system with this name.
+fn named<'a>(systems: &[&'a dyn System], name: &str) -> Result<&'a dyn System, Failure> {
+    let names: Vec<&str> = systems.iter().map(|system| system.name()).collect();
+    let found = systems.iter().find(|system| system.name() == name);
+    found.copied().ok_or_else(|| unknown("system", name, &names))
+}
+
+/// Returns the error for an unknown name, with the most similar known name as a hint.
+fn unknown(what: &str, name: &str, known: &[&str]) -> Failure {
+    let message = format!("there is no {what} `{name}`; there is {}", known.join(", "));
+    let failure = Failure::new(Kind::UnknownName, message);
+    match recorder::nearest(name, known) {
+        Some(nearest) => failure.hint(format!("did you mean `{nearest}`?")),
+        None => failure,
+    }
+}
+
+impl From<recorder::Error> for Failure {
+    fn from(error: recorder::Error) -> Failure {
+        let kind = match &error {
+            recorder::Error::File { .. } => Kind::File,
+            recorder::Error::Plan(_) => Kind::Usage,
+            _ => Kind::Cluster,
+        };
+        Failure { kind, message: error.to_string(), hint: error.hint(), cause: None }
+    }
+}

@@ -1,0 +1,230 @@
+//! Finds what is wrong with the nodes of a recording, whatever its history: crashes, alarms, and a lack of service.
+
+use std::path::Path;
+
+use recorder::{ABORT, DIED_OF, FinalReads, Plan};
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::node_logs::{LastWords, NodeLogs};
+use super::symptoms::{ALARM, Symptom, lines};
+use crate::harness::output::cluster_search::RecordedFault;
+
+/// Number of a message's words that its name has.
+const WORDS_IN_NAME: usize = 6;
+
+/// How a recording was made, which decides what its symptoms prove.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Manner {
+    /// The machine can make a node fail, for example by giving its port away.
+    RealTime,
+    Deterministic,
+    /// Deterministic, and with a long wait for the cluster to recover.
+    Search,
+}
+
+/// The parts of `run.json` that say how a recording has ended.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Description {
+    nodes: usize,
+    planned_seconds: f64,
+    node_commands: Vec<Value>,
+    final_reads: Option<FinalReads>,
+}
+
+/// What the directory of a recording says about its nodes.
+pub(super) struct Nodes<'a> {
+    logs: NodeLogs<'a>,
+    manner: Manner,
+    description: Description,
+    /// The faults, and the ends of nodes, in the order of their beginnings.
+    pub(super) faults: Vec<RecordedFault>,
+}
+
+impl<'a> Nodes<'a> {
+    /// `log_sizes` has times, each with the length of each log.
+    pub(super) fn read(
+        directory: &'a Path,
+        manner: Manner,
+        log_sizes: &'a [(u64, Vec<u64>)],
+    ) -> Nodes<'a> {
+        let text = std::fs::read(directory.join(recorder::RUN)).unwrap_or_default();
+        let faults = lines(&directory.join(recorder::FAULTS));
+        let mut faults: Vec<RecordedFault> =
+            faults.flat_map(|line| serde_json::from_str(&line)).collect();
+        faults.sort_by_key(|fault| fault.from_ns);
+        Nodes {
+            logs: NodeLogs { directory, sizes: log_sizes },
+            manner,
+            description: serde_json::from_slice(&text).unwrap_or_default(),
+            faults,
+        }
+    }
+
+    /// `alarms` has the texts that the user does not want to see in a log.
+    pub(super) fn symptoms(&self, alarms: &[String]) -> Vec<Symptom> {
+        let aborts = self.faults.iter().filter(|fault| fault.fault == ABORT);
+        let aborts = Vec::from_iter(aborts.map(|fault| self.abort(fault)));
+        // A node that has ended explains a lack of service.
+        let service = if aborts.is_empty() { self.lack_of_service() } else { Vec::new() };
+        let mut all: Vec<Symptom> = Vec::new();
+        for symptom in [aborts, self.alarms(alarms), service].concat() {
+            if all.iter().all(|known| known.name != symptom.name) {
+                all.push(symptom);
+            }
+        }
+        all
+    }
+
+    pub(super) fn has_abort(&self) -> bool {
+        self.faults.iter().any(|fault| fault.fault == ABORT)
+    }
+
+    /// Returns the nodes that have not answered all final reads, each with its error.
+    pub(super) fn unread(&self) -> Vec<String> {
+        let unread = self.description.final_reads.iter().flat_map(|reads| &reads.unread);
+        unread.map(|(node, why)| format!("{node}: {why}")).collect()
+    }
+
+    /// Returns the error of the first node, if no node has answered all final reads.
+    pub(super) fn why_none_was_read(&self) -> Option<String> {
+        let unread = self.unread();
+        (unread.len() == self.description.nodes).then(|| unread.into_iter().next())?
+    }
+
+    /// Says which crashes the recorder could not have noticed.
+    pub(super) fn not_checked(&self) -> Option<&'static str> {
+        let has_started_nodes = !self.description.node_commands.is_empty();
+        (self.manner == Manner::RealTime && has_started_nodes).then_some(
+            "crashes of child processes that live for under 0.2 s, or of any before Linux 6.15; \
+             --deterministic notices them",
+        )
+    }
+
+    fn abort(&self, fault: &RecordedFault) -> Symptom {
+        let node = (0..self.description.nodes)
+            .find(|node| Plan::node_name(*node) == fault.nodes)
+            .unwrap_or(0);
+        let how = fault.note.split(';').next().unwrap_or_default();
+        let signal = how.split_once(DIED_OF).map(|(_, signal)| signal);
+        // After a signal, an ordinary last line has nothing to do with it.
+        let last = self.logs.last_words(node, fault.from_ns);
+        let last = last.filter(|last| last.names_cause || signal.is_none());
+        let is_crash = signal.is_some() || last.as_ref().is_some_and(|last| last.names_cause);
+        let words = last.as_ref().map(|last| base::terminal::without_middle(&last.text, 130, 130));
+        let summary = match (&words, signal) {
+            (Some(words), _) => format!("{} {how}: {words}", fault.nodes),
+            (None, Some(_)) => format!("{}: {how}", fault.nodes),
+            (None, None) => format!("{} {how}: it logged nothing", fault.nodes),
+        };
+        Symptom {
+            name: name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing")),
+            summary,
+            at: Some(fault.from_ns),
+            line: last.map(|LastWords { line, .. }| (node, line)),
+            is_certain: is_crash || self.manner != Manner::RealTime,
+        }
+    }
+
+    /// Returns the first line of each alarm.
+    fn alarms(&self, texts: &[String]) -> Vec<Symptom> {
+        let mut all: Vec<Symptom> = Vec::new();
+        let nodes = 0..self.description.nodes;
+        for (node, (at, line)) in
+            nodes.flat_map(|node| self.logs.lines(node).map(move |line| (node, line)))
+        {
+            let known = conformance::alarm_in(&line.text)
+                .map(|(problem, words)| (format!("{ALARM}-{problem}"), format!("reports {words}")));
+            let own = texts.iter().filter(|text| line.text.contains(*text)).map(|text| {
+                let shown = base::terminal::without_middle(&line.text, 130, 130);
+                (name_of(ALARM, text), format!("logs `{shown}`"))
+            });
+            for (name, what) in own.chain(known) {
+                if all.iter().all(|known| known.name != name) {
+                    let symptom = Symptom::new(&name, format!("{} {what}", line.node));
+                    all.push(Symptom { at, line: Some((node, line.line)), ..symptom });
+                }
+            }
+        }
+        all
+    }
+
+    fn lack_of_service(&self) -> Vec<Symptom> {
+        let Some(reads) = &self.description.final_reads else { return Vec::new() };
+        let is_search = self.manner == Manner::Search;
+        let when = if is_search { "within two minutes after the last fault" } else { "at the end" };
+        let mut all = Vec::new();
+        // In a correct store whose keys have different owners, no node answers all reads, but some succeed.
+        if let Some(why) = self.why_none_was_read().filter(|_| !self.serves_at_the_end()) {
+            let symptom =
+                Symptom::new("no-service", format!("no node serves a read {when} ({why})"));
+            all.push(Symptom { is_certain: is_search, ..symptom });
+        }
+        if let Some(why) = &reads.refused_write {
+            all.push(Symptom::new("no-writes", format!("no node accepts a write {when} ({why})")));
+        }
+        let is_deposed = |node: &String| reads.deposed.as_ref() == Some(node);
+        if let Some((node, why)) =
+            reads.out_of_service.iter().min_by_key(|(node, _)| is_deposed(node))
+        {
+            let role = if is_deposed(node) { "led" } else { "served" };
+            let summary =
+                format!("{node} {role} before the faults, and serves no read {when} ({why})");
+            all.push(Symptom {
+                is_certain: !is_deposed(node),
+                ..Symptom::new("node-out-of-service", summary)
+            });
+        }
+        all
+    }
+
+    /// Whether any operation has succeeded after the faults and the planned end.
+    fn serves_at_the_end(&self) -> bool {
+        let end = (self.description.planned_seconds * 1e9) as u64;
+        let healed = self.faults.iter().map(|fault| fault.to_ns).fold(end, u64::max);
+        let history = lines(&self.logs.directory.join(recorder::HISTORY));
+        let mut operations = history.flat_map(|line| serde_json::from_str::<Value>(&line));
+        operations.any(|one| one["type"] == "ok" && one["invoke"].as_u64() >= Some(healed))
+    }
+}
+
+/// Returns a name for a message. Leaves out times, numbers, paths and packages, which differ between runs or say little.
+fn name_of(kind: &str, message: &str) -> String {
+    let is_plain =
+        |word: &&str| word.len() > 1 && word.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+    let words = message
+        .split([' ', '(', ')', '>'])
+        .map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()));
+    let words = words.map(|word| match word.rsplit_once('.') {
+        Some((_, class)) if class.ends_with("Exception") || class.ends_with("Error") => class,
+        _ => word,
+    });
+    let words =
+        words.filter(is_plain).filter(|word| !["Caused", "by", "panic", "Jan"].contains(word));
+    let name = Vec::from_iter(words.take(WORDS_IN_NAME)).join("-").to_lowercase();
+    format!("{kind}-{:.100}", if name.is_empty() { "unnamed" } else { &name })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_crash_has_the_same_name_with_other_numbers_and_paths() {
+        for (message, name) in [
+            (
+                "panic: tocommit(71) is out of range [lastIndex(9)]. Was",
+                "tocommit-is-out-of-range-lastindex",
+            ),
+            (
+                "Caused by: java.io.IOException: No snapshot in /data/n2",
+                "ioexception-no-snapshot-in",
+            ),
+            ("0x1f 77", "unnamed"),
+            ("7:M 01 Jan 2030 00:00:03.1 # Bad file ../../x", "bad-file"),
+        ] {
+            assert_eq!(name_of(ABORT, message), format!("abort-{name}"));
+        }
+    }
+}

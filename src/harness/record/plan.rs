@@ -1,0 +1,393 @@
+//! Makes the plan of a recording from the arguments. Values that are not given come from the demonstration or
+//! the bug, and then from the defaults of the system.
+
+use std::path::Path;
+use std::time::Duration;
+
+use recorder::seeded::{Choice, Recipe, Space};
+use recorder::{
+    Demonstration, Fault, Kind, Object, OwnServers, Plan, Prepared, PublishedBug, ReadMode,
+    RepeatedFault, Schedule, Sessions, System, TRANSACTIONS, Target, Watcher,
+};
+use registry::NETWORKS;
+
+use super::unknown;
+use crate::harness::args::{RecordArgs, all_demonstrations, fault_names, object_names};
+use crate::shared::runtime::error::{self, Failure};
+
+/// Default length of a recording in seconds.
+const DEFAULT_SECONDS: u64 = 20;
+
+/// Time in milliseconds before the first fault, if faults are repeated until the end. By then, clients use
+/// the cluster.
+const FIRST_FAULT_MS: u64 = 1000;
+
+/// Name on the command line that stands for two kinds of faults: a node that cannot send to other nodes, and one
+/// that cannot receive from them. Each fault gets one of these kinds at random.
+const ONE_WAY: &str = "one-way";
+
+/// The end of a value of `--without` that leaves out only the faults of all nodes at once.
+pub(super) const ON_ALL_NODES: &str = ":all";
+
+/// Whether clients run transactions: by `--object`, or else by the demonstration.
+pub(super) fn has_transactions(system: &dyn System, args: &RecordArgs) -> bool {
+    let mut demonstrations = system.demonstrations_of_transactions().iter();
+    let is_demonstrated = demonstrations.any(|demo| Some(demo.name) == args.demo.as_deref());
+    args.object.as_deref().map_or(is_demonstrated, |object| object == TRANSACTIONS)
+}
+
+/// Checks the plan and creates the directory, for transactions or for single operations.
+pub(super) fn prepare<'a>(
+    system: &'a dyn System,
+    plan: &'a Plan,
+    args: &RecordArgs,
+    directory: &Path,
+) -> Result<Prepared<'a>, Failure> {
+    let (watchers, settings) = (watchers(system, args)?, settings(system, args)?);
+    let prepared = recorder::prepare_with(system, plan, directory, own_servers(system, args))?;
+    Ok(prepared
+        .with_transactions(has_transactions(system, args))
+        .with_watchers(watchers)
+        .with_settings(settings))
+}
+
+/// A system may promise a weaker level only to clients that stay at their nodes.
+fn has_fixed_sessions(args: &RecordArgs) -> bool {
+    args.sessions.is_some()
+        || args.judging.level.as_deref().is_some_and(|level| level != "linearizable")
+}
+
+fn own_servers(system: &dyn System, args: &RecordArgs) -> OwnServers {
+    let is_built_in = recorder::SYSTEMS.iter().any(|known| known.name() == system.name());
+    let mut own = OwnServers::default();
+    own.node_command.clone_from(&args.node_command);
+    own.join_command.clone_from(&args.join_command);
+    own.secret_variables.clone_from(&args.env);
+    own.clients_move = (args.node_command.is_some() || !is_built_in)
+        && !has_fixed_sessions(args)
+        && args.demo.is_none();
+    own
+}
+
+/// Returns all that decides a deterministic run.
+pub(super) fn recipe(
+    system: &dyn System,
+    plan: &Plan,
+    args: &RecordArgs,
+) -> Result<Recipe, Failure> {
+    let mut recipe = Recipe::new(system, plan);
+    recipe.transactions = has_transactions(system, args);
+    (recipe.watchers, recipe.settings) = (watchers(system, args)?, settings(system, args)?);
+    recipe.own = own_servers(system, args);
+    let client: Option<_> =
+        args.client.iter().map(|word| word.to_str().map(str::to_owned)).collect();
+    recipe.client =
+        client.ok_or_else(|| usage("--deterministic needs a client whose command is UTF-8"))?;
+    recipe.log_limit = Some(args.log_limit);
+    recipe.refuse_secrets(system)?;
+    Ok(recipe)
+}
+
+/// Returns the runs of `--search`. A demonstration or a bug leaves it only the seeds to draw.
+pub(super) fn space<'a>(
+    system: &'a dyn System,
+    args: &RecordArgs,
+    recipe: Recipe,
+) -> Result<Space<'a>, Failure> {
+    let has_schedule = args.schedule.is_some() || args.network.is_some();
+    let choices = [
+        (Choice::Nodes, args.nodes.is_some() || has_schedule),
+        (Choice::Seconds, args.seconds.is_some()),
+        (Choice::Rate, args.rate.is_some()),
+        (Choice::Clients, args.clients.is_some()),
+        (Choice::Object, args.object.is_some() || args.judging.level.is_some()),
+        (Choice::Sessions, has_fixed_sessions(args)),
+        (Choice::Timeout, args.timeout.is_some()),
+        (Choice::Watchers, !args.watch.is_empty()),
+        (Choice::Settings, false),
+        (Choice::Schedule, has_schedule),
+    ];
+    let is_ready_made = args.demo.is_some() || args.bug.is_some();
+    let mut space = Space::new(system, recipe);
+    space.fixed.extend(
+        choices.iter().filter(|(_, is_set)| *is_set || is_ready_made).map(|(choice, _)| choice),
+    );
+    space.target = args.target.as_deref().map(str::parse).transpose().map_err(usage)?;
+    if !args.faults.is_empty() {
+        space.faults = fault_kinds(system, args)?;
+    }
+    for name in &args.search.without {
+        match name.strip_suffix(ON_ALL_NODES) {
+            Some(name) => space.only_on_minority.extend(kinds_named(name)?),
+            None => {
+                let left_out = kinds_named(name)?;
+                space.faults.retain(|kind| !left_out.contains(kind));
+            }
+        }
+    }
+    Ok(space)
+}
+
+/// Returns the bug of a release that `--demo` names, if it names one.
+pub(super) fn published(system: &dyn System, args: &RecordArgs) -> Option<&'static PublishedBug> {
+    system.published_bugs().iter().find(|bug| Some(bug.demonstration.name) == args.demo.as_deref())
+}
+
+fn watchers(system: &dyn System, args: &RecordArgs) -> Result<Vec<Watcher>, Failure> {
+    if args.watch.is_empty() {
+        return Ok(published(system, args).map(|bug| bug.watchers.to_vec()).unwrap_or_default());
+    }
+    if !system.has_watches() {
+        return Err(usage(format!("{} does not support --watch", system.name())));
+    }
+    args.watch
+        .iter()
+        .map(|name| find_named("kind of watcher", name, Watcher::ALL, Watcher::name))
+        .collect()
+}
+
+/// Returns the settings of the demonstration, and then those of the user, which thereby take precedence.
+fn settings(system: &dyn System, args: &RecordArgs) -> Result<Vec<(String, String)>, Failure> {
+    if !args.set.is_empty() && !system.has_settings() {
+        return Err(usage(format!("{} does not support --set", system.name())));
+    }
+    let mut all = published(system, args).map(|bug| bug.settings.to_vec()).unwrap_or_default();
+    for setting in &args.set {
+        let parts =
+            setting.trim_start_matches('-').split_once('=').filter(|(name, _)| !name.is_empty());
+        all.push(
+            parts.ok_or_else(|| usage(format!("--set needs NAME=VALUE, and not `{setting}`")))?,
+        );
+    }
+    Ok(all.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
+}
+
+/// Returns the fault of `--network`, if there is any.
+fn network(args: &RecordArgs) -> Result<Option<Fault>, Failure> {
+    match args.network.as_deref().map(|name| (name, Fault::parse(name))) {
+        None | Some(("full", _)) => Ok(None),
+        Some(("one-down", _)) => Ok(Some(Fault::Basic(Kind::Kill))),
+        Some((_, fault @ Some(Fault::Network(_)))) => Ok(fault),
+        Some((name, _)) => Err(unknown(
+            "network",
+            name,
+            &[&NETWORKS[..], &["or pairs such as S1-S2,S1-S3"]].concat(),
+        )),
+    }
+}
+
+/// Returns the plan, and the kinds of faults for which the recording is too short.
+pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<Fault>), Failure> {
+    let demo = args.demo.as_deref().map(|name| demonstration(system, name)).transpose()?;
+    let bug = args.bug.as_deref().map(|name| bug(system, name)).transpose()?;
+    let defaults = system.defaults();
+    let seconds = args.seconds.or(demo.map(|demo| demo.seconds)).unwrap_or(DEFAULT_SECONDS);
+    if seconds == 0 || seconds > 86_400 {
+        return Err(usage("--seconds has to be from 1 to 86400"));
+    }
+    let duration = Duration::from_secs(seconds);
+    let cues = demo.map(|demo| demo.cues).or(bug.map(|bug| bug.cues));
+    let sessions = match args.sessions.as_deref() {
+        Some(name) => find_named("kind of sessions", name, &Sessions::ALL, Sessions::name)?,
+        None => demo.map_or(Sessions::Pinned, |demo| demo.sessions),
+    };
+    let endpoints = endpoints(args)?;
+    let (schedule, mut left_out) = schedule(system, args, cues, duration)?;
+    left_out.retain(|kind| !schedule.has(*kind));
+    let usual = published(system, args).map_or(defaults.nodes, |bug| bug.nodes);
+    let usual = schedule.faults().iter().fold(usual, |nodes, step| match step.fault {
+        Fault::Network(links) => nodes.max(links.servers()),
+        _ => nodes,
+    });
+    let nodes = if endpoints.is_empty() { args.nodes.unwrap_or(usual) } else { endpoints.len() };
+    let needs_reads = sessions == Sessions::Split || args.judging.level.is_some();
+    let plan = Plan {
+        nodes,
+        duration,
+        seed: args.seed,
+        rate: args.rate.or(demo.map(|demo| demo.rate)).unwrap_or(defaults.rate),
+        clients: args.clients.or(demo.map(|demo| demo.clients)).unwrap_or(defaults.clients),
+        reads: reads(system, args.reads.as_deref().or(demo.map(|demo| demo.reads)), needs_reads)?,
+        object: object(system, args)?,
+        sessions,
+        timeout: args.timeout.unwrap_or(Duration::from_millis(defaults.timeout_ms)),
+        schedule,
+        bug: bug.map(|bug| bug.name).or(demo.and_then(|demo| demo.bug)),
+        endpoints,
+        commands: [args.fault_command.clone(), args.heal_command.clone()],
+        base_port: args.base_port,
+        keep_data: args.keep_data,
+    };
+    check_supported(system, &plan)?;
+    if !args.faults.is_empty() {
+        // An impossible fault must not be reported as one that needs a longer recording.
+        left_out.iter().try_for_each(|fault| check_fault(system, &plan, *fault))?;
+    }
+    if !args.deterministic && !args.search.is_wanted {
+        left_out.iter().try_for_each(|fault| fault.check_in_real_time())?;
+    }
+    // Checks the addresses now, so that nobody types a password in vain.
+    system.check(&plan)?;
+    Ok((plan, left_out))
+}
+
+/// Returns the addresses. Fails if a comma in a password seems to have split one, because the parts of that password
+/// would not be masked.
+fn endpoints(args: &RecordArgs) -> Result<Vec<String>, Failure> {
+    let mut after_url = args.endpoints.iter().skip_while(|address| !address.contains("://"));
+    if after_url.any(|address| address.contains('@') && !address.contains("://")) {
+        return Err(usage("a password in --endpoints seems to contain a comma; write it as %2C"));
+    }
+    Ok(args.endpoints.clone())
+}
+
+fn usage(what: impl Into<String>) -> Failure {
+    Failure::new(error::Kind::Usage, what)
+}
+
+/// Finds the element of `all` with this name. `of` returns the name of an element, and `what` is the noun for
+/// such elements in the error.
+fn find_named<T: Copy>(
+    what: &str,
+    name: &str,
+    all: &[T],
+    of: impl Fn(T) -> &'static str,
+) -> Result<T, Failure> {
+    let names: Vec<&str> = all.iter().map(|one| of(*one)).collect();
+    let found = all.iter().copied().find(|one| of(*one) == name);
+    found.ok_or_else(|| unknown(what, name, &names))
+}
+
+pub(super) fn demonstration(
+    system: &dyn System,
+    name: &str,
+) -> Result<&'static Demonstration, Failure> {
+    let all: Vec<&'static Demonstration> = all_demonstrations(system).collect();
+    find_named(&format!("demonstration of {}", system.name()), name, &all, |demo| demo.name)
+}
+
+fn bug(system: &dyn System, name: &str) -> Result<&'static recorder::Bug, Failure> {
+    let all: Vec<&'static recorder::Bug> = system.bugs().iter().collect();
+    if all.is_empty() {
+        return Err(usage(format!("{} has no seeded bugs", system.name())));
+    }
+    find_named(&format!("bug of {}", system.name()), name, &all, |bug| bug.name)
+}
+
+fn reads(
+    system: &dyn System,
+    name: Option<&str>,
+    are_needed: bool,
+) -> Result<&'static ReadMode, Failure> {
+    let all: Vec<&'static ReadMode> = system.reads().iter().collect();
+    match name {
+        None => {
+            Ok(all.iter().find(|mode| !are_needed || ***mode != ReadMode::FINAL).unwrap_or(&all[0]))
+        }
+        Some(name) => {
+            find_named(&format!("way to read {}", system.name()), name, &all, |mode| mode.name)
+        }
+    }
+}
+
+fn object(system: &dyn System, args: &RecordArgs) -> Result<Object, Failure> {
+    let Some(name) = args.object.as_deref() else {
+        return Ok(published(system, args).map_or(system.objects()[0], |bug| bug.object));
+    };
+    find_named(&format!("object of {}", system.name()), name, &object_names(system), |name| name)?;
+    // Transactions use their keys as often as operations on the first object do.
+    Ok(system
+        .objects()
+        .iter()
+        .copied()
+        .find(|object| object.name() == name)
+        .unwrap_or(system.objects()[0]))
+}
+
+/// Returns the schedule of faults, and the kinds of faults from which it was made. The faults come from the
+/// first of these sources that is given: a file, `--faults`, the demonstration or bug, the defaults of the
+/// system.
+fn schedule(
+    system: &dyn System,
+    args: &RecordArgs,
+    cues: Option<&'static [RepeatedFault]>,
+    duration: Duration,
+) -> Result<(Schedule, Vec<Fault>), Failure> {
+    if let Some(path) = &args.schedule {
+        return Ok((Schedule::read(path)?, Vec::new()));
+    }
+    let target = args.target.as_deref().map(str::parse::<Target>).transpose();
+    let target = target.map_err(usage)?;
+    let (mut schedule, kinds) = match (args.faults.is_empty(), published(system, args), cues) {
+        (true, Some(bug), _) => bug.schedule(duration),
+        (true, None, Some(cues)) => {
+            let kinds = cues.iter().map(|cue| Fault::Basic(cue.fault)).collect();
+            (Schedule::repeat(cues, FIRST_FAULT_MS, duration), kinds)
+        }
+        _ => {
+            let (kinds, pace) = (fault_kinds(system, args)?, system.defaults().pace);
+            (Schedule::random(&kinds, target, pace, duration, args.seed), kinds)
+        }
+    };
+    if let Some(fault) = network(args)? {
+        schedule.add_lasting(fault, target, duration);
+    }
+    Ok((schedule, kinds))
+}
+
+fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Failure> {
+    if args.faults.is_empty() && args.network.is_none() {
+        let is_ours = args.endpoints.is_empty() && !system.faults().is_empty();
+        let commanded = if args.fault_command.is_some() { vec![Kind::Command] } else { Vec::new() };
+        let kinds = if is_ours { system.defaults().faults.to_vec() } else { commanded };
+        return Ok(kinds.into_iter().map(Fault::Basic).collect());
+    }
+    let mut kinds = Vec::new();
+    for name in args.faults.iter().filter(|name| *name != "none") {
+        kinds.extend(kinds_named(name)?);
+    }
+    Ok(kinds)
+}
+
+fn kinds_named(name: &str) -> Result<Vec<Fault>, Failure> {
+    if name == ONE_WAY {
+        return Ok([Kind::Mute, Kind::Deaf].map(Fault::Basic).to_vec());
+    }
+    let found = Fault::all().find(|kind| kind.name() == name);
+    let names: Vec<&str> = Fault::all().map(Fault::name).chain([ONE_WAY]).collect();
+    Ok(vec![found.ok_or_else(|| unknown("fault", name, &names))?])
+}
+
+/// Fails if the plan has a fault or a target that the system does not support.
+fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
+    for step in plan.schedule.faults() {
+        check_fault(system, plan, step.fault)?;
+        if step.target == Target::Voter && !system.is_embedded() {
+            return Err(usage("the target `voter` is only for clusters that run in this process"));
+        }
+    }
+    Ok(())
+}
+
+fn check_fault(system: &dyn System, plan: &Plan, fault: Fault) -> Result<(), Failure> {
+    if fault == Kind::Command && plan.commands[0].is_none() {
+        return Err(usage("a fault of the kind `command` needs a --fault-command"));
+    }
+    if (!plan.endpoints.is_empty() || system.faults().is_empty()) && fault != Kind::Command {
+        let what = "a cluster that already runs can only have the faults of the kind `command`, \
+                    which --fault-command causes";
+        let own = "for a system of your own, --node-command lets the recorder start the nodes";
+        return Err(if plan.endpoints.is_empty() { usage(what).hint(own) } else { usage(what) });
+    }
+    let is_offered = fault == Kind::Command && !system.is_embedded() || system.supports(fault);
+    if !is_offered {
+        let known = fault_names(system);
+        return Err(usage(format!(
+            "{} does not support the fault `{}`, but only {}",
+            system.name(),
+            fault.name(),
+            known.join(", ")
+        )));
+    }
+    Ok(())
+}

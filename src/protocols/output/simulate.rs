@@ -1,0 +1,301 @@
+//! The report of a simulation: a counterexample, or else what the runs have covered and what they have not.
+
+use adapter::{CountedTimer, Implementation, Unchecked};
+use checker::Verdict;
+use registry::{Explained, Listed};
+use serde::Serialize;
+use simulation::{Finding, Report, Symptom};
+
+use super::check::{bounds, real_code, scope_all, stages};
+use super::counterexample::{self, ShownPath};
+use super::liveness;
+use crate::shared::output::formatting::{
+    UNBROKEN, bytes, counted, paragraph, seconds, thousands, width,
+};
+use crate::shared::output::next_steps::{SavedPath, commands};
+use crate::shared::output::outcome::{Check, Outcome};
+
+#[derive(Serialize)]
+pub(crate) struct Simulated<'a> {
+    #[serde(skip)]
+    pub(crate) protocol: &'static dyn Listed,
+    #[serde(skip)]
+    pub(crate) outcome: &'a simulation::Outcome,
+    #[serde(flatten)]
+    pub(crate) report: Report,
+    pub(crate) peak_memory_bytes: u64,
+    #[serde(flatten)]
+    pub(crate) real: Option<OfAdapter<'a>>,
+    pub(crate) counterexample: Option<Explained<'a>>,
+}
+
+/// What only a report on real code has.
+#[derive(Serialize)]
+pub(crate) struct OfAdapter<'a> {
+    unchecked: &'a [Unchecked],
+    timers: Vec<CountedTimer>,
+    ignored_fields: Vec<String>,
+    remarks: Vec<String>,
+    not_explored: Vec<&'static str>,
+    goals_reached: &'a [&'static str],
+}
+
+impl<'a> OfAdapter<'a> {
+    pub(crate) fn of(code: &'a Implementation, outcome: &simulation::Outcome) -> Self {
+        let has_healed = outcome.summary.recoveries.decided() > 0;
+        OfAdapter {
+            unchecked: code.unchecked(),
+            timers: code.timers(),
+            ignored_fields: code.ignored_fields(),
+            remarks: code.remarks(),
+            not_explored: code.not_explored(has_healed),
+            goals_reached: if has_healed && outcome.finding.is_none() { code.goals() } else { &[] },
+        }
+    }
+}
+
+fn line(label: &str, text: &str) -> String {
+    paragraph(&format!("  {label:13}"), text, width())
+}
+
+fn quoted(names: &[&str]) -> String {
+    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+}
+
+impl Simulated<'_> {
+    /// The simulation is one check, because the properties differ between runs.
+    pub(crate) fn outcome(&self) -> Outcome {
+        let bug = self.report.bug.as_ref().map(|bug| format!(" with the bug `{bug}`"));
+        let subject = format!("{}{}", self.report.protocol, bug.unwrap_or_default());
+        let mut outcome = Outcome::new(format!("{subject}: {}", self.headline()), self.details());
+        if self.outcome.verdict != Verdict::Violated {
+            let gaps = &mut outcome.not_checked;
+            gaps.push("all other runs: random runs are no proof".to_owned());
+            gaps.extend(self.report.not_checked.iter().map(|name| format!("`{name}`")));
+            gaps.extend(stages::open_recoveries(&self.report.recovery));
+            if let Some(real) = &self.real {
+                gaps.extend(real_code::not_checked(real.unchecked, &real.not_explored));
+            }
+        }
+        let verdict = Some(self.outcome.verdict.into());
+        let check = Check::new(&subject, self.report.protocol, "simulation", verdict);
+        outcome.with(Check { took: self.outcome.summary.elapsed, ..check })
+    }
+
+    fn headline(&self) -> String {
+        let runs = format!("no violation in {}", counted(self.report.runs, "run"));
+        match &self.outcome.finding {
+            Some(Finding { symptom: Symptom::Invariant(name), path, prefix_steps, .. }) => {
+                format!(
+                    "`{name}` is violated after {}",
+                    counted((path.len() - prefix_steps) as u64, "step")
+                )
+            }
+            Some(Finding { symptom: Symptom::Lasso(lasso), .. }) => {
+                format!(
+                    "`{}` is never reached after the faults have healed",
+                    lasso.repeats.goal.name
+                )
+            }
+            _ => self
+                .report
+                .doubt
+                .map_or(runs.clone(), |doubt| format!("inconclusive, {doubt}; {runs}")),
+        }
+    }
+
+    fn details(&self) -> String {
+        let verdict = self.outcome.verdict;
+        let remarks =
+            self.real.iter().map(|real| real_code::remarks(&real.ignored_fields, &real.remarks));
+        let remarks = String::from_iter(remarks);
+        let found = self.outcome.finding.as_ref().map(|finding| (finding, steps(finding)));
+        if let Some((finding, (steps, hint))) = &found
+            && verdict == Verdict::Violated
+        {
+            return format!("\n{steps}\n{}{remarks}{}{hint}", self.origin(finding), self.cost());
+        }
+        let meaning = paragraph("  ", &self.meaning(), width());
+        let runs = format!("{remarks}{}{}\n{meaning}", self.coverage(), self.cost());
+        match found {
+            Some((finding, (steps, hint))) => {
+                format!("\nA suspicious run:\n\n{steps}\n{}\n{runs}{hint}", self.origin(finding))
+            }
+            None => format!("\n{runs}"),
+        }
+    }
+
+    /// Returns the sentence that ends the report on all scopes if the runs have found nothing.
+    pub(crate) fn after_scopes(&self) -> String {
+        let runs = counted(self.report.runs, "random run");
+        paragraph("  ", &format!("{runs} with other combinations showed no violation."), width())
+    }
+
+    /// Names the commands with which a user can go on. The command in `path` repeats the run of the finding.
+    pub(crate) fn advice(&self, path: &SavedPath, has_page: bool) -> String {
+        let Some(finding) = &self.outcome.finding else { return String::new() };
+        let repeat = |title| commands(title, &[format!("{}{}", path.check, path.adapter)]);
+        match (finding.violated().or(finding.suspected), finding.is_shrunk) {
+            _ if path.is_for_kit => path.advice(has_page),
+            (None, true) => repeat("To repeat this run"),
+            (None, false) => repeat("To shrink these steps further"),
+            (Some(_), true) => path.advice(has_page),
+            (Some(_), false) => repeat("To shrink these steps further") + &path.advice(has_page),
+        }
+    }
+
+    fn coverage(&self) -> String {
+        let report = &self.report;
+        let (mut drawn, mut fixed) = (Vec::new(), Vec::new());
+        for name in self.protocol.bounds().iter().map(|spec| spec.name) {
+            match report.drawn.get(name) {
+                // For real code, that means no limit.
+                Some([_, highest])
+                    if self.real.is_some() && (name, highest.number) == ("terms", 0) => {}
+                Some([lowest, highest]) if lowest == highest => {
+                    fixed.push(format!("{name}{UNBROKEN}{lowest}"))
+                }
+                Some([lowest, _]) if lowest.name.is_some() => drawn.push(name.to_owned()),
+                Some([lowest, highest]) => {
+                    drawn.push(format!("{name}{UNBROKEN}{lowest}..{highest}"))
+                }
+                None => {}
+            }
+        }
+        let (reached, sometimes) =
+            (report.reached.len(), report.reached.len() + report.not_reached.len());
+        let invariants = counted(report.invariants.len() as u64, "invariant");
+        let of_adapter = self.real.as_ref().map(|real| {
+            real_code::goals(real.goals_reached)
+                + &real_code::left_out(real.unchecked, &real.not_explored)
+        });
+        [
+            line("drawn", &drawn.join(", ")),
+            line("always", &fixed.join(", ")),
+            line("timers", &real_code::timers(self.real.as_ref().map_or(&[], |real| &real.timers))),
+            line(
+                "checked",
+                &format!(
+                    "{invariants}; {reached} of {sometimes} `sometimes` properties were reached"
+                ),
+            ),
+            line("not reached", &quoted(&report.not_reached)),
+            line(
+                "never fired",
+                &report.never_fired.iter().map(scope_all::event).collect::<Vec<_>>().join(", "),
+            ),
+            line(
+                "other bounds",
+                &match &report.not_checked[..] {
+                    [] => String::new(),
+                    names => format!("are needed for {}", quoted(names)),
+                },
+            ),
+            of_adapter.unwrap_or_default(),
+            self.recovery(),
+        ]
+        .concat()
+    }
+
+    fn recovery(&self) -> String {
+        let counts = &self.report.recovery;
+        let decided = counts.decided();
+        if decided == 0 {
+            return line("recovery", "not checked");
+        }
+        let all = counted(decided + counts.undecided, "run");
+        let mut text = format!(
+            "progress in {} of {all} whose faults were healed",
+            thousands(counts.recovered)
+        );
+        for (count, what) in [(counts.suspected, "suspicious"), (counts.undecided, "undecided")] {
+            text.extend((count > 0).then(|| format!(", {} {what}", thousands(count))));
+        }
+        let limits = counts.known_limits.iter();
+        let limits = limits.map(|(limit, runs)| {
+            line("known limit", &format!("{limit} ({})", counted(*runs, "run")))
+        });
+        line("recovery", &text) + &limits.collect::<String>()
+    }
+
+    fn cost(&self) -> String {
+        let report = &self.report;
+        let rate = thousands((report.steps as f64 / report.seconds.max(1e-3)) as u64);
+        let (steps, time, peak) =
+            (counted(report.steps, "step"), seconds(report.seconds), bytes(self.peak_memory_bytes));
+        let threads = counted(report.threads as u64, "thread");
+        format!(
+            "\n  {steps}, {time}, {rate} steps/s, {peak} at the peak, {threads}, seed {}\n",
+            report.seed
+        )
+    }
+
+    fn meaning(&self) -> String {
+        let all = counted(self.report.behaviours as u64, "behaviour");
+        let trend = match self.report.late_behaviours {
+            _ if self.report.behaviours == 0 => String::new(),
+            0 => format!(
+                "New behaviour had stopped appearing: the first half of the runs showed all {all}."
+            ),
+            late => format!(
+                "New behaviour was still appearing: {} of {all} came only in the second half of the runs. More runs \
+                 or another --seed may find more.",
+                thousands(late as u64)
+            ),
+        };
+        format!("This is no proof: random runs can miss a violation. {trend}")
+    }
+
+    fn origin(&self, finding: &Finding) -> String {
+        let instance = &*finding.instance;
+        let listed = if self.real.is_some() {
+            real_code::bounds(instance)
+        } else {
+            bounds(&instance.bounds())
+        };
+        let found = format!(
+            "in run {} of seed {}, by the strategy `{}`, after {}{}",
+            finding.run,
+            self.report.seed,
+            finding.strategy.name(),
+            counted(finding.original_steps as u64, "step"),
+            if finding.is_shrunk { "" } else { "; a limit has cut the shrinking short" }
+        );
+        [
+            ("  bounds  ", &*listed),
+            ("  bug     ", instance.bug().map_or("", |bug| bug.summary)),
+            ("  found   ", &found),
+        ]
+        .map(|(label, text)| paragraph(label, text, width()))
+        .concat()
+    }
+}
+
+/// Returns the explanation with the steps, and the hint for the end of the report.
+fn steps(finding: &Finding) -> (String, String) {
+    let Finding { instance, path, prefix_steps, .. } = finding;
+    let property = instance
+        .properties()
+        .into_iter()
+        .find(|one| Some(one.name) == finding.violated().or(finding.suspected));
+    let shown = property.map(|one| ShownPath::new(&**instance, one, *prefix_steps, path));
+    let table = || counterexample::steps_as_table(path, *prefix_steps, width());
+    let text = match (&finding.symptom, &shown) {
+        (Symptom::Lasso(lasso), _) => liveness::text::show(lasso, width()),
+        (Symptom::Suspicion(seen), None) => {
+            let sentence = format!(
+                "If all servers run after these steps, all messages arrive and timers are fair, {seen}. This is only a \
+                 suspicion: no lasso proves it."
+            );
+            paragraph("", &sentence, width()) + "\n" + &table()
+        }
+        (_, Some(shown)) => shown.text(width()),
+        (_, None) => table(),
+    };
+    let warning = finding
+        .warning
+        .map(|(name, step)| format!("The first sign is in step {step}, which violates `{name}`."));
+    let warning = warning.map(|warning| format!("\n{}", paragraph("  ", &warning, width())));
+    let hint = shown.map(|shown| shown.hint(width()));
+    (text + &warning.unwrap_or_default(), hint.unwrap_or_default())
+}

@@ -1,0 +1,30 @@
+//! The pages about saved paths.
+
+use explorer::{MOST_STEPS_WITH_EVENTS, Page};
+use registry::SavedCounterexample;
+
+use crate::shared::runtime::command_context::Registry;
+use crate::shared::runtime::error::Failure;
+
+/// Returns the page about a counterexample or example, if there is one, and otherwise a page without evidence.
+pub(crate) fn counterexample(
+    registry: Registry,
+    saved: Option<&SavedCounterexample>,
+) -> Result<Page, Failure> {
+    let mut page = Page::default();
+    if let Some(saved) = saved {
+        let with_next = saved.steps.len() <= MOST_STEPS_WITH_EVENTS;
+        page.trace = Some(explorer::saved_trace(registry, saved, with_next)?);
+    }
+    Ok(page)
+}
+
+/// Does the same for the steps after which servers differ from a model.
+pub(crate) fn difference(
+    registry: Registry,
+    saved: Option<serde_json::Value>,
+) -> Result<Page, Failure> {
+    let mut page = Page::default();
+    page.trace = saved.map(|saved| explorer::trace::difference(registry, &saved)).transpose()?;
+    Ok(page)
+}

@@ -1,0 +1,16 @@
+//! Single operations that were judged against a consistency level.
+
+use consistency::judge::{Decision, Judge};
+use history::History;
+
+use super::remarks::Remarks;
+
+pub(crate) struct Operations {
+    /// The recording. After the recorded operations come writes that stand for assumed initial values of keys.
+    pub(crate) history: History,
+    /// Number of recorded operations.
+    pub(crate) recorded: usize,
+    pub(crate) object: &'static dyn Judge,
+    pub(crate) decision: Decision,
+    pub(crate) remarks: Remarks,
+}

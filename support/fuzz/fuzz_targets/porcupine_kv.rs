@@ -1,8 +1,0 @@
-//! Fuzzes the reader of Porcupine's key-value logs. The checks are in the library of this crate.
-
-#![no_main]
-
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| quorate_fuzz::history(
-    bytes,
-    Some(traces::Format::PorcupineKv)
-));

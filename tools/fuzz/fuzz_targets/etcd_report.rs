@@ -1,0 +1,8 @@
+//! Fuzzes the reader of reports of etcd's robustness tests. The checks are in the library of this crate.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| quorate_fuzz::history(
+    bytes,
+    Some(history::Format::EtcdReport)
+));

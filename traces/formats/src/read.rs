@@ -1,0 +1,371 @@
+//! Reads sources into a [`History`]: recognises their format, and calls its reader.
+
+use crate::bytes::text_decoding::markdown_fences::{FirstProse, before_fence};
+use crate::bytes::text_decoding::{Input, Source};
+use crate::calls_and_returns::{Events, NEMESIS};
+use crate::history_builder::HistoryBuilder;
+use crate::readers::{
+    etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines, plume, porcupine_events, porcupine_json,
+    table,
+};
+use crate::syntax::edn::Scanner;
+use crate::syntax::json_scalar::{Scalar, is_given};
+use crate::{Dialect, Options};
+use history::error::{Problem, ProblemAtLine};
+use history::{Clock, Error, Format, History};
+
+/// Maximum number of bytes at the beginning of a file that are examined to recognise its format.
+const ENOUGH: usize = 64 << 10;
+
+pub(crate) const PROSE: &str = "left out: text outside of the code blocks of Markdown";
+
+pub(crate) const EVENTS_STAND_ALONE: &str = "Porcupine's events have no times, so they cannot be joined with another \
+                                             file; check each file alone";
+
+/// Reads one history from several sources. A call in one source may return in the next one, and all sources
+/// must have the same format.
+///
+/// # Errors
+/// A source cannot be read, or contains a mistake that would make a verdict meaningless, for example a return
+/// without a call. Nothing is repaired.
+pub fn read(
+    sources: impl IntoIterator<Item = Source>,
+    options: &Options,
+) -> Result<History, Error> {
+    read_with(sources, options, &Dialect::default())
+}
+
+/// Like [`read`], for a recording whose operations have other meanings than usual.
+///
+/// # Errors
+/// A source cannot be read, or contains a mistake that would make a verdict meaningless.
+pub fn read_with(
+    sources: impl IntoIterator<Item = Source>,
+    options: &Options,
+    dialect: &Dialect,
+) -> Result<History, Error> {
+    let mut builder = HistoryBuilder::new(options, dialect);
+    let mut open = Open::default();
+    let mut known = options.format;
+    for source in sources {
+        let name = source.name().to_owned();
+        builder.begin_file(&name);
+        let format = read_one(source, known, &mut open, &mut builder);
+        known = format.map_err(|problem| problem.in_file(&name))?;
+    }
+    let format = known.unwrap_or_default();
+    if !matches!(format, Format::JsonLines | Format::EtcdReport) {
+        builder.history.clock =
+            options.clock.or(builder.header_values.clock).unwrap_or(Clock::Order);
+    }
+    if format == Format::EtcdReport {
+        open.report.finish(&mut builder);
+    }
+    open.requests.finish(&mut builder)?;
+    if open.has_positions_as_times {
+        builder.history.clock = Clock::Order;
+    }
+    open.events.finish(&mut builder);
+    let history = builder.finish(format);
+    if history.has_transactions() { history.into_transactions() } else { Ok(history) }
+}
+
+/// State that the readers keep from one source to the next: calls without a return, the values in reports of
+/// etcd, and Porcupine's operations, whose meaning depends on all of them.
+#[derive(Default)]
+struct Open {
+    events: Events,
+    report: etcd::Report,
+    requests: porcupine_json::Requests,
+    has_positions_as_times: bool,
+}
+
+/// Reads one source and returns its format. If `known` is given, the source must have this format. For an
+/// empty source, returns `known`.
+fn read_one(
+    source: Source,
+    known: Option<Format>,
+    open: &mut Open,
+    builder: &mut HistoryBuilder<'_>,
+) -> Result<Option<Format>, ProblemAtLine> {
+    let name = source.name().to_owned();
+    let first_prose = FirstProse::default();
+    let (mut input, found) = unwrapped(Input::new(source)?, &first_prose)?;
+    if let Some(what) = other_file_of_jepsen(&name, input.window()) {
+        return Err(Problem::OtherFileOfJepsen { what }.at(0));
+    }
+    let is_asked = builder.options.format.is_some();
+    let found = if is_asked { known } else { found };
+    if input.is_at_end() && input.window().trim_ascii().is_empty() {
+        return Ok(known);
+    }
+    open.has_positions_as_times |= input.has_positions_as_times;
+    if open.has_positions_as_times && builder.history.files.len() > 1 {
+        return Err(Problem::syntax(EVENTS_STAND_ALONE).at(0));
+    }
+    let is_plume = builder.dialect.is_plume || !is_asked && plume::is_step(input.window());
+    let name = if is_plume { Some(Format::PLUME) } else { found.map(Format::name) };
+    let earlier = if builder.history.annotations.is_plume {
+        Some(Format::PLUME)
+    } else {
+        known.map(Format::name)
+    };
+    match (earlier, name) {
+        (Some(expected), Some(found)) if expected != found => {
+            return Err(Problem::MixedFormats { found, expected }.at(0));
+        }
+        (_, Some(_)) => {}
+        (_, None) => {
+            let known = Format::names().join(", ");
+            let of_table = table::Header::find(input.window()).and_then(|header| header.refusal());
+            return Err(of_table.unwrap_or(Problem::UnknownFormat { known }).at(0));
+        }
+    }
+    let format = found.filter(|_| !is_plume).unwrap_or_default();
+    match format {
+        _ if is_plume => plume::read(&mut input, builder)?,
+        Format::JsonLines => json_lines::read(&mut input, builder)?,
+        Format::PorcupineKv if porcupine_json::is_operation(first_object(input.window())) => {
+            open.requests.read(&mut input, builder)?;
+        }
+        Format::JepsenEdn | Format::PorcupineKv if is_json(input.window()) => {
+            jepsen_json::read(&mut input, &mut open.events, builder)?
+        }
+        Format::JepsenEdn | Format::PorcupineKv => {
+            jepsen_edn::read(&mut input, &mut open.events, builder)?
+        }
+        Format::JepsenLog => jepsen_log::read(&mut input, &mut open.events, builder)?,
+        Format::EtcdReport => etcd::read(&mut input, &mut open.report, builder)?,
+    }
+    if let Some(line) = first_prose.get() {
+        builder.notice(PROSE, line);
+    }
+    Ok(Some(format))
+}
+
+/// Removes the fences of Markdown and the quotes of a spreadsheet program, if the text has them. Converts a table to
+/// JSON lines, and Porcupine's events to its operations. Returns the result with its format.
+pub(crate) fn unwrapped(
+    mut input: Input,
+    first_prose: &FirstProse,
+) -> Result<(Input, Option<Format>), ProblemAtLine> {
+    while input.window().len() < ENOUGH && input.fill()? {}
+    let begin = &input.window()[..input.window().len().min(ENOUGH)];
+    if before_fence(begin).is_some_and(|before| recognise(before).is_none()) {
+        input = input.unfenced(first_prose.clone())?;
+    }
+    let mut found = recognise_input(&mut input)?;
+    if found.is_none()
+        && let Some(header) =
+            table::Header::find(input.window()).filter(table::Header::has_operations)
+    {
+        input = table::to_json_lines(input, header)?;
+        found = recognise_input(&mut input)?;
+    } else if porcupine_events::is_event(first_object(input.window())) {
+        input = porcupine_events::to_operations(input)?;
+        found = recognise_input(&mut input)?;
+    }
+    let is_plain = match found {
+        Some((Format::JepsenLog, true)) => !input.has_quoted_columns(),
+        Some((_, is_certain)) => is_certain,
+        None => jepsen_json::is_json(input.window()),
+    };
+    if !is_plain {
+        let unquoted = recognise(&input.unquoted_window()).filter(|(_, is_certain)| *is_certain);
+        if unquoted.is_some() {
+            input = input.unquoted()?;
+            while input.window().len() < ENOUGH && input.fill()? {}
+            found = unquoted;
+        }
+    }
+    Ok((input, found.map(|(format, _)| format)))
+}
+
+/// Reads enough of an input to [`recognise`] it.
+fn recognise_input(input: &mut Input) -> Result<Option<(Format, bool)>, ProblemAtLine> {
+    while input.window().len() < ENOUGH && input.fill()? {}
+    // The fields of the first object decide, and one watch or transaction can have megabytes.
+    while !input.is_at_end() && is_cut_off(first_object(input.window())) {
+        input.double()?;
+    }
+    Ok(recognise(input.window()))
+}
+
+/// Whether a text is the beginning of a JSON object without its end.
+fn is_cut_off(text: &[u8]) -> bool {
+    let mut objects =
+        serde_json::Deserializer::from_slice(text).into_iter::<serde::de::IgnoredAny>();
+    text.trim_ascii_start().starts_with(b"{")
+        && matches!(objects.next(), Some(Err(error)) if error.is_eof())
+}
+
+/// Describes a file that Jepsen writes beside its history, by the name and the first bytes of the file. Returns
+/// `None` for all other files.
+fn other_file_of_jepsen(name: &str, bytes: &[u8]) -> Option<&'static str> {
+    let name = name.strip_suffix(".gz").unwrap_or(name);
+    if name.ends_with(".fressian") || name.ends_with("test.jepsen") {
+        return Some("Jepsen's binary copy of the test");
+    }
+    let is_result = bytes.trim_ascii_start().starts_with(b"{:")
+        && matches!(recognise_edn(bytes), Some((_, false)))
+        && memchr::memmem::find(bytes, b":valid?").is_some();
+    is_result.then_some("Jepsen's own verdict")
+}
+
+/// Returns JSON text from its first object on, which may be in an array.
+fn first_object(text: &[u8]) -> &[u8] {
+    let text = text.trim_ascii_start();
+    text.strip_prefix(b"[").unwrap_or(text)
+}
+
+/// Recognises the format from the first bytes of a file. The returned flag says whether an operation could be
+/// read, so that the format is certain.
+fn recognise(bytes: &[u8]) -> Option<(Format, bool)> {
+    let text = bytes.trim_ascii_start();
+    if text.starts_with(jepsen_edn::HEADER.as_bytes()) {
+        return Some((Format::JepsenEdn, true));
+    }
+    if plume::is_step(text) {
+        return Some((Format::default(), true));
+    }
+    // Depending on its first key, a map can begin like JSON, or like a line of a log.
+    if let found @ Some((_, true)) = recognise_edn(bytes)
+        && !first_object(text).starts_with(b"]")
+    {
+        return found;
+    }
+    if jepsen_json::is_json(text) || text.starts_with(b"{}") {
+        return recognise_json(text).map(|format| (format, true));
+    }
+    // Treats text with wrong quotes as JSON, so that the reader of JSON reports the mistake.
+    if ["{'", "{\u{201c}", "{\u{201d}"].iter().any(|begin| text.starts_with(begin.as_bytes())) {
+        return Some((Format::JsonLines, true));
+    }
+    if bytes.split(|byte| *byte == b'\n').any(is_logged) {
+        return Some((Format::JepsenLog, true));
+    }
+    // A log may have many other lines before the first operation. Lines of Jepsen's logger then show the
+    // format.
+    let log = || {
+        bytes.split(|byte| *byte == b'\n').any(is_of_jepsen).then_some((Format::JepsenLog, false))
+    };
+    recognise_edn(bytes).or_else(log)
+}
+
+pub(crate) fn is_json(text: &[u8]) -> bool {
+    jepsen_json::is_json(text) && !matches!(recognise_edn(text), Some((_, true)))
+}
+
+/// Fields of the first object in a file, from which the format is recognised.
+#[derive(Debug, Default, serde::Deserialize)]
+#[serde(default)]
+struct Marks<'a> {
+    #[serde(rename = "Input", deserialize_with = "is_given")]
+    is_request: bool,
+    #[serde(rename = "Responses", deserialize_with = "is_given")]
+    is_watch: bool,
+    /// A watch without responses has only this field.
+    #[serde(rename = "Request", deserialize_with = "is_given")]
+    has_request: bool,
+    #[serde(rename = "invoke", deserialize_with = "is_given")]
+    has_call: bool,
+    #[serde(rename = "return", deserialize_with = "is_given")]
+    has_return: bool,
+    #[serde(borrow, rename = "type")]
+    kind: Scalar<'a>,
+    #[serde(borrow)]
+    process: Scalar<'a>,
+    #[serde(rename = "f", deserialize_with = "is_given")]
+    has_function: bool,
+    #[serde(rename = "watch", deserialize_with = "is_given")]
+    is_response: bool,
+    #[serde(rename = "event", deserialize_with = "is_given")]
+    is_event: bool,
+    #[serde(rename = "schema", deserialize_with = "is_given")]
+    is_header: bool,
+    /// Whether the object has a field that shows a report or a counterexample of Quorate. These also have the
+    /// field `schema`, but they are not recordings.
+    #[serde(rename = "verdict", deserialize_with = "is_given")]
+    has_verdict: bool,
+    #[serde(rename = "protocol", deserialize_with = "is_given")]
+    has_protocol: bool,
+}
+
+/// Recognises the format of a JSON file. Returns `None` if its first object has no field of a recording.
+fn recognise_json(text: &[u8]) -> Option<Format> {
+    let text = first_object(text);
+    if porcupine_json::is_operation(text) {
+        return Some(Format::PorcupineKv);
+    }
+    let is = |scalar: &Scalar<'_>, word: &str| matches!(scalar, Scalar::Text(text) if text.strip_prefix(':').unwrap_or(text) == word);
+    let mut rest = text;
+    let marks = loop {
+        let mut objects = serde_json::Deserializer::from_slice(rest).into_iter::<Marks>();
+        let Some(Ok(marks)) = objects.next() else { return Some(Format::JsonLines) };
+        // Skips lines about the set-up of a test, which look alike in both formats.
+        let has_times = marks.has_call || marks.has_return;
+        if !is(&marks.kind, "info") || has_times || is(&marks.process, NEMESIS) {
+            break marks;
+        }
+        rest = rest[objects.byte_offset()..].trim_ascii_start();
+        rest = rest.strip_prefix(b",").unwrap_or(rest);
+    };
+    // In Quorate's own format, an object has the time of the call in the field `invoke`. A call or a fault
+    // without this field is therefore an object in Jepsen's format.
+    let is_event = is(&marks.kind, "invoke") || is(&marks.process, NEMESIS);
+    let has_process = !marks.process.is_nothing() || !marks.kind.is_nothing();
+    let is_header = marks.is_header && !marks.has_verdict && !marks.has_protocol;
+    let is_recorded =
+        has_process || marks.has_call || marks.has_function || marks.is_event || marks.is_response;
+    match marks {
+        Marks { is_request: true, .. } | Marks { is_watch: true, .. } => Some(Format::EtcdReport),
+        Marks { has_call: false, .. } if is_event => Some(Format::JepsenEdn),
+        Marks { has_request: true, .. } if !is_recorded => Some(Format::EtcdReport),
+        _ if !is_recorded && !is_header => is_respelled(rest).then_some(Format::JsonLines),
+        _ => Some(Format::JsonLines),
+    }
+}
+
+/// Whether the first object is an operation or a header in Quorate's own format, with names such as `Invoke`.
+fn is_respelled(text: &[u8]) -> bool {
+    let first = serde_json::Deserializer::from_slice(text).into_iter().next();
+    let Some(Ok(object)) = first else { return false };
+    let has = |name| base::spelling::field(&object, name).is_some();
+    has("invoke") || has("schema") && !has("verdict") && !has("protocol")
+}
+
+/// Recognises the format of EDN maps, which may have a tag, or be in a vector or list.
+fn recognise_edn(bytes: &[u8]) -> Option<(Format, bool)> {
+    let mut scanner = Scanner::whole(bytes, 1);
+    scanner.skip_blank().ok()?;
+    if let Some(open @ (b'[' | b'(')) = scanner.peek() {
+        scanner.advance();
+        scanner.skip_blank().ok()?;
+        let close = if open == b'[' { b']' } else { b')' };
+        if scanner.peek() == Some(close) {
+            return Some((Format::JepsenEdn, true));
+        }
+    }
+    if scanner.peek() == Some(b'#') {
+        scanner.tag().ok()?;
+        scanner.skip_blank().ok()?;
+    }
+    if scanner.peek() != Some(b'{') {
+        return None;
+    }
+    Some(match jepsen_edn::event(&mut scanner, &mut Vec::new()) {
+        Ok(event) if event.key.is_some() => (Format::PorcupineKv, true),
+        event => (Format::JepsenEdn, event.is_ok()),
+    })
+}
+
+/// Whether a line was written by the logger of Jepsen.
+fn is_of_jepsen(line: &[u8]) -> bool {
+    let has = |text: &[u8]| memchr::memmem::find(line, text).is_some();
+    has(b"INFO") && has(b" jepsen.")
+}
+
+/// Whether a line of a log is about the call of an operation.
+fn is_logged(line: &[u8]) -> bool {
+    matches!(jepsen_log::event(line, 0), Ok(Some(event)) if event.kind.bytes == b":invoke")
+}

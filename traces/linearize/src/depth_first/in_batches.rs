@@ -1,0 +1,172 @@
+//! The depth-first search for an object in another process, where waiting for a step costs more than the step.
+//!
+//! The searches of many parts run side by side. Each goes on until it needs an unknown step, and then all ask together.
+//! A search that gets on well also asks for a *chain*: the steps that it will try next if none of them is refused.
+//!
+//! Such an object says nothing about its operations, so three rules prune by the steps alone:
+//!
+//! - Of equal operations that can be taken, only the one that returns first is tried.
+//! - A pending operation is not taken if it leaves the state as it is.
+//! - An operation does not follow a pending one if it leads to the same state without it.
+
+use std::task::Poll;
+
+use rustc_hash::FxHashSet;
+
+use super::late_returns::Relaxed;
+use super::{Choice, NONE, Position, Search};
+use crate::common::budget::{Budget, Reason};
+use crate::common::history::{Entry, PENDING};
+use crate::common::outcome::Outcome;
+use crate::common::untyped_object::{Question, Remote, Untyped};
+
+const MOST_SEARCHES: usize = 512;
+
+/// Number of steps that a search asks for at once, of which it may need only the first.
+const MOST_ASKED: usize = 16;
+
+const LONGEST_CHAIN: u32 = 64;
+
+/// Number of steps after which a search gives way, so that a hard part does not hide the violation in an easy one.
+const TURN: u32 = 1024;
+
+/// Passes the index and the outcome of each part to `tell`, up to the first violation or limit.
+pub(crate) fn search(
+    object: &dyn Untyped,
+    remote: &dyn Remote,
+    history: &[Entry<u32>],
+    parts: &[Vec<u32>],
+    budget: &Budget<'_>,
+    tell: &mut dyn FnMut(usize, Outcome),
+) {
+    let mut relaxed = Relaxed::new(history, parts);
+    let mut waiting = 0..parts.len();
+    let mut running = Vec::new();
+    let mut chooser =
+        Chooser { remote, wanted: Vec::new(), candidates: Vec::new(), seen: FxHashSet::default() };
+    while !running.is_empty() || !waiting.is_empty() {
+        let starting = waiting.by_ref().take(MOST_SEARCHES - running.len());
+        running.extend(
+            starting.map(|part| (part, Search::new(object, &relaxed.history, &parts[part]))),
+        );
+        let mut index = 0;
+        while let Some((part, search)) = running.get_mut(index) {
+            match chooser.take_turn(search, budget) {
+                Poll::Pending => index += 1,
+                Poll::Ready(Outcome::Linearizable(order)) => {
+                    match relaxed.complete(object, &parts[*part], order) {
+                        Some(order) => {
+                            tell(running.swap_remove(index).0, Outcome::Linearizable(order))
+                        }
+                        None => *search = Search::new(object, &relaxed.history, &parts[*part]),
+                    }
+                }
+                Poll::Ready(last) => return tell(*part, last),
+            }
+        }
+        if let Some((part, _)) = running.first()
+            && let Err(reason) = chooser.ask(budget)
+        {
+            return tell(*part, Outcome::Unknown(reason));
+        }
+    }
+}
+
+/// Chooses the next operation of a search from the steps that are known.
+struct Chooser<'a> {
+    remote: &'a dyn Remote,
+    /// The steps for which searches wait.
+    wanted: Vec<Question>,
+    candidates: Vec<u32>,
+    seen: FxHashSet<u32>,
+}
+
+impl Chooser<'_> {
+    fn take_turn(&mut self, search: &mut Search<'_>, budget: &Budget<'_>) -> Poll<Outcome> {
+        let (mut steps, before) = (0, search.farthest);
+        search.advance(&mut budget.allowance(u64::MAX), |search, at| {
+            steps += 1;
+            let ahead = (search.farthest - before).saturating_mul(2).min(LONGEST_CHAIN);
+            if steps > TURN { Poll::Pending } else { self.next(search, at, ahead) }
+        })
+    }
+
+    fn ask(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
+        budget.check_limits()?;
+        self.remote.ask(self.wanted.drain(..).as_slice(), budget)
+    }
+
+    /// Like [`Search::next`], but has no result yet if it needs an unknown step. It then asks `ahead` steps more.
+    fn next(&mut self, search: &Search<'_>, at: Position, ahead: u32) -> Poll<Option<Choice>> {
+        self.find_candidates(search, at);
+        let is_pending = |operation: u32| search.end[operation as usize] == PENDING;
+        let before_pending = search.stack.last().filter(|last| is_pending(last.operation));
+        let mut first_unknown = None;
+        let enough = self.wanted.len() + MOST_ASKED + ahead as usize;
+        for index in 0..self.candidates.len() {
+            let candidate = self.candidates[index];
+            // Pending operations are rarely needed while one that returns is left to try.
+            if self.wanted.len() >= enough
+                || first_unknown.is_some_and(|first| is_pending(candidate) && !is_pending(first))
+            {
+                break;
+            }
+            let operation = search.operations[candidate as usize];
+            let next = self.step(at.state, operation);
+            if next.is_pending() && first_unknown.is_none() && self.remote.has_chains() {
+                self.wanted.extend(chain(search, at, candidate).take(ahead as usize));
+            }
+            let is_idle = is_pending(candidate) && next == Poll::Ready(Some(at.state));
+            if is_idle || next == Poll::Ready(None) {
+                continue;
+            }
+            let directly =
+                before_pending.map_or(Poll::Ready(None), |last| self.step(last.state, operation));
+            match (next, directly) {
+                (Poll::Pending, _) | (_, Poll::Pending) => {
+                    _ = first_unknown.get_or_insert(candidate)
+                }
+                _ if next == directly => {}
+                _ if first_unknown.is_some() => break,
+                (Poll::Ready(next), _) => {
+                    return Poll::Ready(next.map(|next| (candidate, next, false)));
+                }
+            }
+        }
+        if first_unknown.is_some() { Poll::Pending } else { Poll::Ready(None) }
+    }
+
+    fn step(&mut self, state: u32, operation: u32) -> Poll<Option<u32>> {
+        let answer = self.remote.known(Question { state, operation });
+        self.wanted.extend(answer.is_pending().then_some(Question { state, operation }));
+        answer
+    }
+
+    /// Lists the operations that are left to try, in the order of their returns.
+    fn find_candidates(&mut self, search: &Search<'_>, at: Position) {
+        let rank = |operation: u32| (search.end[operation as usize], operation);
+        let deadline = search.end[search.by_end[at.first as usize] as usize];
+        self.candidates.clear();
+        let mut operation = search.calls.first();
+        while operation != NONE && search.call[operation as usize] <= deadline {
+            self.candidates.push(operation);
+            operation = search.calls.after(operation);
+        }
+        self.candidates.sort_by_key(|&operation| rank(operation));
+        self.seen.clear();
+        self.candidates.retain(|&operation| {
+            self.seen.insert(search.operations[operation as usize])
+                && Some(rank(operation)) > at.tried.map(rank)
+        });
+    }
+}
+
+/// Returns the operations after `candidate` in the order of their returns, which real time always allows.
+fn chain(search: &Search<'_>, at: Position, candidate: u32) -> impl Iterator<Item = Question> {
+    let later = search.by_end[at.first as usize..search.complete].iter();
+    let left = later.filter(move |&&one| one != candidate && !search.is_taken[one as usize]);
+    left.map(|&one| Question {
+        state: Question::CHAINED,
+        operation: search.operations[one as usize],
+    })
+}

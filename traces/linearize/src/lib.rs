@@ -1,0 +1,509 @@
+//! Decides whether a history of concurrent operations is linearizable, which means that its operations can be
+//! put into an order in which the object allows each operation, and in which no operation comes before
+//! another that had returned when the first was called. Pending operations may be left out.
+//!
+//! [`check()`] splits the history by keys where the object allows it (Herlihy and Wing: a history is
+//! linearizable if the history of every single object is), judges the parts on all threads, and stops at the
+//! first part that has no order. The kind of part decides which engine judges it:
+//!
+//! - registers with values that are written once: sorting ([`Engine::Distinct`]);
+//! - registers whose operations have versions: the order of the versions, if that explains the results
+//!   ([`Engine::Versions`]);
+//! - queues and stacks into which every element is put once: sorting ([`Engine::Queue`], [`Engine::Stack`]);
+//! - sets that only grow: sorting ([`Engine::Growing`]);
+//! - counters: a search of their own, which reports count as [`Engine::DepthFirst`];
+//! - any registers: a frontier of configurations ([`Engine::Frontier`]);
+//! - any [`Object`]: a depth-first search ([`Engine::DepthFirst`]).
+//!
+//! The last two engines take turns with growing budgets, because each of them is sometimes far too slow where
+//! the other is quick. A verdict comes with its reason: [an order](verify()), [a few operations that
+//! contradict each other](minimal_core()), or the limit that was reached.
+
+mod collections;
+pub mod common;
+mod counter;
+mod depth_first;
+mod levels;
+mod minimal_core;
+mod preparation;
+mod register;
+mod verify;
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::time::{Duration, Instant};
+
+use base::sort::SharedSort;
+use rayon::prelude::*;
+use rustc_hash::FxHashMap;
+
+pub use common::budget::{Limits, Reason};
+pub use common::history::{Entry, PENDING};
+pub use common::object::{Access, Discipline, Edit, Growth, Object, Transfer};
+pub use levels::{Level, LevelVerdict, RequiredOrder, check_level, verify_sequential};
+pub use minimal_core::{Core, minimal_core, minimal_core_with};
+pub use verify::{Mistake, verify};
+
+pub use common::untyped_object::{Typed, Untyped};
+pub use levels::{has_guarantees, level_untyped, verify_sequential_untyped};
+pub use minimal_core::core_untyped;
+pub use verify::verify_untyped;
+
+use common::budget::Budget;
+use common::outcome::Outcome;
+use levels::judge_as_a_whole;
+use preparation::equal_times::Ties;
+use register::{
+    Register, distinct_values, frontier, guessed_reads_from, order_by_version,
+    violations_in_unambiguous_values,
+};
+
+/// An algorithm that judges one part of a history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Engine {
+    /// Judges registers in which every observed value is written once, in O(n log n).
+    Distinct,
+    /// Judges registers with versions, in O(n log n). Tries only the order of the versions, and never reports
+    /// a violation, because versions may be recorded wrongly.
+    Versions,
+    /// Judges queues into which every element is put once, in O(n log n).
+    Queue,
+    /// Judges stacks onto which every element is put once.
+    Stack,
+    /// Judges sets that only grow, in O(n log n) plus the total length of the reads.
+    Growing,
+    /// Judges any registers. Follows all ways in which the operations can have taken effect, from each call
+    /// or return to the next one.
+    Frontier,
+    /// Judges any object. Tries orders one after the other, and backtracks.
+    DepthFirst,
+}
+
+impl Engine {
+    /// Every engine, the fastest first.
+    pub const ALL: [Engine; 7] = [
+        Engine::Distinct,
+        Engine::Versions,
+        Engine::Queue,
+        Engine::Stack,
+        Engine::Growing,
+        Engine::Frontier,
+        Engine::DepthFirst,
+    ];
+
+    /// Name of the engine in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Engine::Distinct => "register-distinct",
+            Engine::Versions => "register-versions",
+            Engine::Queue => "queue-distinct",
+            Engine::Stack => "stack-distinct",
+            Engine::Growing => "growing-set",
+            Engine::Frontier => "register-frontier",
+            Engine::DepthFirst => "depth-first",
+        }
+    }
+}
+
+/// The verdict on a history. Operations are given as indices in the history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    /// The history is linearizable. Holds one order for each part of the history that was judged separately.
+    Linearizable(Vec<Vec<u32>>),
+    /// The history is not linearizable: no order explains these operations.
+    NotLinearizable(Contradiction),
+    /// A limit was reached before there was a verdict.
+    Unknown(Reason),
+}
+
+/// Operations that cannot be ordered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Contradiction {
+    /// All operations of the part of the history that cannot be ordered.
+    pub members: Vec<u32>,
+    /// Members that are probably enough to show the contradiction. [`minimal_core()`] finds out for certain.
+    pub suspects: Vec<u32>,
+}
+
+/// A verdict, and how much work it took.
+#[derive(Clone, Debug)]
+pub struct Report {
+    /// Whether the history is linearizable, with the reason.
+    pub verdict: Verdict,
+    /// Number of parts that each engine of [`Engine::ALL`] has judged. If the history is not linearizable,
+    /// only the part that shows this is counted.
+    pub engines: [usize; Engine::ALL.len()],
+    /// Number of parts that were judged separately.
+    pub parts: usize,
+    /// Whether the history was divided by key, so that each part contains the operations on one key.
+    pub is_by_key: bool,
+    /// Number of steps of the engines that search.
+    pub steps: u64,
+    /// Wall-clock time of the judgement.
+    pub elapsed: Duration,
+}
+
+impl Report {
+    /// Returns the report of a judgement that a limit has ended outside of the engines.
+    fn unknown(reason: Reason) -> Report {
+        Report {
+            verdict: Verdict::Unknown(reason),
+            engines: [0; Engine::ALL.len()],
+            parts: 0,
+            is_by_key: false,
+            steps: 0,
+            elapsed: Duration::ZERO,
+        }
+    }
+
+    /// The engines that judged at least one part of the history, the fastest first.
+    pub fn engines(&self) -> impl Iterator<Item = Engine> {
+        let used = Engine::ALL.into_iter().zip(self.engines);
+        used.filter(|(_, parts)| *parts > 0).map(|(engine, _)| engine)
+    }
+}
+
+/// Shared with the thread that waits for a verdict: a flag to interrupt the work, and counters of progress.
+#[derive(Debug, Default)]
+pub struct Attention {
+    /// Set this flag to end the work.
+    pub interrupt: AtomicBool,
+    /// Number of operations in the parts that were judged so far.
+    pub operations: AtomicU64,
+    /// Number of parts that were judged so far.
+    pub parts: AtomicU64,
+    /// Number of parts that have to be judged, or 0 until the history is split.
+    pub all_parts: AtomicU64,
+}
+
+/// Judges whether a history is linearizable, on all threads.
+pub fn check<T: Object>(object: &T, history: &[Entry<T::Operation>], limits: &Limits) -> Report {
+    check_with(object, history, &[], limits, &Attention::default())
+}
+
+/// Like [`check()`], but reports its progress in `attention`, and can be interrupted through it.
+///
+/// `processes` has the caller of each operation, or is empty if the callers are unknown. A process waits for
+/// its answer before it calls again. Its operations are therefore in sequence even if one returns at the very
+/// time at which the next is called.
+pub fn check_with<T: Object>(
+    object: &T,
+    history: &[Entry<T::Operation>],
+    processes: &[u32],
+    limits: &Limits,
+    attention: &Attention,
+) -> Report {
+    let (typed, numbered) = Typed::new(object, history);
+    check_untyped(&typed, &numbered, processes, limits, attention)
+}
+
+/// Like [`check_with`], for a type-erased object.
+pub fn check_untyped(
+    object: &dyn Untyped,
+    history: &[Entry<u32>],
+    processes: &[u32],
+    limits: &Limits,
+    attention: &Attention,
+) -> Report {
+    let began = Instant::now();
+    let budget = Budget::new(limits, Some(&attention.interrupt));
+    let judged = judge_by_process(object, history, processes, &budget, attention);
+    Report { steps: budget.steps(), elapsed: began.elapsed(), ..judged }
+}
+
+/// Judges a history by the times of its operations. If a process returns and calls again at the same time,
+/// the return comes first.
+fn judge_by_process(
+    object: &dyn Untyped,
+    history: &[Entry<u32>],
+    processes: &[u32],
+    budget: &Budget<'_>,
+    attention: &Attention,
+) -> Report {
+    let Some(ties) = Ties::find(history, processes) else {
+        return judge_by_time(object, history, budget, attention);
+    };
+    // Tries assumptions about the order of returns and calls at the same time, until one of them leads to a
+    // verdict. An order counts only if it keeps the sequence of every process, and a violation only if the
+    // assumption is certainly true.
+    for assumed in ties.assumptions() {
+        let report = match ties.resolved(history, assumed, budget) {
+            Ok(resolved) => judge_by_time(object, &resolved, budget, attention),
+            Err(reason) => return Report::unknown(reason),
+        };
+        match &report.verdict {
+            Verdict::Linearizable(orders) => match ties.allow(history, orders, budget) {
+                Ok(true) => return report,
+                Ok(false) => {}
+                Err(reason) => return Report::unknown(reason),
+            },
+            Verdict::NotLinearizable(_) if assumed.is_guess() => budget.reopen(),
+            _ => return report,
+        }
+    }
+    let (parts, is_by_key) = preparation::independent_parts::split(object, history);
+    let verdict = match judge_as_a_whole(object, history, processes, RequiredOrder::Time, budget) {
+        Outcome::Linearizable(order) => Verdict::Linearizable(of_parts(&parts, &order)),
+        Outcome::Violation(suspects) => {
+            let members = (0..history.len() as u32).collect();
+            Verdict::NotLinearizable(Contradiction { members, suspects })
+        }
+        Outcome::Unknown(reason) => Verdict::Unknown(reason),
+    };
+    let mut engines = [0; Engine::ALL.len()];
+    engines[Engine::DepthFirst as usize] = 1;
+    Report { verdict, engines, parts: parts.len(), is_by_key, steps: 0, elapsed: Duration::ZERO }
+}
+
+/// Splits an order of all operations into one order for each part.
+fn of_parts(parts: &[Vec<u32>], order: &[u32]) -> Vec<Vec<u32>> {
+    let mut part_of = FxHashMap::default();
+    for (part, members) in parts.iter().enumerate() {
+        part_of.extend(members.iter().map(|&member| (member, part)));
+    }
+    let mut orders = vec![Vec::new(); parts.len()];
+    order.iter().for_each(|place| orders[part_of[place]].push(*place));
+    orders
+}
+
+/// Judges each part of a history separately. Only the times of the operations matter: if one returns at the
+/// time at which another is called, the two are concurrent, even if one process called both.
+fn judge_by_time(
+    object: &dyn Untyped,
+    history: &[Entry<u32>],
+    budget: &Budget<'_>,
+    attention: &Attention,
+) -> Report {
+    let (mut parts, is_by_key) = preparation::independent_parts::split(object, history);
+    parts.sort_cold_by_key(|part| std::cmp::Reverse(part.len()));
+    attention.all_parts.store(parts.len() as u64, Relaxed);
+    attention.operations.store(0, Relaxed);
+    attention.parts.store(0, Relaxed);
+    let count = |part: &[u32]| {
+        attention.operations.fetch_add(part.len() as u64, Relaxed);
+        attention.parts.fetch_add(1, Relaxed);
+    };
+    let judge = |(place, part): (usize, &Vec<u32>)| {
+        let mut budget = budget.of_turn(0, place);
+        if budget.is_decided() || budget.exhausted().is_some() || budget.check_limits().is_err() {
+            return None;
+        }
+        let (outcome, engine) = judge(object, history, part, place, &mut budget);
+        if let Outcome::Violation(_) = outcome {
+            budget.decide();
+        }
+        count(part);
+        Some(Judged { outcome, engine, turn: budget.turn() })
+    };
+    let judged: Vec<Option<Judged>> = match (&parts[..], object.remote()) {
+        (parts, Some(remote)) => {
+            let mut judged = Vec::from_iter(parts.iter().map(|_| None));
+            let mut tell = |part: usize, outcome| {
+                count(&parts[part]);
+                judged[part] = Some(Judged { outcome, engine: Engine::DepthFirst, turn: 0 });
+            };
+            depth_first::in_batches::search(object, remote, history, parts, budget, &mut tell);
+            judged
+        }
+        // Judges a single part on this thread, because starting others takes longer than judging most parts.
+        ([part], None) => vec![judge((0, part))],
+        (parts, None) => parts.par_iter().enumerate().with_max_len(1).map(judge).collect(),
+    };
+    let (verdict, engines) = conclude(&parts, judged, budget);
+    Report { verdict, engines, parts: parts.len(), is_by_key, steps: 0, elapsed: Duration::ZERO }
+}
+
+/// The outcome of judging one part of a history. A part has the operations on one key, or all operations if some
+/// of them have no key.
+struct Judged {
+    outcome: Outcome,
+    engine: Engine,
+    /// Position of the turn in which the outcome was found. A turn is one attempt to judge a part; see
+    /// [`Budget`]. The violation with the earliest turn is reported.
+    turn: u64,
+}
+
+/// Combines the outcomes of the parts into one verdict, and counts the parts that each engine has judged. A
+/// part without an outcome was not finished. If there are several violations, reports the one with the least
+/// [`Judged::turn`], so that every run reports the same.
+fn conclude(
+    parts: &[Vec<u32>],
+    judged: Vec<Option<Judged>>,
+    budget: &Budget<'_>,
+) -> (Verdict, [usize; Engine::ALL.len()]) {
+    let mut engines = [0; Engine::ALL.len()];
+    let violations = judged.iter().zip(parts).filter_map(|(judged, members)| match judged {
+        Some(Judged { outcome: Outcome::Violation(suspects), engine, turn }) => {
+            Some((turn, engine, members, suspects))
+        }
+        _ => None,
+    });
+    if let Some((_, engine, members, suspects)) = violations.min_by_key(|(turn, ..)| *turn) {
+        engines[*engine as usize] = 1;
+        let (members, suspects) = (members.clone(), suspects.clone());
+        return (Verdict::NotLinearizable(Contradiction { members, suspects }), engines);
+    }
+    let mut orders = Vec::with_capacity(judged.len());
+    let mut unknown = None;
+    for part in judged {
+        match part {
+            Some(Judged { outcome: Outcome::Linearizable(order), engine, .. }) => {
+                engines[engine as usize] += 1;
+                orders.push(order);
+            }
+            Some(Judged { outcome: Outcome::Unknown(reason), engine, .. }) => {
+                engines[engine as usize] += 1;
+                unknown = Some(reason);
+            }
+            _ => unknown = unknown.or(budget.exhausted()).or(Some(Reason::Interrupt)),
+        }
+    }
+    match budget.exhausted().or(unknown) {
+        Some(reason) if unknown.is_some() => (Verdict::Unknown(reason), engines),
+        _ => (Verdict::Linearizable(orders), engines),
+    }
+}
+
+/// Two engines take turns to search for an order, until one of them reaches a verdict. This is the maximum
+/// number of steps of each engine in its first turn: the first number, plus the second number for each
+/// operation of the part.
+const FIRST_TURN: (u64, u64) = (2_000, 8);
+
+/// Factor by which the maximum number of steps of an engine grows each time that it gets another turn to
+/// search.
+const TURN_GROWTH: u64 = 8;
+
+/// Maximum number of steps of a short depth-first search, for each operation of the part. This search finds the
+/// easy orders, before two engines take turns to search for the others.
+const SHORT_SEARCH_STEPS: u64 = 2;
+
+/// Maximum number of pending operations with which the short depth-first search is tried. With more of them,
+/// it hardly ever finds an order.
+const MOST_PENDING: usize = 64;
+
+/// Judges one part of a history with the fastest engine that applies. `place` is the index of the part. If
+/// engines have to take turns, `budget` becomes the budget of the turn in which the outcome is found.
+fn judge(
+    object: &dyn Untyped,
+    history: &[Entry<u32>],
+    members: &[u32],
+    place: usize,
+    budget: &mut Budget<'_>,
+) -> (Outcome, Engine) {
+    let mut register = Register::new(object, history, members);
+    if let Some(outcome) = register.as_ref().and_then(distinct_values::decide) {
+        return (outcome, Engine::Distinct);
+    }
+    if let Some(outcome) =
+        register.as_ref().and_then(|register| order_by_version::decide(register, history))
+    {
+        return (outcome, Engine::Versions);
+    }
+    let by_values = |register: &Register| {
+        budget.check_before(0..members.len()).ok()?;
+        violations_in_unambiguous_values::refute(register)
+            .or_else(|| guessed_reads_from::decide(register, budget))
+    };
+    if let Some(outcome) = register.as_ref().and_then(by_values) {
+        return (outcome, Engine::Distinct);
+    }
+    if let Some(decided) = by_sorting(object, history, members, budget) {
+        return decided;
+    }
+    if let Some(outcome) = counter::decide(object, history, members, budget) {
+        return (outcome, Engine::DepthFirst);
+    }
+    if let Err(reason) = budget.check_before(0..members.len()) {
+        return (Outcome::Unknown(reason), Engine::DepthFirst);
+    }
+    if register.as_ref().is_some_and(|register| register.pending() <= MOST_PENDING) {
+        let mut short_search = budget.allowance(SHORT_SEARCH_STEPS * members.len() as u64);
+        let outcome = depth_first::search(object, history, members, &mut short_search);
+        if let Outcome::Linearizable(_) = outcome {
+            return (outcome, Engine::DepthFirst);
+        }
+    }
+    let mut steps = FIRST_TURN.0 + FIRST_TURN.1 * members.len() as u64;
+    let mut turn = 0;
+    loop {
+        turn += 1;
+        *budget = budget.of_turn(turn, place);
+        if let Err(reason) = budget.check_before(0..members.len()) {
+            return (Outcome::Unknown(reason), Engine::DepthFirst);
+        }
+        if let Some(of_register) = &register {
+            match frontier::search(of_register, &mut budget.allowance(steps)) {
+                Some(Outcome::Unknown(reason)) if budget.exhausted().is_some() => {
+                    return (Outcome::Unknown(reason), Engine::Frontier);
+                }
+                Some(Outcome::Unknown(_)) => {}
+                Some(outcome) => return (outcome, Engine::Frontier),
+                None => register = None,
+            }
+        }
+        let most = if register.is_some() { steps } else { u64::MAX };
+        match depth_first::search(object, history, members, &mut budget.allowance(most)) {
+            Outcome::Unknown(Reason::Steps) if budget.goes_on() => {}
+            outcome => return (outcome, Engine::DepthFirst),
+        }
+        steps = steps.saturating_mul(TURN_GROWTH);
+    }
+}
+
+/// Judges queues and stacks into which every element is put once, and sets that only grow. Returns `None` for
+/// all other operations, or if these engines reach no verdict.
+fn by_sorting(
+    object: &dyn Untyped,
+    history: &[Entry<u32>],
+    members: &[u32],
+    budget: &Budget<'_>,
+) -> Option<(Outcome, Engine)> {
+    if let Some(outcome) = collections::decide(object, history, members, budget) {
+        let is_stack = object.discipline() == Some(Discipline::Stack);
+        return Some((outcome, if is_stack { Engine::Stack } else { Engine::Queue }));
+    }
+    let outcome = collections::growing_set::decide(object, history, members)?;
+    Some((outcome, Engine::Growing))
+}
+
+/// Judges with one engine only, on one thread. Returns `None` if the engine cannot judge these operations.
+/// For tests and comparisons.
+pub fn check_by<T: Object>(
+    engine: Engine,
+    object: &T,
+    history: &[Entry<T::Operation>],
+    limits: &Limits,
+) -> Option<Verdict> {
+    let (typed, numbered) = Typed::new(object, history);
+    by_engine(engine, &typed, &numbered, limits)
+}
+
+fn by_engine(
+    engine: Engine,
+    object: &dyn Untyped,
+    history: &[Entry<u32>],
+    limits: &Limits,
+) -> Option<Verdict> {
+    let budget = Budget::new(limits, None);
+    let members: Vec<u32> = (0..history.len() as u32).collect();
+    let mut allowance = budget.allowance(u64::MAX);
+    let outcome = match engine {
+        Engine::Distinct => distinct_values::decide(&Register::new(object, history, &members)?)?,
+        Engine::Versions => {
+            order_by_version::decide(&Register::new(object, history, &members)?, history)?
+        }
+        Engine::Queue | Engine::Stack | Engine::Growing => {
+            by_sorting(object, history, &members, &budget).filter(|(_, used)| *used == engine)?.0
+        }
+        Engine::Frontier => {
+            frontier::search(&Register::new(object, history, &members)?, &mut allowance)?
+        }
+        Engine::DepthFirst => depth_first::search(object, history, &members, &mut allowance),
+    };
+    Some(match outcome {
+        Outcome::Linearizable(order) => Verdict::Linearizable(vec![order]),
+        Outcome::Violation(suspects) => {
+            Verdict::NotLinearizable(Contradiction { members, suspects })
+        }
+        Outcome::Unknown(reason) => Verdict::Unknown(reason),
+    })
+}
