@@ -273,7 +273,7 @@ pub(crate) fn view_of(
         schema: SCHEMA,
         handle: None,
         file: names.join(", "),
-        format: history.format_name(),
+        format: history.format.name(),
         object,
         verdict,
         level: judged.level,

@@ -86,7 +86,7 @@ impl HistoryPage {
             (view.verdict, view.level, view.reason) = ("broken", guarantee, None);
         }
         let ids = view.operations.iter().map(|operation| operation.id);
-        let items = ids.filter_map(|id| Some((id, history.annotations.item(id)?))).collect();
+        let items = ids.filter_map(|id| Some((id, history.item(id)?))).collect();
         HistoryPage { view, explanation, states: Vec::new(), survey, items }
     }
 

@@ -138,7 +138,7 @@ impl Recording {
         }
         let nodes = names.nodes.iter().map(|node| self.history.names.text(*node));
         let mut about = json!({ "count": all.len(), "nodes": nodes.collect::<Vec<_>>() });
-        let items = (0..all.len()).map(|id| self.history.annotations.item(id).map(u32::from));
+        let items = (0..all.len()).map(|id| self.history.item(id).map(u32::from));
         if items.clone().any(|item| item.is_some()) {
             about["items"] = items.collect();
         }

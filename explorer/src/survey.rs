@@ -59,7 +59,7 @@ impl SurveyView {
         };
         SurveyView {
             findings: guarantees.findings.iter().map(finding).collect(),
-            not_checked: history.annotations.revisions.unchecked.iter().copied().collect(),
+            not_checked: history.revisions.unchecked.iter().copied().collect(),
             latency: LatencyView::of(history, &timeline),
         }
     }
@@ -98,7 +98,7 @@ impl RowView {
 impl WatchView {
     /// Returns `None` if `origin` is that of no watch's response.
     fn of(history: &History, timeline: &Timeline, origin: &Origin) -> Option<WatchView> {
-        history.annotations.revisions.watches.iter().enumerate().find_map(|(id, watch)| {
+        history.revisions.watches.iter().enumerate().find_map(|(id, watch)| {
             let place = watch.responses.iter().position(|response| response.origin == *origin)?;
             let around = watch
                 .responses

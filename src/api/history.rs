@@ -14,10 +14,7 @@
 
 #[doc(inline)]
 pub use formats::{
-    Dialect, Options as ReadOptions, Source, read, read_with, write_jepsen_edn, write_json_lines,
+    Error as ReadError, Options as ReadOptions, Source, read, write_jepsen_edn, write_json_lines,
 };
 #[doc(inline)]
-pub use history::{
-    Error as ReadError, Fault, FieldMeaning, Format, Function, Header, History, Key, Names,
-    Operation, Outcome, OutcomeMeaning, Value, Warning,
-};
+pub use history::{Format, Function, History, Key, Names, Operation, Outcome, Value};

@@ -37,7 +37,7 @@ const EXPLAIN_TIME: Duration = Duration::from_millis(500);
 
 /// Checks a history against the object that it names, or else the first of [`OBJECTS`] that has all its functions.
 /// If something that was ignored or assumed can have decided the verdict, the answer is [`Answer::Weakened`], and
-/// `history.annotations.doubt` says why. The `limits` hold for each reading that is tried.
+/// `history.why_inconclusive` says why. The `limits` hold for each reading that is tried.
 ///
 /// # Errors
 /// No object fits the operations of the history.

@@ -150,7 +150,7 @@ fn histories(context: &Context, args: &JudgeArgs) -> Result<Vec<(String, History
 }
 
 fn read(path: &Path) -> Result<(String, History), Failure> {
-    let failure = |error: history::Error| Failure::new(Kind::File, error.to_string());
+    let failure = |error: formats::Error| Failure::new(Kind::File, error.to_string());
     let source = Source::open(path).map_err(failure)?;
     let history = formats::read([source], &formats::Options::default()).map_err(failure)?;
     Ok((path.display().to_string(), history))

@@ -59,10 +59,10 @@ fn the_library_follows_the_rule_and_takes_meanings() {
     use quorate::linearizability::{Answer, Limits, check};
     let answer = |fields: &[&str]| {
         let text = std::fs::read(cases().join("04-namespace.json")).unwrap();
-        let mut dialect = formats::Dialect::default();
-        dialect.fields.extend(fields.iter().map(|field| field.parse().unwrap()));
+        let mut options = formats::Options::default();
+        options.fields.extend(fields.iter().map(|field| field.parse().unwrap()));
         let sources = [formats::Source::bytes("h", text)];
-        let mut history = formats::read_with(sources, &Default::default(), &dialect).unwrap();
+        let mut history = formats::read(sources, &options).unwrap();
         check(&mut history, &Limits::default()).unwrap().answer
     };
     assert!(matches!(answer(&[]), Answer::Weakened));
@@ -173,7 +173,7 @@ fn harmless_fields_change_nothing_and_a_hidden_key_accuses_nobody() {
 
 #[test]
 fn damaged_cases_cause_no_panic_with_or_without_meanings() {
-    let mut stated = formats::Dialect::default();
+    let mut stated = formats::Options::default();
     let fields = ["db=key", "table=key", "Namespace=key", "value=base64", "result=old-count"];
     stated.fields.extend(fields.map(|field| field.parse().unwrap()));
     stated
@@ -182,13 +182,13 @@ fn damaged_cases_cause_no_panic_with_or_without_meanings() {
     for file in std::fs::read_dir(cases()).unwrap() {
         let whole = std::fs::read_to_string(file.unwrap().path()).unwrap();
         let mut random = fastrand::Rng::with_seed(1);
-        for dialect in [&stated, &formats::Dialect::default()].repeat(20) {
+        for options in [&stated, &formats::Options::default()].repeat(20) {
             let mut parts =
                 Vec::from_iter(whole.split_inclusive(['\n', ' ', ','][random.usize(..3)]));
             let damaged = random.usize(..parts.len());
             parts[damaged] = if random.bool() { "" } else { parts[random.usize(..parts.len())] };
             let sources = [formats::Source::bytes("h", parts.concat())];
-            if let Ok(mut history) = formats::read_with(sources, &Default::default(), dialect) {
+            if let Ok(mut history) = formats::read(sources, options) {
                 let _ = quorate::linearizability::check(&mut history, &Default::default());
             }
         }

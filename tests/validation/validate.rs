@@ -204,7 +204,7 @@ fn a_write_with_a_lease_weakens_the_verdict_on_an_etcd_report() {
     let (code, judged) = report(folder.path(), "report");
     assert_eq!(code, 1, "{judged}");
 
-    let (code, text) = quorate(folder.path(), "validate --format jepsen-edn report");
+    let (code, text) = quorate(folder.path(), "validate --input-format jepsen-edn report");
     assert!(code == 2 && text.contains("client-2/operations.json:1: "), "{text}");
 }
 
@@ -220,7 +220,7 @@ fn empty_recordings_have_no_verdict() {
     assert!(code == 2 && text.contains("empty.jsonl: the recording has no operations"), "{text}");
     let log = "INFO  jepsen.core - Running\nINFO  jepsen.core - Done\n";
     write_file(folder.path(), "jepsen.log", log);
-    for command in ["validate jepsen.log", "validate --format jepsen-log jepsen.log"] {
+    for command in ["validate jepsen.log", "validate --input-format jepsen-log jepsen.log"] {
         let (code, text) = quorate(folder.path(), command);
         assert!(code == 2 && text.contains("2 lines about something else"), "{text}");
     }

@@ -58,26 +58,22 @@ pub(super) fn judged(
     bytes: &[u8],
 ) -> Result<HistoryPage, Problem> {
     let format = recording.format.as_deref().filter(|name| !name.is_empty());
-    let is_plume = format == Some(history::Format::PLUME);
     let format = format
-        .filter(|_| !is_plume)
         .map(|name| {
             let names = history::Format::names();
             history::Format::named(name).ok_or_else(|| Problem::unknown("format", name, names))
         })
         .transpose()?;
-    let options = formats::Options { format, ..formats::Options::default() };
+    let options = formats::Options { format, keeps_times: true, ..formats::Options::default() };
     let name = recording.name.as_deref().unwrap_or("the recording");
-    let malformed = |error: history::Error| Problem::Malformed(error.to_string());
-    let mut dialect = formats::Dialect::default();
-    (dialect.keeps_times, dialect.is_plume) = (true, is_plume);
     // A small file may unpack to any size.
     let meter = base::limits::Meter::start(Some(JUDGING_TIME_LIMIT), all.config.memory);
     let sources =
         [formats::Source::bytes(name, bytes).watched(move |_| meter.exceeded().is_none())];
-    let mut history = formats::read_with(sources, &options, &dialect).map_err(malformed)?;
+    let mut history =
+        formats::read(sources, &options).map_err(|error| Problem::Malformed(error.to_string()))?;
     if history.operations.is_empty() {
-        let format = history.format_name();
+        let format = history.format.name();
         let message =
             format!("{name} contains no operation; the file was read in the format {format}");
         return Err(Problem::Malformed(message));
@@ -88,11 +84,12 @@ pub(super) fn judged(
     let options = options_within(&limits, &attention);
     let is_weakened = named.is_none() && history.has_split_transactions() && history.is_weakened();
     if history.has_transactions()
-        || history.annotations.has_no_clock
+        || history.has_no_clock
         || is_weakened
         || named.or(history.header.object.as_deref()) == Some(isolation::OBJECT)
     {
-        return judged_transactions(all, history).map_err(malformed);
+        return judged_transactions(all, history)
+            .map_err(|error| Problem::Malformed(error.to_string()));
     }
     let retrial = |other| is_explained(objects, named, other, &options);
     guarantees::question(&mut history, &retrial, &|| false);
@@ -124,7 +121,7 @@ pub(super) fn judged(
 fn judged_transactions(
     all: &Shared,
     mut as_read: history::History,
-) -> Result<HistoryPage, history::Error> {
+) -> Result<HistoryPage, history::TransactionError> {
     let (level, words) = (isolation::Level::strongest_for(&as_read), all.config.words);
     let mut options = isolation::Options::default();
     (options.level, options.limits) = (level, limits(all));
@@ -140,10 +137,10 @@ fn judged_transactions(
     let (mut history, mut report) = judge(as_read.clone())?;
     let doubt = report.verdict(level).is_explained().and_then(|holds| {
         let judged = Judged::new(&as_read, as_read.conventions, Some(isolation::OBJECT), holds);
-        Guesses::of(judged).doubt(&retrial)
+        Guesses::of(judged).why_inconclusive(&retrial)
     });
     if doubt.is_some() {
-        as_read.annotations.doubt = doubt;
+        as_read.why_inconclusive = doubt;
         (history, report) = judge(as_read)?;
     }
     let mut page = HistoryPage::of_transactions(&history, &report, level, &words);

@@ -173,7 +173,7 @@ impl Models {
 }
 
 fn read_rules(path: &Path) -> Result<Allowed, Failure> {
-    let unreadable = |error: history::Error| Failure::new(Kind::File, error.to_string());
+    let unreadable = |error: formats::Error| Failure::new(Kind::File, error.to_string());
     let mut lines = Source::open(path).and_then(TextLines::new).map_err(unreadable)?;
     let mut rules = Vec::new();
     while let Some((number, line, _)) = lines.next_line().map_err(unreadable)? {

@@ -9,7 +9,7 @@ use clap::builder::PossibleValue;
 use clap::{Args, ValueEnum};
 use consistency::isolation;
 
-use crate::shared::args::{MemoryArg, ModelArgs, ReportArgs, TimeArg};
+use crate::shared::args::{MemoryArg, ModelArgs, OutputArg, ReportArgs, TimeArg};
 
 pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
 
@@ -30,9 +30,8 @@ pub(crate) struct ValidateArgs {
     pub(crate) object: Option<String>,
     #[command(flatten)]
     pub(crate) judging: JudgingArgs,
-    /// Print text for people, or JSON for programs [default: human]
-    #[arg(long, value_name = "FORMAT", value_parser = output_or_recorded_formats())]
-    pub(crate) format: Vec<String>,
+    #[command(flatten)]
+    pub(crate) output: OutputArg,
     #[command(flatten)]
     pub(crate) model: ModelArgs,
 }
@@ -138,14 +137,6 @@ fn assumptions() -> clap::builder::PossibleValuesParser {
 
 pub(crate) fn recorded_formats() -> clap::builder::PossibleValuesParser {
     clap::builder::PossibleValuesParser::new(history::Format::names())
-}
-
-/// Returns the values of `--format`: the output formats, and hidden ones for the format of the recording.
-/// Earlier versions had no `--input-format` and used `--format` for both, which still works.
-fn output_or_recorded_formats() -> clap::builder::PossibleValuesParser {
-    let printed = ["human", "json"].into_iter().map(PossibleValue::new);
-    let recorded = history::Format::ALL.map(|format| PossibleValue::new(format.name()).hide(true));
-    clap::builder::PossibleValuesParser::new(printed.chain(recorded))
 }
 
 #[derive(Debug, Args)]

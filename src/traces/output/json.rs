@@ -85,7 +85,7 @@ fn operations_json(history: &History, places: &[u32]) -> serde_json::Value {
             "return": (operation.outcome != Outcome::Pending).then(|| operation.end()),
             "line": operation.line,
             "file": history.file_of(place as usize).filter(|_| operation.line > 0),
-            "item": history.annotations.item(place as usize),
+            "item": history.item(place as usize),
             "error": error,
         });
         if let Some(text) = history.description(operation) {
@@ -106,8 +106,8 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
         json!({
             "file": history.file_of(place as usize),
             "line": of(place).line,
-            "item": history.annotations.item(place as usize),
-            "return_line": history.annotations.return_line(place as usize).unwrap_or(of(place).line),
+            "item": history.item(place as usize),
+            "return_line": history.return_line(place as usize).unwrap_or(of(place).line),
         })
     };
     let row = |row: &Row| {
@@ -129,7 +129,7 @@ fn core_json(history: &History, core: &Core, reason: Option<&ShortReason>) -> se
 
 /// Returns the positions of operations in their files, if any of them shares its line.
 fn items(history: &History, places: &[u32]) -> Option<Vec<Option<u32>>> {
-    let items = places.iter().map(|&place| history.annotations.item(place as usize).map(u32::from));
+    let items = places.iter().map(|&place| history.item(place as usize).map(u32::from));
     items.clone().any(|item| item.is_some()).then(|| items.collect())
 }
 

@@ -112,7 +112,7 @@ impl Recording {
         let first = json!({
             "schema": SCHEMA,
             "file": Vec::from_iter(history.files.iter().map(|span| &*span.name)).join(", "),
-            "format": history.format_name(),
+            "format": history.format.name(),
             "object": own["object"],
             "verdict": worst.name,
             "operations": own["operations"],
@@ -130,7 +130,7 @@ impl Recording {
             "nil_read": nil_read(history.conventions.nil_read),
             "initial": value(history, history.conventions.initial),
             "clock": match history.clock {
-                _ if history.annotations.has_no_clock => "none",
+                _ if history.has_no_clock => "none",
                 Clock::Order => "order",
                 Clock::Nanoseconds => "nanoseconds",
             },
@@ -138,7 +138,7 @@ impl Recording {
             "memory_limit_bytes": self.memory_limit,
             "notes": Value::from_iter(self.notes().chain(self.judged.undone())),
             "reason_text": reason_text,
-            "not_checked": history.annotations.revisions.unchecked,
+            "not_checked": history.revisions.unchecked,
         "missing": outcome.not_checked,
         });
         let mut parts = [first, own, last, self.survey.json(history)];

@@ -195,7 +195,7 @@ impl Warning {
                     Warning { file, line, count, message: describe(warning.kind) }
                 },
             );
-        let notices = history.annotations.notices.iter().map(|notice| {
+        let notices = history.notices.iter().map(|notice| {
             let (file, line, count) = (notice.file.clone(), notice.line, notice.count);
             Warning { file, line, count, message: notice.message.clone() }
         });

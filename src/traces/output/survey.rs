@@ -39,11 +39,11 @@ impl Survey {
         // Only faults lose writes. A counter has `add`, but its reads show sums.
         let has_faults = !history.faults.is_empty()
             || history.files.iter().any(|file| file.name.ends_with("faults.jsonl"));
-        let has_revisions = !history.annotations.revisions.answers.is_empty();
+        let has_revisions = !history.revisions.answers.is_empty();
         let writes = ((has_faults || has_revisions)
             && stop().is_none()
             && object != "counter"
-            && !history.annotations.has_no_clock)
+            && !history.has_no_clock)
             .then(|| survey::writes(history))
             .flatten();
         Survey { guarantees: guarantees.unwrap_or_default(), stopped, timeline, outage, writes }
@@ -72,7 +72,7 @@ impl Survey {
                 format!("{}: {}", and(&names), group[0].1)
             });
         let stopped = self.stopped.map(|_| "the guarantees about revisions and watches");
-        let others = history.annotations.revisions.unchecked.iter().copied().chain(stopped);
+        let others = history.revisions.unchecked.iter().copied().chain(stopped);
         others.map(str::to_owned).chain(untested).collect()
     }
 

@@ -54,7 +54,7 @@ impl Judged for Operations {
         let object = format!("{}, initial value {initial}", self.object.name());
         let format = format!(
             "{}; a read of nil means {}, a failed compare-and-set {}",
-            history.format_name(),
+            history.format.name(),
             match history.conventions.nil_read {
                 NilRead::Wildcard => "any value",
                 NilRead::Value => "no value",
@@ -81,7 +81,7 @@ impl Judged for Operations {
         let judgement = &self.decision.judgement;
         let engines = match (&judgement.engines[..], &judgement.answer) {
             ([], Answer::Unknown(_)) => "no engine, because a limit was reached first,".to_owned(),
-            ([], _) if self.history.annotations.doubt.is_some() => {
+            ([], _) if self.history.why_inconclusive.is_some() => {
                 "no engine, because the meaning is in doubt,".to_owned()
             }
             ([], _) => "no engine, because there is nothing to order,".to_owned(),

@@ -80,7 +80,7 @@ impl Judged for Transactions {
             counted(history.keys() as u64, "key"),
         );
         let mut text = fact("object", &format!("transactions on {kinds}"))
-            + &fact("format", history.format_name());
+            + &fact("format", history.format.name());
         text += &fact("operations", &counts);
         text += &fact("versions", versions);
         text.extend(
@@ -245,7 +245,7 @@ impl Transactions {
             ""
         };
         let note = "without a clock, only the order within each process counts, and real time is not checked";
-        self.history.annotations.has_no_clock.then(|| format!("{note}{hint}"))
+        self.history.has_no_clock.then(|| format!("{note}{hint}"))
     }
 
     /// Returns a note if values that nobody wrote may be older than the recording.
@@ -309,7 +309,7 @@ impl Transactions {
                     .collect(),
             );
         }
-        if self.history.annotations.has_no_clock {
+        if self.history.has_no_clock {
             rows.iter_mut().for_each(|row| row.truncate(3));
         }
         format!("\n{}", fitted_table(&rows).concat())
@@ -329,8 +329,7 @@ impl Transactions {
         let extents: Vec<_> = drawn.iter().map(of).map(|one| (one.call, one.end())).collect();
         for (index, (place, bar)) in drawn.iter().zip(bars(&extents)).enumerate() {
             let name = padded(&format!("T{}", index + 1), 1 + drawn.len().to_string().len());
-            let bar =
-                if history.annotations.has_no_clock { String::new() } else { format!("{bar}  ") };
+            let bar = if history.has_no_clock { String::new() } else { format!("{bar}  ") };
             let process = history.names.show(history.names.process(of(place).process));
             let whereabouts = format!("process {process}{}", file_and_line(history, *place));
             text += &format!(

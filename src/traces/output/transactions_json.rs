@@ -31,8 +31,8 @@ pub(super) fn finding(history: &History, finding: &Finding) -> Value {
             "return": (operation.outcome != Outcome::Pending).then(|| operation.end()),
             "file": history.file_of(place as usize),
             "line": operation.line,
-            "item": history.annotations.item(place as usize),
-            "return_line": history.annotations.return_line(place as usize).unwrap_or(operation.line),
+            "item": history.item(place as usize),
+            "return_line": history.return_line(place as usize).unwrap_or(operation.line),
         })
     };
     let dependency = |one: &Dependency| {

@@ -29,7 +29,7 @@ pub(super) fn check(
         // The calls behind the last recorded return would look like an outage.
         let returned = history.operations.iter().filter(|one| one.outcome != Outcome::Pending);
         let last = returned.map(history::Operation::end).max();
-        history.annotations.until = last.into_iter().chain(history.annotations.until).min();
+        history.workload_end = last.into_iter().chain(history.workload_end).min();
     }
     let survey = |history: &History, object: &str| {
         Survey::of(history, object, &plan.since(began).with_grace().stop())
@@ -149,16 +149,16 @@ fn judge_firmly(plan: &Plan, mut history: History) -> Result<View, Failure> {
     judged.is_initial_assumed &= !plan.args.any_initial;
     let guesses = Guesses::of(judged);
     let time = plan.since(began).time_limit.unwrap_or(TIME_FOR_GUESSES + took * TRIALS);
-    if let Some(doubt) = guesses.doubt(&retrial(plan, time)) {
+    if let Some(doubt) = guesses.why_inconclusive(&retrial(plan, time)) {
         drop(guesses);
         let mut history = as_read.unwrap_or_else(|| std::mem::take(history));
-        history.annotations.doubt = Some(doubt);
+        history.why_inconclusive = Some(doubt);
         // No engine runs on a history in doubt.
         return judge(&Plan { time_limit: None, ..plan.clone() }, history);
     }
     let notices = guesses.notices(&retrial(plan, plan.explain_time(took)));
     drop(guesses);
-    history.annotations.notices.extend(notices);
+    history.notices.extend(notices);
     Ok(view)
 }
 

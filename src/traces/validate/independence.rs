@@ -42,8 +42,8 @@ pub(super) fn warning(
 
 /// Returns whether a process occurs in two files, and whether its times there overlap.
 fn shared_processes(history: &History) -> (bool, bool) {
-    let time = |call: u64| match history.annotations.times.get(call as usize) {
-        _ if history.annotations.has_no_clock => None,
+    let time = |call: u64| match history.line_times.get(call as usize) {
+        _ if history.has_no_clock => None,
         Some(recorded) if history.clock == Clock::Order => *recorded,
         _ => Some(call),
     };

@@ -45,12 +45,7 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
     let (paths, command) = paths_and_model(args);
     let mut plan = Plan::new(context, &args.judging, paths)?;
     (plan.object, plan.is_separate) = (args.object.clone(), args.separately);
-    if args.format.iter().any(|format| format == "json") {
-        plan.format = Format::Json;
-    }
-    // Earlier versions had no `--input-format`, and used `--format` for the recording, too.
-    let format = args.format.iter().find_map(|name| history::Format::named(name));
-    plan.reading.format = plan.reading.format.or(format);
+    plan.format = args.output.format;
     let mut teller = teller(plan.format, &args.judging)?;
     interrupt::end_judging_on_ctrl_c(&plan.attention)?;
     args.model.kit.folder.as_deref().map(kit::clear).transpose()?;

@@ -68,7 +68,7 @@ pub(super) fn refuse_other_options(plan: &Plan) -> Result<(), Failure> {
         reports,
         ..JudgingArgs::default()
     };
-    if allowed != *plan.args || plan.object.is_some() || plan.reading.format.is_some() {
+    if allowed != *plan.args || plan.object.is_some() {
         let message = "a model alone says what operations mean, so the options for objects, formats, conventions \
                        and logs cannot be used with it";
         return Err(Failure::new(Kind::Usage, message)

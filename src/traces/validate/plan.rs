@@ -9,7 +9,7 @@ use base::limits::{Meter, Resource};
 use conformance::Listed;
 use consistency::isolation::{self, Assumption};
 use consistency::judge::JudgeOptions;
-use formats::{Dialect, Keys, PutReturns};
+use formats::{Keys, PutReturns};
 use history::{Clock, FailedCas, NilRead};
 use linearize::{Attention, Level, Limits, Reason};
 
@@ -55,7 +55,6 @@ pub(crate) struct Plan {
     pub(super) hidden_folder: PathBuf,
     pub(super) is_separate: bool,
     pub(super) reading: formats::Options,
-    pub(super) dialect: Dialect,
     /// Name of the object, if the user has chosen one.
     pub(crate) object: Option<String>,
     pub(crate) model: Option<Arc<OwnModel>>,
@@ -88,17 +87,6 @@ impl Plan {
                 Failure::new(Kind::Usage, message).hint("leave --level out, or give --initial")
             );
         }
-        let mut dialect = Dialect::default();
-        dialect.operation_numbers.clone_from(&args.op_numbers);
-        dialect.fields.clone_from(&args.field);
-        dialect.outcomes.clone_from(&args.outcome);
-        dialect.keeps_times = true;
-        dialect.has_no_clock = args.clock == Some(ClockArg::None);
-        dialect.is_plume = args.input_format.as_deref() == Some(history::Format::PLUME);
-        dialect.put_returns = args.put_returns.map(|meaning| match meaning {
-            PutReturnsArg::Old => PutReturns::Old,
-            PutReturnsArg::Nothing => PutReturns::Nothing,
-        });
         let is_named = |one: &Assumption| args.assume.iter().any(|name| name == one.name());
         Ok(Plan {
             context: Arc::new(context.clone()),
@@ -109,7 +97,6 @@ impl Plan {
             hidden_folder: PathBuf::new(),
             is_separate: false,
             reading: reading_options(context, args),
-            dialect,
             object: None,
             model: None,
             level: args.level.as_deref().and_then(Level::named).unwrap_or(Level::Linearizable),
@@ -275,6 +262,16 @@ fn reading_options(context: &Context, args: &JudgingArgs) -> formats::Options {
             ClockArg::Order | ClockArg::None => Clock::Order,
             ClockArg::Time => Clock::Nanoseconds,
         }),
+        put_returns: args.put_returns.map(|meaning| match meaning {
+            PutReturnsArg::Old => PutReturns::Old,
+            PutReturnsArg::Nothing => PutReturns::Nothing,
+        }),
+        operation_numbers: args.op_numbers.clone(),
+        fields: args.field.clone(),
+        outcomes: args.outcome.clone(),
+        keeps_times: true,
+        has_no_clock: args.clock == Some(ClockArg::None),
+        counter: None,
     }
 }
 

@@ -4,8 +4,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
+use formats::Problem;
 use formats::directory::RecordingFiles;
-use history::{History, Problem, WarningKind};
+use history::{History, WarningKind};
 use linearize::Reason;
 
 use super::plan::Plan;
@@ -23,7 +24,7 @@ pub(super) enum Read {
     Stopped(Reason),
 }
 
-fn unreadable(error: history::Error) -> Failure {
+fn unreadable(error: formats::Error) -> Failure {
     Failure::new(Kind::File, error.to_string())
 }
 
@@ -34,7 +35,7 @@ const LOOK_EVERY: u64 = 4 << 20;
 fn within_limits(
     plan: &Plan,
     files: &RecordingFiles,
-) -> Result<Result<History, history::Error>, Reason> {
+) -> Result<Result<History, formats::Error>, Reason> {
     let (most, began) = (plan.memory_limit, Instant::now());
     let (read, stopped) = (Arc::new(AtomicU64::new(0)), Arc::new(OnceLock::new()));
     let go_on = {
@@ -48,16 +49,16 @@ fn within_limits(
             stopped.get().is_none()
         }
     };
-    let (files, options, mut dialect) = (files.clone(), plan.reading.clone(), plan.dialect.clone());
+    let (files, mut options) = (files.clone(), plan.reading.clone());
     let is_verbatim = plan.model.is_some();
     let work = move || {
-        dialect.counter = files.counter();
+        options.counter = files.counter();
         let sources = files.open()?.into_iter().map(|source| source.watched(go_on.clone()));
         // Lets go of an unpacked archive, which a thread that is left behind would never delete.
         drop(files);
         match is_verbatim {
             true => formats::verbatim::read(sources),
-            false => formats::read_with(sources, &options, &dialect),
+            false => formats::read(sources, &options),
         }
     };
     let stop = || plan.stops_reading(began).map(|reason| *stopped.get_or_init(|| reason));
@@ -99,7 +100,7 @@ pub(super) fn read(plan: &Plan, files: &RecordingFiles) -> Result<Read, Failure>
             }
             Some(failure) => Ok(Read::NotARecording(failure)),
             None => {
-                history.annotations.notices.extend(files.password_notice());
+                history.notices.extend(files.password_notice());
                 Ok(Read::Recorded(Box::new(history)))
             }
         },
@@ -123,10 +124,10 @@ fn empty(history: &History) -> Option<Failure> {
     let message = format!("{}: the recording has no operations", names.join(", "));
     let others = history.warnings.iter().find(|warning| warning.kind == WarningKind::OtherLine);
     let hint = others.map_or_else(
-        || format!("the file was read as {}; is this the right format?", history.format_name()),
+        || format!("the file was read as {}; is this the right format?", history.format.name()),
         |others| {
             let lines = output::formatting::counted(others.count, "line");
-            let format = history.format_name();
+            let format = history.format.name();
             format!(
                 "the file was read as {format}, and has {lines} about something else than \
                  operations"

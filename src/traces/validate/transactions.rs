@@ -17,7 +17,7 @@ use crate::traces::output::Transactions;
 pub(super) fn are_wanted(plan: &Plan, history: &History) -> Result<bool, Failure> {
     let object = plan.object.as_deref().or(history.header.object.as_deref());
     let is_needed = history.has_transactions()
-        || history.annotations.has_no_clock
+        || history.has_no_clock
         || plan.isolation.is_some()
         || !plan.assumptions.is_empty();
     // A program may have defined an object of its own with this name.
@@ -26,7 +26,7 @@ pub(super) fn are_wanted(plan: &Plan, history: &History) -> Result<bool, Failure
         Some(other) if is_needed && other != OBJECT => {
             let message = format!(
                 "{} cannot be judged as a `{other}`",
-                if history.annotations.has_no_clock {
+                if history.has_no_clock {
                     "a recording without a clock"
                 } else {
                     "transactions and isolation levels"
@@ -43,8 +43,7 @@ pub(super) fn judge(plan: &Plan, history: History) -> Result<Transactions, Failu
     let level = level(plan, &history)?;
     let history =
         as_transactions(history).map_err(|error| Failure::new(Kind::File, error.to_string()))?;
-    if history.annotations.has_no_clock && plan.assumptions.contains(&Assumption::LinearizableKeys)
-    {
+    if history.has_no_clock && plan.assumptions.contains(&Assumption::LinearizableKeys) {
         let failure = Failure::new(
             Kind::Usage,
             "--assume linearizable-keys needs real time, but the recording has no clock",

@@ -1,8 +1,8 @@
 //! The checks that the fuzzers make. For any bytes, reading must return a value, or an error with a place
 //! in the file. Everything that could be read must also be writable.
 
-use history::{Clock, Format, Problem};
-use formats::{Options, Source, read, write_jepsen_edn, write_json_lines};
+use history::{Clock, Format};
+use formats::{Problem, Options, Source, read, write_jepsen_edn, write_json_lines};
 
 /// Reads a recording in the given format, or detects the format if it is `None`. Checks that the recording
 /// can be written and read again.

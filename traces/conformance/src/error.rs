@@ -37,8 +37,8 @@ impl Error {
     }
 }
 
-impl From<history::Error> for Error {
-    fn from(error: history::Error) -> Error {
+impl From<formats::Error> for Error {
+    fn from(error: formats::Error) -> Error {
         Error::at(&error.file, error.line, error.problem.to_string())
     }
 }

@@ -19,7 +19,7 @@ pub fn recorded(history: &History) -> impl Iterator<Item = &Operation> {
 /// Returns the first and the last moment of any operation, if the recording has real times.
 #[must_use]
 pub fn span(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
-    if timeline.unit() != "ns" || history.annotations.has_no_clock {
+    if timeline.unit() != "ns" || history.has_no_clock {
         return None;
     }
     let (first, last) = recorded(history)
@@ -34,14 +34,13 @@ pub fn span(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
 pub fn longest_outage(history: &History, timeline: &Timeline) -> Option<(u64, u64)> {
     let (first, last) = span(history, timeline)?;
     // Final reads wait for the slowest node, while the others could serve.
-    let last =
-        history.annotations.until.map_or(last, |until| timeline.at(until).clamp(first, last));
+    let last = history.workload_end.map_or(last, |until| timeline.at(until).clamp(first, last));
     let successes = recorded(history)
         .filter(|one| matches!(one.outcome, Outcome::Ok { .. }))
         .map(Operation::end);
     // Some requests in a report of etcd are no operations.
     let answers = match history.format {
-        Format::EtcdReport => &history.annotations.revisions.answers[..],
+        Format::EtcdReport => &history.revisions.answers[..],
         _ => &[],
     };
     let ends = successes.chain(answers.iter().map(|answer| answer.origin.end));

@@ -74,7 +74,7 @@ fn the_named_line_is_the_first_one_without_an_order() {
         let (history, decision) = judged(&lines, Duration::from_secs(60));
         let Some(reason) = decision.reason else { continue };
         let first = reason.first_unexplained.expect("there was enough time");
-        let line = history.annotations.return_line(first as usize).expect("it returned") as usize;
+        let line = history.return_line(first as usize).expect("it returned") as usize;
         assert!(is_violated(&lines[..line]) && !is_violated(&lines[..line - 1]), "seed {seed}");
         let begin =
             format!("Up to line {} there is an order; with line {line} there is none: ", line - 1);

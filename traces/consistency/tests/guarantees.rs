@@ -358,8 +358,7 @@ fn any_pair<T>(all: &[T], clash: impl Fn(&T, &T) -> bool) -> bool {
 
 /// Returns whether revisions repeat, whether they go back, whether a read is wrong, and whether a watch is.
 fn oracle(history: &History) -> [bool; 4] {
-    let (answers, watches) =
-        (&history.annotations.revisions.answers, &history.annotations.revisions.watches);
+    let (answers, watches) = (&history.revisions.answers, &history.revisions.watches);
     let events =
         watches.iter().flat_map(|watch| &watch.responses).flat_map(|response| &response.events);
     let all: Vec<_> =

@@ -58,7 +58,7 @@ fn agrees_with_the_oracle(
         let text = plain(&sample);
         let asked = Level::all().nth(seed as usize % kept.len()).expect("a level");
         let (mut history, has_no_clock) = (read(&text), seed % 5 == 0);
-        history.annotations.has_no_clock = has_no_clock;
+        history.has_no_clock = has_no_clock;
         let report = judged_with(&history, |options| {
             (options.level, options.any_initial) = (asked, any_initial)
         });

@@ -116,7 +116,7 @@ fn a_history_that_is_sorted_by_process_needs_few_steps() {
     for (one, at) in history.operations.iter_mut().zip(0..) {
         (one.call, one.outcome) = (at, Outcome::Ok { at });
     }
-    (history.annotations.has_no_clock, options.level, options.limits.steps) =
+    (history.has_no_clock, options.level, options.limits.steps) =
         (true, recipe.level, Some(500_000));
     assert_eq!(
         judge(&history, &options, &AtomicBool::new(false)).verdict(recipe.level),

@@ -2,10 +2,11 @@
 
 use std::borrow::Cow;
 
+use crate::error::{Problem, ProblemAtLine};
 use crate::syntax::edn::Raw;
 use crate::syntax::step_parser::find_steps;
-use history::error::{Problem, ProblemAtLine, short};
 use history::ignored::Side;
+use history::short;
 
 /// A call or a return, with its fields as they are written.
 #[derive(Debug, Clone, Copy)]

@@ -3,8 +3,8 @@
 
 use rustc_hash::FxHashMap;
 
-use history::error::{Problem, short};
-use history::{Function, Names};
+use crate::error::Problem;
+use history::{Function, Names, short};
 
 /// Further words for the functions of [`Function::NAMES`]. A function that the caller defines takes precedence
 /// over such a word.

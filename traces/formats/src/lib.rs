@@ -7,6 +7,7 @@
 mod bytes;
 mod calls_and_returns;
 pub mod directory;
+mod error;
 mod event_fields;
 mod function_names;
 mod history_builder;
@@ -20,7 +21,8 @@ mod write;
 
 pub use bytes::text_decoding::Source;
 pub use bytes::text_lines::TextLines;
+pub use error::{Error, Problem};
 pub use function_names::SYNONYMS;
-pub use read::{read, read_with};
-pub use read_options::{Dialect, Keys, OperationNumbers, Options, PutReturns};
+pub use read::read;
+pub use read_options::{Keys, OperationNumbers, Options, PutReturns};
 pub use write::{JsonLines, write_jepsen_edn, write_json_lines};

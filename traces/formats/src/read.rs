@@ -1,8 +1,10 @@
 //! Reads sources into a [`History`]: recognises their format, and calls its reader.
 
+use crate::Options;
 use crate::bytes::text_decoding::markdown_fences::{FirstProse, before_fence};
 use crate::bytes::text_decoding::{Input, Source};
 use crate::calls_and_returns::{Events, NEMESIS};
+use crate::error::{Error, Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::readers::{
     etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines, plume, porcupine_events, porcupine_json,
@@ -10,9 +12,7 @@ use crate::readers::{
 };
 use crate::syntax::edn::Scanner;
 use crate::syntax::json_scalar::{Scalar, is_given};
-use crate::{Dialect, Options};
-use history::error::{Problem, ProblemAtLine};
-use history::{Clock, Error, Format, History};
+use history::{Clock, Format, History};
 
 /// Maximum number of bytes at the beginning of a file that are examined to recognise its format.
 const ENOUGH: usize = 64 << 10;
@@ -32,19 +32,7 @@ pub fn read(
     sources: impl IntoIterator<Item = Source>,
     options: &Options,
 ) -> Result<History, Error> {
-    read_with(sources, options, &Dialect::default())
-}
-
-/// Like [`read`], for a recording whose operations have other meanings than usual.
-///
-/// # Errors
-/// A source cannot be read, or contains a mistake that would make a verdict meaningless.
-pub fn read_with(
-    sources: impl IntoIterator<Item = Source>,
-    options: &Options,
-    dialect: &Dialect,
-) -> Result<History, Error> {
-    let mut builder = HistoryBuilder::new(options, dialect);
+    let mut builder = HistoryBuilder::new(options);
     let mut open = Open::default();
     let mut known = options.format;
     for source in sources {
@@ -67,7 +55,7 @@ pub fn read_with(
     }
     open.events.finish(&mut builder);
     let history = builder.finish(format);
-    if history.has_transactions() { history.into_transactions() } else { Ok(history) }
+    if history.has_transactions() { Ok(history.into_transactions()?) } else { Ok(history) }
 }
 
 /// State that the readers keep from one source to the next: calls without a return, the values in reports of
@@ -103,27 +91,16 @@ fn read_one(
     if open.has_positions_as_times && builder.history.files.len() > 1 {
         return Err(Problem::syntax(EVENTS_STAND_ALONE).at(0));
     }
-    let is_plume = builder.dialect.is_plume || !is_asked && plume::is_step(input.window());
-    let name = if is_plume { Some(Format::PLUME) } else { found.map(Format::name) };
-    let earlier = if builder.history.annotations.is_plume {
-        Some(Format::PLUME)
-    } else {
-        known.map(Format::name)
+    let Some(format) = found else {
+        let known = Format::names().join(", ");
+        let of_table = table::Header::find(input.window()).and_then(|header| header.refusal());
+        return Err(of_table.unwrap_or(Problem::UnknownFormat { known }).at(0));
     };
-    match (earlier, name) {
-        (Some(expected), Some(found)) if expected != found => {
-            return Err(Problem::MixedFormats { found, expected }.at(0));
-        }
-        (_, Some(_)) => {}
-        (_, None) => {
-            let known = Format::names().join(", ");
-            let of_table = table::Header::find(input.window()).and_then(|header| header.refusal());
-            return Err(of_table.unwrap_or(Problem::UnknownFormat { known }).at(0));
-        }
+    if let Some(expected) = known.filter(|known| *known != format) {
+        return Err(Problem::MixedFormats { found: format.name(), expected: expected.name() }.at(0));
     }
-    let format = found.filter(|_| !is_plume).unwrap_or_default();
     match format {
-        _ if is_plume => plume::read(&mut input, builder)?,
+        Format::Plume => plume::read(&mut input, builder)?,
         Format::JsonLines => json_lines::read(&mut input, builder)?,
         Format::PorcupineKv if porcupine_json::is_operation(first_object(input.window())) => {
             open.requests.read(&mut input, builder)?;
@@ -226,7 +203,7 @@ fn recognise(bytes: &[u8]) -> Option<(Format, bool)> {
         return Some((Format::JepsenEdn, true));
     }
     if plume::is_step(text) {
-        return Some((Format::default(), true));
+        return Some((Format::Plume, true));
     }
     // Depending on its first key, a map can begin like JSON, or like a line of a log.
     if let found @ Some((_, true)) = recognise_edn(bytes)

@@ -30,12 +30,6 @@ pub struct Options {
     /// the field `:time`, and [`Clock::Order`] uses the positions of calls and returns in the file. If absent,
     /// the header decides, and then the default, which is the positions.
     pub clock: Option<Clock>,
-}
-
-/// Meanings that the recorded program gives to its operations, for [`read_with`](crate::read_with).
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[non_exhaustive]
-pub struct Dialect {
     /// Meaning of the answer to a write. If absent, the header decides. If the header says nothing either, answers
     /// are not judged, and the history has a [`Notice`](history::Notice) about them.
     pub put_returns: Option<PutReturns>,
@@ -46,21 +40,16 @@ pub struct Dialect {
     /// Meanings of errors and statuses. The first that fits an operation counts.
     pub outcomes: Vec<history::OutcomeMeaning>,
     /// Whether to keep the field `time` for display in files that are judged by the order of their lines; see
-    /// [`Annotations::times`](history::Annotations::times).
+    /// [`History::line_times`](history::History::line_times).
     pub keeps_times: bool,
-    /// Whether to trust only the order within each process; see [`Annotations::has_no_clock`](history::Annotations).
+    /// Whether to trust only the order within each process, and no times.
     pub has_no_clock: bool,
-    /// Whether the files have Plume's text format, whatever their first line is.
-    #[doc(hidden)]
-    pub is_plume: bool,
     /// The counter from which all versions come, for a recording whose header does not name it.
-    #[doc(hidden)]
     pub counter: Option<Counter>,
 }
 
 /// Meaning of the answer to a write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum PutReturns {
     /// The answer says nothing about the value.
     Nothing,

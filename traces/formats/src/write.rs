@@ -85,7 +85,7 @@ fn header(history: &History, object: Option<&str>) -> serde_json::Value {
         "schema": SCHEMA,
         "object": object,
         "clock": match history.clock {
-            _ if history.annotations.has_no_clock => "none", Clock::Nanoseconds => "ns",
+            _ if history.has_no_clock => "none", Clock::Nanoseconds => "ns",
             Clock::Order => "order",
         },
         "initial": json_value(initial, &history.names),

@@ -11,9 +11,9 @@ use history::{Format, History, Outcome, StepKind, Value};
 /// Returns a history as text: one operation in a line, then faults and warnings.
 fn told(history: &History) -> String {
     let names = &history.names;
-    let mut text = format!("{}, initial value ", history.format_name());
+    let mut text = format!("{}, initial value ", history.format.name());
     let _ = writeln!(text, "{}", names.show(history.conventions.initial));
-    text.extend(history.annotations.has_no_clock.then_some("no clock\n"));
+    text.extend(history.has_no_clock.then_some("no clock\n"));
     for (place, operation) in history.operations.iter().enumerate() {
         let process = names.show(names.process(operation.process));
         let function = operation.function.name(names);
@@ -75,11 +75,11 @@ fn told(history: &History) -> String {
     for warning in &history.warnings {
         let _ = writeln!(text, "{warning}");
     }
-    for notice in &history.annotations.notices {
+    for notice in &history.notices {
         let _ = writeln!(text, "{notice}");
     }
-    if let Some(doubt) = &history.annotations.doubt {
-        let _ = writeln!(text, "{}: {}", doubt.name, doubt.message);
+    if let Some(why) = &history.why_inconclusive {
+        let _ = writeln!(text, "{}: {}", why.name, why.message);
     }
     text
 }

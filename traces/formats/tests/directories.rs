@@ -20,7 +20,7 @@ fn folder(names: &[&str]) -> tempfile::TempDir {
     folder
 }
 
-fn search(root: &Path, paths: &[&str]) -> Result<Found, history::Error> {
+fn search(root: &Path, paths: &[&str]) -> Result<Found, formats::Error> {
     let paths: Vec<PathBuf> = paths.iter().map(|path| root.join(path)).collect();
     find(&paths, &mut |_| Ok(()))
 }

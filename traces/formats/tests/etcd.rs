@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use formats::{Options, Source, directory, read};
+use formats::{Error, Options, Source, directory, read};
 use history::{
-    Error, FailedCas, Format, Function, History, LeftOut, Outcome, Value, WarningKind, Weakened,
+    FailedCas, Format, Function, History, LeftOut, Outcome, Value, WarningKind, Weakened,
 };
 
 /// Returns a line of a report: the client, its request, the time of the call, the response, and the time of

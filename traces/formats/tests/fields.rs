@@ -114,7 +114,7 @@ fn history(lines: &Value, syntax: Syntax, blank: &str) -> History {
     read(&text).unwrap_or_else(|error| panic!("{error} in\n{text}"))
 }
 
-fn read(text: &str) -> Result<History, history::Error> {
+fn read(text: &str) -> Result<History, formats::Error> {
     formats::read([Source::bytes("f", text)], &Options::default())
 }
 
@@ -124,7 +124,7 @@ fn an_unknown_field_is_named_wherever_it_is_and_changes_nothing_else() {
     let mut random = fastrand::Rng::with_seed(1);
     for (format, syntax, text) in samples().filter(|sample| sample.1 != Syntax::Columns) {
         let plain = history(&lines_of(text), syntax, " ");
-        assert_eq!((plain.format_name(), &plain.annotations.notices[..]), (format, &[][..]));
+        assert_eq!((plain.format.name(), &plain.notices[..]), (format, &[][..]));
         let mut objects = 0;
         each_object(&mut lines_of(text), &mut |_| objects += 1);
         for (chosen, value) in
@@ -138,7 +138,7 @@ fn an_unknown_field_is_named_wherever_it_is_and_changes_nothing_else() {
                 }
             });
             let mut found = history(&lines, syntax, " ");
-            let notices = std::mem::take(&mut found.annotations.notices);
+            let notices = std::mem::take(&mut found.notices);
             assert!(
                 matches!(&notices[..], [one] if one.message.contains(name) && one.count == 1),
                 "{notices:?}: {lines}"
@@ -151,8 +151,7 @@ fn an_unknown_field_is_named_wherever_it_is_and_changes_nothing_else() {
 #[test]
 fn a_further_column_is_refused_or_named() {
     for (format, _, text) in samples().filter(|sample| sample.1 == Syntax::Columns) {
-        let is_quiet =
-            |text: &str| read(text).is_ok_and(|read| read.annotations.notices.is_empty());
+        let is_quiet = |text: &str| read(text).is_ok_and(|read| read.notices.is_empty());
         assert!(is_quiet(text), "{format}");
         for (place, end) in text.match_indices(['\n', ')']) {
             let column = if end == ")" { ",7" } else { "\t7" };
@@ -187,6 +186,6 @@ fn the_order_of_keys_and_the_blanks_change_nothing() {
 fn fields_beyond_the_named_ones_are_counted() {
     let mut lines = lines_of(OWN);
     (0..25).for_each(|number| lines[1][format!("x{number}")] = json!(1));
-    let notices = history(&lines, Syntax::Json, "").annotations.notices;
+    let notices = history(&lines, Syntax::Json, "").notices;
     assert_eq!((notices.len(), notices[20].count), (21, 5));
 }

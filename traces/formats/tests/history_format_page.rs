@@ -50,8 +50,8 @@ fn the_page_lists_all_functions_formats_and_events() {
     for name in names.chain(Format::ALL.map(Format::name)) {
         assert!(page.contains(&format!("`{name}`")), "{name} is not on the page");
     }
-    for (name, kind) in history::EventKind::NAMES {
-        assert_eq!(kind.name(), name);
+    for kind in history::EventKind::ALL.into_iter().filter(|kind| kind.is_kept()) {
+        let name = kind.name();
         assert!(page.contains(&format!("`{name}`:")), "{name} is not on the page");
     }
 }
@@ -67,6 +67,10 @@ fn the_page_states_the_defaults_of_each_format() {
         let conventions = history.conventions;
         let initial = history.names.show(conventions.initial).to_string();
         assert_eq!(cells[3].trim_matches('`'), initial, "{}", format.name());
+        if format == Format::Plume {
+            assert_eq!((cells[4], cells[5]), ("", ""), "Plume has no nil and no compare-and-set");
+            continue;
+        }
         let nil_read = match conventions.nil_read {
             history::NilRead::Value => "no value",
             history::NilRead::Wildcard => "says nothing",

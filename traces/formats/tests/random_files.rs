@@ -5,8 +5,8 @@ use std::io::{self, Cursor, Read, Write};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use formats::{Keys, Options, Source, read, write_jepsen_edn, write_json_lines};
-use history::{Clock, Error, Format, Function, History, Operation, Outcome, Problem, Value};
+use formats::{Error, Keys, Options, Problem, Source, read, write_jepsen_edn, write_json_lines};
+use history::{Clock, Format, Function, History, Operation, Outcome, Value};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;

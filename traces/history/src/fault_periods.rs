@@ -194,11 +194,4 @@ impl History {
         over.sort_cold_by_key(|one| one.from);
         over
     }
-
-    /// Older name of [`fault_periods`](History::fault_periods).
-    #[doc(hidden)]
-    #[must_use]
-    pub fn disturbances(&self) -> Vec<FaultPeriod<'_>> {
-        self.fault_periods()
-    }
 }

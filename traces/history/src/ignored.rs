@@ -10,8 +10,10 @@ use crate::Value;
 /// Stands for the error of a compare-and-set whose answer does not say whether it succeeded.
 pub const UNSTATED: &str = "unstated";
 
+/// The fields and errors of a recording that have no meaning for its reader.
 #[derive(Clone, Default)]
 pub struct Ignored {
+    /// The unknown fields, with their values.
     pub fields: Vec<Field>,
     /// Unknown fields in etcd's requests, which have no column because a request can be any number of operations.
     pub options: BTreeSet<String>,
@@ -44,23 +46,29 @@ impl fmt::Debug for Ignored {
     }
 }
 
+/// A field that the reader does not know.
 #[derive(Clone)]
 pub struct Field {
+    /// Name of the field in the file.
     pub name: String,
+    /// Whether the field stands in calls or in answers.
     pub side: Side,
     /// Whether the name shows that the field cannot matter. It then keeps no values.
     pub is_harmless: bool,
     /// Whether the user has said what some values mean for the outcome. Only the others are kept.
     pub is_status: bool,
+    /// The value in each operation that has the field.
     pub values: Column,
 }
 
 /// The part of an operation in which a field stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Side {
+    /// The call.
     Call,
     /// The format has one object for the call and the answer.
     Either,
+    /// The answer.
     Answer,
     /// A part of an answer that is known to say nothing about its success.
     Result,
@@ -75,6 +83,7 @@ pub struct Column {
 }
 
 impl Column {
+    /// Adds the text of the operation with this index.
     pub fn push(&mut self, operation: u32, text: &str) {
         if let Ok(length) = u32::try_from(text.len()) {
             self.text.push_str(text);
@@ -82,6 +91,7 @@ impl Column {
         }
     }
 
+    /// Returns the texts with the indices of their operations, in the order in which they were added.
     pub fn cells(&self) -> impl Iterator<Item = (usize, &str)> {
         let mut rest = &*self.text;
         self.cells.iter().map(move |&(operation, length)| {

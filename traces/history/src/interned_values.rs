@@ -34,7 +34,6 @@ pub struct Text(Id);
 
 impl Text {
     /// Returns the position among the texts of its [`Names`], from 0.
-    #[doc(hidden)]
     #[must_use]
     pub fn index(self) -> usize {
         self.0.index()
@@ -305,6 +304,7 @@ fn slice<'a, T>(items: &'a [T], ends: &[usize], number: usize) -> &'a [T] {
     &items[start..ends[number]]
 }
 
+/// Integers below this bound are found by an array of at most 1 MB, which stays in the cache.
 const SMALL: i64 = 1 << 18;
 
 /// Distinct values, numbered without gaps.

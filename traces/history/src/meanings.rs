@@ -14,22 +14,31 @@ use crate::{Function, History, Key, Names, NilRead, Outcome, StepKind, Value};
 /// The meaning of a field. Parsed from a text such as `Namespace=key` or `ETag=ignore`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FieldMeaning {
+    /// Name of the field in the file.
     pub name: String,
+    /// What the field is used for.
     pub role: Role,
 }
 
+/// What the user says that a field is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
+    /// A part of the key, such as a namespace.
     Key,
+    /// Nothing that a verdict can depend on.
     Ignore,
+    /// The value or the result, written in another way than usual.
     Encoded(Encoding),
 }
 
 /// A way to write values or results that differs from that of the objects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Encoding {
+    /// Texts are in base64, as Go writes `[]byte`.
     Base64,
+    /// A change of a counter returns the count before it, as fetch-and-add does.
     OldCount,
+    /// The offsets of a log count from this number, and not from 0.
     OffsetsFrom(i64),
 }
 
@@ -59,16 +68,24 @@ impl FromStr for FieldMeaning {
 /// The meaning of an error or a status. Parsed from a text such as `NoSuchKey=absent` or `Status:503=unknown`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OutcomeMeaning {
+    /// A part of the error, or `FIELD:VALUE` for a status.
     text: String,
+    /// How the operations with this error or status ended.
     pub end: End,
 }
 
+/// How an operation ended, in the words of `--outcome`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
+    /// The operation took effect.
     Ok,
+    /// The key had no value.
     Absent,
+    /// A conditional write found another value than it expected.
     Mismatch,
+    /// The operation had no effect, and says nothing about the value.
     Fail,
+    /// The operation may take effect, or not.
     Unknown,
 }
 
@@ -106,8 +123,8 @@ impl OutcomeMeaning {
 
 /// Makes the values of a field a part of the keys.
 pub fn extend_keys(history: &mut History, values: &Column) {
-    history.annotations.replaced_keys = history.names.keys();
-    let has_revisions = !history.annotations.revisions.answers.is_empty();
+    history.replaced_keys = history.names.keys();
+    let has_revisions = !history.revisions.answers.is_empty();
     let mut parts = FxHashMap::default();
     for (place, text) in values.by_operation(history.operations.len()).into_iter().enumerate() {
         let part = match text.parse::<i64>() {
@@ -129,7 +146,7 @@ pub fn extend_keys(history: &mut History, values: &Column) {
         }
         history.operations[place] = history.transaction(operation, &steps);
     }
-    let revisions = Arc::make_mut(&mut history.annotations.revisions);
+    let revisions = Arc::make_mut(&mut history.revisions);
     for answer in &mut revisions.answers {
         let Some(&part) = parts.get(&(answer.origin.process, answer.origin.call)) else { continue };
         for change in answer.changes.iter_mut().chain(&mut answer.found) {
@@ -155,7 +172,7 @@ pub fn set_ends(history: &mut History, ends: impl Iterator<Item = (usize, End)>)
         let one = &history.operations[place];
         void.extend((end != End::Ok).then_some((Some(one.process), one.call)));
     }
-    let answers = &mut Arc::make_mut(&mut history.annotations.revisions).answers;
+    let answers = &mut Arc::make_mut(&mut history.revisions).answers;
     answers.retain(|answer| !void.contains(&(answer.origin.process, answer.origin.call)));
 }
 
@@ -171,7 +188,7 @@ fn set_end(history: &mut History, place: usize, end: End) {
         (End::Ok, _) => (Outcome::Ok { at }, Value::Nil),
         (End::Absent, function) if function.observes() => {
             take_nil_literally(history);
-            (Outcome::Ok { at }, history.annotations.ignored.absent)
+            (Outcome::Ok { at }, history.ignored.absent)
         }
         (End::Absent | End::Mismatch, Function::Cas | Function::Write) => {
             (Outcome::Failed { at }, Value::Nil)

@@ -1,5 +1,4 @@
 //! What a recording says about a store that numbers all its changes with one counter, as etcd and ZooKeeper do.
-//! Not part of the supported API.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

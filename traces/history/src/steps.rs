@@ -18,7 +18,6 @@ pub struct Step {
 
 /// Kind of a [`Step`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum StepKind {
     /// A read whose result is not known.
     Unanswered,
@@ -94,7 +93,8 @@ impl Step {
 #[derive(Debug, Clone, Default)]
 pub struct StepStore {
     /// Name of the function by which operations are marked as transactions, if there are any.
-    pub function: Option<Text>,
+    pub(crate) function: Option<Text>,
+    /// The steps of all transactions, one transaction after the other.
     pub steps: Vec<Step>,
     /// The longest list of each branch; see [`Step::branch`].
     lists: Vec<Vec<Value>>,
@@ -109,12 +109,15 @@ pub struct StepStore {
 /// A request that is kept as one transaction, beside the operations into which it was split.
 #[derive(Debug, Clone, Copy)]
 pub struct WholeRequest {
+    /// The client, as in [`Operation::process`](crate::Operation::process).
     pub process: u32,
+    /// Time of the call.
     pub call: u64,
     /// Time of the return, or `None` if the outcome is unknown.
     pub end: Option<u64>,
     /// Index of the file.
     pub file: usize,
+    /// Line in the file, from 1.
     pub line: u32,
     /// Whether the steps lack a condition under which the request wrote.
     pub lacks_condition: bool,
@@ -124,7 +127,7 @@ pub struct WholeRequest {
 
 impl StepStore {
     /// Returns the store for a history with only some of the operations. Whole requests do not belong to it.
-    pub fn of_part(&self) -> StepStore {
+    pub(crate) fn of_part(&self) -> StepStore {
         if self.function.is_some() { self.clone() } else { StepStore::default() }
     }
 
@@ -135,7 +138,7 @@ impl StepStore {
     }
 
     /// Replaces stored steps, in their place if the number of steps is equal.
-    pub fn replace(&mut self, stored: Value, steps: &[Step]) -> Value {
+    pub(crate) fn replace(&mut self, stored: Value, steps: &[Step]) -> Value {
         let (start, length) = unpack(stored);
         match self.steps.get_mut(start..start + length).filter(|_| length == steps.len()) {
             Some(old) => old.copy_from_slice(steps),
@@ -144,6 +147,7 @@ impl StepStore {
         stored
     }
 
+    /// Returns the steps for a result of [`StepStore::add`].
     pub fn get(&self, stored: Value) -> Option<&[Step]> {
         let (start, length) = unpack(stored);
         self.steps.get(start..start + length)
@@ -168,7 +172,8 @@ impl StepStore {
         Step { key, kind: StepKind::ReadList, value: pack(number as usize, elements.len()) }
     }
 
-    pub fn elements(&self, step: &Step) -> &[Value] {
+    /// Returns the list that a step has read. The list is empty for all other steps.
+    pub(crate) fn elements(&self, step: &Step) -> &[Value] {
         let length = unpack(step.value).1;
         let list = step.branch().and_then(|number| self.lists.get(number));
         list.and_then(|list| list.get(..length)).unwrap_or_default()

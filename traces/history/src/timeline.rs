@@ -21,7 +21,7 @@ impl Timeline {
     /// Returns the axis of a history.
     #[must_use]
     pub fn of(history: &History) -> Timeline {
-        match rising(&history.annotations.times).filter(|_| history.clock == Clock::Order) {
+        match rising(&history.line_times).filter(|_| history.clock == Clock::Order) {
             Some(times) => {
                 let base = if times[0] < LEAST_DATE { 0 } else { times[0] };
                 Timeline { base, times, is_in_nanoseconds: true }
@@ -51,6 +51,7 @@ impl Timeline {
 /// Raises each time that is missing or too early to just after the one before it. Returns `None` if this concerns more
 /// than a quarter of the times, or if they are too close for nanoseconds, because the axis would then mislead.
 fn rising(recorded: &[Option<u64>]) -> Option<Vec<u64>> {
+    /// A microsecond. No client is faster, so closer times have another unit.
     const LEAST_MEAN_GAP: u64 = 1_000;
     let first = *recorded.iter().flatten().next()?;
     let (mut times, mut raised) = (Vec::<u64>::with_capacity(recorded.len()), 0);

@@ -1,26 +1,75 @@
 //! Histories of transactions. A transaction is an [`Operation`] without a key, whose steps the history stores apart.
 
-use crate::error::{Problem, short};
+use std::fmt;
+use std::num::NonZeroU32;
+
 use crate::steps::{Step, StepKind};
 use crate::{
-    Error, Function, History, Key, LeftOut, Operation, Outcome, Value, Warning, WarningKind,
-    Weakened,
+    Function, History, Key, LeftOut, Operation, Outcome, Value, Warning, WarningKind, Weakened,
+    short,
 };
 
+/// An operation that cannot become a transaction, with its place: `history.jsonl:12: …`.
+#[derive(Debug, thiserror::Error)]
+pub struct TransactionError {
+    /// Name of the file.
+    pub file: String,
+    /// Line, from 1. 0 if the operation was not read from a file.
+    pub line: u32,
+    /// Position of the operation in its file, if it shares its line.
+    pub item: Option<NonZeroU32>,
+    /// What is wrong with the operation.
+    pub problem: TransactionProblem,
+}
+
+impl fmt::Display for TransactionError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.file)?;
+        if self.line > 0 {
+            write!(f, ":{}", self.line)?;
+        }
+        if let Some(item) = self.item {
+            write!(f, ": item {item}")?;
+        }
+        write!(f, ": {}", self.problem)
+    }
+}
+
+/// Reason why an operation cannot become a transaction.
+#[derive(Debug, thiserror::Error)]
+pub enum TransactionProblem {
+    /// An operation is judged as a transaction, but its function is none of a register or a list.
+    #[error(
+        "`{name}` cannot be a step of a transaction; only reads and writes of registers and lists can"
+    )]
+    NoStep {
+        /// Name of the function.
+        name: String,
+    },
+    /// Transactions use one key both as a list and as a register.
+    #[error(
+        "the key {key} is both written and appended to; a key must be either a register or a list"
+    )]
+    ListAndRegister {
+        /// The key.
+        key: String,
+    },
+}
+
 /// Name of the function of all transactions, whatever the recording calls them.
-pub(crate) const TRANSACTION: &str = "txn";
+const TRANSACTION: &str = "txn";
 
 impl History {
     /// Whether the operations are transactions. In a history that was read from files, either all or none are.
     #[must_use]
     pub fn has_transactions(&self) -> bool {
-        self.annotations.steps.function.is_some()
+        self.step_store.function.is_some()
     }
 
     /// Returns the steps of a transaction, or `None` for any other operation.
     #[must_use]
     pub fn steps(&self, operation: &Operation) -> Option<&[Step]> {
-        let store = &self.annotations.steps;
+        let store = &self.step_store;
         let is_transaction = store.function.map(Function::Other) == Some(operation.function);
         is_transaction.then(|| store.get(operation.result))?
     }
@@ -28,27 +77,27 @@ impl History {
     /// Returns the list that a step has read. The list is empty for all other steps.
     #[must_use]
     pub fn elements(&self, step: &Step) -> &[Value] {
-        self.annotations.steps.elements(step)
+        self.step_store.elements(step)
     }
 
     /// Returns a step that has read the list `elements` from a key.
     pub fn read_of_list(&mut self, key: Key, elements: &[Value]) -> Step {
-        self.annotations.steps.read_of_list(key, elements)
+        self.step_store.read_of_list(key, elements)
     }
 
     /// Turns an operation into a transaction with these steps. Its function, key, argument and result are replaced.
     #[must_use]
     pub fn transaction(&mut self, operation: Operation, steps: &[Step]) -> Operation {
         let result = match self.steps(&operation) {
-            Some(_) => self.annotations.steps.replace(operation.result, steps),
-            None => self.annotations.steps.add(steps),
+            Some(_) => self.step_store.replace(operation.result, steps),
+            None => self.step_store.add(steps),
         };
         let function = self.function_of_transactions();
         Operation { key: None, function, argument: Value::Nil, result, ..operation }
     }
 
     fn function_of_transactions(&mut self) -> Function {
-        let name = &mut self.annotations.steps.function;
+        let name = &mut self.step_store.function;
         Function::Other(*name.get_or_insert_with(|| self.names.intern(TRANSACTION)))
     }
 
@@ -58,8 +107,7 @@ impl History {
     pub fn has_split_transactions(&self) -> bool {
         let is_split =
             |warning: &Warning| warning.kind == WarningKind::Weakened(Weakened::Transaction);
-        let has_several =
-            self.annotations.steps.has_several_keys || self.warnings.iter().any(is_split);
+        let has_several = self.step_store.has_several_keys || self.warnings.iter().any(is_split);
         has_several && !self.has_transactions()
     }
 
@@ -67,8 +115,8 @@ impl History {
     ///
     /// # Errors
     /// An operation is none of a register or of a list, or a key is used as both.
-    pub fn into_transactions(mut self) -> Result<History, Error> {
-        if !self.annotations.steps.requests.is_empty() {
+    pub fn into_transactions(mut self) -> Result<History, TransactionError> {
+        if !self.step_store.requests.is_empty() {
             self.take_whole_requests();
         }
         let has_lists = self.has_transactions();
@@ -84,9 +132,14 @@ impl History {
         Ok(self)
     }
 
-    fn error_at(&self, place: usize, problem: Problem) -> Error {
-        let problem = problem.at(self.operations[place].line).in_item(self.annotations.item(place));
-        problem.in_file(self.file_of(place).unwrap_or_default())
+    fn error_at(&self, place: usize, problem: TransactionProblem) -> TransactionError {
+        let file = self.file_of(place).unwrap_or_default().to_owned();
+        TransactionError {
+            file,
+            line: self.operations[place].line,
+            item: self.item(place),
+            problem,
+        }
     }
 
     /// Returns the steps for an operation on one key. `has_lists` allows appends, which can otherwise be to texts.
@@ -94,7 +147,7 @@ impl History {
         &mut self,
         operation: &Operation,
         has_lists: bool,
-    ) -> Result<Vec<Step>, Problem> {
+    ) -> Result<Vec<Step>, TransactionProblem> {
         let key = operation.key.unwrap_or_else(|| self.names.intern_key(Value::Nil));
         let Operation { function, argument, result, outcome, .. } = *operation;
         Ok(match (function, result, self.names.pair(argument)) {
@@ -102,7 +155,7 @@ impl History {
                 vec![Step::unanswered(key)]
             }
             (Function::Read, Value::List(list), _) => {
-                vec![self.annotations.steps.read_of_list(key, self.names.list(list))]
+                vec![self.step_store.read_of_list(key, self.names.list(list))]
             }
             (Function::Read, ..) => vec![Step::read(key, result)],
             (Function::Write, ..) => {
@@ -116,14 +169,14 @@ impl History {
             }
             _ => {
                 let name = function.name(&self.names).to_owned();
-                return Err(Problem::NoStep { name });
+                return Err(TransactionProblem::NoStep { name });
             }
         })
     }
 
     /// Replaces the operations by the requests from which they were made, and drops the warnings about the split.
     fn take_whole_requests(&mut self) {
-        let requests = std::mem::take(&mut self.annotations.steps.requests);
+        let requests = std::mem::take(&mut self.step_store.requests);
         let function = self.function_of_transactions();
         for (file, span) in self.files.iter_mut().enumerate() {
             span.first_operation = requests.partition_point(|request| request.file < file);
@@ -159,9 +212,9 @@ impl History {
 
     /// Fails if a key is both written and appended to. A list that was read from a register becomes a single value,
     /// so that it can be compared with the written ones.
-    fn separate_lists_from_registers(&mut self) -> Result<(), Error> {
+    fn separate_lists_from_registers(&mut self) -> Result<(), TransactionError> {
         let is_of_list = |step: &Step| matches!(step.kind, StepKind::Append | StepKind::ReadList);
-        if !self.annotations.steps.steps.iter().any(is_of_list) {
+        if !self.step_store.steps.iter().any(is_of_list) {
             return Ok(());
         }
         let mut changes = vec![None; self.names.keys()];
@@ -170,11 +223,11 @@ impl History {
             for step in steps.iter().filter(|step| step.is_change()) {
                 if *changes[step.key.index()].get_or_insert(step.kind) != step.kind {
                     let key = short(&self.names.show(self.names.key(step.key)).to_string());
-                    return Err(self.error_at(place, Problem::ListAndRegister { key }));
+                    return Err(self.error_at(place, TransactionProblem::ListAndRegister { key }));
                 }
             }
         }
-        let store = &mut self.annotations.steps;
+        let store = &mut self.step_store;
         for index in 0..store.steps.len() {
             let step = store.steps[index];
             if step.branch().is_some() && changes[step.key.index()] == Some(StepKind::Write) {

@@ -17,7 +17,7 @@ pub fn is_of_lock(function: Function) -> bool {
 #[inline]
 pub fn unjudged_answer(operation: &Operation, history: &History) -> Option<&'static str> {
     let message = match operation.function {
-        Function::Write if !history.annotations.ignored.are_puts_explained => OF_WRITE,
+        Function::Write if !history.ignored.are_puts_explained => OF_WRITE,
         Function::Delete => "answers of `delete` are not judged",
         // A number is the index in a log, which is judged.
         Function::Append if !matches!(operation.result, Value::Int(_)) => {

@@ -130,7 +130,7 @@ impl<'a> Findings<'a> {
     }
 
     fn has_zxids(&self) -> bool {
-        self.history.annotations.revisions.counter == Counter::Zxid
+        self.history.revisions.counter == Counter::Zxid
     }
 
     fn row(&self, evidence: Evidence<'_>) -> Row {

@@ -42,11 +42,11 @@ pub fn check(history: &History) -> Report {
 #[must_use]
 pub fn check_until(history: &History, stop: &dyn Fn() -> bool) -> Option<Report> {
     let mut untested = applicable(history);
-    if history.annotations.has_no_clock {
+    if history.has_no_clock {
         untested.iter_mut().for_each(|(_, reason)| *reason = "the recording has no clock");
         return Some(Report { untested, ..Report::default() });
     }
-    let (recorded, mut findings) = (&*history.annotations.revisions, Findings::new(history));
+    let (recorded, mut findings) = (&*history.revisions, Findings::new(history));
     let pace = Pace::new(stop);
     revisions::check_increasing(recorded, &pace, &mut findings);
     let changes = Changes::collect(history, &pace, &mut findings);
@@ -69,16 +69,16 @@ pub fn question(history: &mut History, check: Check<'_>, stop: &dyn Fn() -> bool
     let both = |other| if are_kept(&other)? { check(other) } else { Some(false) };
     let doubt = Some(Guesses::of(Judged::new(history, history.conventions, None, false)))
         .filter(|guesses| !guesses.is_empty() && are_kept(history) != Some(true))
-        .and_then(|guesses| guesses.doubt(&both));
+        .and_then(|guesses| guesses.why_inconclusive(&both));
     if doubt.is_some() {
-        history.annotations.doubt = doubt;
-        history.annotations.revisions = Default::default();
+        history.why_inconclusive = doubt;
+        history.revisions = Default::default();
     }
 }
 
 /// Returns the guarantees that apply to a recording, each with what the recording lacks if it does not test it.
 fn applicable(history: &History) -> Vec<(Guarantee, &'static str)> {
-    let recorded = &history.annotations.revisions;
+    let recorded = &history.revisions;
     let mut all = Vec::new();
     if !recorded.answers.is_empty() {
         all.push((Guarantee::UniqueRevisions, "fewer than two writes have a version"));

@@ -37,7 +37,7 @@ impl<'a> Changes<'a> {
         pace: &Pace<'_>,
         findings: &mut Findings<'_>,
     ) -> Changes<'a> {
-        let recorded = &*history.annotations.revisions;
+        let recorded = &*history.revisions;
         let mut changes = Changes::default();
         let writers = changes.add_writes(recorded, pace, findings);
         let events = responses(recorded).flat_map(|(watch, response)| {

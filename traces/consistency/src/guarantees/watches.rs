@@ -26,7 +26,7 @@ pub(super) fn check(
     pace: &Pace<'_>,
     findings: &mut Findings<'_>,
 ) {
-    let watches = &history.annotations.revisions.watches;
+    let watches = &history.revisions.watches;
     if watches.is_empty() {
         return;
     }

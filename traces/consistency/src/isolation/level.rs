@@ -133,8 +133,7 @@ impl Level {
 
     /// Returns the strongest level that a history can show. Without a clock, this is a level without real time.
     pub fn strongest_for(history: &History) -> Level {
-        let timing =
-            if history.annotations.has_no_clock { Timing::Sessions } else { Timing::RealTime };
+        let timing = if history.has_no_clock { Timing::Sessions } else { Timing::RealTime };
         Level { timing, isolation: Isolation::Serializable }
     }
 

@@ -85,8 +85,7 @@ impl Verdict {
                 "no anomaly was found, but some writes could only be judged approximately",
             ),
             Undecided::Doubt => history
-                .annotations
-                .doubt
+                .why_inconclusive
                 .as_ref()
                 .map(|doubt| (doubt.name, doubt.message.as_str()))?,
             Undecided::WrongOrder => {
@@ -109,7 +108,7 @@ pub enum Undecided {
     AmbiguousList(Key),
     /// No anomaly was found, but some writes could only be judged approximately.
     Weakened,
-    /// The recording may be incomplete; see [`history::Annotations::doubt`].
+    /// The recording may be incomplete; see [`history::History::why_inconclusive`].
     Doubt,
     /// The search has returned an order that does not explain the history. This is a bug.
     WrongOrder,

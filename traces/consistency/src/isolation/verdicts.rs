@@ -93,7 +93,7 @@ pub(super) fn judge_from(
         verdict_took: None,
         strongest: if is_narrow { asked } else { possible },
     };
-    let doubt = history.annotations.doubt.as_ref().map(|_| Undecided::Doubt);
+    let doubt = history.why_inconclusive.as_ref().map(|_| Undecided::Doubt);
     if stopped.or(doubt).is_none() {
         work.settle_all();
     }

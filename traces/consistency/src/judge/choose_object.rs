@@ -113,7 +113,7 @@ fn by_first_fitting(
 /// # Errors
 /// An operation cannot be a step of a transaction.
 #[doc(hidden)]
-pub fn as_transactions(mut history: History) -> Result<History, history::Error> {
+pub fn as_transactions(mut history: History) -> Result<History, history::TransactionError> {
     if history.has_transactions() {
         return Ok(history);
     }

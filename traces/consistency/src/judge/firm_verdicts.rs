@@ -27,8 +27,10 @@ pub fn firmly(
     let retrial = |other| is_explained(objects, name, other, options);
     let mut judged = Judged::new(history, conventions, Some(object.name()), holds);
     judged.is_object_named |= name.is_some();
-    let Some(doubt) = Guesses::of(judged).doubt(&retrial) else { return Ok((object, decision)) };
-    history.annotations.doubt = Some(doubt);
+    let Some(doubt) = Guesses::of(judged).why_inconclusive(&retrial) else {
+        return Ok((object, decision));
+    };
+    history.why_inconclusive = Some(doubt);
     let unknown = Judgement { answer: Answer::Weakened, weaker: Vec::new(), ..decision.judgement };
     Ok((object, unknown.into()))
 }

@@ -266,5 +266,5 @@ fn free_time_zero(history: &mut History) {
         fault.until = fault.until.map(|until| until + 1);
     }
     history.events.iter_mut().for_each(|event| event.at += 1);
-    history.annotations.times.insert(0, None);
+    history.line_times.insert(0, None);
 }

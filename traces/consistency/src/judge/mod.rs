@@ -388,7 +388,7 @@ impl<'a> Numbered<'a> {
     /// Judges the recording by the level in `options`.
     fn decide(&self, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
         let mut decision = match options.level {
-            _ if self.history.annotations.doubt.is_some() => {
+            _ if self.history.why_inconclusive.is_some() => {
                 unjudged(Answer::Weakened, self.history, self.entries.len(), options.level)
             }
             Level::Linearizable => self.linearizability(options),

@@ -219,8 +219,8 @@ impl Narrator<'_> {
         let on_key = key.map_or(String::new(), |key| format!(" of key {}", self.show(key)));
         let is_by_line = self.history.clock == history::Clock::Order
             && self.history.files.len() == 1
-            && self.history.annotations.item(last as usize).is_none();
-        match self.history.annotations.return_line(last as usize).filter(|_| is_by_line) {
+            && self.history.item(last as usize).is_none();
+        match self.history.return_line(last as usize).filter(|_| is_by_line) {
             Some(line) => format!(
                 "Up to line {} there is an order{on_key}; with line {line} there is none",
                 line - 1

@@ -52,7 +52,7 @@ pub struct Unproved<'a> {
 impl Unproved<'_> {
     /// Finds out why a recording proves nothing.
     pub fn of(history: &History) -> Unproved<'_> {
-        if let Some(doubt) = &history.annotations.doubt {
+        if let Some(doubt) = &history.why_inconclusive {
             return Unproved { name: doubt.name, message: Some(&doubt.message) };
         }
         let evidence = Evidence::of(history);

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::text_decoding::markdown_fences::FirstProse;
 use super::text_decoding::{Input, Source};
-use history::Error;
+use crate::error::Error;
 
 /// Number of bytes that [`TextLines::beginning`] returns, unless the file is shorter.
 const BEGINNING: usize = 128 << 10;
@@ -41,7 +41,7 @@ impl TextLines {
             Ok(input)
         };
         let input =
-            decoded().map_err(|problem: history::error::ProblemAtLine| problem.in_file(&name))?;
+            decoded().map_err(|problem: crate::error::ProblemAtLine| problem.in_file(&name))?;
         Ok(TextLines { name, input, returned: (0, 0) })
     }
 

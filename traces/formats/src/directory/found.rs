@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use super::layouts::{CALLS, plain_name};
 use crate::Source;
-use history::Error;
+use crate::error::Error;
 
 /// The recordings that some paths lead to.
 #[derive(Debug, Default)]

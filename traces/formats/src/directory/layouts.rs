@@ -2,8 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use history::Error;
-use history::error::Problem;
+use crate::error::{Error, Problem};
 
 /// Endings of the names of files that can be recordings.
 const ENDINGS: [&str; 8] = ["jsonl", "ndjson", "json", "edn", "log", "txt", "csv", "tsv"];

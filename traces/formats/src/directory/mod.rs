@@ -25,10 +25,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::Source;
+use crate::error::{Error, Problem};
 pub use archive::Unpacked;
 pub use found::{Found, RecordingFiles, Skipped};
-use history::Error;
-use history::error::Problem;
 #[doc(hidden)]
 pub use run_file::Missing;
 

@@ -11,8 +11,7 @@ use tempfile::TempDir;
 use super::archive;
 use super::found::{Found, FoundFile, RecordingFiles, Skipped};
 use super::layouts::{self, RESULTS, Run, SERVERS, Tool, plain_name};
-use history::Error;
-use history::error::Problem;
+use crate::error::{Error, Problem};
 
 /// The state of a search through the paths that the caller named.
 #[derive(Default)]

@@ -2,8 +2,8 @@
 //! have an argument or a result, and which results mean that the system refused the operation. This module
 //! checks only the form of a result. The crate `histories` decides whether a result is correct.
 
-use history::error::{Problem, short};
-use history::{Function, Names, Operation, Outcome, Value};
+use crate::error::Problem;
+use history::{Function, Names, Operation, Outcome, Value, short};
 
 /// Whether the value that is recorded at the return of this function is always the result, as for a read. For
 /// other functions, the value can also be a copy of the argument.

@@ -108,11 +108,11 @@ impl HistoryBuilder<'_> {
 
     /// Whether the user has said what a field means.
     pub fn is_explained(&self, name: &str) -> bool {
-        self.has_role(name) || self.dialect.outcomes.iter().any(|one| one.value_of(name).is_some())
+        self.has_role(name) || self.options.outcomes.iter().any(|one| one.value_of(name).is_some())
     }
 
     fn has_role(&self, name: &str) -> bool {
-        self.dialect.fields.iter().any(|one| is_same(&one.name, name))
+        self.options.fields.iter().any(|one| is_same(&one.name, name))
     }
 
     /// Applies the user's meanings once, after the last operation. What has none stays in the history as ignored.
@@ -121,20 +121,20 @@ impl HistoryBuilder<'_> {
             return;
         }
         self.keep_unjudged_arguments();
-        Arc::make_mut(&mut self.history.annotations.ignored).absent = self.ignored.absent;
+        Arc::make_mut(&mut self.history.ignored).absent = self.ignored.absent;
         self.ignored.fields.sort_by(|a, b| (&a.name, a.side).cmp(&(&b.name, b.side)));
-        if !self.dialect.outcomes.is_empty() {
+        if !self.options.outcomes.is_empty() {
             self.apply_outcomes();
         }
         self.apply_roles();
         let mut ignored = std::mem::take(&mut self.ignored);
         ignored.fields.retain(|field| !field.is_harmless && !self.has_role(&field.name));
         ignored.are_puts_explained = self.put_returns().is_some();
-        self.history.annotations.ignored = Arc::new(ignored);
+        self.history.ignored = Arc::new(ignored);
     }
 
     fn apply_outcomes(&mut self) {
-        let meanings = &self.dialect.outcomes;
+        let meanings = &self.options.outcomes;
         let count = self.history.operations.len();
         let mut ends = vec![None; count];
         for (place, error) in self.ignored.errors.cells() {
@@ -162,7 +162,7 @@ impl HistoryBuilder<'_> {
     }
 
     fn apply_roles(&mut self) {
-        for meaning in &self.dialect.fields {
+        for meaning in &self.options.fields {
             let name = &meaning.name;
             let field = self.ignored.fields.iter().find(|field| is_same(&field.name, name));
             match (meaning.role, field) {

@@ -16,24 +16,23 @@ use std::num::NonZeroU32;
 
 use self::lint::{Ids, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
+use crate::error::{Problem, ProblemAtLine};
 use crate::function_names::{FunctionNames, is_get_and_set, is_transaction};
 use crate::syntax::edn::Scanner;
 use crate::syntax::json_scalar::Scalar;
 use crate::syntax::step_parser::StepParser;
-use crate::{Dialect, Keys, Options, PutReturns};
-use history::error::{Problem, ProblemAtLine, short};
+use crate::{Keys, Options, PutReturns};
 use history::ignored::Ignored;
 use history::revisions::{Counter, Origin, Revisions};
 use history::{
     Clock, Conventions, Fault, Format, Function, Header, History, Key, Names, Operation, Outcome,
-    Span, Value, Warning, WarningKind,
+    Span, Value, Warning, WarningKind, short,
 };
 
 /// A history that is being built.
 pub(crate) struct HistoryBuilder<'a> {
     pub history: History,
     pub options: &'a Options,
-    pub dialect: &'a Dialect,
     /// Values from the headers of the files.
     pub header_values: HeaderValues,
     /// The initial value that the content of the files suggests, instead of the default of their format.
@@ -79,13 +78,12 @@ pub(crate) struct HeaderValues {
 }
 
 impl<'a> HistoryBuilder<'a> {
-    pub fn new(options: &'a Options, dialect: &'a Dialect) -> HistoryBuilder<'a> {
+    pub fn new(options: &'a Options) -> HistoryBuilder<'a> {
         let mut history = History::default();
         let functions = FunctionNames::new(&options.functions, &mut history.names);
         HistoryBuilder {
             history,
             options,
-            dialect,
             header_values: HeaderValues::default(),
             usual_initial: None,
             item: None,
@@ -154,12 +152,12 @@ impl<'a> HistoryBuilder<'a> {
 
     /// Returns the meaning of the answer to a write, if the caller or the header states it.
     pub fn put_returns(&self) -> Option<PutReturns> {
-        self.dialect.put_returns.or(self.header_values.put_returns)
+        self.options.put_returns.or(self.header_values.put_returns)
     }
 
     /// Returns the counter from which all versions come, if the header or the caller names one.
     pub fn counter(&self) -> Option<Counter> {
-        self.header_values.counter.or(self.dialect.counter)
+        self.header_values.counter.or(self.options.counter)
     }
 
     /// Returns the origin of something in the current file that arrived at the time `at`.
@@ -170,7 +168,7 @@ impl<'a> HistoryBuilder<'a> {
 
     /// Whether the caller or the header says that the recording has no clock.
     pub fn has_no_clock(&self) -> bool {
-        self.dialect.has_no_clock || self.header_values.has_no_clock
+        self.options.has_no_clock || self.header_values.has_no_clock
     }
 
     /// Returns a call and a return for the next operation of a recording without times.
@@ -196,14 +194,13 @@ impl<'a> HistoryBuilder<'a> {
     /// Notes when the client of a pending operation gave up. Some tools write the largest number for never.
     pub fn given_up(&mut self, operation: Operation, at: u64) {
         if (operation.call..1 << 62).contains(&at) {
-            self.history.annotations.given_up.insert((operation.process, operation.call), at);
+            self.history.given_up.insert((operation.process, operation.call), at);
         }
     }
 
     /// Counts a line of the current file about which the user has to know `message`.
     pub fn notice(&mut self, message: &str, line: u32) {
-        let file = self.history.files.last().map_or("", |span| &span.name);
-        self.history.annotations.notice(message, file, line);
+        self.history.notice_line(self.history.files.len().saturating_sub(1), line, message);
     }
 
     /// Checks that no earlier operation or event has the ID `id`, and stores the ID.
@@ -241,7 +238,7 @@ impl<'a> HistoryBuilder<'a> {
     /// later.
     pub fn operation(&mut self, operation: Operation) -> Result<usize, ProblemAtLine> {
         self.check_arguments(&operation)?;
-        self.history.annotations.set_item(self.history.operations.len(), self.item);
+        self.history.set_item(self.history.operations.len(), self.item);
         self.history.operations.push(operation);
         Ok(self.history.operations.len() - 1)
     }
@@ -286,7 +283,7 @@ impl<'a> HistoryBuilder<'a> {
     /// Completes the history after the last file.
     pub fn finish(mut self, format: Format) -> History {
         self.history.format = format;
-        self.history.annotations.has_no_clock |= self.untimed.is_some() || self.has_no_clock();
+        self.history.has_no_clock |= self.untimed.is_some() || self.has_no_clock();
         if self.untimed.is_some() {
             self.history.clock = Clock::Order;
         }
@@ -294,7 +291,7 @@ impl<'a> HistoryBuilder<'a> {
             self.revisions.watches[*place].responses.sort_by_key(|response| response.origin.end);
         }
         self.revisions.counter = self.counter().unwrap_or_default();
-        self.history.annotations.revisions = std::mem::take(&mut self.revisions).into();
+        self.history.revisions = std::mem::take(&mut self.revisions).into();
         self.resolve_conventions(format);
         if std::mem::take(&mut self.calls).add_to(&mut self.history, &mut self.ignored) {
             self.sequences = Sequences::default();
@@ -312,7 +309,7 @@ impl<'a> HistoryBuilder<'a> {
         // recording states. Positions that were counted by the reader are always distinct.
         let is_timed =
             self.history.clock == Clock::Nanoseconds || self.header_values.clock.is_some();
-        if (is_timed || format == Format::JsonLines) && !self.history.annotations.has_no_clock {
+        if (is_timed || format == Format::JsonLines) && !self.history.has_no_clock {
             found.extend(first_tie(&self.history.operations));
         }
         for (kind, first, count) in found {
@@ -328,16 +325,16 @@ impl<'a> HistoryBuilder<'a> {
 
     fn resolve_conventions(&mut self, format: Format) {
         let has_transactions = self.history.has_transactions();
-        let custom = match has_transactions {
+        let of_format = match has_transactions {
             true => Conventions::default(),
-            false => format.custom(),
+            false => format.usual_conventions(),
         };
         let names = &mut self.history.names;
         let asked = self.options.initial.as_deref().map(|initial| initial_value(initial, names));
         let usual = if format == Format::PorcupineKv && !has_transactions {
             Value::Text(names.intern(""))
         } else {
-            custom.initial
+            of_format.initial
         };
         let options = self.options;
         let failed_cas = self.header_values.failed_cas.or(self.evident_failed_cas());
@@ -346,8 +343,8 @@ impl<'a> HistoryBuilder<'a> {
         self.history.is_initial_assumed = known.is_none();
         conventions.initial = known.or(self.usual_initial).unwrap_or(usual);
         conventions.nil_read =
-            options.nil_read.or(self.header_values.nil_read).unwrap_or(custom.nil_read);
-        conventions.failed_cas = options.failed_cas.or(failed_cas).unwrap_or(custom.failed_cas);
+            options.nil_read.or(self.header_values.nil_read).unwrap_or(of_format.nil_read);
+        conventions.failed_cas = options.failed_cas.or(failed_cas).unwrap_or(of_format.failed_cas);
     }
 
     /// Stores the header of a file. The headers of all files must be equal.

@@ -1,8 +1,8 @@
 //! Reads `setnx` as a compare-and-set that expects no value.
 
 use super::HistoryBuilder;
-use history::error::{Problem, ProblemAtLine, short};
-use history::{FailedCas, Function, Operation, Outcome, Value};
+use crate::error::{Problem, ProblemAtLine};
+use history::{FailedCas, Function, Operation, Outcome, Value, short};
 
 impl HistoryBuilder<'_> {
     /// Returns the argument of the compare-and-set.

@@ -1,12 +1,12 @@
 //! Converts times to nanoseconds. The first fraction shows that all times are seconds, even those read before it.
 
 use super::HistoryBuilder;
+use crate::error::{Problem, ProblemAtLine};
 use crate::event_fields::moment;
 use crate::syntax::edn::Raw;
 use crate::syntax::json_scalar::Scalar;
 use crate::syntax::time::Time;
 use history::Outcome;
-use history::error::{Problem, ProblemAtLine};
 
 impl HistoryBuilder<'_> {
     /// Returns the time in a field. A caller that holds an earlier time must first [`Self::learn_unit`] from this one.
@@ -70,10 +70,10 @@ impl HistoryBuilder<'_> {
             rescale(fault.until.iter_mut().chain([&mut fault.at]), line)?;
         }
         rescale(history.events.iter_mut().map(|event| &mut event.at), line)?;
-        rescale(&mut history.annotations.until, line)?;
-        for ((process, mut call), mut at) in std::mem::take(&mut history.annotations.given_up) {
+        rescale(&mut history.workload_end, line)?;
+        for ((process, mut call), mut at) in std::mem::take(&mut history.given_up) {
             rescale([&mut call, &mut at], line)?;
-            history.annotations.given_up.insert((process, call), at);
+            history.given_up.insert((process, call), at);
         }
         let answers = self.revisions.answers.iter_mut().map(|answer| &mut answer.origin);
         let responses = self.revisions.watches.iter_mut().flat_map(|watch| &mut watch.responses);

@@ -51,7 +51,7 @@ impl UnansweredCalls {
             return false;
         }
         let operations = std::mem::take(&mut history.operations);
-        let items = std::mem::take(&mut history.annotations.items);
+        let items = std::mem::take(&mut history.items);
         let mut places = vec![0; operations.len()];
         let mut places_of_calls = FxHashMap::default();
         let mut calls = self.0.iter().peekable();
@@ -59,8 +59,8 @@ impl UnansweredCalls {
             history.files.iter().skip(1).map(|span| span.first_operation).collect();
         ends.push(operations.len());
         let mut begin = 0;
-        for (file, (span, end)) in history.files.iter_mut().zip(ends).enumerate() {
-            span.first_operation = history.operations.len();
+        for (file, end) in ends.into_iter().enumerate().take(history.files.len()) {
+            history.files[file].first_operation = history.operations.len();
             let answered = |old: usize| (old, items.get(old).copied().flatten(), &operations[old]);
             let mut all = Vec::from_iter((begin..end).map(answered));
             let of_file = std::iter::from_fn(|| calls.next_if(|(other, ..)| *other == file));
@@ -70,7 +70,7 @@ impl UnansweredCalls {
                 let place =
                     places.get_mut(old).unwrap_or_else(|| places_of_calls.entry(old).or_default());
                 *place = history.operations.len();
-                history.annotations.set_item(*place, item);
+                history.set_item(*place, item);
                 history.operations.push(*operation);
             }
             begin = end;

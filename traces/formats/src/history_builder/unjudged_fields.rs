@@ -4,10 +4,9 @@
 use std::sync::Arc;
 
 use super::arguments_and_results::has_no_argument;
-use history::error::short;
 use history::ignored::UNSTATED;
 use history::unjudged_answers::{is_of_lock, unjudged_answer};
-use history::{Function, History, Operation, Value};
+use history::{Function, History, Operation, Value, short};
 
 const NAME_OF_LOCK: &str = "the value of an operation on a lock is not judged, so all of them count as \
                             operations on one lock; if the value names the lock, move it to the field `key`";
@@ -20,7 +19,7 @@ const MOST_ERRORS: usize = 10;
 
 /// Adds a notice for each kind of field that is not judged, and for each error whose outcome was assumed.
 pub(crate) fn add_notices(history: &mut History) {
-    let ignored = Arc::clone(&history.annotations.ignored);
+    let ignored = Arc::clone(&history.ignored);
     for place in 0..history.operations.len() {
         let operation = &history.operations[place];
         let of_argument = match has_unjudged_argument(operation) {

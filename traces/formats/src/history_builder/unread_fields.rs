@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use base::spelling::is_same;
 
 use super::HistoryBuilder;
-use history::error::short;
+use history::short;
 
 /// Number of unknown fields that are named. A recording may use values as the names of fields.
 const MOST_NAMES: usize = 20;
@@ -67,7 +67,7 @@ impl HistoryBuilder<'_> {
         if self.current.is_some() && self.is_explained(name) {
             return;
         }
-        let notices = &mut self.history.annotations.notices;
+        let notices = &mut self.history.notices;
         if let Some((_, place)) = self.unknown_names.iter().find(|(known, _)| known == name) {
             notices[*place].count += 1;
         } else if self.unknown_names.len() < MOST_NAMES {

@@ -6,12 +6,13 @@ use base::spelling::Written;
 use super::json_lines;
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::Events;
+use crate::error::{Problem, ProblemAtLine};
 use crate::event_fields::{Event, needed};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::edn::{Raw, Scanner, Stop};
 use crate::syntax::item_counter::ItemCounter;
-use history::error::{Problem, ProblemAtLine, short};
+use history::short;
 
 /// Reads all maps of a file, and adds the calls, returns and faults in them to the history.
 pub(crate) fn read(

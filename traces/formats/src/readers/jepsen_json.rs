@@ -4,6 +4,7 @@ use serde_json::value::RawValue;
 
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::Events;
+use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use crate::event_fields::{Event, needed};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
@@ -11,7 +12,6 @@ use crate::syntax::edn::Raw;
 use crate::syntax::json_members::Members;
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::syntax;
-use history::error::{NOT_UTF8, Problem, ProblemAtLine};
 
 /// Whether a text begins like JSON. In EDN, the keys of a map are rarely strings.
 pub(crate) fn is_json(text: &[u8]) -> bool {

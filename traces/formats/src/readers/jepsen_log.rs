@@ -8,11 +8,11 @@
 
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::Events;
+use crate::error::{Problem, ProblemAtLine};
 use crate::event_fields::Event;
 use crate::history_builder::HistoryBuilder;
 use crate::syntax::edn::{Raw, Scanner};
 use history::WarningKind;
-use history::error::{Problem, ProblemAtLine};
 
 /// Reads all lines of a log, and adds the calls, returns and faults in them to the history.
 pub(crate) fn read(

@@ -4,9 +4,9 @@
 use rustc_hash::FxHashMap;
 
 use crate::bytes::text_decoding::Input;
+use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::{HistoryBuilder, call};
-use history::error::{Problem, ProblemAtLine, short};
-use history::{Function, Names, Operation, Outcome, Step, Value};
+use history::{Function, Names, Operation, Outcome, Step, Value, short};
 
 const INITIAL: Value = Value::Int(0);
 /// The number that all aborted transactions share.
@@ -40,7 +40,6 @@ pub(crate) fn read(
     let (mut all, mut run, mut steps) = (Transactions::default(), None::<Run>, Vec::new());
     let first = builder.history.operations.len();
     builder.usual_initial = Some(INITIAL);
-    builder.history.annotations.is_plume = true;
     while let Some((length, whole)) = input.next_line()? {
         let (text, line) = (input.window()[..length].trim_ascii(), input.line());
         if !text.is_empty() {

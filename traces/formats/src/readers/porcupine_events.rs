@@ -13,10 +13,11 @@ use serde_json::value::RawValue;
 
 use crate::bytes::text_decoding::Input;
 use crate::bytes::text_decoding::conversion::{Converter, Output};
+use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use crate::syntax::json_members::Members;
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::{Scalar, syntax};
-use history::error::{NOT_UTF8, Problem, ProblemAtLine, short};
+use history::short;
 
 /// Whether the text begins with an event.
 pub(crate) fn is_event(text: &[u8]) -> bool {

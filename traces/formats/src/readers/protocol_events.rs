@@ -1,19 +1,16 @@
 //! Events inside the system: messages, writes to disk, and elections. A history keeps these events, but they
-//! do not decide whether the history is linearizable. The crate `conformance` holds them against a model.
+//! do not decide whether the history is linearizable. The crate `conformance` checks them against a model.
 
 use std::fmt::Write as _;
 
 use base::spelling::{self, Spelled};
 use serde_json::value::RawValue;
 
+use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
-use history::error::{Problem, ProblemAtLine, short};
-use history::{EventKind, Names, ProtocolEvent, Text};
-
-/// Events that only `validate --protocol` reads. A history does not keep them, because [`EventKind`] cannot grow.
-const ONLY_FOR_MODELS: [&str; 4] = ["start", "crash", "state", "apply"];
+use history::{EventKind, Names, ProtocolEvent, Text, short};
 
 /// Fields of a line with an event.
 #[derive(Debug, Default, serde::Deserialize)]
@@ -51,14 +48,14 @@ pub(crate) fn read(
         Spelled::<Fields>::parse(text).map_err(|error| syntax(&error, line))?;
     builder.unknown_fields(Within::ProtocolEvent, &mut unknown, line);
     let name = fields.event.text("event", line)?;
-    if ONLY_FOR_MODELS.contains(&name) {
-        return Ok(());
-    }
-    let named = EventKind::NAMES.iter().find(|(known, _)| *known == name);
-    let (_, kind) = *named.ok_or_else(|| {
+    let named = EventKind::ALL.into_iter().find(|kind| kind.name() == name);
+    let kind = named.ok_or_else(|| {
         let known = "send, receive, persist, lead, start, crash, state and apply";
         Problem::UnknownEvent { name: short(name), known }.at(line)
     })?;
+    if !kind.is_kept() {
+        return Ok(());
+    }
     let peer = match kind.peer_field() {
         None => None,
         Some("to") => Some(fields.to.text("to", line)?),

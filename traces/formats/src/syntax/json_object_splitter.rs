@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 
 use super::item_counter::ItemCounter;
 use crate::bytes::text_decoding::Input;
-use history::error::{Problem, ProblemAtLine};
+use crate::error::{Problem, ProblemAtLine};
 
 /// Layout of the objects in a file, which is detected at its beginning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

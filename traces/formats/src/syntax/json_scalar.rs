@@ -7,8 +7,8 @@ use serde::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, SeqAccess, Vis
 use serde_json::value::RawValue;
 
 use super::time::Time;
-use history::error::{Problem, ProblemAtLine, short};
-use history::{List, Names, Text, Value};
+use crate::error::{Problem, ProblemAtLine};
+use history::{List, Names, Text, Value, short};
 
 /// Converts an error of the JSON parser. `line` is the line in which the parsed text begins.
 pub(crate) fn syntax(error: &serde_json::Error, line: u32) -> ProblemAtLine {

@@ -2,9 +2,9 @@
 
 use super::edn::{Raw, Scanner};
 use super::json_scalar::Scalar;
-use history::error::{Problem, ProblemAtLine, short};
+use crate::error::{Problem, ProblemAtLine};
 use history::steps::{Step, StepKind};
-use history::{History, Key, Value};
+use history::{History, Key, Value, short};
 
 /// Returns the kind of the step with this name, which is a keyword or a text. All reads are [`StepKind::Read`].
 fn kind_named(name: &[u8]) -> Option<StepKind> {

@@ -6,11 +6,11 @@ use std::num::NonZeroU32;
 use rustc_hash::FxHashMap;
 
 use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
+use crate::error::Problem;
 use crate::syntax::time::{NEVER, Time};
 use crate::verbatim::record::Record;
-use history::error::short;
 use history::verbatim::name;
-use history::{Clock, FailedCas, Fault, Format, Function, History, Problem, Text};
+use history::{Clock, FailedCas, Fault, Format, Function, History, Text, short};
 
 /// Fields that belong to neither the input nor the output.
 const FRAME: &[&str] = &["type", "invoke", "return", "time", "index", "id", "node"];
@@ -227,7 +227,7 @@ impl Calls {
 
     fn next_position(&mut self, record: &Record<'_>) -> Time {
         self.history.clock = Clock::Order;
-        let times = &mut self.history.annotations.times;
+        let times = &mut self.history.line_times;
         times.push(record.get("time").and_then(|time| time.parse().ok()));
         Time::from(times.len() as u64 - 1)
     }
@@ -244,8 +244,7 @@ impl Calls {
     }
 
     pub fn notice(&mut self, message: &str) {
-        let file = self.history.files.last().map_or("", |span| &span.name);
-        self.history.annotations.notice(message, file, self.line);
+        self.history.notice_line(self.history.files.len().saturating_sub(1), self.line, message);
     }
 }
 

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use self::calls::{Calls, Fate};
 use crate::bytes::text_decoding::markdown_fences::FirstProse;
 use crate::bytes::text_decoding::{Input, Source};
+use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use crate::event_fields::Event;
 use crate::history_builder::call;
 use crate::history_builder::time_unit::from_seconds;
@@ -22,8 +23,7 @@ use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::syntax;
 use crate::syntax::time::{NEVER, Time};
 use crate::verbatim::record::Record;
-use history::error::{NOT_UTF8, ProblemAtLine};
-use history::{Clock, Error, Fault, Format, History, Operation, Outcome, Problem, Span, Value};
+use history::{Clock, Fault, Format, History, Operation, Outcome, Span, Value};
 
 pub(crate) use calls::FAILED;
 
@@ -41,7 +41,7 @@ pub fn read(sources: impl IntoIterator<Item = Source>) -> Result<History, Error>
     let mut history = std::mem::take(&mut calls.history);
     finish(calls, &mut history)
         .map_err(|at| at.in_file(history.file_of(history.operations.len()).unwrap_or_default()))?;
-    history.annotations.descriptions = Some(Arc::default());
+    history.descriptions = Some(Arc::default());
     Ok(history)
 }
 
@@ -167,7 +167,7 @@ fn finish(calls: Calls, history: &mut History) -> Result<(), ProblemAtLine> {
             one.fields = one.fields.split(['\n', '\r']).map(str::trim).collect();
         }
         let argument = Value::Text(history.names.intern(&one.fields));
-        history.annotations.set_item(history.operations.len(), one.item);
+        history.set_item(history.operations.len(), one.item);
         let called = call(one.process, one.function, argument, begin, one.line);
         history.operations.push(Operation { outcome, node: one.node, ..called });
     }

@@ -5,10 +5,10 @@ use std::borrow::Cow;
 use base::spelling::is_same;
 use serde_json::value::RawValue;
 
+use crate::error::Problem;
 use crate::syntax::json_members::Members;
 use crate::syntax::time::Time;
-use history::Problem;
-use history::error::short;
+use history::short;
 
 pub(super) struct Record<'a>(pub Vec<(Cow<'a, str>, &'a RawValue)>);
 

@@ -9,7 +9,8 @@ use crate::ignored::{Side, UNSTATED};
 use crate::meanings::End;
 use crate::{Function, History, Outcome};
 
-/// Number of errors that are tried one by one. The others are tried together with the last.
+/// Number of errors that are tried one by one. Each costs a check of the history, so the others are tried
+/// together with the last.
 const MOST_ERRORS: usize = 8;
 
 /// Number of characters of an error that a report repeats. They are enough for `--outcome`.
@@ -17,7 +18,7 @@ const MOST_CHARACTERS: usize = 80;
 
 pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
     let history = judged.history;
-    let ignored = &history.annotations.ignored;
+    let ignored = &history.ignored;
     if !judged.holds {
         return Vec::new();
     }
@@ -38,8 +39,7 @@ pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
 }
 
 fn unstated(history: &History, place: usize) -> Guess<'_> {
-    let mut answers =
-        history.annotations.ignored.fields.iter().filter(|one| one.side == Side::Answer);
+    let mut answers = history.ignored.fields.iter().filter(|one| one.side == Side::Answer);
     let status = answers.find_map(|field| {
         let (_, value) = field.values.cells().find(|(other, _)| *other == place)?;
         Some(format!("{}:{value}", field.name))

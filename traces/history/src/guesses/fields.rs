@@ -10,21 +10,22 @@ use crate::ignored::{Field, Side, is_set, is_time};
 use crate::meanings::{End, extend_keys};
 use crate::{Function, History, Operation, StepKind, Value};
 
-/// Number of values up to which a field can be a status that every answer has.
+/// Number of values up to which a field can be a status that every answer has. Real clients see only a few codes.
 const MOST_STATUSES: usize = 8;
 
-/// Number of operations from which a field that never repeats counts as an id.
+/// Number of operations from which a field that never repeats counts as an id. Two values can differ by chance.
 const FEWEST_IDS: usize = 3;
 
-/// Number up to which processes must count for a field to be their sequence number.
+/// Number up to which processes must count for a field to be their sequence number. A version can rise in step
+/// with a process for a few operations.
 const FEWEST_COUNTED: u64 = 8;
 
 pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
     let history = judged.history;
-    let options = history.annotations.ignored.options.iter();
+    let options = history.ignored.options.iter();
     let mut all = Vec::from_iter(options.map(|name| unchecked(name, Side::Call, 0)));
     let mut previous: Option<Usage<'_>> = None;
-    for field in &history.annotations.ignored.fields {
+    for field in &history.ignored.fields {
         let usage =
             Usage { history, field, values: field.values.by_operation(history.operations.len()) };
         // An object of the user's own gets every argument.
@@ -203,7 +204,7 @@ impl<'a> Usage<'a> {
             all.position(|(one, value)| *firsts.entry(one.key).or_insert(value) != value)?;
         let advice = self.advice(&format!("give {}", option("field", &field.name, "key")));
         let guess = Guess::new(place, format!("`{}` is part of the key", field.name), advice);
-        if self.history.annotations.ignored.are_values_derived {
+        if self.history.ignored.are_values_derived {
             return Some(guess);
         }
         Some(guess.tried_by(|history| extend_keys(history, &field.values)).weighing(Weight::Likely))

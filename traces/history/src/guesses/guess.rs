@@ -3,12 +3,12 @@
 use crate::meanings::{End, set_ends};
 use crate::{Conventions, History};
 
+/// Advice for a reading that no option can express.
 pub(super) const OWN_MODEL: &str =
     "check that with a model of your own (`quorate validate FILE -- COMMAND`)";
 
 /// A history with a verdict that is not firm yet.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct Judged<'a> {
     /// The history with the operations that were read.
     pub history: &'a History,
@@ -39,8 +39,10 @@ impl<'a> Judged<'a> {
     }
 }
 
+/// Rewrites a history as another reading would have it.
 type Change<'a> = Box<dyn Fn(&mut History) + 'a>;
 
+/// Something that was ignored or assumed, with the other way to read it.
 pub(super) struct Guess<'a> {
     /// Index of the first operation that it concerns.
     pub place: usize,
@@ -50,9 +52,11 @@ pub(super) struct Guess<'a> {
     pub advice: String,
     /// Rewrites the history by the other reading, and keeps the indices. `None` if that is not possible.
     pub change: Option<Change<'a>>,
+    /// What follows if the other reading changes the verdict.
     pub weight: Weight,
 }
 
+/// How much another reading counts against a verdict.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Weight {
     /// The verdict is unknown unless the other reading has it too.

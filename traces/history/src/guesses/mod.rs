@@ -1,6 +1,6 @@
 //! The rule for firm verdicts: a verdict is firm only if nothing that was ignored or assumed can have decided it.
 //!
-//! `fields`, `errors` and `objects` list the other readings of a history, and [`Guesses::doubt`] checks the whole
+//! `fields`, `errors` and `objects` list the other readings of a history, and [`Guesses::why_inconclusive`] checks the whole
 //! history again under them. It never looks at a core, whose size depends on the time for the explanation.
 
 mod errors;
@@ -10,12 +10,13 @@ mod objects;
 
 pub use self::guess::Judged;
 use self::guess::{Guess, Weight};
-use crate::{Doubt, History, Notice};
+use crate::{History, Inconclusive, Notice};
 
-/// Number of other readings up to which every combination is tried. Beyond it, only all together are.
+/// Number of other readings up to which every combination is tried. Each combination costs a check of the history,
+/// so beyond this number, only all readings together are tried.
 const MOST_COMBINED: usize = 3;
 
-/// Number of readings that a report offers if each of them alone reverses the verdict.
+/// Number of readings that a report offers if each of them alone reverses the verdict. More would not be read.
 const MOST_OFFERED: usize = 2;
 
 /// Checks a history, and says whether it is free of violations. Returns `None` at a limit.
@@ -49,7 +50,7 @@ impl<'a> Guesses<'a> {
 
     /// Returns the reason why the verdict is not firm. A reading that cannot be checked counts against the verdict.
     #[must_use]
-    pub fn doubt(&self, check: Check<'_>) -> Option<Doubt> {
+    pub fn why_inconclusive(&self, check: Check<'_>) -> Option<Inconclusive> {
         let open = Vec::from_iter(self.all.iter().filter(|one| one.weight != Weight::Convention));
         let objection = |chosen: &[&Guess<'_>]| self.objection(chosen, check);
         let alone = open.chunks(1).filter_map(objection).take(MOST_OFFERED);
@@ -60,7 +61,7 @@ impl<'a> Guesses<'a> {
             let mut sizes = (2..=open.len()).filter(|size| *size <= most || *size == open.len());
             message = sizes.find_map(|size| first_combination(&open, size, &[], &objection))?;
         }
-        Some(Doubt { name: "ambiguous", message })
+        Some(Inconclusive { name: "ambiguous", message })
     }
 
     /// Names the other readings that leave a verdict firm, but that the user should know.

@@ -14,7 +14,7 @@ pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
         return dropped_answers(history, object);
     }
     let variants = match object {
-        _ if history.annotations.ignored.is_encoding_stated => Vec::new(),
+        _ if history.ignored.is_encoding_stated => Vec::new(),
         "kv" => vec![base64(history)],
         "counter" => vec![old_counts(history)],
         "log" => vec![first_offset(history), lengths(history)],

@@ -19,7 +19,7 @@ impl History {
     /// Whether the history was read for a user's model.
     #[must_use]
     pub fn is_verbatim(&self) -> bool {
-        self.annotations.descriptions.is_some()
+        self.descriptions.is_some()
     }
 
     /// Returns the JSON fields `input`, `output` and `failed` that an argument has, without braces.
@@ -31,7 +31,7 @@ impl History {
     /// Describes an operation of a verbatim history, in its model's words if there are any.
     #[must_use]
     pub fn description(&self, operation: &Operation) -> Option<String> {
-        let own = self.annotations.descriptions.as_ref()?.get(number(operation)).map(str::to_owned);
+        let own = self.descriptions.as_ref()?.get(number(operation)).map(str::to_owned);
         let text = own.or_else(|| {
             let object = format!("{{{}}}", self.verbatim(operation.argument));
             let fields = fields_of(&object)?;
@@ -51,6 +51,7 @@ impl History {
 /// Makes a model's words fit into a report.
 #[must_use]
 pub fn in_one_line(text: &str) -> String {
+    /// Number of characters that are kept at each end, so that the text fills about three lines of a terminal.
     const MOST_AT_ENDS: usize = 150;
     base::terminal::without_middle(&text.replace('\n', " "), MOST_AT_ENDS, MOST_AT_ENDS)
 }

@@ -87,6 +87,7 @@ pub struct Budget<'a> {
 }
 
 impl<'a> Budget<'a> {
+    /// Begins to count. The work ends at one of the `limits`, or when `interrupt` is set.
     pub fn new(limits: &'a Limits, interrupt: Option<&'a AtomicBool>) -> Budget<'a> {
         let shared = SharedUsage {
             limits,
@@ -127,6 +128,7 @@ impl<'a> Budget<'a> {
         self.shared.decided.load(Relaxed) < self.turn
     }
 
+    /// Returns the number of steps that all threads have taken so far.
     pub fn steps(&self) -> u64 {
         self.shared.steps.load(Relaxed)
     }

@@ -15,8 +15,7 @@ use crate::common::budget::{Budget, Reason};
 use crate::common::history::Entry;
 use crate::common::object::{Access, Discipline, Edit, Growth, Object, Transfer};
 
-/// An [`Object`] whose operations are numbers. Methods without a comment do the same as the methods of that
-/// name in [`Object`].
+/// An [`Object`] whose operations are numbers.
 pub trait Untyped: Sync {
     /// Prefetches an operation into the CPU cache.
     fn prefetch(&self, _operation: u32) {}
@@ -26,42 +25,65 @@ pub trait Untyped: Sync {
         None
     }
 
+    /// See [`Object::key`].
     fn key(&self, operation: u32) -> Option<u32>;
+
+    /// See [`Object::is_read_only`].
     fn is_read_only(&self, _operation: u32) -> bool {
         false
     }
+
+    /// See [`Object::replaces`].
     fn replaces(&self, _operation: u32) -> bool {
         false
     }
+
+    /// See [`Object::foresees`].
     fn foresees(&self) -> bool {
         false
     }
+
+    /// See [`Object::initial_value`].
     fn initial_value(&self) -> Option<u32> {
         None
     }
+
+    /// See [`Object::access`].
     fn access(&self, _operation: u32) -> Option<Access> {
         None
     }
+
+    /// See [`Object::discipline`].
     fn discipline(&self) -> Option<Discipline> {
         None
     }
+
+    /// See [`Object::transfer`].
     fn transfer(&self, _operation: u32) -> Option<Transfer> {
         None
     }
+
+    /// See [`Object::growth`].
     fn growth(&self, _operation: u32) -> Option<Growth<'_>> {
         None
     }
+
+    /// See [`Object::initial_words`].
     fn initial_words(&self) -> Option<&[u32]> {
         None
     }
+
+    /// See [`Object::edit`].
     fn edit(&self, _operation: u32) -> Option<Edit<'_>> {
         None
     }
 
+    /// See [`Object::initial_count`].
     fn initial_count(&self) -> Option<i64> {
         None
     }
 
+    /// See [`Object::addition`].
     fn addition(&self, _operation: u32) -> Option<(i64, Option<i64>)> {
         None
     }
@@ -92,7 +114,9 @@ pub trait Untyped: Sync {
 /// A step of a [`Remote`] object, by the numbers of a state and an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Question {
+    /// The state before the step, or [`Question::CHAINED`].
     pub state: u32,
+    /// The operation that is applied to the state.
     pub operation: u32,
 }
 

@@ -40,7 +40,7 @@ fn read(path: &Path) -> Result<Content, Error> {
     if bytes.first() == Some(&SEQUENCE) && str::from_utf8(&bytes).is_err() {
         return Ok(Content::Der(bytes));
     }
-    let decoded = || -> Result<String, history::Error> {
+    let decoded = || -> Result<String, formats::Error> {
         let (mut lines, mut text) = (TextLines::new(Source::bytes("", bytes))?, String::new());
         while let Some((_, line, _)) = lines.next_line()?.filter(|_| (text.len() as u64) < LARGEST)
         {

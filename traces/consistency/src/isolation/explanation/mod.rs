@@ -84,7 +84,7 @@ fn finding(words: Words<'_>, observed: &Observed, mut places: Vec<u32>, level: L
     places.sort_by_number(|&place| words.0.operations[place as usize].call);
     let is_small = places.len() <= MOST_IN_AN_ARGUMENT;
     let facts = is_small
-        .then(|| Facts::until_a_cycle(observed, &places, level, !words.0.annotations.has_no_clock))
+        .then(|| Facts::until_a_cycle(observed, &places, level, !words.0.has_no_clock))
         .flatten();
     let cycle =
         facts.iter().flat_map(|(facts, cycle)| cycle.iter().map(|&index| &facts.all[index]));

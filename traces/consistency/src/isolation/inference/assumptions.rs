@@ -29,7 +29,7 @@ pub(super) fn infer(steps: &[KeyStep], assumptions: &[Assumption], collector: &m
     }
     let mut visits = visits(steps, collector);
     visits.sort_cold_by_key(|visit| (visit.transaction.call, visit.transaction.end));
-    let has_no_clock = collector.words.0.annotations.has_no_clock;
+    let has_no_clock = collector.words.0.has_no_clock;
     for &assumption in assumptions {
         let mut add = |earlier, later| add_order([earlier, later], assumption, collector);
         match assumption {

@@ -186,13 +186,7 @@ impl Keys<'_> {
             if !is_list {
                 let likely = options
                     .any_initial
-                    .then(|| {
-                        initial_value::likely(
-                            &of_key,
-                            transactions,
-                            !history.annotations.has_no_clock,
-                        )
-                    })
+                    .then(|| initial_value::likely(&of_key, transactions, !history.has_no_clock))
                     .flatten();
                 let (initial, is_certain) = likely.unwrap_or((history.conventions.initial, false));
                 (inferred.initial[index], inferred.is_open[index]) =

@@ -93,7 +93,7 @@ pub(super) fn introduce(
         }
     })?;
     history.names = names;
-    history.annotations.descriptions = Some(descriptions.into());
+    history.descriptions = Some(descriptions.into());
     for operation in &mut history.operations {
         operation.key = keys[verbatim::number(operation) as usize];
     }

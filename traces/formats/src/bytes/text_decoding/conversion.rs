@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead, Cursor, Read};
 
-use history::error::ProblemAtLine;
+use crate::error::ProblemAtLine;
 
 /// Converts a format to one that has a reader.
 pub(crate) trait Converter {

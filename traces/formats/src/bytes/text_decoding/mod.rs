@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use history::error::{Problem, ProblemAtLine};
+use crate::error::{Problem, ProblemAtLine};
 use markdown_fences::FirstProse;
 
 /// Maximum length in bytes of a line or an EDN value, because each of them must fit into memory as a whole.
@@ -63,7 +63,7 @@ impl Source {
     ///
     /// # Errors
     /// The file cannot be opened.
-    pub fn open(path: &Path) -> Result<Source, history::Error> {
+    pub fn open(path: &Path) -> Result<Source, crate::error::Error> {
         let name = path.display().to_string();
         match File::open(path) {
             Ok(file) => Ok(Source::new(name, file)),

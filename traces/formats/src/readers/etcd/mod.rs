@@ -24,12 +24,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Deserialize;
 
 use crate::bytes::text_decoding::Input;
+use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::is_given;
-use history::error::{NOT_UTF8, Problem, ProblemAtLine, short};
-use history::{Function, Key, LeftOut, Operation, Outcome, Value, WarningKind, Weakened};
+use history::{Function, Key, LeftOut, Operation, Outcome, Value, WarningKind, Weakened, short};
 use report_lines::{
     Condition, Expected, ParsedStep, Range, ReportLine, Step, StepResult, Transaction, Watch,
 };
@@ -447,7 +447,7 @@ impl Report {
             };
             builder.history.operations[number] = operation;
         }
-        builder.history.annotations.doubt = single_client::doubt(&builder.history);
+        builder.history.why_inconclusive = single_client::why_inconclusive(&builder.history);
     }
 
     /// Returns the value that a key had in the revision or version of a condition, if a response shows it.

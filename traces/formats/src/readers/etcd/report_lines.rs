@@ -5,10 +5,10 @@ use std::borrow::Cow;
 
 use serde::Deserialize;
 
+use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::syntax::json_members::Members;
-use history::Value;
-use history::error::{Problem, ProblemAtLine, short};
+use history::{Value, short};
 
 /// A request with its response.
 #[derive(Debug, Deserialize)]

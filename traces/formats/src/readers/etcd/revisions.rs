@@ -1,10 +1,10 @@
 //! Keeps the revisions in the answers of a report, and its watches.
 
 use super::report_lines::{self, KeyValue, ParsedStep, Range, ReportLine, StepResult};
+use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
-use history::Value;
-use history::error::{Problem, ProblemAtLine, short};
 use history::revisions::{Answer, Change, Origin, Response, Watch};
+use history::{Value, short};
 
 /// Adds the answer in a line, whose form the caller has checked. Leaves out the answers about leases and maintenance,
 /// for whose revisions etcd promises nothing.

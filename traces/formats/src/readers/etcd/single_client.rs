@@ -3,10 +3,10 @@
 
 use rustc_hash::FxHashSet;
 
-use history::{Doubt, Function, History, Operation, Value};
+use history::{Function, History, Inconclusive, Operation, Value};
 
-/// Returns a doubt if the history has a single client, which has read a value and a revision that it did not write.
-pub(super) fn doubt(history: &History) -> Option<Doubt> {
+/// Returns a reason against a verdict if the history has a single client, which has read a value and a revision that it did not write.
+pub(super) fn why_inconclusive(history: &History) -> Option<Inconclusive> {
     let names = &history.names;
     let is_client =
         |operation: &&Operation| matches!(names.process(operation.process), Value::Int(_));
@@ -31,5 +31,5 @@ pub(super) fn doubt(history: &History) -> Option<Doubt> {
          directory of the report, which contains client-1, client-2 and so on",
         foreign.line
     );
-    Some(Doubt { name: "incomplete", message })
+    Some(Inconclusive { name: "incomplete", message })
 }

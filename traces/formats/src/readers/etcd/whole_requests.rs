@@ -133,7 +133,7 @@ impl WholeRequests {
         }
         written.sort_unstable();
         written.dedup();
-        let store = &mut history.annotations.steps;
+        let store = &mut history.step_store;
         for (mut request, accesses) in self.0 {
             let mut steps = Vec::new();
             for access in accesses {

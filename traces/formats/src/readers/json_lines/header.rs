@@ -3,11 +3,11 @@
 use base::spelling::{self, Spelled};
 
 use super::SCHEMA;
+use crate::error::ProblemAtLine;
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{HeaderValues, HistoryBuilder};
 use crate::syntax::json_scalar::{Scalar, exact_time, is_there, syntax};
 use crate::{Keys, PutReturns};
-use history::error::ProblemAtLine;
 use history::revisions::Counter;
 use history::{Clock, FailedCas, Header, NilRead};
 
@@ -94,7 +94,7 @@ pub(crate) fn read(
         line,
     )?;
     if !fields.until.is_nothing() {
-        builder.history.annotations.until = Some(builder.time(&fields.until, "until", line)?);
+        builder.history.workload_end = Some(builder.time(&fields.until, "until", line)?);
     }
     let counters = [("revision", Counter::Revision), ("zxid", Counter::Zxid)];
     let counter = fields.versions.one_of("versions", "`revision` or `zxid`", &counters, line)?;

@@ -15,6 +15,7 @@ use super::protocol_events;
 use crate::Keys;
 use crate::bytes::text_decoding::Input;
 use crate::calls_and_returns::{INFO_WITHOUT_CALL, NEMESIS};
+use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use crate::function_names::{is_get_and_set, is_set_if_absent};
 use crate::history_builder::arguments_and_results::{
     has_no_argument, interpret_result, is_error, needs_argument, returns_observation, store_refusal,
@@ -25,10 +26,9 @@ use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::{OBJECT, Scalar, exact_time, is_given, is_there, syntax};
 use crate::syntax::step_parser::{PlainStep, StepContext, Steps, find_json_steps};
-use history::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use history::ignored::Side;
 use history::unjudged_answers::is_of_lock;
-use history::{Function, Names, Operation, Outcome, Value};
+use history::{Function, Names, Operation, Outcome, Value, short};
 
 /// Version of the format.
 pub(crate) const SCHEMA: u64 = 1;

@@ -1,8 +1,8 @@
 //! Keeps the revisions of operations.
 
+use crate::error::ProblemAtLine;
 use crate::history_builder::HistoryBuilder;
 use crate::syntax::json_scalar::Scalar;
-use history::error::ProblemAtLine;
 use history::revisions::{Answer, Change, Origin};
 use history::{Function, Operation, Outcome, Value};
 

@@ -3,11 +3,11 @@
 use base::spelling::{self, Spelled};
 
 use super::revisions::positive;
+use crate::error::{Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 use history::Names;
-use history::error::{Problem, ProblemAtLine};
 use history::revisions::{Change, Origin, Response, Watch};
 
 /// One response of a watch.

@@ -4,10 +4,10 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::request::{Fate, Request};
+use crate::error::{Error, Problem};
 use crate::function_names::is_set_if_absent;
 use crate::history_builder::HistoryBuilder;
-use history::error::Problem;
-use history::{Doubt, Error, Function, Value};
+use history::{Function, Inconclusive, Value};
 
 /// Names of the functions with the numbers 0, 1 and 2 in Porcupine's own tests.
 const USUAL: [&str; 3] = ["get", "put", "append"];
@@ -43,7 +43,7 @@ pub(super) struct Habits {
     uses_ok: FxHashSet<Function>,
     /// Whether each put expects a version, and increases it.
     pub has_versions: bool,
-    pub doubt: Option<Doubt>,
+    pub why_inconclusive: Option<Inconclusive>,
 }
 
 impl Habits {
@@ -68,23 +68,24 @@ impl Habits {
             habits.learn(request);
         }
         habits.learn_absence(requests);
-        let numbered = builder.dialect.operation_numbers.is_none();
-        let doubt =
+        let numbered = builder.options.operation_numbers.is_none();
+        let ambiguity =
             requests.iter().find_map(|request| habits.ambiguity(request, numbered, builder));
-        habits.doubt = doubt
+        habits.why_inconclusive = ambiguity
             .or_else(|| habits.ambiguity_of_all(requests, numbered))
             .or_else(|| habits.has_other_versions(requests).then(|| OTHER_VERSIONS.to_owned()))
-            .map(|message| Doubt { name: "ambiguous", message });
+            .map(|message| Inconclusive { name: "ambiguous", message });
         Ok(habits)
     }
 
-    /// Finds the function for each word and number. An unknown word is an error, and an unknown number a doubt.
+    /// Finds the function for each word and number. An unknown word is an error, and an unknown number prevents a
+    /// verdict.
     fn find_meanings(
         &mut self,
         requests: &[Request],
         builder: &HistoryBuilder<'_>,
     ) -> Result<(), Error> {
-        let numbers = builder.dialect.operation_numbers.as_ref();
+        let numbers = builder.options.operation_numbers.as_ref();
         for request in requests {
             if self.meanings.contains_key(&request.kind) {
                 continue;

@@ -10,13 +10,13 @@ mod request;
 mod versioned_values;
 
 use crate::bytes::text_decoding::Input;
+use crate::error::{Error, Problem, ProblemAtLine};
 use crate::history_builder::time_unit::rescale;
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
 use habits::{Habits, Meaning};
-use history::error::{Problem, ProblemAtLine, short};
 use history::ignored::{Side, UNSTATED};
-use history::{Clock, Error, FailedCas, Function, History, Operation, Outcome, Value};
+use history::{Clock, FailedCas, Function, Operation, Outcome, Value, short};
 pub(crate) use request::is_operation;
 use request::{Fate, Request};
 
@@ -96,7 +96,7 @@ impl Requests {
         // Models for Porcupine check that a failed compare-and-set has found another value.
         builder.header_values.failed_cas = Some(FailedCas::Observed);
         builder.usual_initial = Some(habits.absent());
-        builder.history.annotations.doubt = habits.doubt;
+        builder.history.why_inconclusive = habits.why_inconclusive;
         Ok(())
     }
 }
@@ -134,8 +134,9 @@ fn operation(
 ) -> Result<Operation, ProblemAtLine> {
     let line = request.line;
     // A request of an uncertain kind stays in the history as a read without a result, which says nothing.
-    let is_certain =
-        |meaning: &Meaning| meaning.function != Function::Append || habits.doubt.is_none();
+    let is_certain = |meaning: &Meaning| {
+        meaning.function != Function::Append || habits.why_inconclusive.is_none()
+    };
     let Some(meaning) = habits.meaning(request).filter(is_certain) else {
         let unknown = call(request.process, Function::Read, Value::Nil, request.call, line);
         return Ok(Operation { key: request.key, ..unknown });
@@ -193,8 +194,7 @@ fn ignore_unused_fields(
     let function = meaning.function;
     let is_set = |value| !habits.is_zero(value);
     let mut unused = |message: &str, kept: Option<(&str, Side, Value)>| {
-        let History { annotations, files, .. } = &mut builder.history;
-        annotations.notice(message, &files[request.file].name, request.line);
+        builder.history.notice_line(request.file, request.line, message);
         if let Some((name, side, value)) = kept {
             builder.ignore(name, side, &builder.history.names.show(value).to_string());
         }

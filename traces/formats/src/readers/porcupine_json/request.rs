@@ -7,15 +7,15 @@ use base::sort::SharedSort;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
+use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
 use crate::syntax::json_members::{Members, written};
 use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 use crate::syntax::time::NEVER;
-use history::error::{NOT_UTF8, Problem, ProblemAtLine, short};
 use history::ignored::Side;
 use history::meanings::{End, OutcomeMeaning};
-use history::{Error, Function, Key, Names, Value};
+use history::{Function, Key, Names, Value, short};
 
 /// One operation, with the fields of its `Input` and `Output`. A missing value is nil.
 #[derive(Debug, Default)]
@@ -151,7 +151,7 @@ impl Request {
 
     /// Interprets an error. Go writes most values of the type `error` as `{}`.
     pub fn set_error(&mut self, error: &str, builder: &HistoryBuilder<'_>) {
-        let stated = OutcomeMeaning::of_error(&builder.dialect.outcomes, error);
+        let stated = OutcomeMeaning::of_error(&builder.options.outcomes, error);
         self.fate = match (stated, plain(error).trim_start_matches("err")) {
             (Some(End::Ok), _) | (None, "ok") => Fate::Answered,
             (Some(End::Absent), _) | (None, "nokey" | "notfound" | "keynotfound") => Fate::NoKey,

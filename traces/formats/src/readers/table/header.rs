@@ -2,7 +2,8 @@
 
 use base::spelling::resolve;
 
-use history::error::{Problem, short};
+use crate::error::Problem;
+use history::short;
 
 const DELIMITERS: [char; 4] = ['|', ',', ';', '\t'];
 

@@ -9,12 +9,12 @@ use serde_json::Value;
 
 use crate::bytes::text_decoding::Input;
 use crate::bytes::text_decoding::conversion::{Converter, Output};
+use crate::error::{Problem, ProblemAtLine};
 use crate::function_names::FunctionNames;
 use crate::history_builder::arguments_and_results::has_no_argument;
 use crate::syntax::time::Time;
 pub(crate) use header::Header;
-use history::error::{Problem, ProblemAtLine, short};
-use history::{Function, Names};
+use history::{Function, Names, short};
 use rows::{Row, Rows};
 use spreadsheet_numbers::{Suspicions, has_decimal_comma, refuse_grouped};
 

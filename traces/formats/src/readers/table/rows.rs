@@ -3,7 +3,7 @@
 use csv_core::{ReadFieldResult, Reader, ReaderBuilder, Terminator};
 
 use crate::bytes::text_decoding::{Input, LONGEST};
-use history::error::{NOT_UTF8, Problem, ProblemAtLine};
+use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 
 pub(super) struct Rows {
     input: Input,

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use history::error::{Problem, ProblemAtLine, short};
+use crate::error::{Problem, ProblemAtLine};
+use history::short;
 
 /// Number of digits that spreadsheets keep.
 const PRECISION: usize = 15;

@@ -11,7 +11,7 @@ mod plain_forms;
 use std::borrow::Cow;
 
 use super::json_scalar::{Scalar, syntax};
-use history::error::{NOT_UTF8, Problem, ProblemAtLine};
+use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use history::{Names, Value};
 
 /// Maximum depth of nested EDN forms, such as lists in lists, so that no input can exhaust the stack.

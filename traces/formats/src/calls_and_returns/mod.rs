@@ -2,19 +2,19 @@
 //! call of its process. The module of each format parses the syntax and passes an `Event` for each line or
 //! map. This module interprets the fields of the event.
 
-use crate::Keys;
+mod keys_and_values;
+
+use self::keys_and_values::{Keyed, detect, split, value};
+use crate::error::{Problem, ProblemAtLine};
 use crate::event_fields::{Event, moment, natural, steps_in, version};
 use crate::function_names::is_set_if_absent;
 use crate::history_builder::arguments_and_results::{
     interpret_result, is_error, needs_argument, returns_observation, store_refusal,
 };
-use crate::history_builder::lock_answers::lock_answer;
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
 use crate::syntax::edn::Raw;
 use crate::syntax::step_parser::{StepContext, Steps, find_steps};
-use history::error::{Problem, ProblemAtLine, short};
-use history::unjudged_answers::is_of_lock;
-use history::{Clock, Function, Key, Names, Operation, Outcome, Value, WarningKind};
+use history::{Clock, Function, Key, Names, Operation, Outcome, Value, WarningKind, short};
 
 /// Name of the process that injects faults. All other processes are clients.
 pub(crate) const NEMESIS: &str = "nemesis";
@@ -51,17 +51,6 @@ enum State {
     Calling(usize),
     /// The last call of the process has an unknown outcome.
     Unknown,
-}
-
-/// The part of an event that contains the key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Keyed {
-    /// Operations have no keys.
-    Not,
-    /// The key has a field of its own.
-    Field,
-    /// The value is a tuple of the key and the actual value.
-    Tuple,
 }
 
 impl Events {
@@ -160,7 +149,7 @@ impl Events {
     pub fn finish(&self, builder: &mut HistoryBuilder<'_>) {
         let is_clock_named = builder.options.clock.or(builder.header_values.clock).is_some();
         if self.last_time == u64::MAX && !is_clock_named || builder.has_no_clock() {
-            builder.history.annotations.has_no_clock = true;
+            builder.history.has_no_clock = true;
         } else if !self.last_returns.is_empty() {
             builder.notice(NO_CALLS, builder.history.operations[0].line);
         }
@@ -206,9 +195,9 @@ impl Events {
             Some(clock) => clock == Clock::Nanoseconds,
             None => builder.header_values.clock.is_some(),
         };
-        if !is_timed && builder.dialect.keeps_times {
+        if !is_timed && builder.options.keeps_times {
             let time = event.time.and_then(|time| moment("time", time).ok());
-            builder.history.annotations.times.push(time);
+            builder.history.line_times.push(time);
         }
         match event.time {
             _ if !is_timed => Ok(position),
@@ -269,7 +258,7 @@ impl Events {
         }
         let mut ended = operation;
         ended.outcome = if is_ok { Outcome::Ok { at } } else { Outcome::Failed { at } };
-        builder.history.annotations.set_return_line(called, event.line);
+        builder.history.set_return_line(called, event.line);
         if builder.history.steps(&operation).is_some()
             || is_ok && steps_in(event).is_some_and(|(steps, _)| are_certain(steps))
         {
@@ -498,91 +487,6 @@ fn client(process: Raw<'_>, names: &mut Names) -> Result<Option<Value>, ProblemA
     let text = std::str::from_utf8(process.bytes).map_err(|_| wrong())?;
     let large = |_| text.parse().map(|number| names.unsigned(number));
     text.parse().map(Value::Int).or_else(large).map(Some).map_err(|_| wrong())
-}
-
-#[inline(always)]
-fn value(raw: Option<Raw<'_>>, builder: &mut HistoryBuilder<'_>) -> Result<Value, ProblemAtLine> {
-    let Some(raw) = raw else { return Ok(Value::Nil) };
-    raw.value(builder.names())
-}
-
-/// Returns the argument or the result of a call of `function`.
-#[inline(always)]
-fn own_value(
-    function: Function,
-    raw: Option<Raw<'_>>,
-    event: &Event<'_>,
-    builder: &mut HistoryBuilder<'_>,
-) -> Result<Value, ProblemAtLine> {
-    match raw {
-        Some(map) if is_of_lock(function) && map.bytes.starts_with(b"{") => {
-            Ok(lock_answer(function, map.bytes, event.side(), map.line, builder))
-        }
-        _ => value(raw, builder),
-    }
-}
-
-/// Decides from the first call in which part of each event the key is.
-fn detect(event: &Event<'_>, function: Function, keys: Keys) -> Keyed {
-    let pair = event.value.and_then(|value| value.exactly());
-    // A compare-and-set with a key can also be written as `[key expected new]`.
-    let is_flat =
-        function == Function::Cas && event.value.is_some_and(|v| v.exactly::<3>().is_some());
-    match (keys, pair) {
-        _ if event.key.is_some() => Keyed::Field,
-        (Keys::Tuples, _) => Keyed::Tuple,
-        (Keys::Detect, None) if is_flat => Keyed::Tuple,
-        (Keys::None, _) | (Keys::Detect, None) => Keyed::Not,
-        // The pair of a compare-and-set has a key only in the form `[key [expected new]]`. Otherwise, it is
-        // `[expected new]`.
-        (Keys::Detect, Some([_, inner])) => {
-            let is_tuple = function != Function::Cas || inner.exactly::<2>().is_some();
-            if is_tuple { Keyed::Tuple } else { Keyed::Not }
-        }
-    }
-}
-
-/// Returns the key and the actual value of an event.
-#[inline(always)]
-fn split(
-    keyed: Keyed,
-    function: Function,
-    event: &Event<'_>,
-    builder: &mut HistoryBuilder<'_>,
-) -> Result<(Option<Key>, Value), ProblemAtLine> {
-    if keyed != Keyed::Field
-        && let Some(key) = event.key.filter(|key| !key.is_nil())
-    {
-        builder.ignore("key", event.side(), &key.text());
-        builder.unused_field("key", "because the first call has none", event.line);
-    }
-    let (key, inner) = match keyed {
-        Keyed::Not => return Ok((None, own_value(function, event.value, event, builder)?)),
-        Keyed::Field => {
-            let key = event.key.filter(|key| !key.is_nil());
-            (key.ok_or_else(|| Problem::Missing("key").at(event.line))?, event.value)
-        }
-        Keyed::Tuple => {
-            let tuple = event.value.and_then(|value| value.exactly());
-            if let Some([key, inner]) = tuple {
-                (key, Some(inner))
-            } else if let Some([key, expected, new]) = flat(function, event) {
-                let pair = [expected.value(builder.names())?, new.value(builder.names())?];
-                let key = key.value(builder.names())?;
-                return Ok((builder.key(key), Value::List(builder.names().intern_list(&pair))));
-            } else {
-                let found = event.value.map_or("nil".into(), |value| short(&value.text()));
-                return Err(Problem::NoKey { found }.at(event.line));
-            }
-        }
-    };
-    let key = key.value(builder.names())?;
-    Ok((builder.key(key), own_value(function, inner, event, builder)?))
-}
-
-/// Returns the parts of a compare-and-set that is written as `[key expected new]`.
-fn flat<'a>(function: Function, event: &Event<'a>) -> Option<[Raw<'a>; 3]> {
-    event.value.filter(|_| function == Function::Cas)?.exactly()
 }
 
 #[inline(always)]

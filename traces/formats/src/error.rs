@@ -1,9 +1,11 @@
 //! Errors in the files of a recording, each with its file and line. A mistake is an error only if it would
 //! make a verdict on the history meaningless. Everything that is merely suspicious is a
-//! [`Warning`](crate::Warning).
+//! [`Warning`](history::Warning).
 
 use std::io;
 use std::num::NonZeroU32;
+
+use history::{TransactionError, TransactionProblem};
 
 /// Reason why a history cannot be read, with its place: `history.jsonl:12: …`.
 #[derive(Debug, thiserror::Error)]
@@ -20,7 +22,6 @@ pub struct Error {
 
 /// Kind of a problem in a file.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Problem {
     /// The operating system or the decompression returned an error.
     #[error("cannot be read: {0}")]
@@ -60,22 +61,9 @@ pub enum Problem {
         /// The value of the operation, its wrong step, or the name of its function.
         found: String,
     },
-    /// An operation is judged as a transaction, but its function is none of a register or a list.
-    #[error(
-        "`{name}` cannot be a step of a transaction; only reads and writes of registers and lists can"
-    )]
-    NoStep {
-        /// Name of the function.
-        name: String,
-    },
-    /// Transactions use one key both as a list and as a register.
-    #[error(
-        "the key {key} is both written and appended to; a key must be either a register or a list"
-    )]
-    ListAndRegister {
-        /// The key.
-        key: String,
-    },
+    /// The recording has transactions, and an operation that cannot become one.
+    #[error(transparent)]
+    NotATransaction(TransactionProblem),
     /// The content has no known format.
     #[error("its format cannot be recognised; if it is one of {known}, name the format explicitly")]
     UnknownFormat {
@@ -229,22 +217,22 @@ fn hint(nearest: Option<&str>) -> String {
 }
 
 /// Message about bytes that are not UTF-8.
-pub const NOT_UTF8: &str = "the text is not UTF-8; save the file with the encoding UTF-8";
+pub(crate) const NOT_UTF8: &str = "the text is not UTF-8; save the file with the encoding UTF-8";
 
 /// A problem with its line, which becomes an [`Error`] when the name of the file is added.
 #[derive(Debug, thiserror::Error)]
 #[error("line {line}: {problem}")]
-pub struct ProblemAtLine {
+pub(crate) struct ProblemAtLine {
     pub line: u32,
     pub problem: Problem,
 }
 
 impl Problem {
-    pub fn at(self, line: u32) -> ProblemAtLine {
+    pub(crate) fn at(self, line: u32) -> ProblemAtLine {
         ProblemAtLine { line, problem: self }
     }
 
-    pub fn syntax(text: impl Into<String>) -> Problem {
+    pub(crate) fn syntax(text: impl Into<String>) -> Problem {
         Problem::Syntax(text.into())
     }
 }
@@ -263,11 +251,11 @@ impl ProblemAtLine {
     }
 }
 
-/// Shortens a long text from a file, so that messages can quote it.
-pub fn short(text: &str) -> String {
-    const MOST: usize = 60;
-    match text.char_indices().nth(MOST) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
+impl From<TransactionError> for Error {
+    fn from(error: TransactionError) -> Error {
+        Problem::NotATransaction(error.problem)
+            .at(error.line)
+            .in_item(error.item)
+            .in_file(&error.file)
     }
 }
