@@ -19,6 +19,7 @@ mod syntax;
 pub mod verbatim;
 mod write;
 
+pub use bytes::gzip::decompressed;
 pub use bytes::text_decoding::Source;
 pub use bytes::text_lines::TextLines;
 pub use error::{Error, Problem};

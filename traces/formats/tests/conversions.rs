@@ -58,7 +58,8 @@ fn a_table_equals_its_json_lines() {
                 "\n{{\"process\":0,\"f\":\"put\",\"value\":{value},\"type\":\"ok\",\"invoke\":{time},\"return\":{time}}}"
             );
         }
-        let utf16 = Vec::from_iter(table.encode_utf16().flat_map(u16::to_le_bytes));
+        let utf16 =
+            Vec::from_iter(format!("\u{feff}{table}").encode_utf16().flat_map(u16::to_le_bytes));
         assert!(format!("{:?}", history(utf16)) == format!("{:?}", history(lines)), "{delimiter}");
     }
 }

@@ -3,9 +3,9 @@
 use std::io::{BufRead, BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use base::pace::Pace;
-use flate2::read::MultiGzDecoder;
 use formats::directory::Unpacked;
 use formats::{Source, TextLines};
 use tempfile::{NamedTempFile, TempPath};
@@ -16,9 +16,6 @@ use crate::input::rotation;
 
 /// Greatest number of bytes that are unpacked from archives, because a small archive can fill a disk.
 const MOST_UNPACKED: u64 = 8 << 30;
-
-/// The first bytes of a compressed file.
-const GZIP: [u8; 2] = [0x1f, 0x8b];
 
 /// A file that may contain a log.
 #[derive(Debug)]
@@ -53,14 +50,14 @@ impl File {
     /// # Errors
     /// The file cannot be read.
     pub fn bytes(&self) -> Result<Box<dyn Read>, Error> {
-        let mut reader = BufReader::with_capacity(1 << 16, self.open()?);
-        let first = reader.fill_buf().map_err(|error| Error::unreadable(&self.name, &error))?;
-        let is_stump = self.name.ends_with(".gz") && GZIP.starts_with(first);
-        if !first.starts_with(&GZIP) && !is_stump {
-            return Ok(Box::new(reader));
+        let (file, is_found) = (self.open()?, Arc::clone(&self.cut.is_found));
+        // A compressed file can be cut off before its first byte.
+        if self.name.ends_with(".gz") && file.metadata().is_ok_and(|file| file.len() == 0) {
+            is_found.store(true, Ordering::Relaxed);
         }
-        let is_found = Arc::clone(&self.cut.is_found);
-        let bytes = UpToCut { decoder: MultiGzDecoder::new(reader), is_found };
+        let decoder = formats::decompressed(Box::new(file))
+            .map_err(|error| Error::unreadable(&self.name, &error))?;
+        let bytes = UpToCut { decoder, is_found };
         Ok(Box::new(BufReader::with_capacity(1 << 16, bytes)))
     }
 

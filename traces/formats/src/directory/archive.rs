@@ -4,9 +4,9 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 
-use flate2::read::MultiGzDecoder;
 use tempfile::TempDir;
 
+use crate::bytes::gzip::decompressed;
 use crate::bytes::text_decoding::{TAR_HEADER, is_tar};
 
 /// Space in bytes that each file takes on a disk, in addition to its content.
@@ -17,10 +17,7 @@ const MOST_PADDING: u64 = 16 << 20;
 
 /// Opens a file, and decompresses it if it begins like gzip.
 fn open(path: &Path) -> io::Result<Box<dyn Read>> {
-    let mut begin = [0; 2];
-    File::open(path)?.read_exact(&mut begin)?;
-    let file = File::open(path)?;
-    Ok(if begin == [0x1f, 0x8b] { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) })
+    decompressed(Box::new(File::open(path)?))
 }
 
 /// Whether a path leads to a tar archive, plain or compressed. Never reads from a pipe or a device, whose

@@ -1,12 +1,10 @@
-//! Reads text piece by piece from a file or stream. Decompresses gzip and converts other encodings to
+//! Reads text piece by piece from a file or stream. Decompresses gzip and converts UTF-16 to
 //! UTF-8. Removes the colours of a terminal. The module knows no format of histories.
 
 pub(crate) mod conversion;
-mod gzip;
 pub(crate) mod markdown_fences;
 mod spreadsheet_quotes;
 mod terminal_colours;
-mod utf16;
 
 use std::fs::File;
 use std::io::{self, Cursor, Read};
@@ -14,7 +12,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::error::{Problem, ProblemAtLine};
+use encoding_rs_io::DecodeReaderBytesBuilder;
+
+use super::gzip::decompressed;
+use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use markdown_fences::FirstProse;
 
 /// Maximum length in bytes of a line or an EDN value, because each of them must fit into memory as a whole.
@@ -36,6 +37,21 @@ pub(crate) const TAR_HEADER: usize = 512;
 /// Whether the bytes begin with the header of a file in a tar archive.
 pub(crate) fn is_tar(bytes: &[u8]) -> bool {
     matches!(bytes.get(257..265), Some(b"ustar\x0000" | b"ustar  \0"))
+}
+
+/// Fails if the first bytes show that a file is not text that can be read.
+fn refuse_other_content(bytes: &[u8]) -> Result<(), ProblemAtLine> {
+    if let Some((_, name)) = FOREIGN.iter().find(|(begin, _)| bytes.starts_with(begin)) {
+        return Err(Problem::Compressed { name }.at(0));
+    }
+    match bytes {
+        _ if is_tar(bytes) => Err(Problem::Archive.at(0)),
+        // UTF-16 without a byte order mark. In a log, its lines would be skipped, and the verdict could be wrong.
+        [1..0x80, 0, 1..0x80, 0, ..] | [0, 1..0x80, 0, 1..0x80, ..] => {
+            Err(Problem::syntax(NOT_UTF8).at(1))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// A file or another stream of bytes, plain or compressed with gzip.
@@ -63,7 +79,7 @@ impl Source {
     ///
     /// # Errors
     /// The file cannot be opened.
-    pub fn open(path: &Path) -> Result<Source, crate::error::Error> {
+    pub fn open(path: &Path) -> Result<Source, Error> {
         let name = path.display().to_string();
         match File::open(path) {
             Ok(file) => Ok(Source::new(name, file)),
@@ -112,12 +128,13 @@ impl Source {
     }
 }
 
-struct Watched<R, F> {
-    reader: R,
-    go_on: F,
+/// Reports the size of each read to a callback of [`Source::watched`], and fails if that says to stop.
+struct Watched {
+    reader: Box<dyn Read>,
+    go_on: Box<dyn FnMut(usize) -> bool>,
 }
 
-impl<R: Read, F: FnMut(usize) -> bool> Read for Watched<R, F> {
+impl Read for Watched {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let read = self.reader.read(buffer)?;
         if (self.go_on)(read) { Ok(read) } else { Err(io::Error::other("interrupted")) }
@@ -125,9 +142,9 @@ impl<R: Read, F: FnMut(usize) -> bool> Read for Watched<R, F> {
 }
 
 /// Replaces `\r` by `\n`, for files whose lines end with `\r` only.
-struct OldEnds<R>(R);
+struct OldEnds(Box<dyn Read>);
 
-impl<R: Read> Read for OldEnds<R> {
+impl Read for OldEnds {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let read = self.0.read(buffer)?;
         buffer[..read].iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
@@ -155,31 +172,17 @@ pub(crate) struct Input {
 impl Input {
     /// Begins to read. Detects gzip, the encoding of the text, and the kind of line breaks.
     pub fn new(source: Source) -> Result<Input, ProblemAtLine> {
-        let mut input = Input::begun(source.reader)?;
-        if input.window().starts_with(&[0x1f, 0x8b]) {
-            input = Input::begun(Box::new(gzip::Decoder::new(input.rest())))?;
-        }
+        let mut reader =
+            decompressed(source.reader).map_err(|error| Problem::Unreadable(error).at(1))?;
         for go_on in source.watchers {
-            input = Input::begun(Box::new(Watched { reader: input.rest(), go_on }))?;
+            reader = Box::new(Watched { reader, go_on });
         }
-        let foreign = FOREIGN.iter().find(|(begin, _)| input.window().starts_with(begin));
-        if let Some((_, name)) = foreign {
-            return Err(Problem::Compressed { name }.at(0));
-        }
+        // UTF-8 passes unchanged, so that the reader of the format reports an invalid byte with its line.
+        let text =
+            DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(reader);
+        let mut input = Input::begun(Box::new(terminal_colours::Decoder::new(Box::new(text))))?;
         while input.window().len() < TAR_HEADER && input.fill()? {}
-        if is_tar(input.window()) {
-            return Err(Problem::Archive.at(0));
-        }
-        if let Some((order, mark)) = utf16::order(input.window()) {
-            input.consume(mark, 0);
-            input = Input::begun(Box::new(utf16::Decoder::new(order, input.rest())))?;
-        }
-        // Some editors write a byte order mark before the first character. The mark has no meaning in
-        // UTF-8.
-        if input.window().starts_with(&MARK) {
-            input.consume(MARK.len(), 0);
-        }
-        input = Input::begun(Box::new(terminal_colours::Decoder::new(input.rest())))?;
+        refuse_other_content(input.window())?;
         if input.has_old_ends()? {
             let rest = OldEnds(input.rest());
             input = Input::begun(Box::new(rest))?;
@@ -230,13 +233,13 @@ impl Input {
         decoder: impl FnOnce(Box<dyn Read>) -> Box<dyn Read>,
     ) -> Result<Input, ProblemAtLine> {
         let is_cut = Arc::clone(&self.is_cut);
-        let mut input = Input::begun(decoder(Box::new(self.rest())))?;
+        let mut input = Input::begun(decoder(self.rest()))?;
         input.is_cut = is_cut;
         input.cut();
         Ok(input)
     }
 
-    /// Returns an input with enough bytes in its window to detect compression and encoding.
+    /// Returns an input whose window has the first bytes of `reader`.
     fn begun(reader: Box<dyn Read>) -> Result<Input, ProblemAtLine> {
         let mut input = Input {
             reader,
@@ -248,13 +251,13 @@ impl Input {
             lines: 0,
             has_positions_as_times: false,
         };
-        while input.window().len() < 8 && input.fill()? {}
+        input.fill()?;
         Ok(input)
     }
 
     /// Returns a reader of all bytes that were not consumed.
-    fn rest(self) -> impl Read + 'static {
-        Cursor::new(self.window().to_vec()).chain(self.reader)
+    fn rest(self) -> Box<dyn Read> {
+        Box::new(Cursor::new(self.window().to_vec()).chain(self.reader))
     }
 
     /// Removes an unfinished last line from the window, if `is_cut` is set and the stream has ended.
@@ -399,11 +402,13 @@ mod tests {
             marked(&MARK, text.as_bytes()),
             marked(&[0xff, 0xfe], &little),
             marked(&[0xfe, 0xff], &big),
-            little,
-            big,
         ] {
             assert_eq!(lines(Source::bytes("x", bytes.clone())), expected);
             assert_eq!(lines(Source::new("x", Slow(Cursor::new(bytes)))), expected);
+        }
+        for unmarked in [little, big] {
+            let error = Input::new(Source::bytes("x", unmarked)).err().expect("it is refused");
+            assert_eq!(error.problem.to_string(), NOT_UTF8);
         }
     }
 
@@ -430,6 +435,12 @@ mod tests {
         assert_eq!(lines(Source::bytes("x", text)), ["\"a\": 1", "b"]);
         let long = " ".repeat(TAR_HEADER) + "\n" + text;
         assert_eq!(lines(Source::new("x", Slow(Cursor::new(long.into()))))[1..], ["\"a\": 1", "b"]);
+    }
+
+    #[test]
+    fn only_escape_codes_are_removed_and_none_reaches_into_the_next_line() {
+        let text = b"\x1b[1ma\0\xfc\x1b]0;a title\nb";
+        assert_eq!(lines(Source::bytes("x", text)), ["a\0\u{fffd}", "b"]);
     }
 
     #[test]

@@ -3,54 +3,42 @@
 
 use std::io::{self, Read};
 
+use anstream::adapter::StripBytes;
+
+/// The character with which each code begins.
 const ESCAPE: u8 = 0x1b;
 
-/// Position within an escape code. A code can be split between two reads.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum State {
-    Text,
-    /// After the escape character.
-    Begun,
-    /// After `ESC [`, in the parameters, as in `ESC [ 1 ; 31 m`.
-    Parameters,
-    /// After `ESC (`, before the letter that selects a character set.
-    CharacterSet,
-}
-
 /// Reads a text without its escape codes.
-pub(super) struct Decoder<R> {
-    reader: R,
-    state: State,
+pub(super) struct Decoder {
+    reader: Box<dyn Read>,
+    /// The parser of the current code, which can be split between two reads. In its initial state between codes.
+    code: StripBytes,
 }
 
-impl<R> Decoder<R> {
-    pub fn new(reader: R) -> Decoder<R> {
-        Decoder { reader, state: State::Text }
+impl Decoder {
+    pub fn new(reader: Box<dyn Read>) -> Decoder {
+        Decoder { reader, code: StripBytes::new() }
+    }
+
+    fn is_in_code(&self) -> bool {
+        self.code != StripBytes::new()
     }
 
     /// Advances by one byte. Returns whether the byte is text.
     fn is_text(&mut self, byte: u8) -> bool {
-        let (state, is_text) = match (self.state, byte) {
-            (_, ESCAPE) => (State::Begun, false),
-            (State::Begun, b'[') => (State::Parameters, false),
-            (State::Begun, b'(') => (State::CharacterSet, false),
-            (State::Parameters, b'0'..=b'?') => (State::Parameters, false),
-            (State::Parameters | State::CharacterSet, b'A'..=b'Z' | b'a'..=b'z') => {
-                (State::Text, false)
-            }
-            _ => (State::Text, true),
-        };
-        self.state = state;
-        is_text
+        if matches!(byte, b'\n' | b'\r') {
+            // An unfinished code must not swallow the operations in the next lines.
+            self.code = StripBytes::new();
+        }
+        (byte != ESCAPE && !self.is_in_code()) || self.code.strip_next(&[byte]).next().is_some()
     }
 }
 
-impl<R: Read> Read for Decoder<R> {
+impl Read for Decoder {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         loop {
             let read = self.reader.read(buffer)?;
-            let is_plain =
-                self.state == State::Text && memchr::memchr(ESCAPE, &buffer[..read]).is_none();
+            let is_plain = !self.is_in_code() && memchr::memchr(ESCAPE, &buffer[..read]).is_none();
             if read == 0 || is_plain {
                 return Ok(read);
             }
