@@ -11,6 +11,7 @@ use crate::readers::{
     table,
 };
 use crate::syntax::edn::Scanner;
+use crate::syntax::json_members::as_text;
 use crate::syntax::json_scalar::{Scalar, is_given};
 use history::{Clock, Format, History};
 
@@ -170,8 +171,9 @@ fn recognise_input(input: &mut Input) -> Result<Option<(Format, bool)>, ProblemA
 
 /// Whether a text is the beginning of a JSON object without its end.
 fn is_cut_off(text: &[u8]) -> bool {
+    let json = as_text(text);
     let mut objects =
-        serde_json::Deserializer::from_slice(text).into_iter::<serde::de::IgnoredAny>();
+        serde_json::Deserializer::from_str(&json).into_iter::<serde::de::IgnoredAny>();
     text.trim_ascii_start().starts_with(b"{")
         && matches!(objects.next(), Some(Err(error)) if error.is_eof())
 }
@@ -275,9 +277,10 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
         return Some(Format::PorcupineKv);
     }
     let is = |scalar: &Scalar<'_>, word: &str| matches!(scalar, Scalar::Text(text) if text.strip_prefix(':').unwrap_or(text) == word);
-    let mut rest = text;
+    let text = as_text(text);
+    let mut rest = &*text;
     let marks = loop {
-        let mut objects = serde_json::Deserializer::from_slice(rest).into_iter::<Marks>();
+        let mut objects = serde_json::Deserializer::from_str(rest).into_iter::<Marks>();
         let Some(Ok(marks)) = objects.next() else { return Some(Format::JsonLines) };
         // Skips lines about the set-up of a test, which look alike in both formats.
         let has_times = marks.has_call || marks.has_return;
@@ -285,7 +288,7 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
             break marks;
         }
         rest = rest[objects.byte_offset()..].trim_ascii_start();
-        rest = rest.strip_prefix(b",").unwrap_or(rest);
+        rest = rest.strip_prefix(',').unwrap_or(rest);
     };
     // In Quorate's own format, an object has the time of the call in the field `invoke`. A call or a fault
     // without this field is therefore an object in Jepsen's format.
@@ -304,8 +307,8 @@ fn recognise_json(text: &[u8]) -> Option<Format> {
 }
 
 /// Whether the first object is an operation or a header in Quorate's own format, with names such as `Invoke`.
-fn is_respelled(text: &[u8]) -> bool {
-    let first = serde_json::Deserializer::from_slice(text).into_iter().next();
+fn is_respelled(text: &str) -> bool {
+    let first = serde_json::Deserializer::from_str(text).into_iter().next();
     let Some(Ok(object)) = first else { return false };
     let has = |name| base::spelling::field(&object, name).is_some();
     has("invoke") || has("schema") && !has("verdict") && !has("protocol")

@@ -1,6 +1,5 @@
 //! Facts about a recording that the caller can state when its files do not.
 
-use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use crate::function_names::FunctionNames;
@@ -59,12 +58,12 @@ pub enum PutReturns {
 
 /// Names of functions by their numbers. Parsed from a text such as `get,put,cas` or `1=get,2=put`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OperationNumbers(BTreeMap<i64, String>);
+pub struct OperationNumbers(Vec<(i64, String)>);
 
 impl OperationNumbers {
     /// Returns the name of the function with this number.
     pub(crate) fn name(&self, number: i64) -> Option<&str> {
-        self.0.get(&number).map(String::as_str)
+        self.0.iter().find(|(known, _)| *known == number).map(|(_, name)| name.as_str())
     }
 }
 
@@ -73,7 +72,7 @@ impl FromStr for OperationNumbers {
 
     fn from_str(text: &str) -> Result<OperationNumbers, String> {
         let known = FunctionNames::new(&[], &mut Names::default());
-        let (mut names, mut next) = (BTreeMap::new(), Some(0));
+        let (mut names, mut next) = (Vec::new(), Some(0));
         for item in text.split(',') {
             let (number, name) = match item.split_once('=') {
                 Some((number, name)) => (number.trim().parse::<i64>().ok(), name.trim()),
@@ -81,9 +80,10 @@ impl FromStr for OperationNumbers {
             };
             let number = number.ok_or("expected a list such as `get,put,cas` or `1=get,2=put`")?;
             known.find(name).map_err(|problem| problem.to_string())?;
-            if names.insert(number, name.to_owned()).is_some() {
+            if names.iter().any(|(known, _)| *known == number) {
                 return Err(format!("the number {number} is used twice"));
             }
+            names.push((number, name.to_owned()));
             next = number.checked_add(1);
         }
         Ok(OperationNumbers(names))

@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use base::sort::SharedSort;
+
 use crate::error::{Error, Problem};
 
 /// Endings of the names of files that can be recordings.
@@ -95,7 +97,7 @@ pub(super) fn run(directory: &Path, entries: &[PathBuf]) -> Option<Run> {
 fn reported(entries: &[PathBuf]) -> Option<Vec<PathBuf>> {
     let mut clients: Vec<(u64, &PathBuf)> =
         entries.iter().filter_map(|path| Some((client_number(path)?, path))).collect();
-    clients.sort();
+    clients.sort_cold_by_key(|client| *client);
     clients.iter().find_map(|(_, path)| there(path, REPORTED[1]))?;
     let files = clients.iter().flat_map(|(_, path)| REPORTED.map(|name| there(path, name)));
     Some(files.flatten().collect())

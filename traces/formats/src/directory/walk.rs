@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 use tempfile::TempDir;
 
@@ -229,7 +230,7 @@ fn entries(directory: &Path) -> io::Result<Vec<PathBuf>> {
             entries.push(directory.join(name));
         }
     }
-    entries.sort();
+    entries.sort_cold_by_key(PathBuf::clone);
     Ok(entries)
 }
 

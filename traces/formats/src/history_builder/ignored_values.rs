@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use base::sort::SharedSort;
 use base::spelling::{Written, is_same};
 
 use super::HistoryBuilder;
@@ -122,7 +123,7 @@ impl HistoryBuilder<'_> {
         }
         self.keep_unjudged_arguments();
         Arc::make_mut(&mut self.history.ignored).absent = self.ignored.absent;
-        self.ignored.fields.sort_by(|a, b| (&a.name, a.side).cmp(&(&b.name, b.side)));
+        self.ignored.fields.sort_cold_by_key(|field| (field.name.clone(), field.side));
         if !self.options.outcomes.is_empty() {
             self.apply_outcomes();
         }

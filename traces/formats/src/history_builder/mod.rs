@@ -11,8 +11,10 @@ pub(crate) mod unanswered_calls;
 pub(crate) mod unjudged_fields;
 pub(crate) mod unread_fields;
 
-use std::collections::BTreeMap;
 use std::num::NonZeroU32;
+
+use base::sort::SharedSort;
+use rustc_hash::FxHashMap;
 
 use self::lint::{Ids, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
@@ -42,7 +44,7 @@ pub(crate) struct HistoryBuilder<'a> {
     pub step_parser: StepParser,
     pub revisions: Revisions,
     /// For the number of a watch, its index in `revisions`.
-    pub watch_places: BTreeMap<u64, usize>,
+    pub watch_places: FxHashMap<u64, usize>,
     pub ignored: Ignored,
     /// Index of the operation whose fields are being read. `None` in other lines.
     pub current: Option<u32>,
@@ -60,8 +62,6 @@ pub(crate) struct HistoryBuilder<'a> {
     ids: Ids,
     sequences: Sequences,
     calls: UnansweredCalls,
-    /// For each kind of warning: index of the first file, first line in it, and number of occurrences.
-    suspicions: BTreeMap<WarningKind, (usize, u32, u64)>,
 }
 
 /// Facts in the header of a file that say how to interpret its values, times and keys.
@@ -89,7 +89,7 @@ impl<'a> HistoryBuilder<'a> {
             item: None,
             step_parser: StepParser::default(),
             revisions: Revisions::default(),
-            watch_places: BTreeMap::new(),
+            watch_places: FxHashMap::default(),
             ignored: Ignored::default(),
             current: None,
             are_meanings_applied: false,
@@ -102,7 +102,6 @@ impl<'a> HistoryBuilder<'a> {
             ids: Ids::default(),
             sequences: Sequences::default(),
             calls: UnansweredCalls::default(),
-            suspicions: BTreeMap::new(),
         }
     }
 
@@ -211,14 +210,26 @@ impl<'a> HistoryBuilder<'a> {
     /// Counts a suspicious line.
     pub fn suspect(&mut self, kind: WarningKind, line: u32) {
         let file = self.history.files.len().saturating_sub(1);
-        self.suspicions.entry(kind).or_insert((file, line, 0)).2 += 1;
+        self.warn(kind, file, line);
     }
 
     /// Counts a suspicious fact about an operation that was read earlier.
     pub fn suspect_operation(&mut self, kind: WarningKind, number: usize) {
         let after = self.history.files.partition_point(|span| span.first_operation <= number);
         let line = self.history.operations[number].line;
-        self.suspicions.entry(kind).or_insert((after.saturating_sub(1), line, 0)).2 += 1;
+        self.warn(kind, after.saturating_sub(1), line);
+    }
+
+    /// Counts a warning about a line of the file with this index.
+    fn warn(&mut self, kind: WarningKind, file: usize, line: u32) {
+        let History { warnings, files, .. } = &mut self.history;
+        match warnings.iter_mut().find(|warning| warning.kind == kind) {
+            Some(warning) => warning.count += 1,
+            None => {
+                let file = files.get(file).map_or("", |span| &span.name).to_owned();
+                warnings.push(Warning { kind, file, line, count: 1 });
+            }
+        }
     }
 
     /// Adds a fault.
@@ -288,7 +299,7 @@ impl<'a> HistoryBuilder<'a> {
             self.history.clock = Clock::Order;
         }
         for place in self.watch_places.values() {
-            self.revisions.watches[*place].responses.sort_by_key(|response| response.origin.end);
+            self.revisions.watches[*place].responses.sort_by_number(|response| response.origin.end);
         }
         self.revisions.counter = self.counter().unwrap_or_default();
         self.history.revisions = std::mem::take(&mut self.revisions).into();
@@ -298,11 +309,6 @@ impl<'a> HistoryBuilder<'a> {
             for (number, operation) in self.history.operations.iter().enumerate() {
                 self.sequences.add(number, operation);
             }
-        }
-        let mut warnings = BTreeMap::new();
-        for (kind, (file, line, count)) in std::mem::take(&mut self.suspicions) {
-            let file = self.history.files.get(file).map_or("", |span| &span.name).to_owned();
-            warnings.insert(kind, Warning { kind, file, line, count });
         }
         let mut found = self.sequences.finish(&self.history.operations);
         // Looks for equal times only where they are possible: in real times, and in positions that the
@@ -315,9 +321,10 @@ impl<'a> HistoryBuilder<'a> {
         for (kind, first, count) in found {
             let file = self.history.file_of(first).unwrap_or_default().to_owned();
             let line = self.history.operations[first].line;
-            warnings.insert(kind, Warning { kind, file, line, count });
+            self.history.warnings.retain(|warning| warning.kind != kind);
+            self.history.warnings.push(Warning { kind, file, line, count });
         }
-        self.history.warnings = warnings.into_values().collect();
+        self.history.warnings.sort_cold_by_key(|warning| warning.kind);
         self.apply_meanings();
         unjudged_fields::add_notices(&mut self.history);
         self.history

@@ -14,14 +14,15 @@ use serde_json::value::RawValue;
 use crate::bytes::text_decoding::Input;
 use crate::bytes::text_decoding::conversion::{Converter, Output};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
-use crate::syntax::json_members::Members;
+use crate::syntax::json_members::{Members, as_text};
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::{Scalar, syntax};
 use history::short;
 
 /// Whether the text begins with an event.
 pub(crate) fn is_event(text: &[u8]) -> bool {
-    let first = serde_json::Deserializer::from_slice(text).into_iter::<Members<'_>>().next();
+    let text = as_text(text);
+    let first = serde_json::Deserializer::from_str(&text).into_iter::<Members<'_>>().next();
     let Some(Ok(Members(fields))) = first else { return false };
     let has = |name| fields.iter().any(|(known, _)| spelling::is_same(known, name));
     ["Kind", "Value", "Id"].into_iter().all(has)

@@ -62,7 +62,7 @@ fn is_watch(object: &[u8]) -> bool {
         is_request: bool,
     }
     memchr::memmem::find(object, b"\"Request\"").is_some()
-        && !serde_json::from_slice(object).is_ok_and(|marks: Marks| marks.is_request)
+        && !parse(object, 0).is_ok_and(|marks: Marks| marks.is_request)
 }
 
 /// Reads all JSON objects of a file, and adds the requests in them to the history.

@@ -10,7 +10,7 @@ use serde_json::value::RawValue;
 use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
-use crate::syntax::json_members::{Members, written};
+use crate::syntax::json_members::{Members, as_text, written};
 use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 use crate::syntax::time::NEVER;
 use history::ignored::Side;
@@ -92,7 +92,8 @@ struct Fields<'a> {
 /// Whether the text begins with one of Porcupine's operations that is not a request in a report of etcd, which has
 /// the same outer fields.
 pub(crate) fn is_operation(text: &[u8]) -> bool {
-    let mut objects = serde_json::Deserializer::from_slice(text).into_iter::<Fields<'_>>();
+    let text = as_text(text);
+    let mut objects = serde_json::Deserializer::from_str(&text).into_iter::<Fields<'_>>();
     let Some(Ok(fields)) = objects.next() else { return false };
     let Ok(input) = serde_json::from_str::<Members<'_>>(fields.input.get()) else { return true };
     let kinds = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];

@@ -21,8 +21,9 @@ const GROUPED: &str = "may have a separator of thousands; save the table without
 pub(super) struct Suspicions {
     /// For each column with long numbers, the error about the first; `None` once one has shown all its digits.
     rounded: BTreeMap<usize, Option<ProblemAtLine>>,
-    /// For `.` and `,`, the error about the first time such as `1.200`; `None` once the mark has begun decimals.
-    grouped: BTreeMap<char, Option<ProblemAtLine>>,
+    /// For the characters `.` and `,`, the error about the first time such as `1.200`; `None` once the mark
+    /// has begun decimals. The key has the type of the map above, so that only one map is compiled.
+    grouped: BTreeMap<usize, Option<ProblemAtLine>>,
     has_whole_time: bool,
     last_time: String,
     /// Number of times that repeat the date before them, less the number of all others.
@@ -65,7 +66,7 @@ impl Suspicions {
         match cell.chars().find(|mark| ['.', ','].contains(mark)) {
             Some(mark) => {
                 let first = || Some(refusal(cell, GROUPED, line));
-                let suspicion = self.grouped.entry(mark).or_insert_with(first);
+                let suspicion = self.grouped.entry(mark as usize).or_insert_with(first);
                 suspicion.take_if(|_| !may_be_grouped(cell, delimiter));
             }
             None => self.has_whole_time = true,
