@@ -13,6 +13,7 @@ use crate::shared::args::{MemoryArg, ModelArgs, OutputArg, ReportArgs, TimeArg};
 
 pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
 
+// The arguments of `validate`.
 #[derive(Debug, Args)]
 pub(crate) struct ValidateArgs {
     /// The recording: a file, plain or compressed by gzip, or `-` for standard input. Several files are read
@@ -139,6 +140,7 @@ pub(crate) fn recorded_formats() -> clap::builder::PossibleValuesParser {
     clap::builder::PossibleValuesParser::new(history::Format::names())
 }
 
+// The arguments of `generate`.
 #[derive(Debug, Args)]
 pub(crate) struct GenerateArgs {
     /// The object that clients use

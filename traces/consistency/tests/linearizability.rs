@@ -204,7 +204,7 @@ fn a_judge_that_reaches_a_limit_gives_no_verdict() {
 #[test]
 fn invalid_linearizations_are_rejected() {
     use linearize::Access::{Read, Write};
-    use linearize::Mistake;
+    use linearize::InvalidOrder;
     let on = |access| Call { key: 0, access };
     let history = [
         Entry::complete(0, 1, on(Write(1))),
@@ -215,10 +215,10 @@ fn invalid_linearizations_are_rejected() {
     let of = |order: &[u32]| verify(&Cell { initial: 0 }, &history, &[0, 1, 2, 3], order);
     assert_eq!(of(&[0, 1, 2]), Ok(()));
     assert_eq!(of(&[3, 0, 1, 2]), Ok(()));
-    assert_eq!(of(&[0, 1]), Err(Mistake::Missing(2)));
-    assert_eq!(of(&[0, 1, 2, 2]), Err(Mistake::Stranger(2)));
-    assert_eq!(of(&[0, 1, 2, 7]), Err(Mistake::Stranger(7)));
-    assert_eq!(of(&[0, 1, 3, 2]), Err(Mistake::Impossible(2)));
-    assert_eq!(of(&[1, 0, 2]), Err(Mistake::Impossible(2)));
-    assert_eq!(of(&[1, 2, 0]), Err(Mistake::Reordered(2, 0)));
+    assert_eq!(of(&[0, 1]), Err(InvalidOrder::Missing(2)));
+    assert_eq!(of(&[0, 1, 2, 2]), Err(InvalidOrder::Unexpected(2)));
+    assert_eq!(of(&[0, 1, 2, 7]), Err(InvalidOrder::Unexpected(7)));
+    assert_eq!(of(&[0, 1, 3, 2]), Err(InvalidOrder::Impossible(2)));
+    assert_eq!(of(&[1, 0, 2]), Err(InvalidOrder::Impossible(2)));
+    assert_eq!(of(&[1, 2, 0]), Err(InvalidOrder::Reordered(2, 0)));
 }

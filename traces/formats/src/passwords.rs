@@ -60,8 +60,8 @@ impl Passwords {
         }
     }
 
-    /// Adds the passwords in a shell command: in addresses, in variables and options whose names say so, and in the options
-    /// of the usual clients. Other programs use these options for other things, as in `docker exec --user 0:0`.
+    /// Adds the passwords in a shell command: in addresses, in variables and options whose names say so, and in the
+    /// options of the usual clients. Other programs use these options for other things, as in `docker exec --user 0:0`.
     pub fn add_from_command(&mut self, command: &str) {
         let words = shell_words(command);
         let has = |client: &str| words.iter().any(|word| word.ends_with(client));
@@ -145,7 +145,6 @@ fn is_secret(name: &str, value: &str) -> bool {
 }
 
 /// The parts of an address `scheme://user:password@rest`, as they are written. Missing parts are empty.
-#[non_exhaustive]
 pub struct AddressParts<'a> {
     /// The scheme, without `://`.
     pub scheme: &'a str,

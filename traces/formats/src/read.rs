@@ -15,7 +15,8 @@ use crate::syntax::json_members::as_text;
 use crate::syntax::json_scalar::{Scalar, is_given};
 use history::{Clock, Format, History};
 
-/// Maximum number of bytes at the beginning of a file that are examined to recognise its format.
+/// Maximum number of bytes at the beginning of a file that are examined to recognise its format. This is several
+/// hundred lines, because a log can have many before its first operation.
 const ENOUGH: usize = 64 << 10;
 
 pub(crate) const PROSE: &str = "left out: text outside of the code blocks of Markdown";

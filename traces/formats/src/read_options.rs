@@ -30,7 +30,7 @@ pub struct Options {
     /// the header decides, and then the default, which is the positions.
     pub clock: Option<Clock>,
     /// Meaning of the answer to a write. If absent, the header decides. If the header says nothing either, answers
-    /// are not judged, and the history has a [`Notice`](history::Notice) about them.
+    /// are not checked, and the history has a [`Notice`](history::Notice) about them.
     pub put_returns: Option<PutReturns>,
     /// Functions that numbers stand for in Porcupine's operations. If absent, 0 is get, 1 is put and 2 is append.
     pub operation_numbers: Option<OperationNumbers>,
@@ -38,7 +38,7 @@ pub struct Options {
     pub fields: Vec<history::FieldMeaning>,
     /// Meanings of errors and statuses. The first that fits an operation counts.
     pub outcomes: Vec<history::OutcomeMeaning>,
-    /// Whether to keep the field `time` for display in files that are judged by the order of their lines; see
+    /// Whether to keep the field `time` for display in files that are checked by the order of their lines; see
     /// [`History::line_times`](history::History::line_times).
     pub keeps_times: bool,
     /// Whether to trust only the order within each process, and no times.

@@ -275,6 +275,7 @@ struct Event {
     content: Content,
 }
 
+/// What a line of the output is about, as an index into the faults or the operations of the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Content {
     Fault(usize),

@@ -24,7 +24,7 @@ pub struct Revisions {
     pub answers: Vec<Answer>,
     /// The watches.
     pub watches: Vec<Watch>,
-    /// Things in the recording that no judge looks at.
+    /// Things in the recording that no checker looks at.
     pub unchecked: BTreeSet<&'static str>,
 }
 

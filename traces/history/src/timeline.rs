@@ -1,7 +1,7 @@
 //! Converts the times of a recording to those that reports and pages show.
 //!
-//! Jepsen's histories are judged by the order of their lines. If the lines also have times, the axis shows these. The
-//! times are made to rise strictly, so that the picture has the order that was judged.
+//! Jepsen's histories are checked by the order of their lines. If the lines also have times, the axis shows these. The
+//! times are made to rise strictly, so that the picture has the order that was checked.
 
 use crate::{Clock, History};
 
@@ -12,7 +12,7 @@ const LEAST_DATE: u64 = 1_000_000_000_000_000;
 pub struct Timeline {
     /// Value that is subtracted from all times.
     pub base: u64,
-    /// For each position in the order of lines, its time; empty if the axis has the times that were judged.
+    /// For each position in the order of lines, its time; empty if the axis has the times that were checked.
     times: Vec<u64>,
     is_in_nanoseconds: bool,
 }

@@ -38,7 +38,7 @@ impl fmt::Display for TransactionError {
 /// Reason why an operation cannot become a transaction.
 #[derive(Debug, thiserror::Error)]
 pub enum TransactionProblem {
-    /// An operation is judged as a transaction, but its function is none of a register or a list.
+    /// An operation is checked as a transaction, but its function is none of a register or a list.
     #[error(
         "`{name}` cannot be a step of a transaction; only reads and writes of registers and lists can"
     )]

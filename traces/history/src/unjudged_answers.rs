@@ -13,13 +13,13 @@ pub fn is_of_lock(function: Function) -> bool {
     matches!(function, Function::Acquire | Function::Release)
 }
 
-/// Returns the notice for an operation whose answer no built-in object judges.
+/// Returns the notice for an operation whose answer no built-in object checks.
 #[inline]
 pub fn unjudged_answer(operation: &Operation, history: &History) -> Option<&'static str> {
     let message = match operation.function {
         Function::Write if !history.ignored.are_puts_explained => OF_WRITE,
         Function::Delete => "answers of `delete` are not judged",
-        // A number is the index in a log, which is judged.
+        // A number is the index in a log, which is checked.
         Function::Append if !matches!(operation.result, Value::Int(_)) => {
             "answers of `append` are not judged"
         }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// A suspicious fact about a recording. The recording can be judged nevertheless.
+/// A suspicious fact about a recording. The recording can be checked nevertheless.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Warning {
     /// Kind of the warning.
@@ -28,7 +28,7 @@ pub enum WarningKind {
     Tie,
     /// A line of a log that is not about an operation.
     OtherLine,
-    /// An operation was left out because Quorate cannot judge it, for example a read of several keys. The
+    /// An operation was left out because Quorate cannot check it, for example a read of several keys. The
     /// verdict on the other operations is valid, because the operation has not changed any value that they can
     /// read.
     LeftOut(LeftOut),
@@ -72,7 +72,7 @@ pub enum Weakened {
     Persisted,
 }
 
-/// A warning about a part of a recording that is not judged, or whose meaning was assumed. Unlike a
+/// A warning about a part of a recording that is not checked, or whose meaning was assumed. Unlike a
 /// [`Warning`], a notice can name a function or a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Notice {

@@ -1,23 +1,48 @@
-//! Decides whether a history of concurrent operations is linearizable, which means that its operations can be
-//! put into an order in which the object allows each operation, and in which no operation comes before
-//! another that had returned when the first was called. Pending operations may be left out.
+//! Decides whether a history of concurrent operations is linearizable: whether its operations can be put into an
+//! order in which the object allows each of them, and in which none comes before another that had returned when it was
+//! called. Pending operations may be left out.
 //!
-//! [`check()`] splits the history by keys where the object allows it (Herlihy and Wing: a history is
-//! linearizable if the history of every single object is), judges the parts on all threads, and stops at the
-//! first part that has no order. The kind of part decides which engine judges it:
+//! This crate knows no file format, no built-in object, and not the crate `history`. It sees an [`Object`], which is a
+//! sequential specification, and a list of [`Entry`], each an operation with two times. The crate `consistency` makes
+//! both of a recording.
 //!
-//! - registers with values that are written once: sorting ([`Engine::Distinct`]);
-//! - registers whose operations have versions: the order of the versions, if that explains the results
-//!   ([`Engine::Versions`]);
-//! - queues and stacks into which every element is put once: sorting ([`Engine::Queue`], [`Engine::Stack`]);
-//! - sets that only grow: sorting ([`Engine::Growing`]);
-//! - counters: a search of their own, which reports count as [`Engine::DepthFirst`];
-//! - any registers: a frontier of configurations ([`Engine::Frontier`]);
-//! - any [`Object`]: a depth-first search ([`Engine::DepthFirst`]).
+//! # The engines
 //!
-//! The last two engines take turns with growing budgets, because each of them is sometimes far too slow where
-//! the other is quick. A verdict comes with its reason: [an order](verify()), [a few operations that
-//! contradict each other](minimal_core()), or the limit that was reached.
+//! [`check()`] splits the history by keys where the object allows it (Herlihy and Wing: a history is linearizable if
+//! the history of every single object is). It checks the parts on all threads, and stops at the first part that has no
+//! order. The kind of part decides which engine checks it:
+//!
+//! | part | method | folder |
+//! |---|---|---|
+//! | a register whose values are written once | sorting ([`Engine::Distinct`]) | `register/` |
+//! | a register with versions | the order of the versions, if that works ([`Engine::Versions`]) | `register/` |
+//! | a queue or stack that gets each element once | sorting ([`Engine::Queue`], [`Engine::Stack`]) | `collections/` |
+//! | a set that only grows | sorting ([`Engine::Growing`]) | `collections/` |
+//! | a counter | a beam search, which reports count as [`Engine::DepthFirst`] | `counter/` |
+//! | any register | a frontier of configurations ([`Engine::Frontier`]) | `register/frontier/` |
+//! | any object | a depth-first search ([`Engine::DepthFirst`]) | `depth_first/` |
+//!
+//! The last two engines take turns with growing budgets, because each of them is sometimes far too slow where the
+//! other is quick. A verdict comes with its reason: [an order](verify()), [a few operations that contradict each
+//! other](minimal_core()), or the limit that was reached.
+//!
+//! # In reading order
+//!
+//! - [`common`] has the types that all engines share. Its `untyped_object.rs` replaces operations and states by
+//!   numbers, so that each engine is compiled once for all objects.
+//! - `verify.rs` is the definition of linearizability as code.
+//! - `preparation/` splits a history into parts, and orders calls and returns that have equal times.
+//! - `depth_first/` is the engine to read first. For a user's model in another process, its `in_batches.rs` asks for
+//!   many steps at once. The other engines are faster for special objects.
+//! - `minimal_core/` explains a violation, and `levels/` checks the levels that are weaker than linearizability.
+//!
+//! # Invariants
+//!
+//! - Every engine has the same verdict as a search through all orders. Tested in `traces/consistency/tests`, where
+//!   `metamorphic.rs` also changes histories in ways that must not change the verdict.
+//! - No engine is trusted with a pass: `consistency` reports a history as linearizable only after [`verify()`] has
+//!   accepted the order.
+//! - A limit leads to [`Verdict::Unknown`], and never to a pass or a violation.
 
 mod collections;
 pub mod common;
@@ -41,7 +66,7 @@ pub use common::history::{Entry, PENDING};
 pub use common::object::{Access, Discipline, Edit, Growth, Object, Transfer};
 pub use levels::{Level, LevelVerdict, RequiredOrder, check_level, verify_sequential};
 pub use minimal_core::{Core, minimal_core, minimal_core_with};
-pub use verify::{Mistake, verify};
+pub use verify::{InvalidOrder, verify};
 
 pub use common::untyped_object::{Typed, Untyped};
 pub use levels::{has_guarantees, level_untyped, verify_sequential_untyped};
@@ -50,31 +75,31 @@ pub use verify::verify_untyped;
 
 use common::budget::Budget;
 use common::outcome::Outcome;
-use levels::judge_as_a_whole;
+use levels::check_as_a_whole;
 use preparation::equal_times::Ties;
 use register::{
     Register, distinct_values, frontier, guessed_reads_from, order_by_version,
     violations_in_unambiguous_values,
 };
 
-/// An algorithm that judges one part of a history.
+/// An algorithm that checks one part of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Engine {
-    /// Judges registers in which every observed value is written once, in O(n log n).
+    /// Checks registers in which every observed value is written once, in O(n log n).
     Distinct,
-    /// Judges registers with versions, in O(n log n). Tries only the order of the versions, and never reports
+    /// Checks registers with versions, in O(n log n). Tries only the order of the versions, and never reports
     /// a violation, because versions may be recorded wrongly.
     Versions,
-    /// Judges queues into which every element is put once, in O(n log n).
+    /// Checks queues into which every element is put once, in O(n log n).
     Queue,
-    /// Judges stacks onto which every element is put once.
+    /// Checks stacks onto which every element is put once.
     Stack,
-    /// Judges sets that only grow, in O(n log n) plus the total length of the reads.
+    /// Checks sets that only grow, in O(n log n) plus the total length of the reads.
     Growing,
-    /// Judges any registers. Follows all ways in which the operations can have taken effect, from each call
+    /// Checks any registers. Follows all ways in which the operations can have taken effect, from each call
     /// or return to the next one.
     Frontier,
-    /// Judges any object. Tries orders one after the other, and backtracks.
+    /// Checks any object. Tries orders one after the other, and backtracks.
     DepthFirst,
 }
 
@@ -107,7 +132,7 @@ impl Engine {
 /// The verdict on a history. Operations are given as indices in the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The history is linearizable. Holds one order for each part of the history that was judged separately.
+    /// The history is linearizable. Holds one order for each part of the history that was checked separately.
     Linearizable(Vec<Vec<u32>>),
     /// The history is not linearizable: no order explains these operations.
     NotLinearizable(Contradiction),
@@ -129,21 +154,21 @@ pub struct Contradiction {
 pub struct Report {
     /// Whether the history is linearizable, with the reason.
     pub verdict: Verdict,
-    /// Number of parts that each engine of [`Engine::ALL`] has judged. If the history is not linearizable,
+    /// Number of parts that each engine of [`Engine::ALL`] has checked. If the history is not linearizable,
     /// only the part that shows this is counted.
     pub engines: [usize; Engine::ALL.len()],
-    /// Number of parts that were judged separately.
+    /// Number of parts that were checked separately.
     pub parts: usize,
     /// Whether the history was divided by key, so that each part contains the operations on one key.
     pub is_by_key: bool,
     /// Number of steps of the engines that search.
     pub steps: u64,
-    /// Wall-clock time of the judgement.
+    /// Wall-clock time of the check.
     pub elapsed: Duration,
 }
 
 impl Report {
-    /// Returns the report of a judgement that a limit has ended outside of the engines.
+    /// Returns the report of a check that a limit has ended outside of the engines.
     fn unknown(reason: Reason) -> Report {
         Report {
             verdict: Verdict::Unknown(reason),
@@ -155,7 +180,7 @@ impl Report {
         }
     }
 
-    /// The engines that judged at least one part of the history, the fastest first.
+    /// The engines that checked at least one part of the history, the fastest first.
     pub fn engines(&self) -> impl Iterator<Item = Engine> {
         let used = Engine::ALL.into_iter().zip(self.engines);
         used.filter(|(_, parts)| *parts > 0).map(|(engine, _)| engine)
@@ -167,15 +192,15 @@ impl Report {
 pub struct Attention {
     /// Set this flag to end the work.
     pub interrupt: AtomicBool,
-    /// Number of operations in the parts that were judged so far.
+    /// Number of operations in the parts that were checked so far.
     pub operations: AtomicU64,
-    /// Number of parts that were judged so far.
+    /// Number of parts that were checked so far.
     pub parts: AtomicU64,
-    /// Number of parts that have to be judged, or 0 until the history is split.
+    /// Number of parts that have to be checked, or 0 until the history is split.
     pub all_parts: AtomicU64,
 }
 
-/// Judges whether a history is linearizable, on all threads.
+/// Checks whether a history is linearizable, on all threads.
 pub fn check<T: Object>(object: &T, history: &[Entry<T::Operation>], limits: &Limits) -> Report {
     check_with(object, history, &[], limits, &Attention::default())
 }
@@ -206,13 +231,13 @@ pub fn check_untyped(
 ) -> Report {
     let began = Instant::now();
     let budget = Budget::new(limits, Some(&attention.interrupt));
-    let judged = judge_by_process(object, history, processes, &budget, attention);
-    Report { steps: budget.steps(), elapsed: began.elapsed(), ..judged }
+    let report = check_by_process(object, history, processes, &budget, attention);
+    Report { steps: budget.steps(), elapsed: began.elapsed(), ..report }
 }
 
-/// Judges a history by the times of its operations. If a process returns and calls again at the same time,
+/// Checks a history by the times of its operations. If a process returns and calls again at the same time,
 /// the return comes first.
-fn judge_by_process(
+fn check_by_process(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     processes: &[u32],
@@ -220,14 +245,14 @@ fn judge_by_process(
     attention: &Attention,
 ) -> Report {
     let Some(ties) = Ties::find(history, processes) else {
-        return judge_by_time(object, history, budget, attention);
+        return check_by_time(object, history, budget, attention);
     };
     // Tries assumptions about the order of returns and calls at the same time, until one of them leads to a
     // verdict. An order counts only if it keeps the sequence of every process, and a violation only if the
     // assumption is certainly true.
     for assumed in ties.assumptions() {
         let report = match ties.resolved(history, assumed, budget) {
-            Ok(resolved) => judge_by_time(object, &resolved, budget, attention),
+            Ok(resolved) => check_by_time(object, &resolved, budget, attention),
             Err(reason) => return Report::unknown(reason),
         };
         match &report.verdict {
@@ -241,7 +266,7 @@ fn judge_by_process(
         }
     }
     let (parts, is_by_key) = preparation::independent_parts::split(object, history);
-    let verdict = match judge_as_a_whole(object, history, processes, RequiredOrder::Time, budget) {
+    let verdict = match check_as_a_whole(object, history, processes, RequiredOrder::Time, budget) {
         Outcome::Linearizable(order) => Verdict::Linearizable(of_parts(&parts, &order)),
         Outcome::Violation(suspects) => {
             let members = (0..history.len() as u32).collect();
@@ -265,9 +290,9 @@ fn of_parts(parts: &[Vec<u32>], order: &[u32]) -> Vec<Vec<u32>> {
     orders
 }
 
-/// Judges each part of a history separately. Only the times of the operations matter: if one returns at the
+/// Checks each part of a history separately. Only the times of the operations matter: if one returns at the
 /// time at which another is called, the two are concurrent, even if one process called both.
-fn judge_by_time(
+fn check_by_time(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     budget: &Budget<'_>,
@@ -282,57 +307,57 @@ fn judge_by_time(
         attention.operations.fetch_add(part.len() as u64, Relaxed);
         attention.parts.fetch_add(1, Relaxed);
     };
-    let judge = |(place, part): (usize, &Vec<u32>)| {
+    let run = |(place, part): (usize, &Vec<u32>)| {
         let mut budget = budget.of_turn(0, place);
         if budget.is_decided() || budget.exhausted().is_some() || budget.check_limits().is_err() {
             return None;
         }
-        let (outcome, engine) = judge(object, history, part, place, &mut budget);
+        let (outcome, engine) = check_part(object, history, part, place, &mut budget);
         if let Outcome::Violation(_) = outcome {
             budget.decide();
         }
         count(part);
-        Some(Judged { outcome, engine, turn: budget.turn() })
+        Some(PartOutcome { outcome, engine, turn: budget.turn() })
     };
-    let judged: Vec<Option<Judged>> = match (&parts[..], object.remote()) {
+    let outcomes: Vec<Option<PartOutcome>> = match (&parts[..], object.remote()) {
         (parts, Some(remote)) => {
-            let mut judged = Vec::from_iter(parts.iter().map(|_| None));
+            let mut outcomes = Vec::from_iter(parts.iter().map(|_| None));
             let mut tell = |part: usize, outcome| {
                 count(&parts[part]);
-                judged[part] = Some(Judged { outcome, engine: Engine::DepthFirst, turn: 0 });
+                outcomes[part] = Some(PartOutcome { outcome, engine: Engine::DepthFirst, turn: 0 });
             };
             depth_first::in_batches::search(object, remote, history, parts, budget, &mut tell);
-            judged
+            outcomes
         }
-        // Judges a single part on this thread, because starting others takes longer than judging most parts.
-        ([part], None) => vec![judge((0, part))],
-        (parts, None) => parts.par_iter().enumerate().with_max_len(1).map(judge).collect(),
+        // Checks a single part on this thread, because starting others takes longer than checking most parts.
+        ([part], None) => vec![run((0, part))],
+        (parts, None) => parts.par_iter().enumerate().with_max_len(1).map(run).collect(),
     };
-    let (verdict, engines) = conclude(&parts, judged, budget);
+    let (verdict, engines) = conclude(&parts, outcomes, budget);
     Report { verdict, engines, parts: parts.len(), is_by_key, steps: 0, elapsed: Duration::ZERO }
 }
 
-/// The outcome of judging one part of a history. A part has the operations on one key, or all operations if some
+/// The outcome of checking one part of a history. A part has the operations on one key, or all operations if some
 /// of them have no key.
-struct Judged {
+struct PartOutcome {
     outcome: Outcome,
     engine: Engine,
-    /// Position of the turn in which the outcome was found. A turn is one attempt to judge a part; see
+    /// Position of the turn in which the outcome was found. A turn is one attempt to check a part; see
     /// [`Budget`]. The violation with the earliest turn is reported.
     turn: u64,
 }
 
-/// Combines the outcomes of the parts into one verdict, and counts the parts that each engine has judged. A
+/// Combines the outcomes of the parts into one verdict, and counts the parts that each engine has checked. A
 /// part without an outcome was not finished. If there are several violations, reports the one with the least
-/// [`Judged::turn`], so that every run reports the same.
+/// [`PartOutcome::turn`], so that every run reports the same.
 fn conclude(
     parts: &[Vec<u32>],
-    judged: Vec<Option<Judged>>,
+    outcomes: Vec<Option<PartOutcome>>,
     budget: &Budget<'_>,
 ) -> (Verdict, [usize; Engine::ALL.len()]) {
     let mut engines = [0; Engine::ALL.len()];
-    let violations = judged.iter().zip(parts).filter_map(|(judged, members)| match judged {
-        Some(Judged { outcome: Outcome::Violation(suspects), engine, turn }) => {
+    let violations = outcomes.iter().zip(parts).filter_map(|(part, members)| match part {
+        Some(PartOutcome { outcome: Outcome::Violation(suspects), engine, turn }) => {
             Some((turn, engine, members, suspects))
         }
         _ => None,
@@ -342,15 +367,15 @@ fn conclude(
         let (members, suspects) = (members.clone(), suspects.clone());
         return (Verdict::NotLinearizable(Contradiction { members, suspects }), engines);
     }
-    let mut orders = Vec::with_capacity(judged.len());
+    let mut orders = Vec::with_capacity(outcomes.len());
     let mut unknown = None;
-    for part in judged {
+    for part in outcomes {
         match part {
-            Some(Judged { outcome: Outcome::Linearizable(order), engine, .. }) => {
+            Some(PartOutcome { outcome: Outcome::Linearizable(order), engine, .. }) => {
                 engines[engine as usize] += 1;
                 orders.push(order);
             }
-            Some(Judged { outcome: Outcome::Unknown(reason), engine, .. }) => {
+            Some(PartOutcome { outcome: Outcome::Unknown(reason), engine, .. }) => {
                 engines[engine as usize] += 1;
                 unknown = Some(reason);
             }
@@ -363,13 +388,15 @@ fn conclude(
     }
 }
 
-/// Two engines take turns to search for an order, until one of them reaches a verdict. This is the maximum
-/// number of steps of each engine in its first turn: the first number, plus the second number for each
-/// operation of the part.
-const FIRST_TURN: (u64, u64) = (2_000, 8);
+/// Two engines take turns to search for an order, until one of them reaches a verdict. This is the number of steps
+/// that each engine has in its first turn, however small the part is, so that most small parts need only one turn.
+const FIRST_TURN_STEPS: u64 = 2_000;
 
-/// Factor by which the maximum number of steps of an engine grows each time that it gets another turn to
-/// search.
+/// Further steps in the first turn for each operation of the part, because even an easy order takes a few for each.
+const FIRST_TURN_STEPS_PER_OPERATION: u64 = 8;
+
+/// Factor by which the maximum number of steps of an engine grows each time that it gets another turn to search. Each
+/// turn starts from the beginning, and with this factor all earlier turns add only a seventh to the last.
 const TURN_GROWTH: u64 = 8;
 
 /// Maximum number of steps of a short depth-first search, for each operation of the part. This search finds the
@@ -380,9 +407,9 @@ const SHORT_SEARCH_STEPS: u64 = 2;
 /// it hardly ever finds an order.
 const MOST_PENDING: usize = 64;
 
-/// Judges one part of a history with the fastest engine that applies. `place` is the index of the part. If
+/// Checks one part of a history with the fastest engine that applies. `place` is the index of the part. If
 /// engines have to take turns, `budget` becomes the budget of the turn in which the outcome is found.
-fn judge(
+fn check_part(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     members: &[u32],
@@ -422,7 +449,7 @@ fn judge(
             return (outcome, Engine::DepthFirst);
         }
     }
-    let mut steps = FIRST_TURN.0 + FIRST_TURN.1 * members.len() as u64;
+    let mut steps = FIRST_TURN_STEPS + FIRST_TURN_STEPS_PER_OPERATION * members.len() as u64;
     let mut turn = 0;
     loop {
         turn += 1;
@@ -449,7 +476,7 @@ fn judge(
     }
 }
 
-/// Judges queues and stacks into which every element is put once, and sets that only grow. Returns `None` for
+/// Checks queues and stacks into which every element is put once, and sets that only grow. Returns `None` for
 /// all other operations, or if these engines reach no verdict.
 fn by_sorting(
     object: &dyn Untyped,
@@ -465,7 +492,7 @@ fn by_sorting(
     Some((outcome, Engine::Growing))
 }
 
-/// Judges with one engine only, on one thread. Returns `None` if the engine cannot judge these operations.
+/// Checks with one engine only, on one thread. Returns `None` if the engine cannot check these operations.
 /// For tests and comparisons.
 pub fn check_by<T: Object>(
     engine: Engine,

@@ -6,11 +6,11 @@ use crate::common::object::Object;
 /// An error in an order that is claimed to be a linearization. Operations are given as indices in the
 /// history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Mistake {
+pub enum InvalidOrder {
     /// The order contains an operation that is not one of the operations to be ordered, or contains an
     /// operation twice.
     #[error("operation {0} is not one of the operations to be ordered, or is in the order twice")]
-    Stranger(u32),
+    Unexpected(u32),
     /// An operation that returned is missing in the order.
     #[error("operation {0} returned, but is missing in the order")]
     Missing(u32),
@@ -33,7 +33,7 @@ pub fn verify<T: Object>(
     history: &[Entry<T::Operation>],
     members: &[u32],
     order: &[u32],
-) -> Result<(), Mistake> {
+) -> Result<(), InvalidOrder> {
     let mut state = object.initial();
     let mut apply = |place: usize| object.apply(&mut state, &history[place].operation);
     let times = |place: usize| (history[place].call, history[place].end);
@@ -47,7 +47,7 @@ pub fn verify_untyped(
     history: &[Entry<u32>],
     orders: &[Vec<u32>],
     goes_on: &mut dyn FnMut() -> bool,
-) -> Result<(), Mistake> {
+) -> Result<(), InvalidOrder> {
     // A table for each part would take quadratic time with many keys.
     let mut expected = vec![false; history.len()];
     let times = |place: usize| (history[place].call, history[place].end);
@@ -67,23 +67,23 @@ fn verify_order(
     order: &[u32],
     times: &dyn Fn(usize) -> (u64, u64),
     apply: &mut dyn FnMut(usize) -> bool,
-) -> Result<(), Mistake> {
+) -> Result<(), InvalidOrder> {
     for &member in members {
         expected[member as usize] = true;
     }
     for &next in order {
-        let expected = expected.get_mut(next as usize).ok_or(Mistake::Stranger(next))?;
+        let expected = expected.get_mut(next as usize).ok_or(InvalidOrder::Unexpected(next))?;
         if !std::mem::take(expected) {
-            return Err(Mistake::Stranger(next));
+            return Err(InvalidOrder::Unexpected(next));
         }
         if !apply(next as usize) {
-            return Err(Mistake::Impossible(next));
+            return Err(InvalidOrder::Impossible(next));
         }
     }
     let left_out =
         |&&member: &&u32| expected[member as usize] && times(member as usize).1 != PENDING;
     if let Some(&missing) = members.iter().find(left_out) {
-        return Err(Mistake::Missing(missing));
+        return Err(InvalidOrder::Missing(missing));
     }
     // Goes through the order from its end. `earliest` has the earliest return among the operations that were
     // visited, and the operation that returned then.
@@ -92,7 +92,7 @@ fn verify_order(
         let (call, end) = times(before as usize);
         match earliest {
             Some((returned, after)) if returned < call => {
-                return Err(Mistake::Reordered(before, after));
+                return Err(InvalidOrder::Reordered(before, after));
             }
             Some((returned, _)) if returned <= end => {}
             _ => earliest = Some((end, before)),

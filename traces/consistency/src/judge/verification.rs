@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::Answer;
 use linearize::common::budget::Budget;
-use linearize::{Attention, Limits, Mistake};
+use linearize::{Attention, InvalidOrder, Limits};
 
 /// Time that a verification gets even after the limit, so that a verdict which is found just in time is not lost.
 const LEAST_TIME: Duration = Duration::from_millis(300);
@@ -18,7 +18,7 @@ const BETWEEN_CHECKS: usize = 256;
 pub(super) fn objection(
     (limits, spent): (&Limits, Duration),
     attention: &Attention,
-    verify: impl FnOnce(&mut dyn FnMut() -> bool) -> Result<(), Mistake>,
+    verify: impl FnOnce(&mut dyn FnMut() -> bool) -> Result<(), InvalidOrder>,
 ) -> Option<Answer> {
     let time = limits.time.map(|most| most.saturating_sub(spent).max(LEAST_TIME));
     let limits = Limits { time, memory: None, steps: None };

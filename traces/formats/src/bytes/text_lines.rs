@@ -6,7 +6,8 @@ use super::text_decoding::markdown_fences::FirstProse;
 use super::text_decoding::{Input, Source};
 use crate::error::Error;
 
-/// Number of bytes that [`TextLines::beginning`] returns, unless the file is shorter.
+/// Number of bytes that [`TextLines::beginning`] returns, unless the file is shorter. This is about a thousand lines,
+/// because a log can begin with many that show no format.
 const BEGINNING: usize = 128 << 10;
 
 /// The numbers and the bytes of consecutive lines.

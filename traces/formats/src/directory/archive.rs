@@ -9,10 +9,11 @@ use tempfile::TempDir;
 use crate::bytes::gzip::decompressed;
 use crate::bytes::text_decoding::{TAR_HEADER, is_tar};
 
-/// Space in bytes that each file takes on a disk, in addition to its content.
+/// Space in bytes that each file takes on a disk, in addition to its content. This is one block of most file systems.
 const BLOCK: u64 = 4096;
 
-/// Maximum number of bytes that are read after the last file of an archive.
+/// Maximum number of bytes that are read after the last file of an archive. Real padding is far shorter, and endless
+/// padding must not keep the program busy.
 const MOST_PADDING: u64 = 16 << 20;
 
 /// Opens a file, and decompresses it if it begins like gzip.

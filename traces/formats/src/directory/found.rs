@@ -11,7 +11,6 @@ use crate::error::Error;
 
 /// The recordings that some paths lead to.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Found {
     /// The recordings, each of them once.
     pub recordings: Vec<RecordingFiles>,
@@ -23,7 +22,6 @@ pub struct Found {
 
 /// A file or a directory that is not read.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Skipped {
     /// The path, for messages.
     pub name: String,
@@ -99,7 +97,6 @@ impl RecordingFiles {
     }
 
     /// Removes a directory from the beginning of the names in messages.
-    #[doc(hidden)]
     pub fn strip_prefix(&mut self, directory: &Path) {
         for file in &mut self.files {
             if let Ok(rest) = Path::new(&file.name).strip_prefix(directory) {

@@ -28,7 +28,6 @@ use crate::Source;
 use crate::error::{Error, Problem};
 pub use archive::Unpacked;
 pub use found::{Found, RecordingFiles, Skipped};
-#[doc(hidden)]
 pub use run_file::Missing;
 
 /// Finds the recordings that some paths lead to: files, directories, tar archives, or `-` for the standard input.

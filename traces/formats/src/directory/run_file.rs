@@ -13,7 +13,6 @@ use history::revisions::Counter;
 
 /// The evidence that a recording lacks.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Missing {
     /// Says in a few words that the recording has not run to its planned end.
     pub early_end: Option<&'static str>,
@@ -29,7 +28,6 @@ impl RecordingFiles {
     }
 
     /// Returns what the recorder has not recorded, and what the caller has not named.
-    #[doc(hidden)]
     #[must_use]
     pub fn missing(&self) -> Missing {
         let Some(history) = self.file_named(RECORDED[0]) else { return Missing::default() };
@@ -59,7 +57,6 @@ impl RecordingFiles {
     }
 
     /// Returns the seconds that the clock of the servers' logs showed at time 0 of the history.
-    #[doc(hidden)]
     #[must_use]
     pub fn logs_clock(&self) -> Option<f64> {
         let (_, _, run) = self.run()?;
@@ -77,7 +74,6 @@ impl RecordingFiles {
     }
 
     /// Returns the counter of the system that `run.json` names. Earlier recorders did not write it into the header.
-    #[doc(hidden)]
     #[must_use]
     pub fn counter(&self) -> Option<Counter> {
         match self.run()?.2["system"].as_str()? {

@@ -155,6 +155,7 @@ pub(crate) fn first_tie(operations: &[Operation]) -> Option<Found> {
 /// Returns the times and processes of the calls, and of the returns, whose time shares a bit of a small table with one
 /// of the other kind. Few do, so that little has to be sorted.
 fn possible_ties(operations: &[Operation]) -> Option<[Vec<(u64, u32)>; 2]> {
+    /// Bits of the table for each operation. With 16, only about one time in 16 shares a bit by chance.
     const BITS_FOR_EACH: usize = 16;
     let bits = (operations.len() * BITS_FOR_EACH).next_power_of_two().max(64);
     let place = |time: u64| {

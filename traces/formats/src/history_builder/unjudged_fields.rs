@@ -1,4 +1,4 @@
-//! Finds arguments and results that no object judges, such as the previous value that a write has returned. Without
+//! Finds arguments and results that no object checks, such as the previous value that a write has returned. Without
 //! a warning, users would believe that the verdict covers them.
 
 use std::sync::Arc;
@@ -14,10 +14,10 @@ const NAME_OF_LOCK: &str = "the value of an operation on a lock is not judged, s
 const OF_ARGUMENT: &str =
     "the argument of a read, a deletion or a removal from a queue is not judged";
 
-/// Number of errors that are named.
+/// Number of errors that are named. Errors can contain keys, so that each may differ from all others.
 const MOST_ERRORS: usize = 10;
 
-/// Adds a notice for each kind of field that is not judged, and for each error whose outcome was assumed.
+/// Adds a notice for each kind of field that is not checked, and for each error whose outcome was assumed.
 pub(crate) fn add_notices(history: &mut History) {
     let ignored = Arc::clone(&history.ignored);
     for place in 0..history.operations.len() {

@@ -53,6 +53,7 @@ fn add(
     Ok(())
 }
 
+/// The fields of one of Jepsen's calls or returns, as they are written in JSON.
 #[derive(Debug, Default, serde::Deserialize)]
 #[serde(default, bound(deserialize = "'de: 'a"))]
 struct Fields<'a> {

@@ -52,6 +52,7 @@ struct Event<'a> {
 
 impl spelling::Fields for Event<'_> {}
 
+/// Converts Porcupine's events to its operations, by joining each call with its return.
 struct Events {
     input: Input,
     objects: Objects,
@@ -84,6 +85,7 @@ impl Converter for Events {
     }
 }
 
+/// The events that cannot be written yet, because an earlier call still waits for its return.
 #[derive(Default)]
 struct Calls {
     /// Number of events so far.
@@ -94,6 +96,7 @@ struct Calls {
     open: FxHashMap<String, usize>,
 }
 
+/// An event that waits to be written. A call gets the fields of its return, and becomes an operation.
 struct Item {
     line: u32,
     /// The fields of the operation as JSON. Empty for a return.

@@ -2,6 +2,7 @@
 
 use std::num::NonZeroU32;
 
+/// Counts the items of a file, which are its objects or maps.
 #[derive(Debug, Default)]
 pub(crate) struct ItemCounter {
     count: u32,

@@ -224,6 +224,7 @@ impl<'de: 'a, 'a> Deserialize<'de> for Scalar<'a> {
     }
 }
 
+/// Makes a [`Scalar`] of any JSON value for serde.
 struct ScalarVisitor;
 
 impl<'de> Visitor<'de> for ScalarVisitor {

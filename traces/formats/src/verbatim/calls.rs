@@ -18,8 +18,9 @@ const FRAME: &[&str] = &["type", "invoke", "return", "time", "index", "id", "nod
 /// The last field in the argument of a failed operation.
 pub(crate) const FAILED: &str = r#","failed":true"#;
 
+/// How far an operation has come, by the `type` of its last record: `invoke`, `info`, `ok` or `fail`.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum Status {
     Open,
     Unknown,
     Ok,
@@ -33,30 +34,38 @@ pub(super) struct Call {
     pub node: Option<Text>,
     /// The fields `input` and `output` of a request to the model.
     pub fields: String,
-    pub fate: Fate,
+    pub status: Status,
     pub begin: Time,
     pub end: Time,
     pub line: u32,
     pub item: Option<NonZeroU32>,
 }
 
+/// A fault whose times have no unit yet.
+pub(super) struct TimedFault {
+    pub fault: Fault,
+    pub begin: Time,
+    pub end: Option<Time>,
+}
+
 impl Call {
-    fn answer(&mut self, fate: Fate, end: Time, output: &str) {
-        (self.fate, self.end) = (fate, end);
-        match fate {
-            Fate::Open | Fate::Unknown => {}
-            Fate::Ok => self.fields.extend([r#","output":"#, output]),
-            Fate::Failed => self.fields.extend([r#","output":"#, output, FAILED]),
+    fn answer(&mut self, status: Status, end: Time, output: &str) {
+        (self.status, self.end) = (status, end);
+        match status {
+            Status::Open | Status::Unknown => {}
+            Status::Ok => self.fields.extend([r#","output":"#, output]),
+            Status::Failed => self.fields.extend([r#","output":"#, output, FAILED]),
         }
     }
 }
 
+/// Everything that was read so far. Times get their unit only after the last file.
 #[derive(Default)]
 pub(super) struct Calls {
     /// All but the operations and the faults.
     pub history: History,
     pub all: Vec<Call>,
-    pub faults: Vec<(Fault, Time, Option<Time>)>,
+    pub faults: Vec<TimedFault>,
     /// The place of the current record.
     pub line: u32,
     pub item: Option<NonZeroU32>,
@@ -99,7 +108,7 @@ impl Calls {
         let end: u64 = field(r#","Return":"#)?.parse().ok()?;
         (rest == "}" && begin <= end && self.history.format == Format::PorcupineKv).then(|| {
             let mut call = self.call(&Record(Vec::new()), process, input, begin.into());
-            call.answer(Fate::Ok, end.into(), output);
+            call.answer(Status::Ok, end.into(), output);
             self.all.push(call);
         })
     }
@@ -115,7 +124,7 @@ impl Calls {
         match end.map(|_| record.time("Return")).transpose()? {
             Some(end) if end == 0.into() && call.begin > end => {}
             Some(end) if end.whole < NEVER || output.is_some() => {
-                call.answer(Fate::Ok, end, output.unwrap_or("null"));
+                call.answer(Status::Ok, end, output.unwrap_or("null"));
             }
             _ => {}
         }
@@ -125,16 +134,16 @@ impl Calls {
 
     /// Adds a line of Quorate's format. It replaces a line of the type `invoke` for the same call.
     fn add_timed(&mut self, record: &Record<'_>, mut call: Call) -> Result<(), Problem> {
-        let fate = fate(record)?;
-        let has_end = matches!(fate, Fate::Ok | Fate::Failed);
+        let status = status(record)?;
+        let has_end = matches!(status, Status::Ok | Status::Failed);
         let end = if has_end { record.time("return")? } else { call.begin };
-        call.answer(fate, end, &output(record, &["process", "f", "key", "input", "value"]));
+        call.answer(status, end, &output(record, &["process", "f", "key", "input", "value"]));
         match self.known.entry((call.process, call.begin.whole, call.begin.billionths)) {
             Entry::Occupied(other)
-                if (self.all[*other.get()].fate == Fate::Open) != (fate == Fate::Open) =>
+                if (self.all[*other.get()].status == Status::Open) != (status == Status::Open) =>
             {
                 let other = &mut self.all[other.remove()];
-                if fate != Fate::Open {
+                if status != Status::Open {
                     *other = Call { line: other.line, item: other.item, ..call };
                 }
             }
@@ -150,12 +159,12 @@ impl Calls {
     fn add_event(&mut self, record: &Record<'_>, call: Call) -> Result<(), Problem> {
         let process = || short(record.word("process").unwrap_or_default());
         let key = (call.process, 0, 0);
-        match (fate(record)?, self.known.remove(&key).map(|index| &mut self.all[index])) {
-            (Fate::Open, None) => {
+        match (status(record)?, self.known.remove(&key).map(|index| &mut self.all[index])) {
+            (Status::Open, None) => {
                 self.known.insert(key, self.all.len());
                 self.all.push(call);
             }
-            (Fate::Open, Some(open)) => {
+            (Status::Open, Some(open)) => {
                 return Err(Problem::CalledTwice { process: process(), line: open.line });
             }
             (_, Some(open)) if open.function != call.function => {
@@ -168,10 +177,10 @@ impl Calls {
                     line: open.line,
                 });
             }
-            (fate, Some(open)) => {
-                open.answer(fate, call.begin, &output(record, &["process", "f", "key", "input"]));
+            (status, Some(open)) => {
+                open.answer(status, call.begin, &output(record, &["process", "f", "key", "input"]));
             }
-            (Fate::Unknown, None) => self.notice(INFO_WITHOUT_CALL),
+            (Status::Unknown, None) => self.notice(INFO_WITHOUT_CALL),
             (_, None) => return Err(Problem::ReturnWithoutCall { process: process() }),
         }
         Ok(())
@@ -204,7 +213,7 @@ impl Calls {
             function: Function::Other(names.intern(record.word("f").unwrap_or("operation"))),
             node: record.word("node").map(|node| names.intern(node)),
             fields,
-            fate: Fate::Open,
+            status: Status::Open,
             begin,
             end: begin,
             line: self.line,
@@ -222,7 +231,8 @@ impl Calls {
             until: None,
             line: self.line,
         };
-        self.faults.push((fault, begin, record.time("return").ok().filter(|end| *end >= begin)));
+        let end = record.time("return").ok().filter(|end| *end >= begin);
+        self.faults.push(TimedFault { fault, begin, end });
     }
 
     fn next_position(&mut self, record: &Record<'_>) -> Time {
@@ -275,12 +285,12 @@ fn output(record: &Record<'_>, of_input: &[&str]) -> String {
     }
 }
 
-fn fate(record: &Record<'_>) -> Result<Fate, Problem> {
+fn status(record: &Record<'_>) -> Result<Status, Problem> {
     match record.word("type").ok_or(Problem::Missing("type"))? {
-        "invoke" => Ok(Fate::Open),
-        "info" => Ok(Fate::Unknown),
-        "ok" => Ok(Fate::Ok),
-        "fail" => Ok(Fate::Failed),
+        "invoke" => Ok(Status::Open),
+        "info" => Ok(Status::Unknown),
+        "ok" => Ok(Status::Ok),
+        "fail" => Ok(Status::Failed),
         other => {
             Err(Problem::UnknownType { name: short(other), known: "invoke, ok, fail and info" })
         }

@@ -8,7 +8,7 @@ mod record;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
-use self::calls::{Calls, Fate};
+use self::calls::{Calls, Status, TimedFault};
 use crate::bytes::text_decoding::markdown_fences::FirstProse;
 use crate::bytes::text_decoding::{Input, Source};
 use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
@@ -158,10 +158,10 @@ fn finish(calls: Calls, history: &mut History) -> Result<(), ProblemAtLine> {
                 .at(one.line)
                 .in_item(one.item));
         }
-        let outcome = match one.fate {
-            Fate::Open | Fate::Unknown => Outcome::Pending,
-            Fate::Ok => Outcome::Ok { at },
-            Fate::Failed => Outcome::Failed { at },
+        let outcome = match one.status {
+            Status::Open | Status::Unknown => Outcome::Pending,
+            Status::Ok => Outcome::Ok { at },
+            Status::Failed => Outcome::Failed { at },
         };
         if memchr::memchr2(b'\n', b'\r', one.fields.as_bytes()).is_some() {
             one.fields = one.fields.split(['\n', '\r']).map(str::trim).collect();
@@ -171,7 +171,7 @@ fn finish(calls: Calls, history: &mut History) -> Result<(), ProblemAtLine> {
         let called = call(one.process, one.function, argument, begin, one.line);
         history.operations.push(Operation { outcome, node: one.node, ..called });
     }
-    for (fault, begin, end) in calls.faults {
+    for TimedFault { fault, begin, end } in calls.faults {
         let until = end.map(|end| time(end, fault.line)).transpose()?;
         history.faults.push(Fault { at: time(begin, fault.line)?, until, ..fault });
     }

@@ -10,6 +10,7 @@ use crate::syntax::json_members::Members;
 use crate::syntax::time::Time;
 use history::short;
 
+/// The fields of one JSON object, with their values as they are written.
 pub(super) struct Record<'a>(pub Vec<(Cow<'a, str>, &'a RawValue)>);
 
 impl<'a> Record<'a> {

@@ -1,7 +1,7 @@
 //! The rule for firm verdicts: a verdict is firm only if nothing that was ignored or assumed can have decided it.
 //!
-//! `fields`, `errors` and `objects` list the other readings of a history, and [`Guesses::why_inconclusive`] checks the whole
-//! history again under them. It never looks at a core, whose size depends on the time for the explanation.
+//! `fields`, `errors` and `objects` list the other readings of a history, and [`Guesses::why_inconclusive`] checks the
+//! whole history again under them. It never looks at a core, whose size depends on the time for the explanation.
 
 mod errors;
 mod fields;

@@ -27,7 +27,7 @@ use crate::common::object::Growth;
 use crate::common::outcome::Outcome;
 use crate::common::untyped_object::Untyped;
 
-/// Judges a growing set. Returns `None` if this engine cannot decide: an operation is not one of a growing
+/// Checks a growing set. Returns `None` if this engine cannot decide: an operation is not one of a growing
 /// set, or the recorded result of a repeated addition is impossible in the order that was found.
 pub(crate) fn decide(
     object: &dyn Untyped,

@@ -71,7 +71,7 @@ struct Transfers {
     is_partial: bool,
 }
 
-/// Judges a queue or a stack. Returns `None` if the engines for queues and stacks reach no verdict.
+/// Checks a queue or a stack. Returns `None` if the engines for queues and stacks reach no verdict.
 pub(super) fn decide(
     object: &dyn Untyped,
     history: &[Entry<u32>],
@@ -82,7 +82,7 @@ pub(super) fn decide(
     let Some(once) = put_once(object, history, members) else {
         return decide_distinct(object, history, members, discipline, budget);
     };
-    // Judges only the elements that are put once. If their operations have no order, the whole history has
+    // Checks only the elements that are put once. If their operations have no order, the whole history has
     // none either. If they have an order, the other elements may still contradict it, so that there is no
     // verdict.
     let outcome = decide_distinct(object, history, &once, discipline, budget);
@@ -107,7 +107,7 @@ fn put_once(object: &dyn Untyped, history: &[Entry<u32>], members: &[u32]) -> Op
     (!puts.is_empty()).then(|| members.iter().copied().filter(is_once).collect())
 }
 
-/// Judges operations on elements that are put only once. Returns `None` if there is no verdict, for example
+/// Checks operations on elements that are put only once. Returns `None` if there is no verdict, for example
 /// because a pending take that was left out could explain a violation.
 fn decide_distinct(
     object: &dyn Untyped,

@@ -51,10 +51,12 @@ impl Reason {
 /// object is large.
 pub(crate) const STEPS_BETWEEN_CHECKS: u64 = 32;
 
-/// Number of items between two checks of the limits in a pass over a history.
+/// Number of items between two checks of the limits in a pass over a history. An item takes nanoseconds, so the checks
+/// cost nothing beside so many.
 const ITEMS_BETWEEN_CHECKS: usize = 4096;
 
-/// Smallest allocation in bytes that is worth a measurement of the memory.
+/// Smallest allocation in bytes that is worth a measurement of the memory. A measurement needs a system call, and
+/// smaller allocations hardly change its result.
 const LEAST_RESERVED: usize = 1 << 20;
 
 /// Resources that all threads together have used, and their limits.
@@ -70,11 +72,11 @@ struct SharedUsage<'a> {
     decided: AtomicU64,
 }
 
-/// A position after all turns, which are the attempts to judge the parts of a history. Means that no violation
+/// A position after all turns, which are the attempts to check the parts of a history. Means that no violation
 /// was found yet, or that a budget does not belong to any turn.
 const NO_TURN: u64 = u64::MAX;
 
-/// Counts the work for a verdict, and says when the work has to end. A history is judged in parts, and each
+/// Counts the work for a verdict, and says when the work has to end. A history is checked in parts, and each
 /// part in one or more *turns*: if a search does not finish within the steps of its turn, the next turn
 /// allows more steps. Each turn has its own budget, but all budgets of a verdict share the same limits.
 ///
@@ -100,19 +102,19 @@ impl<'a> Budget<'a> {
         Budget { shared: Arc::new(shared), turn: NO_TURN }
     }
 
-    /// Returns a budget with the same limits for another turn, which is one attempt to judge a part of the
+    /// Returns a budget with the same limits for another turn, which is one attempt to check a part of the
     /// history. `part` is the index of this part. Turn 0 of every part comes before turn 1 of any part.
     pub(crate) fn of_turn(&self, turn: u32, part: usize) -> Budget<'a> {
         Budget { shared: self.shared.clone(), turn: (u64::from(turn) << 32) | part as u64 }
     }
 
-    /// Position of this budget's turn, which is one attempt to judge a part of the history, in the sequence of
+    /// Position of this budget's turn, which is one attempt to check a part of the history, in the sequence of
     /// all turns of all parts.
     pub(crate) fn turn(&self) -> u64 {
         self.turn
     }
 
-    /// Records that a violation was found in this budget's turn, which is one attempt to judge a part of the
+    /// Records that a violation was found in this budget's turn, which is one attempt to check a part of the
     /// history. Ends the work of all later turns, because only the earliest violation is reported.
     pub(crate) fn decide(&self) {
         self.shared.decided.fetch_min(self.turn, Relaxed);
@@ -196,7 +198,7 @@ impl<'a> Budget<'a> {
     }
 
     /// Whether work should continue: no limit was reached, and no violation was found in an earlier turn, which
-    /// is an earlier attempt to judge a part of the history.
+    /// is an earlier attempt to check a part of the history.
     pub(crate) fn goes_on(&self) -> bool {
         !self.is_decided() && self.exhausted().is_none()
     }

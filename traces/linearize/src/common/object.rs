@@ -6,7 +6,7 @@ use std::hash::Hash;
 /// function, arguments and, unless the operation is pending, the result.
 ///
 /// Only `initial` and `step` are required. The other methods say more about the object, so that faster
-/// engines can judge it. Their answers must be true: nothing checks them.
+/// engines can check it. Their answers must be true: nothing checks them.
 pub trait Object: Sync {
     /// Everything that the object holds between two operations.
     type State: Clone + Eq + Hash;
@@ -38,7 +38,7 @@ pub trait Object: Sync {
     }
 
     /// The only key that the operation touches. Operations on different keys must be independent of each
-    /// other. If one operation of a history has no key, the history is judged as a whole.
+    /// other. If one operation of a history has no key, the history is checked as a whole.
     fn key(&self, _operation: &Self::Operation) -> Option<u32> {
         None
     }
@@ -76,7 +76,7 @@ pub trait Object: Sync {
 
     /// The operation as an operation of a register. Called only if the object has an [initial
     /// value](Object::initial_value). If this returns `None` for an operation, all operations of its key are
-    /// judged by the engines for any object.
+    /// checked by the engines for any object.
     fn access(&self, _operation: &Self::Operation) -> Option<Access> {
         None
     }
@@ -91,7 +91,7 @@ pub trait Object: Sync {
 
     /// The operation as one that puts or takes an element. Called only if the object has a
     /// [discipline](Object::discipline). If this returns `None` for an operation, all operations of its key
-    /// are judged by the engines for any object.
+    /// are checked by the engines for any object.
     fn transfer(&self, _operation: &Self::Operation) -> Option<Transfer> {
         None
     }
@@ -104,13 +104,13 @@ pub trait Object: Sync {
 
     /// The operation as an operation on a text. Called only if the object has [initial
     /// words](Object::initial_words). If this returns `None` for an operation, all operations of its key are
-    /// judged by the engines for any object.
+    /// checked by the engines for any object.
     fn edit<'a>(&'a self, _operation: &'a Self::Operation) -> Option<Edit<'a>> {
         None
     }
 
     /// The operation as an operation of a set that only grows and is read as a whole. If this returns `None`
-    /// for an operation, the engine for growing sets does not judge its key.
+    /// for an operation, the engine for growing sets does not check its key.
     fn growth<'a>(&self, _operation: &'a Self::Operation) -> Option<Growth<'a>> {
         None
     }
@@ -202,7 +202,8 @@ impl Access {
         }
     }
 
-    /// Returns the value of a register after the operation, or `None` if it is impossible while the register has `value`.
+    /// Returns the value of a register after the operation, or `None` if it is impossible while the register has
+    /// `value`.
     #[inline]
     pub fn step(self, value: u32) -> Option<u32> {
         match self {

@@ -2,7 +2,7 @@
 
 use crate::common::budget::Reason;
 
-/// The verdict on operations that are judged together.
+/// The verdict on operations that are checked together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
     /// The operations are linearizable in this order. Numbers are indices in the history.

@@ -2,7 +2,8 @@
 
 use base::sort::SharedSort;
 
-/// Average number of places by which the items of a nearly sorted list may have to move.
+/// Average number of places by which the items of a nearly sorted list may have to move. With more, a sort by insertion
+/// is no faster than a general one.
 const MOST_MOVES: usize = 8;
 
 /// Gives the order of `sort_by_key`. Looks up most keys only a few times, and not in each comparison.

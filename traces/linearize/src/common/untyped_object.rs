@@ -330,6 +330,7 @@ impl<T: Object> Untyped for Typed<'_, T> {
     }
 }
 
+/// The [`States`] of a typed object.
 struct KnownStates<'a, T: Object> {
     typed: &'a Typed<'a, T>,
     all: Vec<T::State>,
@@ -385,6 +386,7 @@ impl<T: Object> States for KnownStates<'_, T> {
     }
 }
 
+/// The [`Run`] of a typed object.
 struct Running<'a, T: Object> {
     typed: &'a Typed<'a, T>,
     state: T::State,

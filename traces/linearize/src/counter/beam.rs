@@ -10,7 +10,8 @@ use super::pool::{Pool, Used};
 use crate::common::budget::{Budget, Reason, STEPS_BETWEEN_CHECKS};
 use crate::common::history::PENDING;
 
-/// The distance between the layers to which the search can go back.
+/// The distance between the layers to which the search can go back. Saving each layer would cost more than searching a
+/// few of them again.
 const SAVED_EVERY: usize = 16;
 
 /// How many ways to use the pending additions the search follows for each order. Its other bounds grow with it.
@@ -38,6 +39,7 @@ impl Effort {
     }
 }
 
+/// Where a beam search stands after a layer.
 pub(super) enum Progress {
     Going,
     Done,
@@ -66,6 +68,7 @@ struct Step {
     operation: u32,
 }
 
+/// The configurations in which the same number of complete operations is ordered.
 #[derive(Clone)]
 struct Layer {
     configurations: Vec<Configuration>,
@@ -74,6 +77,7 @@ struct Layer {
     is_cut: bool,
 }
 
+/// A beam search: it goes breadth-first from layer to layer, and keeps only the best configurations of each.
 pub(super) struct Beam<'a> {
     counter: &'a Counter,
     pool: &'a Pool,

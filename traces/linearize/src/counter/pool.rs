@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use super::operations::{Addition, Sums};
 
-/// Limits the depth of the recursion.
+/// Maximum number of different amounts. The recursion has a level for each, and must not exhaust the stack.
 const MOST_AMOUNTS: usize = 1024;
 
-/// Steps in which to find one way to make up a difference, besides one for each amount.
+/// Steps in which to find one way to make up a difference, besides one for each amount. Subset sum is hard, so the
+/// search gives up early, and tries again with more effort.
 const STEPS_OF_WAY: usize = 64;
 
 /// For each class, how many of its additions have taken effect. These are the ones that were called first.
@@ -103,6 +104,7 @@ impl Offer {
     }
 }
 
+/// The combinations of pending additions that make up one difference, as far as they were found.
 pub(super) struct Ways {
     pub found: Vec<Used>,
     /// Whether there may be others.

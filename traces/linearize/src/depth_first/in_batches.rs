@@ -20,11 +20,13 @@ use crate::common::history::{Entry, PENDING};
 use crate::common::outcome::Outcome;
 use crate::common::untyped_object::{Question, Remote, Untyped};
 
+/// Number of parts that are searched side by side. Their questions fill a batch, and more would only take memory.
 const MOST_SEARCHES: usize = 512;
 
 /// Number of steps that a search asks for at once, of which it may need only the first.
 const MOST_ASKED: usize = 16;
 
+/// Maximum number of steps in a chain. All steps after a refused one are asked in vain, so longer chains gain little.
 const LONGEST_CHAIN: u32 = 64;
 
 /// Number of steps after which a search gives way, so that a hard part does not hide the violation in an easy one.

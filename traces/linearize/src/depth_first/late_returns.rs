@@ -1,6 +1,7 @@
 //! Lets operations that return after all calls be pending, because that is how users of Porcupine record a timeout.
 //!
-//! This only allows more orders, so a violation stands. An order counts if the operations that it has left out fit behind it.
+//! This only allows more orders, so a violation stands. An order counts if the operations that it has left out fit
+//! behind it.
 
 use rustc_hash::FxHashSet;
 
@@ -10,6 +11,7 @@ use crate::common::untyped_object::Untyped;
 /// So many of the last calls keep their returns, which are late only because the history ends.
 const LAST_CALLS: usize = 3;
 
+/// A history in which the operations with late returns are pending, beside the recorded one.
 pub(super) struct Relaxed<'a> {
     recorded: &'a [Entry<u32>],
     pub history: Vec<Entry<u32>>,

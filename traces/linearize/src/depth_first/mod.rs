@@ -46,7 +46,7 @@ const NONE: u32 = u32::MAX;
 /// of them. If there are more reads, the search assumes that it can.
 const MOST_READS: usize = 64;
 
-/// Judges the operations `members` of the history.
+/// Checks the operations `members` of the history.
 pub(super) fn search(
     object: &dyn Untyped,
     history: &[Entry<u32>],
@@ -86,6 +86,7 @@ struct Taken {
     forced: bool,
 }
 
+/// The state of a depth-first search through the orders of one part of a history.
 struct Search<'a> {
     /// Indices of the operations in the history, in the order of their calls. All other fields name an
     /// operation by its index in this list.

@@ -6,9 +6,10 @@ use crate::common::untyped_object::{States, Untyped};
 /// Number that stands for no state and for no operation.
 const NONE: u32 = u32::MAX;
 
-/// Maximum number of steps that the cache holds.
+/// Maximum number of steps that the cache holds. Their 48 KB stay in the processor's cache.
 const MOST_STEPS: usize = 1 << 12;
 
+/// An entry of the cache: what an operation does in a state.
 #[derive(Clone, Copy)]
 struct Step {
     state: u32,

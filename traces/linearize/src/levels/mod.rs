@@ -1,4 +1,4 @@
-//! Consistency levels that are weaker than linearizability, judged on the history as a whole.
+//! Consistency levels that are weaker than linearizability, checked on the history as a whole.
 //!
 //! - *Sequential consistency* (Lamport 1979): there is one order of all operations that the object allows,
 //!   and that keeps the order of each process. Times of different processes are not compared. Unlike
@@ -15,7 +15,7 @@
 //!     session saw, and a read that sees the write also sees all these earlier writes.
 //!
 //! A compare-and-set is a read followed by a write. In the arbitration, its write comes after the write whose
-//! value it read, but not necessarily right after it. Each level is judged independently. Every linearizable
+//! value it read, but not necessarily right after it. Each level is checked independently. Every linearizable
 //! history is sequentially consistent, and every sequentially consistent history keeps all four guarantees.
 
 mod order_constraints_from_reads;
@@ -34,7 +34,7 @@ use crate::common::untyped_object::{Typed, Untyped};
 use crate::preparation::unwritten_values;
 
 pub use sequential::RequiredOrder;
-pub(super) use sequential::judge as judge_as_a_whole;
+pub(super) use sequential::check as check_as_a_whole;
 pub use verify_sequential_order::verify_sequential;
 pub use verify_sequential_order::verify_sequential_untyped;
 
@@ -99,12 +99,12 @@ pub enum LevelVerdict {
     Undefined,
 }
 
-/// Maximum number of steps of the first attempt to judge a session guarantee. If the attempt needs more, the
-/// judge looks for a sequentially consistent order next, because a history with such an order keeps every
+/// Maximum number of steps of the first attempt to check a session guarantee. If the attempt needs more, the
+/// check looks for a sequentially consistent order next, because a history with such an order keeps every
 /// guarantee.
 const FIRST_STEPS: u64 = 50_000;
 
-/// Judges whether a history keeps a consistency level. `processes` has the caller of each operation.
+/// Checks whether a history keeps a consistency level. `processes` has the caller of each operation.
 pub fn check_level<T: Object>(
     level: Level,
     object: &T,
@@ -147,7 +147,7 @@ pub fn level_untyped(
         }
         Level::Sequential => {
             let budget = Budget::new(limits, Some(&attention.interrupt));
-            match judge_as_a_whole(object, history, processes, RequiredOrder::Sessions, &budget) {
+            match check_as_a_whole(object, history, processes, RequiredOrder::Sessions, &budget) {
                 Outcome::Linearizable(order) => LevelVerdict::Yes(Some(order)),
                 Outcome::Violation(places) => LevelVerdict::No(places),
                 Outcome::Unknown(reason) => LevelVerdict::Unknown(reason),
@@ -157,19 +157,19 @@ pub fn level_untyped(
             let most = limits.steps.map_or(FIRST_STEPS, |most| most.min(FIRST_STEPS));
             let few = Limits { steps: Some(most), ..limits.clone() };
             let budget = || Budget::new(&few, Some(&attention.interrupt));
-            let kept = session_guarantees::judge(guarantee, object, history, processes, &budget());
+            let kept = session_guarantees::check(guarantee, object, history, processes, &budget());
             if kept != LevelVerdict::Unknown(Reason::Steps) {
                 return kept;
             }
             // Looks for a sequentially consistent order, which may be easier to find. A history with such an
             // order keeps every guarantee.
             let order =
-                judge_as_a_whole(object, history, processes, RequiredOrder::Sessions, &budget());
+                check_as_a_whole(object, history, processes, RequiredOrder::Sessions, &budget());
             if let Outcome::Linearizable(_) = order {
                 return LevelVerdict::Yes(None);
             }
             let budget = Budget::new(limits, Some(&attention.interrupt));
-            session_guarantees::judge(guarantee, object, history, processes, &budget)
+            session_guarantees::check(guarantee, object, history, processes, &budget)
         }
     }
 }

@@ -46,7 +46,7 @@ pub(super) struct Act {
 /// larger table, no conditions are computed, because the table would take too much memory.
 const LARGEST_TABLE: usize = 1 << 27;
 
-/// Number of operations between two checks of the limits.
+/// Number of operations between two checks of the limits. Beside so many, reading the clock costs nothing.
 const OPERATIONS_BETWEEN_CHECKS: usize = 1024;
 
 /// Stands for an unknown source: the operation returned no value, or its value may come from several writes.

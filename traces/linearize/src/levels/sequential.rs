@@ -43,7 +43,7 @@ pub enum RequiredOrder {
 
 /// Searches for one order of all operations of the history. A violation lists no operations if it was found
 /// only by trying all orders.
-pub(in super::super) fn judge(
+pub(in super::super) fn check(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     processes: &[u32],
@@ -280,6 +280,7 @@ struct Taken {
     forced: bool,
 }
 
+/// The state of a depth-first search for one order of all operations.
 struct Search<'a> {
     history: &'a [Entry<u32>],
     acts: &'a Acts,

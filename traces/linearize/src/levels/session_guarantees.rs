@@ -47,7 +47,7 @@ pub(super) fn is_defined(object: &dyn Untyped, history: &[Entry<u32>]) -> bool {
     object.initial_value().is_some() && history.iter().all(is_access)
 }
 
-pub(super) fn judge(
+pub(super) fn check(
     level: Level,
     object: &dyn Untyped,
     history: &[Entry<u32>],

@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::super::verify::Mistake;
+use super::super::verify::InvalidOrder;
 use crate::common::history::Entry;
 use crate::common::object::Object;
 use crate::common::untyped_object::{Run, Typed, Untyped};
@@ -18,7 +18,7 @@ pub fn verify_sequential<T: Object>(
     history: &[Entry<T::Operation>],
     processes: &[u32],
     order: &[u32],
-) -> Result<(), Mistake> {
+) -> Result<(), InvalidOrder> {
     let (typed, numbered) = Typed::new(object, history);
     verify_sequential_untyped(&typed, &numbered, processes, order, &mut || true)
 }
@@ -30,24 +30,24 @@ pub fn verify_sequential_untyped(
     processes: &[u32],
     order: &[u32],
     goes_on: &mut dyn FnMut() -> bool,
-) -> Result<(), Mistake> {
+) -> Result<(), InvalidOrder> {
     let mut is_there = vec![false; history.len()];
     let mut runs: FxHashMap<Option<u32>, Box<dyn Run + '_>> = FxHashMap::default();
     let is_by_key = history.iter().all(|entry| object.key(entry.operation).is_some());
     for &next in order {
-        let there = is_there.get_mut(next as usize).ok_or(Mistake::Stranger(next))?;
+        let there = is_there.get_mut(next as usize).ok_or(InvalidOrder::Unexpected(next))?;
         if std::mem::replace(there, true) {
-            return Err(Mistake::Stranger(next));
+            return Err(InvalidOrder::Unexpected(next));
         }
         let operation = history[next as usize].operation;
         let key = object.key(operation).filter(|_| is_by_key);
         if !goes_on() || !runs.entry(key).or_insert_with(|| object.run()).apply(operation) {
-            return Err(Mistake::Impossible(next));
+            return Err(InvalidOrder::Impossible(next));
         }
     }
     for (place, entry) in history.iter().enumerate() {
         if !is_there[place] && !entry.is_pending() && !object.is_silent(entry.operation) {
-            return Err(Mistake::Missing(place as u32));
+            return Err(InvalidOrder::Missing(place as u32));
         }
     }
     // Goes through the order from its end. For each process, `earliest` has the operation that returned first
@@ -60,7 +60,7 @@ pub fn verify_sequential_untyped(
         let process = processes[before as usize];
         match earliest.get(&process) {
             Some(&after) if sequences.is_before(history, after, before) => {
-                return Err(Mistake::Reordered(before, after));
+                return Err(InvalidOrder::Reordered(before, after));
             }
             Some(&after) if rank(after) <= rank(before) => {}
             _ => drop(earliest.insert(process, before)),

@@ -16,8 +16,8 @@ use crate::common::budget::Budget;
 use crate::common::history::Entry;
 use crate::common::untyped_object::{States, Untyped};
 
-/// Maximum number of operations for which the search tries all positions in one order. Operations with later
-/// calls are tried first.
+/// Maximum number of operations for which the search tries all positions in one order. Operations with later calls are
+/// tried first. The bound keeps a long history from taking quadratic time.
 const MOST_LOOKED_AT: usize = 4_096;
 
 /// The operations that the search has not selected yet. As long as the selected operations have an order, the

@@ -4,7 +4,7 @@
 //! orders remain possible then, and others may become possible. A core is a set of operations with two
 //! properties. The history is still not linearizable if every operation outside of the core is weakened; and
 //! it becomes linearizable as soon as one operation of the core is weakened as well. To find the core, an
-//! engine judges the history many times, each time with other weakened operations (Junker's algorithm
+//! engine checks the history many times, each time with other weakened operations (Junker's algorithm
 //! QuickXplain). This works whichever engine found the violation.
 //!
 //! For queues and stacks, a core consists of *elements* and not of single operations, because a take without
@@ -22,7 +22,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::core_growth::Remaining;
 use super::register::Register;
-use super::{Attention, Contradiction, Verdict, judge_by_process};
+use super::{Attention, Contradiction, Verdict, check_by_process};
 use crate::common::budget::{Budget, Limits};
 use crate::common::history::Entry;
 use crate::common::object::{Object, Transfer};
@@ -43,7 +43,7 @@ pub struct Core {
 }
 
 /// Finds the core of a part that is not linearizable. The time in `limits` is for the whole search. The other
-/// limits apply to each judgement of a subset of the operations.
+/// limits apply to each check of a subset of the operations.
 pub fn minimal_core<T: Object>(
     object: &T,
     history: &[Entry<T::Operation>],
@@ -101,10 +101,11 @@ pub fn core_untyped(
     Core { operations, is_minimal: search.is_certain, is_by_element: false }
 }
 
-/// The time for the judgement of one subset of the operations is the whole time limit divided by this number.
+/// The time for the check of one subset of the operations is the whole time limit divided by this number. Thus one
+/// hard subset leaves time for the others.
 const MOST_TIME_OF_ONE: u32 = 10;
 
-/// Minimum time for the judgement of one subset, so that a short pause of the process does not spoil the core.
+/// Minimum time for the check of one subset, so that a short pause of the process does not spoil the core.
 const LEAST_TIME_OF_ONE: Duration = Duration::from_millis(25);
 
 /// The verdict of an engine on a few operations, while the results of all others are ignored.
@@ -117,7 +118,7 @@ enum Answer {
     Unknown,
 }
 
-/// The search for a core, for which an engine judges many subsets of the operations.
+/// The search for a core, for which an engine checks many subsets of the operations.
 struct CoreSearch<'a> {
     object: &'a dyn Untyped,
     history: &'a [Entry<u32>],
@@ -129,7 +130,7 @@ struct CoreSearch<'a> {
     began: Instant,
     /// The limits of the whole search. Counts no steps.
     budget: Budget<'a>,
-    /// Whether the engines could judge every subset so far within the limits. If not, the core may not be
+    /// Whether the engines could check every subset so far within the limits. If not, the core may not be
     /// minimal.
     is_certain: bool,
     /// The operations of each element, if the core consists of elements. Subsets then consist of elements,
@@ -195,7 +196,7 @@ impl CoreSearch<'_> {
         Core { operations, is_minimal: self.is_certain, is_by_element: true }
     }
 
-    /// Returns the operations that an engine has to judge to find out whether the operations `strong`
+    /// Returns the operations that an engine has to check to find out whether the operations `strong`
     /// contradict each other, and their indices in the history. The results of all other operations are
     /// removed. If the core consists of elements, `strong` has indices of elements, and all other elements
     /// are left out.
@@ -327,7 +328,7 @@ impl CoreSearch<'_> {
         let budget = Budget::new(&limits, Some(&self.attention.interrupt));
         let nobody = Attention::default();
         let verdict = match budget.check_limits() {
-            Ok(()) => judge_by_process(self.object, &entries, &processes, &budget, &nobody).verdict,
+            Ok(()) => check_by_process(self.object, &entries, &processes, &budget, &nobody).verdict,
             Err(reason) => Verdict::Unknown(reason),
         };
         match verdict {
@@ -344,11 +345,11 @@ impl CoreSearch<'_> {
     }
 
     /// Returns the candidates for the core, and those other operations that may help to explain them. Subsets
-    /// of the candidates are judged faster if all other operations are left out.
+    /// of the candidates are checked faster if all other operations are left out.
     fn relevant(&self, candidates: &[u32]) -> Vec<u32> {
         let (entries, places) = self.weakened(candidates);
         // Keeps all operations on texts. Which appends can be left out depends on the reads, and the subsets
-        // that are judged later have fewer reads than `candidates`.
+        // that are checked later have fewer reads than `candidates`.
         let is_of_texts = self.object.initial_words().is_some();
         if is_of_texts || Ties::find(self.history, self.processes).is_some() {
             return places;

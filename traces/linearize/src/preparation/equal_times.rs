@@ -11,7 +11,7 @@
 //! returns at the first of them and calls again at the last. Operations of other processes that are called or
 //! return at this time extend over all of them, and remain concurrent. If several processes tie at one time,
 //! this method would also put the return of one process before the call of another, although their real order
-//! is unknown. The judge then makes several attempts. In each attempt, it demands of only one process for
+//! is unknown. The checker then makes several attempts. In each attempt, it demands of only one process for
 //! each time that the return comes before the call:
 //!
 //! - If an attempt finds no order, the history has none, because the attempt demanded only what is certainly
@@ -306,6 +306,7 @@ struct Events {
 impl Events {
     /// Makes room for the events of one operation. The table grows in a single large step.
     fn make_room(&mut self, budget: &Budget<'_>) -> Result<(), Reason> {
+        /// Upper bound on the number of events that one operation adds.
         const MOST_OF_AN_OPERATION: usize = 6;
         if self.numbers.len() + MOST_OF_AN_OPERATION > self.numbers.capacity() {
             budget.reserve(2 * self.numbers.len() * size_of::<(Event, u32)>())?;

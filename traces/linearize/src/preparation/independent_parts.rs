@@ -6,7 +6,7 @@ use crate::common::history::Entry;
 use crate::common::renumber_consecutively::ConsecutiveNumbers;
 use crate::common::untyped_object::Untyped;
 
-/// Whether every operation touches exactly one key, so that keys can be judged separately.
+/// Whether every operation touches exactly one key, so that keys can be checked separately.
 pub(crate) fn is_by_key(object: &dyn Untyped, history: &[Entry<u32>]) -> bool {
     history.iter().all(|entry| object.key(entry.operation).is_some())
 }

@@ -85,6 +85,7 @@ fn never_put(
     history.iter().position(takes_too_many)
 }
 
+/// The values that the registers can hold, and from when on.
 struct Values {
     /// For each key and value, the time from which on the register may hold that value.
     since: FxHashMap<(u32, u32), u64>,

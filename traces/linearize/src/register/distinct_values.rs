@@ -25,7 +25,7 @@
 //! A pending operation whose value is needed must have happened, and counts as returning after everything;
 //! all other pending operations are left out at the start. Failed compare-and-sets are left out too, and
 //! inserted into the order afterwards. If one of them does not fit, it might fit into another order, so this
-//! engine gives no verdict and another one has to judge.
+//! engine gives no verdict and another one has to check.
 
 use std::borrow::Cow;
 
@@ -106,6 +106,7 @@ struct Chain {
     last: u32,
 }
 
+/// The operations of a register, grouped by the value that they write or read.
 struct Clusters<'a> {
     operations: &'a [Operation],
     all: Vec<Cluster>,

@@ -16,14 +16,16 @@ use super::{Effect, Operation, Register, distinct_values};
 use crate::common::budget::Budget;
 use crate::common::outcome::Outcome;
 
-/// Maximum number of guesses for one register.
+/// Maximum number of guesses for one register. Each guess sorts all operations, so after so many, a search is the
+/// better choice.
 const MOST_GUESSES: usize = 400;
 
-/// Maximum number of times that the guess for one operation is changed.
+/// Maximum number of times that the guess for one operation is changed. A read has hardly ever seen a write that is
+/// further away.
 const MOST_CHANGES: usize = 3;
 
 /// Returns an order if one of the guesses leads to one. Otherwise returns `None`, and another engine has to
-/// judge.
+/// check.
 pub(crate) fn decide(register: &Register, budget: &Budget<'_>) -> Option<Outcome> {
     if !register.additions.is_empty() {
         return None;
@@ -58,6 +60,7 @@ struct Reader {
     changes: usize,
 }
 
+/// An assumption about the write that each read has seen.
 struct Guess<'a> {
     register: &'a Register,
     /// For each value that is written several times, its writes, sorted by time. Each write is a pair of its

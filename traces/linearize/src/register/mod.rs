@@ -17,7 +17,8 @@ use crate::common::renumber_consecutively::ConsecutiveNumbers;
 use crate::common::untyped_object::Untyped;
 use crate::preparation::independent_parts;
 
-/// Number of operations between the one that is read and the one that is prefetched.
+/// Number of operations between the one that is read and the one that is prefetched. Reading so many takes about as
+/// long as one miss of the cache.
 const PREFETCH_DISTANCE: usize = 16;
 
 /// The effect of an operation on a register.

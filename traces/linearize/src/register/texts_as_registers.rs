@@ -1,4 +1,4 @@
-//! Translates texts to which words are appended into registers, so that the engines for registers can judge
+//! Translates texts to which words are appended into registers, so that the engines for registers can check
 //! them.
 //!
 //! A text is a sequence of words. An operation reads it, replaces it, or appends a word. The values of the

@@ -5,7 +5,7 @@
 //! history, and replace every ambiguous value by a value that nobody reads. Leave out the reads of ambiguous
 //! values, and turn a compare-and-set from such a value into a write. The rest is still an order that a
 //! register allows, because every other read follows the same write as before. Therefore, if the rest has no
-//! order, the history has none either. The rest is judged by [sorting](super::distinct_values).
+//! order, the history has none either. The rest is checked by [sorting](super::distinct_values).
 
 use super::{Effect, Operation, Register, distinct_values};
 use crate::common::outcome::Outcome;

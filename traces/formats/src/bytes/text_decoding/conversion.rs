@@ -30,6 +30,7 @@ impl Output {
     }
 }
 
+/// Reads the text that a converter makes.
 pub(super) struct Decoder<C> {
     /// `None` after the last piece.
     converter: Option<C>,

@@ -5,7 +5,8 @@ use std::cell::Cell;
 use std::io::{self, BufRead, BufReader, Read};
 use std::rc::Rc;
 
-/// Maximum number of bytes of a line that are in memory at once.
+/// Maximum number of bytes of a line that are in memory at once. A fence is far shorter, and a longer line is passed on
+/// in pieces.
 const PIECE: u64 = 64 << 10;
 
 /// Whether a line opens or closes a code block.

@@ -21,7 +21,8 @@ use markdown_fences::FirstProse;
 /// Maximum length in bytes of a line or an EDN value, because each of them must fit into memory as a whole.
 pub(crate) const LONGEST: usize = 64 << 20;
 
-/// Minimum size of the buffer in bytes.
+/// Minimum size of the buffer in bytes. Large enough to make system calls rare, and small enough to stay in the
+/// processor's cache.
 const PIECE: usize = 256 << 10;
 
 /// The byte order mark of UTF-8.

@@ -55,6 +55,7 @@ pub(crate) struct Report {
 
 /// Whether a JSON object describes a watch, and not a request with its response.
 fn is_watch(object: &[u8]) -> bool {
+    /// The one field by which a request differs from a watch.
     #[derive(Default, Deserialize)]
     #[serde(default)]
     struct Marks {

@@ -26,6 +26,7 @@ pub(super) struct ReportLine<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// What a client asked for. `kind` says which of the other fields is set.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Request<'a> {
@@ -55,6 +56,7 @@ pub(super) struct Range<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// Conditions, the steps that run if all of them hold, and those that run otherwise.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Transaction<'a> {
@@ -116,6 +118,7 @@ pub(super) struct Step<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// A write of a value to a key, perhaps with a lease.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Put<'a> {
@@ -129,6 +132,7 @@ pub(super) struct Put<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// The deletion of a key.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Delete<'a> {
@@ -149,6 +153,7 @@ pub(super) struct Content<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// The answer to a request: its result or its error, and the revision of the store.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Response<'a> {
@@ -178,6 +183,7 @@ impl Response<'_> {
     }
 }
 
+/// Which branch of a transaction has run, and the results of its steps.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct TransactionResult<'a> {
@@ -200,6 +206,7 @@ pub(super) struct StepResult<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// A key that a read has found, with its value and the revision of its last change.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct KeyValue<'a> {
@@ -227,6 +234,7 @@ pub(super) struct Watch<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// The keys that a client watches, and the revision from which on.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct WatchRequest<'a> {
@@ -237,6 +245,7 @@ pub(super) struct WatchRequest<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// One message of a watch: some events, or a progress notification.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct WatchResponse<'a> {
@@ -249,6 +258,7 @@ pub(super) struct WatchResponse<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// A put or a deletion that a watch has reported.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct WatchEvent<'a> {
@@ -264,6 +274,7 @@ pub(super) struct WatchEvent<'a> {
     pub(super) others: Members<'a>,
 }
 
+/// What a key held before an event of a watch.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct PreviousValue<'a> {

@@ -5,7 +5,8 @@ use rustc_hash::FxHashSet;
 
 use history::{Function, History, Inconclusive, Operation, Value};
 
-/// Returns a reason against a verdict if the history has a single client, which has read a value and a revision that it did not write.
+/// Returns a reason against a verdict if the history has a single client, which has read a value and a revision that it
+/// did not write.
 pub(super) fn why_inconclusive(history: &History) -> Option<Inconclusive> {
     let names = &history.names;
     let is_client =

@@ -3,7 +3,7 @@
 //!
 //! A condition that held is a read of the value with the expected revision. A read of a range reads every key of the
 //! report that is in the range. Conditions that failed, and the number of deleted keys unless it is 0, say only which
-//! value a key did not have, and are not judged.
+//! value a key did not have, and are not checked.
 
 use super::report_lines::{Condition, Expected, ParsedStep, Range, ReportLine, StepResult};
 use crate::history_builder::HistoryBuilder;

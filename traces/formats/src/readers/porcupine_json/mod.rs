@@ -2,10 +2,10 @@
 //!
 //! Each user of Porcupine declares the types of `Input` and `Output`, and Go writes a zero value where a field is
 //! not used. The meaning of an operation therefore depends on the whole recording, and is decided after the last
-//! file: `request` parses the fields, `habits` finds out how the recording uses them, and this module makes the
+//! file: `request` parses the fields, `dialect` finds out how the recording uses them, and this module makes the
 //! operations.
 
-mod habits;
+mod dialect;
 mod request;
 mod versioned_values;
 
@@ -14,11 +14,11 @@ use crate::error::{Error, Problem, ProblemAtLine};
 use crate::history_builder::time_unit::rescale;
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
-use habits::{Habits, Meaning};
+use dialect::{Dialect, Meaning};
 use history::ignored::{Side, UNSTATED};
 use history::{Clock, FailedCas, Function, Operation, Outcome, Value, short};
 pub(crate) use request::is_operation;
-use request::{Fate, Request};
+use request::{Request, Status};
 
 const OF_PREVIOUS: &str =
     "`Found` of a put or delete, and `Value` in the answer to a cas, are not judged";
@@ -62,14 +62,14 @@ impl Requests {
                 Problem::MixedFormats { found: "of Go's JSON", expected: "porcupine-kv in EDN" };
             return Err(first.error(mixed, builder));
         }
-        let habits = Habits::of(&requests, builder)?;
-        read_counts_as_outcomes(&mut requests, &habits);
+        let dialect = Dialect::of(&requests, builder)?;
+        read_counts_as_outcomes(&mut requests, &dialect);
         // A put may have no answer by design, but a get has one.
         if requests.iter().all(|request| request.is_output_object != Some(false))
             && requests.iter().any(|request| request.is_output_object.is_some())
         {
             let is_get = |one: &Request| {
-                habits.meaning(one).is_some_and(|its| its.function == Function::Read)
+                dialect.meaning(one).is_some_and(|its| its.function == Function::Read)
             };
             let missing =
                 requests.iter_mut().filter(|one| one.is_output_object.is_none() && is_get(one));
@@ -78,25 +78,25 @@ impl Requests {
         for request in &requests {
             builder.begin_operation(false);
             builder.item = request.item;
-            let added = operation(request, &habits, builder)
+            let added = operation(request, &dialect, builder)
                 .and_then(|operation| builder.timed_operation(operation));
             added.map_err(|at| request.error(at.problem, builder))?;
         }
         for (file, span) in builder.history.files.iter_mut().enumerate() {
             span.first_operation = requests.partition_point(|request| request.file < file);
         }
-        builder.ignored.absent = habits.absent();
+        builder.ignored.absent = dialect.absent();
         builder.ignored.are_outcomes_assumed = true;
-        builder.ignored.are_values_derived = habits.has_versions;
+        builder.ignored.are_values_derived = dialect.has_versions;
         builder.apply_meanings();
-        if habits.has_versions {
+        if dialect.has_versions {
             versioned_values::convert(&requests, &mut builder.history);
         }
         builder.history.clock = Clock::Nanoseconds;
         // Models for Porcupine check that a failed compare-and-set has found another value.
         builder.header_values.failed_cas = Some(FailedCas::Observed);
-        builder.usual_initial = Some(habits.absent());
-        builder.history.why_inconclusive = habits.why_inconclusive;
+        builder.usual_initial = Some(dialect.absent());
+        builder.history.why_inconclusive = dialect.why_inconclusive;
         Ok(())
     }
 }
@@ -113,11 +113,11 @@ fn mark_missing_answers(requests: &mut [Request], builder: &HistoryBuilder<'_>) 
 }
 
 /// Redis answers a `setnx` with 1 or 0. Without any 1, a 0 is only what Go writes for an unused field.
-fn read_counts_as_outcomes(requests: &mut [Request], habits: &Habits) {
+fn read_counts_as_outcomes(requests: &mut [Request], dialect: &Dialect) {
     let has_count = |request: &Request| {
         matches!(request.result, Value::Int(0..=1))
             && request.ok.is_none()
-            && habits.expects_absence(request)
+            && dialect.expects_absence(request)
     };
     if requests.iter().any(|request| request.result == Value::Int(1) && has_count(request)) {
         for request in requests.iter_mut().filter(|request| has_count(request)) {
@@ -129,25 +129,25 @@ fn read_counts_as_outcomes(requests: &mut [Request], habits: &Habits) {
 /// Converts a request to an operation.
 fn operation(
     request: &Request,
-    habits: &Habits,
+    dialect: &Dialect,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<Operation, ProblemAtLine> {
     let line = request.line;
     // A request of an uncertain kind stays in the history as a read without a result, which says nothing.
     let is_certain = |meaning: &Meaning| {
-        meaning.function != Function::Append || habits.why_inconclusive.is_none()
+        meaning.function != Function::Append || dialect.why_inconclusive.is_none()
     };
-    let Some(meaning) = habits.meaning(request).filter(is_certain) else {
+    let Some(meaning) = dialect.meaning(request).filter(is_certain) else {
         let unknown = call(request.process, Function::Read, Value::Nil, request.call, line);
         return Ok(Operation { key: request.key, ..unknown });
     };
     let mut function = meaning.function;
     let argument = match function {
         Function::Read => Value::Nil,
-        Function::Write | Function::Append => habits.or_zero(request.written(function)),
-        Function::Delete => habits.absent(),
+        Function::Write | Function::Append => dialect.or_zero(request.written(function)),
+        Function::Delete => dialect.absent(),
         Function::Cas => {
-            let pair = [habits.expected(request), habits.or_zero(request.value)];
+            let pair = [dialect.expected(request), dialect.or_zero(request.value)];
             Value::List(builder.names().intern_list(&pair))
         }
         other => {
@@ -157,26 +157,26 @@ fn operation(
             return Err(Problem::Wrong { field: "Op", expected, found }.at(line));
         }
     };
-    let outcome = outcome(request, function, habits);
+    let outcome = outcome(request, function, dialect);
     let result = match function {
         _ if !matches!(outcome, Outcome::Ok { .. }) => Value::Nil,
-        Function::Read => habits.found(request, function),
+        Function::Read => dialect.found(request, function),
         _ if meaning.returns_previous => {
-            builder.names().intern_previous(habits.found(request, function))
+            builder.names().intern_previous(dialect.found(request, function))
         }
         Function::Cas => Value::Nil,
-        // Keeps an answer that no object judges, so that the user is warned of it.
-        _ if habits.is_zero(request.result) => Value::Nil,
+        // Keeps an answer that no object checks, so that the user is warned of it.
+        _ if dialect.is_zero(request.result) => Value::Nil,
         _ => request.result,
     };
-    ignore_unused_fields(request, meaning, habits, builder);
+    ignore_unused_fields(request, meaning, dialect, builder);
     if function == Function::Delete && argument != Value::Nil {
         function = Function::Write;
     }
     let called = call(request.process, function, argument, request.call, line);
     if let Some(at) = request.end.filter(|_| outcome == Outcome::Pending) {
         builder.given_up(called, at);
-        let is_unstated = function == Function::Cas && request.fate == Fate::Answered;
+        let is_unstated = function == Function::Cas && request.status == Status::Answered;
         if let Some(error) = request.error_text.as_deref().or(is_unstated.then_some(UNSTATED)) {
             builder.keep_error(error, false, line);
         }
@@ -188,11 +188,11 @@ fn operation(
 fn ignore_unused_fields(
     request: &Request,
     meaning: Meaning,
-    habits: &Habits,
+    dialect: &Dialect,
     builder: &mut HistoryBuilder<'_>,
 ) {
     let function = meaning.function;
-    let is_set = |value| !habits.is_zero(value);
+    let is_set = |value| !dialect.is_zero(value);
     let mut unused = |message: &str, kept: Option<(&str, Side, Value)>| {
         builder.history.notice_line(request.file, request.line, message);
         if let Some((name, side, value)) = kept {
@@ -215,11 +215,11 @@ fn ignore_unused_fields(
         let kept = ("Version", Side::Call, Value::Int(version.cast_signed()));
         unused("`Version` is ignored in an `Input`, except for a put", Some(kept));
     }
-    if request.result_version > 0 && !(habits.has_versions && function == Function::Read) {
+    if request.result_version > 0 && !(dialect.has_versions && function == Function::Read) {
         let kept = ("Version", Side::Result, Value::Int(request.result_version.cast_signed()));
         let message =
             "`Version` is ignored in an `Output`, except for a get where puts expect versions";
-        unused(message, (!habits.has_versions).then_some(kept));
+        unused(message, (!dialect.has_versions).then_some(kept));
     }
     if function == Function::Cas {
         if is_set(request.result) && !matches!(request.result, Value::Bool(_)) {
@@ -234,22 +234,24 @@ fn ignore_unused_fields(
 
 /// Returns how a request has ended. An error without a known meaning leaves the outcome unknown, which is never
 /// wrong.
-fn outcome(request: &Request, function: Function, habits: &Habits) -> Outcome {
+fn outcome(request: &Request, function: Function, dialect: &Dialect) -> Outcome {
     let Some(at) = request.end else { return Outcome::Pending };
     let is_conditional =
-        function == Function::Cas || function == Function::Write && habits.has_versions;
-    let is_denied = habits.is_denied(request, function);
-    match request.fate {
-        Fate::Unknown => Outcome::Pending,
-        Fate::Mismatch | Fate::NoKey if is_conditional => Outcome::Failed { at },
-        Fate::NoKey if function == Function::Read => Outcome::Ok { at },
-        Fate::Mismatch | Fate::NoKey => Outcome::Pending,
-        Fate::Answered if function == Function::Cas && !habits.shows_success(request) => {
+        function == Function::Cas || function == Function::Write && dialect.has_versions;
+    let is_denied = dialect.is_denied(request, function);
+    match request.status {
+        Status::Unknown => Outcome::Pending,
+        Status::Mismatch | Status::NoKey if is_conditional => Outcome::Failed { at },
+        Status::NoKey if function == Function::Read => Outcome::Ok { at },
+        Status::Mismatch | Status::NoKey => Outcome::Pending,
+        Status::Answered if function == Function::Cas && !dialect.shows_success(request) => {
             Outcome::Pending
         }
-        Fate::Answered if !is_denied => Outcome::Ok { at },
-        Fate::Answered if is_conditional => Outcome::Failed { at },
-        Fate::Answered if function == Function::Read && habits.ok_means_found => Outcome::Ok { at },
-        Fate::Answered => Outcome::Pending,
+        Status::Answered if !is_denied => Outcome::Ok { at },
+        Status::Answered if is_conditional => Outcome::Failed { at },
+        Status::Answered if function == Function::Read && dialect.ok_means_found => {
+            Outcome::Ok { at }
+        }
+        Status::Answered => Outcome::Pending,
     }
 }

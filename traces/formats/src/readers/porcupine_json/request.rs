@@ -45,7 +45,7 @@ pub(super) struct Request {
     pub ok: Option<bool>,
     /// Whether several fields are stored in `ok`, of which only some are true.
     pub is_partly_ok: bool,
-    pub fate: Fate,
+    pub status: Status,
     /// The error as it is written, unless it means success.
     pub error_text: Option<Box<str>>,
     /// Whether `Output` is an object. `None` if it is null or missing.
@@ -60,7 +60,7 @@ pub(super) struct Request {
 
 /// The end of a request, according to its error and to fields such as `Unknown`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum Status {
     #[default]
     Answered,
     /// The key had no value.
@@ -153,13 +153,13 @@ impl Request {
     /// Interprets an error. Go writes most values of the type `error` as `{}`.
     pub fn set_error(&mut self, error: &str, builder: &HistoryBuilder<'_>) {
         let stated = OutcomeMeaning::of_error(&builder.options.outcomes, error);
-        self.fate = match (stated, plain(error).trim_start_matches("err")) {
-            (Some(End::Ok), _) | (None, "ok") => Fate::Answered,
-            (Some(End::Absent), _) | (None, "nokey" | "notfound" | "keynotfound") => Fate::NoKey,
-            (None, "version" | "mismatch" | "versionmismatch") => Fate::Mismatch,
-            _ => Fate::Unknown,
+        self.status = match (stated, plain(error).trim_start_matches("err")) {
+            (Some(End::Ok), _) | (None, "ok") => Status::Answered,
+            (Some(End::Absent), _) | (None, "nokey" | "notfound" | "keynotfound") => Status::NoKey,
+            (None, "version" | "mismatch" | "versionmismatch") => Status::Mismatch,
+            _ => Status::Unknown,
         };
-        self.error_text = (self.fate != Fate::Answered).then(|| error.into());
+        self.error_text = (self.status != Status::Answered).then(|| error.into());
     }
 
     fn read_input(
@@ -243,7 +243,7 @@ impl Request {
             }
         }
         if is_unknown {
-            (self.fate, self.error_text) = (Fate::Unknown, None);
+            (self.status, self.error_text) = (Status::Unknown, None);
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! Stores in which each put names the version that it replaces, as in newer courses on distributed systems. The
 //! put succeeds only if the key has this version, and then increases it by 1. A missing key has version 0.
 //!
-//! Such a key is judged as a register that holds pairs `[value version]`, and each put as a compare-and-set. A put
+//! Such a key is checked as a register that holds pairs `[value version]`, and each put as a compare-and-set. A put
 //! does not name the value that it replaces, but a key has each version only once, so the recording shows this value.
 
 use rustc_hash::FxHashMap;

@@ -55,6 +55,7 @@ pub(crate) fn to_json_lines(mut input: Input, header: Header) -> Result<Input, P
     Input::converted(Conversion { rows, table })
 }
 
+/// Converts the rows of a table to JSON lines.
 struct Conversion {
     rows: Rows,
     table: Table,
@@ -73,6 +74,7 @@ impl Converter for Conversion {
     }
 }
 
+/// The columns of a table, and the facts from its rows so far that are checked at its end.
 struct Table {
     header: Header,
     columns: Vec<Column>,
@@ -82,6 +84,7 @@ struct Table {
     first_write_of_no_text: Option<u32>,
 }
 
+/// A column of a table, and the field of an operation that it stands for, if any.
 struct Column {
     title: String,
     field: Option<&'static str>,

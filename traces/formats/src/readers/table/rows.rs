@@ -5,6 +5,7 @@ use csv_core::{ReadFieldResult, Reader, ReaderBuilder, Terminator};
 use crate::bytes::text_decoding::{Input, LONGEST};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 
+/// Splits a text into rows of cells, and removes the quotes around cells.
 pub(super) struct Rows {
     input: Input,
     parser: Reader,
@@ -12,6 +13,7 @@ pub(super) struct Rows {
     cells: Vec<u8>,
 }
 
+/// A row of a table. It can extend over several lines, if a cell has line breaks.
 pub(super) struct Row<'a> {
     /// The line in which the row begins.
     pub line: u32,

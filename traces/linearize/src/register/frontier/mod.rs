@@ -42,7 +42,7 @@ use crate::common::outcome::Outcome;
 use configuration::{Configuration, Next, Set, Situation, Wanted};
 use pending_counts::{Counting, NONE_USED, Pending};
 
-/// Judges a register. Returns `None` if more than 4096 operations that return are open at once.
+/// Checks a register. Returns `None` if more than 4096 operations that return are open at once.
 pub(crate) fn search(register: &Register, budget: &mut Allowance<'_>) -> Option<Outcome> {
     let mut register = register.clone();
     register.drop_needless();
@@ -96,8 +96,8 @@ fn search_with(
 /// Stands for no step and no event.
 const NONE: u32 = u32::MAX;
 
-/// Maximum number of configurations that are compared in pairs. The comparison drops a configuration if
-/// everything that can follow it can also follow another one.
+/// Maximum number of configurations that are compared in pairs. The comparison drops a configuration if everything that
+/// can follow it can also follow another one. It takes quadratic time, which more configurations would not repay.
 const MOST_COMPARED: usize = 512;
 
 /// An operation that took effect in some configuration. `event` is the number of the event at which the

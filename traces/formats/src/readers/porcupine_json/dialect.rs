@@ -3,7 +3,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::request::{Fate, Request};
+use super::request::{Request, Status};
 use crate::error::{Error, Problem};
 use crate::function_names::is_set_if_absent;
 use crate::history_builder::HistoryBuilder;
@@ -27,7 +27,7 @@ pub(super) struct Meaning {
 
 /// Facts that hold for all operations of a recording.
 #[derive(Debug, Default)]
-pub(super) struct Habits {
+pub(super) struct Dialect {
     meanings: FxHashMap<Value, Meaning>,
     /// The zero value of the type that keys hold, such as `""` or 0.
     zero: Value,
@@ -46,9 +46,9 @@ pub(super) struct Habits {
     pub why_inconclusive: Option<Inconclusive>,
 }
 
-impl Habits {
+impl Dialect {
     /// Examines the requests of a recording, which must not be empty.
-    pub fn of(requests: &[Request], builder: &mut HistoryBuilder<'_>) -> Result<Habits, Error> {
+    pub fn of(requests: &[Request], builder: &mut HistoryBuilder<'_>) -> Result<Dialect, Error> {
         let mut values = requests.iter().flat_map(|one| [one.value, one.expected]);
         let mut results = requests.iter().map(|request| request.result);
         let is_given = |value: &Value| *value != Value::Nil;
@@ -59,23 +59,23 @@ impl Habits {
             Some(Value::List(_)) => Value::Nil,
             _ => Value::Text(builder.names().intern("")),
         };
-        let mut habits = Habits { zero, ..Habits::default() };
-        habits.find_meanings(requests, builder)?;
-        habits
+        let mut dialect = Dialect { zero, ..Dialect::default() };
+        dialect.find_meanings(requests, builder)?;
+        dialect
             .refuse_missing_fields(requests)
             .map_err(|problem| requests[0].error(problem, builder))?;
         for request in requests {
-            habits.learn(request);
+            dialect.learn(request);
         }
-        habits.learn_absence(requests);
+        dialect.learn_absence(requests);
         let numbered = builder.options.operation_numbers.is_none();
         let ambiguity =
-            requests.iter().find_map(|request| habits.ambiguity(request, numbered, builder));
-        habits.why_inconclusive = ambiguity
-            .or_else(|| habits.ambiguity_of_all(requests, numbered))
-            .or_else(|| habits.has_other_versions(requests).then(|| OTHER_VERSIONS.to_owned()))
+            requests.iter().find_map(|request| dialect.ambiguity(request, numbered, builder));
+        dialect.why_inconclusive = ambiguity
+            .or_else(|| dialect.ambiguity_of_all(requests, numbered))
+            .or_else(|| dialect.has_other_versions(requests).then(|| OTHER_VERSIONS.to_owned()))
             .map(|message| Inconclusive { name: "ambiguous", message });
-        Ok(habits)
+        Ok(dialect)
     }
 
     /// Finds the function for each word and number. An unknown word is an error, and an unknown number prevents a
@@ -149,7 +149,7 @@ impl Habits {
     fn learn_absence(&mut self, requests: &[Request]) {
         let of = |function| self.calls(requests, function);
         let gets =
-            || of(Function::Read).filter(|get| get.end.is_some() && get.fate != Fate::Unknown);
+            || of(Function::Read).filter(|get| get.end.is_some() && get.status != Status::Unknown);
         // A field `Found` that is false even in gets with a value is meant for another function.
         let has_found = requests.iter().any(|request| request.found.is_some())
             && (gets().any(|get| get.found == Some(true))
@@ -158,12 +158,12 @@ impl Habits {
         let is_unwritten =
             |get: &Request| get.ok == Some(true) && self.is_zero(get.result) && !self.writes_zero;
         let has_failed =
-            |put: &Request| put.fate == Fate::Answered && self.is_denied(put, Function::Write);
+            |put: &Request| put.status == Status::Answered && self.is_denied(put, Function::Write);
         let ok_means_found = !has_found
             && gets().any(|get| self.is_denied(get, Function::Read))
             && !gets().any(is_unwritten)
             && !of(Function::Write).any(has_failed);
-        let has_no_key = gets().any(|get| get.fate == Fate::NoKey);
+        let has_no_key = gets().any(|get| get.status == Status::NoKey);
         self.knows_absence = has_found || ok_means_found || has_no_key || self.has_versions;
         (self.has_found, self.ok_means_found) = (has_found, ok_means_found);
     }
@@ -243,13 +243,16 @@ impl Habits {
             return false;
         }
         let done = |function| {
-            let answered = self.calls(requests, function).filter(|one| one.fate == Fate::Answered);
+            let answered =
+                self.calls(requests, function).filter(|one| one.status == Status::Answered);
             answered.filter(move |one| !self.is_denied(one, function))
         };
         let next = |put: &Request| put.version.unwrap_or(0).saturating_add(1);
         // Several puts can write one value, and those without an answer may have done so.
         let mut versions = FxHashMap::default();
-        for put in self.calls(requests, Function::Write).filter(|put| put.fate != Fate::Mismatch) {
+        for put in
+            self.calls(requests, Function::Write).filter(|put| put.status != Status::Mismatch)
+        {
             let highest = versions.entry((put.key, put.value)).or_insert(0);
             *highest = next(put).max(*highest);
         }
@@ -333,7 +336,7 @@ impl Habits {
                 is_empty && (self.has_versions || !self.writes_zero)
             }
         };
-        if is_missing || request.fate == Fate::NoKey {
+        if is_missing || request.status == Status::NoKey {
             self.absent()
         } else {
             self.or_zero(request.result)
