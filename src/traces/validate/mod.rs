@@ -28,7 +28,6 @@ use explorer::Page;
 use formats::directory::RecordingFiles;
 use linearize::Reason;
 
-use crate::shared::args::Format;
 use crate::shared::files::{self, ResultFile};
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure, Kind};
