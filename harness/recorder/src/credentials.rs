@@ -7,7 +7,6 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use formats::passwords::{MASK, Passwords};
 
-use crate::Plan;
 use crate::supervision::is_supervised;
 
 /// Name of the environment variable with the password. The recorder masks its value, even if no client uses it.
@@ -16,7 +15,7 @@ pub const PASSWORD_VARIABLE: &str = "QUORATE_PASSWORD";
 /// The means by which clients and nodes prove who they are. A user or a password in an address takes precedence for
 /// that address.
 #[derive(Clone, Default)]
-#[non_exhaustive]
+
 pub struct Credentials {
     /// Name of the user.
     pub user: Option<String>,
@@ -52,10 +51,8 @@ impl Credentials {
         self.tls || self.skips_verification || files.iter().any(|file| file.is_some())
     }
 
-    /// Returns all passwords that must not be written: this one, and those in the plan, in the command line of this
-    /// program, and in [`PASSWORD_VARIABLE`].
-    #[must_use]
-    pub fn passwords(&self, plan: &Plan) -> Passwords {
+    /// Returns this password, and that in [`PASSWORD_VARIABLE`].
+    pub(crate) fn passwords(&self) -> Passwords {
         let mut passwords = Passwords::default();
         if let Some(password) = &self.password {
             passwords.add(password);
@@ -64,15 +61,12 @@ impl Credentials {
             passwords.add(&BASE64_STANDARD.encode(format!("{user}:{password}")));
         }
         passwords.add(&std::env::var(PASSWORD_VARIABLE).unwrap_or_default());
-        passwords.add_from_arguments(&command_line());
-        plan.endpoints.iter().for_each(|address| passwords.add_from_address(address));
-        plan.commands.iter().flatten().for_each(|command| passwords.add_from_command(command));
         passwords
     }
 }
 
 /// Returns the command line of this program, also if it is not UTF-8. Under the supervisor, it is not the user's.
-fn command_line() -> Vec<String> {
+pub(crate) fn command_line() -> Vec<String> {
     let words = std::env::args_os().filter(|_| !is_supervised());
     words.map(|word| word.to_string_lossy().into_owned()).collect()
 }

@@ -1,4 +1,4 @@
-//! The kinds of faults. [`Kind`] is released and cannot grow, so [`Fault`] wraps it.
+//! The kinds of faults, and what the rest of the recorder has to know about each.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -10,8 +10,8 @@ use crate::{Error, Links};
 
 /// Kind of a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Kind {
+#[serde(try_from = "String", into = "String")]
+pub enum Fault {
     /// Kills the process of a node. When the fault ends, the process starts again with its data.
     Kill,
     /// Kills the process of a node and deletes its data. When the fault ends, the node returns without data.
@@ -28,45 +28,7 @@ pub enum Kind {
     Delay,
     /// Runs a shell command of the user when the fault begins, and another one when it ends.
     Command,
-}
-
-impl Kind {
-    /// All kinds of faults.
-    pub const ALL: [Kind; 8] = [
-        Kind::Kill,
-        Kind::Wipe,
-        Kind::Pause,
-        Kind::Partition,
-        Kind::Mute,
-        Kind::Deaf,
-        Kind::Delay,
-        Kind::Command,
-    ];
-
-    /// Returns the name of this kind in files and on the command line.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Kind::Kill => "kill",
-            Kind::Wipe => "wipe",
-            Kind::Pause => "pause",
-            Kind::Partition => "partition",
-            Kind::Mute => "mute",
-            Kind::Deaf => "deaf",
-            Kind::Delay => "delay",
-            Kind::Command => "command",
-        }
-    }
-}
-
-/// Any kind of fault.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
-#[non_exhaustive]
-pub enum Fault {
-    /// One of the kinds that a [`Step`](crate::Step) can have.
-    Basic(Kind),
-    /// Like [`Kind::Kill`], at the moment when a client receives the acknowledgement of a write.
+    /// Like [`Fault::Kill`], at the moment when a client receives the acknowledgement of a write.
     KillAfterAck,
     /// Delays each write of a node to its log on disk.
     SlowDisk,
@@ -82,7 +44,7 @@ pub enum Fault {
     Stall,
     /// Lets the wall clock of a node jump, and its clocks drift.
     Clock,
-    /// Like [`Kind::Kill`], and loses or tears what the node has not synced.
+    /// Like [`Fault::Kill`], and loses or tears what the node has not synced.
     PowerLoss,
 }
 
@@ -108,11 +70,10 @@ const SUPERVISED: [Fault; 4] = [Fault::Disconnect, Fault::Stall, Fault::Clock, F
 impl Fault {
     /// Returns the faults that have names.
     pub fn all() -> impl Iterator<Item = Fault> {
-        let further = [Fault::KillAfterAck, Fault::SlowDisk, Fault::Compact, Fault::Defragment];
-        Kind::ALL
+        use Fault::*;
+        [Kill, Wipe, Pause, Partition, Mute, Deaf, Delay, Command]
             .into_iter()
-            .map(Fault::Basic)
-            .chain(further)
+            .chain([KillAfterAck, SlowDisk, Compact, Defragment])
             .chain(Star::ALL.map(Links::of).map(Fault::Network))
             .chain(SUPERVISED)
     }
@@ -140,7 +101,15 @@ impl Fault {
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
-            Fault::Basic(kind) => kind.name(),
+            Fault::Kill => "kill",
+            Fault::Wipe => "wipe",
+            Fault::Pause => "pause",
+            Fault::Partition => "partition",
+            Fault::Mute => "mute",
+            Fault::Deaf => "deaf",
+            Fault::Delay => "delay",
+            Fault::Command => "command",
+
             Fault::KillAfterAck => "kill-after-ack",
             Fault::SlowDisk => "slow-disk",
             Fault::Compact => "compact",
@@ -156,20 +125,17 @@ impl Fault {
     /// Whether the fault ends a process, and keeps its disk.
     #[must_use]
     pub fn is_kill(self) -> bool {
-        matches!(self, Fault::Basic(Kind::Kill) | Fault::KillAfterAck | Fault::PowerLoss)
+        matches!(self, Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss)
     }
 
     /// Whether the fault hits only the messages between nodes.
     pub(crate) fn is_of_network(self) -> bool {
-        use Kind::{Deaf, Delay, Mute, Partition};
-        matches!(
-            self,
-            Fault::Basic(Partition | Mute | Deaf | Delay) | Fault::Disconnect | Fault::Network(_)
-        )
+        use Fault::*;
+        matches!(self, Partition | Mute | Deaf | Delay | Disconnect | Network(_))
     }
 
     /// Whether the fault has an effect only if the supervisor hinders a call by it.
-    #[doc(hidden)]
+
     #[must_use]
     pub fn can_miss(self) -> bool {
         self.is_of_network() || matches!(self, Fault::SlowDisk | Fault::Stall)
@@ -179,7 +145,7 @@ impl Fault {
     pub(crate) fn fits(self, nodes: usize) -> bool {
         match self {
             Fault::Network(links) => links.fits(nodes),
-            Fault::Basic(Kind::Wipe) => nodes > 2,
+            Fault::Wipe => nodes > 2,
             _ => nodes > 1 || !self.is_of_network(),
         }
     }
@@ -187,7 +153,7 @@ impl Fault {
     /// Returns the milliseconds from which `by_ms` is drawn, if the fault needs that field.
     pub(crate) fn amounts(self) -> Option<RangeInclusive<u64>> {
         match self {
-            Fault::Basic(Kind::Delay) => Some(5..=100),
+            Fault::Delay => Some(5..=100),
             Fault::SlowDisk => Some(20..=300),
             Fault::Stall => Some(20..=1000),
             Fault::Clock => Some(100..=60_000),
@@ -198,12 +164,6 @@ impl Fault {
     /// Whether the fault keeps a node busy with its disk. The node still serves clients.
     pub(crate) fn is_of_disk(self) -> bool {
         matches!(self, Fault::SlowDisk | Fault::Compact | Fault::Defragment)
-    }
-}
-
-impl PartialEq<Kind> for Fault {
-    fn eq(&self, kind: &Kind) -> bool {
-        *self == Fault::Basic(*kind)
     }
 }
 

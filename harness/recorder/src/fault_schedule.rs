@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::fault_kinds::Aim;
-use crate::{Error, Fault, Kind};
+use crate::{Error, Fault};
 
 /// Version of the file format of schedules.
 const SCHEMA: u32 = 1;
@@ -87,27 +87,12 @@ impl FromStr for Target {
 /// One fault of a schedule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Step {
+
+pub struct PlannedFault {
     /// Beginning of the fault, in milliseconds since the recording began.
     pub at_ms: u64,
     /// Duration of the fault, in milliseconds.
     pub for_ms: u64,
-    /// Kind of the fault.
-    pub fault: Kind,
-    /// Nodes that the fault hits.
-    pub target: Target,
-    /// Delay of each message in milliseconds. Required for [`Kind::Delay`], unused for other kinds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub by_ms: Option<u64>,
-}
-
-/// Like a [`Step`], for any kind of fault.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[non_exhaustive]
-pub struct PlannedFault {
-    pub(crate) at_ms: u64,
-    pub(crate) for_ms: u64,
     /// Kind of the fault.
     pub fault: Fault,
     /// Nodes that the fault hits.
@@ -115,6 +100,7 @@ pub struct PlannedFault {
     /// Delay of each message or of each write to a slow disk, the longest stall, or the jump of a clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) by_ms: Option<u64>,
+    /// The moment for which the fault waits after `at_ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) aim: Option<Aim>,
     /// Whether a clock jumps ahead or back. Without it, the seed decides for each node.
@@ -122,44 +108,19 @@ pub struct PlannedFault {
     pub(crate) ahead: Option<bool>,
 }
 
-impl From<&Step> for PlannedFault {
-    fn from(&Step { at_ms, for_ms, fault, target, by_ms }: &Step) -> PlannedFault {
-        PlannedFault {
-            at_ms,
-            for_ms,
-            fault: Fault::Basic(fault),
-            target,
-            by_ms,
-            aim: None,
-            ahead: None,
-        }
-    }
-}
-
-impl fmt::Display for Step {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        PlannedFault::from(self).fmt(f)
-    }
-}
-
-impl fmt::Display for PlannedFault {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seconds = |ms: u64| ms as f64 / 1000.0;
-        write!(
-            f,
-            "{:7.3} s  {:9} {:8}",
-            seconds(self.at_ms),
-            self.fault.name(),
-            self.target.to_string()
-        )?;
-        if let Some(by) = self.by_ms {
-            write!(f, " by {by} ms")?;
-        }
-        write!(f, " for {:.3} s", seconds(self.for_ms))
-    }
-}
-
 impl PlannedFault {
+    /// Returns a fault that begins at the time `at_ms`, and lasts for `for_ms`.
+    #[must_use]
+    pub const fn new(at_ms: u64, fault: Fault, target: Target, for_ms: u64) -> PlannedFault {
+        PlannedFault { at_ms, for_ms, fault, target, by_ms: None, aim: None, ahead: None }
+    }
+
+    /// Gives the fault a size in milliseconds, such as the delay of each message.
+    #[must_use]
+    pub const fn by(self, by_ms: u64) -> PlannedFault {
+        PlannedFault { by_ms: Some(by_ms), ..self }
+    }
+
     /// Returns a line for the terminal about the beginning of this fault at the time `at`, with the `nodes`
     /// that it hits. Says so if they are random only because the `leader` is not known.
     pub(crate) fn begun(&self, at: u64, nodes: &[usize], leader: Option<usize>) -> String {
@@ -181,6 +142,23 @@ impl PlannedFault {
     pub(crate) fn needs_leader(&self) -> bool {
         matches!(self.target, Target::Leader | Target::Follower)
             || matches!(self.fault, Fault::Network(links) if links.loses_leader())
+    }
+}
+
+impl fmt::Display for PlannedFault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let seconds = |ms: u64| ms as f64 / 1000.0;
+        write!(
+            f,
+            "{:7.3} s  {:9} {:8}",
+            seconds(self.at_ms),
+            self.fault.name(),
+            self.target.to_string()
+        )?;
+        if let Some(by) = self.by_ms {
+            write!(f, " by {by} ms")?;
+        }
+        write!(f, " for {:.3} s", seconds(self.for_ms))
     }
 }
 
@@ -206,61 +184,62 @@ pub(crate) const DATA_LOST_AGAIN: &str =
 /// Note in a recording about a fault after which no node had any data left.
 pub(crate) const NEW_CLUSTER: &str = "all nodes had lost their data, and started a new cluster";
 
-/// A fault in a pattern that [`Schedule::repeat`] repeats.
+/// Faults that repeat until the end of a recording, in rounds.
 #[derive(Debug, Clone, Copy)]
-pub struct RepeatedFault {
-    /// Time from the beginning of the previous fault to the beginning of this one, in milliseconds.
-    pub after_ms: u64,
-    /// Kind of the fault.
-    pub fault: Kind,
-    /// Nodes that the fault hits.
-    pub target: Target,
-    /// Duration of the fault, in milliseconds.
-    pub for_ms: u64,
-    /// Delay of each message in milliseconds, for [`Kind::Delay`].
-    pub by_ms: Option<u64>,
+pub struct FaultPattern {
+    /// The faults of the first round, in the order of their beginnings.
+    pub round: &'static [PlannedFault],
+    /// Time from one round to the next, in milliseconds.
+    pub period_ms: u64,
+    /// Whether the last round is left out unless all its faults fit into the recording.
+    pub needs_whole_rounds: bool,
 }
 
-impl RepeatedFault {
-    pub(crate) const fn new(
-        after_ms: u64,
-        fault: Kind,
-        target: Target,
-        for_ms: u64,
-    ) -> RepeatedFault {
-        RepeatedFault { after_ms, fault, target, for_ms, by_ms: None }
+impl FaultPattern {
+    /// No faults at all.
+    pub const NONE: FaultPattern = FaultPattern::every(u64::MAX, &[]);
+
+    /// Returns a pattern whose last round may be incomplete.
+    #[must_use]
+    pub const fn every(period_ms: u64, round: &'static [PlannedFault]) -> FaultPattern {
+        FaultPattern { round, period_ms, needs_whole_rounds: false }
+    }
+
+    /// Returns the faults of a recording of this length: all before the first one that would end too late.
+    #[must_use]
+    pub fn schedule(&self, duration: Duration) -> Schedule {
+        let (end_ms, period_ms) = (duration.as_millis() as u64, self.period_ms.max(1));
+        let rounds = end_ms / period_ms + u64::from(!self.needs_whole_rounds);
+        let faults = (0..rounds).flat_map(|round| {
+            self.round
+                .iter()
+                .map(move |one| PlannedFault { at_ms: round * period_ms + one.at_ms, ..*one })
+        });
+        faults.take_while(|one| one.at_ms + one.for_ms <= end_ms).collect()
     }
 }
 
-/// The faults of a recording.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(from = "Saved", into = "Saved")]
+/// The faults of a recording, as its file `schedule.json` has them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Schedule {
     schema: u32,
-    /// The faults that have a [`Kind`] and no aim, in any order. [`Schedule::faults`] also has the others.
-    pub steps: Vec<Step>,
-    further: Vec<PlannedFault>,
+    /// In the order of their beginnings.
+    #[serde(rename = "steps")]
+    faults: Vec<PlannedFault>,
 }
 
-/// The file of a schedule, which has all faults in one list.
-#[derive(Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Saved {
-    schema: u32,
-    steps: Vec<PlannedFault>,
-}
-
-impl From<Saved> for Schedule {
-    fn from(Saved { schema, steps }: Saved) -> Schedule {
-        let mut schedule = Schedule { schema, ..Schedule::default() };
-        steps.into_iter().for_each(|fault| schedule.add(fault));
-        schedule
+impl Default for Schedule {
+    fn default() -> Schedule {
+        Schedule { schema: SCHEMA, faults: Vec::new() }
     }
 }
 
-impl From<Schedule> for Saved {
-    fn from(schedule: Schedule) -> Saved {
-        Saved { schema: schedule.schema, steps: schedule.faults() }
+impl FromIterator<PlannedFault> for Schedule {
+    fn from_iter<I: IntoIterator<Item = PlannedFault>>(faults: I) -> Schedule {
+        let mut faults = Vec::from_iter(faults);
+        faults.sort_by_key(|fault| fault.at_ms);
+        Schedule { schema: SCHEMA, faults }
     }
 }
 
@@ -269,65 +248,25 @@ impl From<Schedule> for Saved {
 const LATEST_MS: u64 = 366 * 24 * 3600 * 1000;
 
 impl Schedule {
-    pub(crate) fn of(steps: Vec<Step>) -> Schedule {
-        Schedule { schema: SCHEMA, steps, further: Vec::new() }
+    /// Inserts a fault after all that begin no later.
+    pub(crate) fn add(&mut self, fault: PlannedFault) {
+        let place = self.faults.partition_point(|other| other.at_ms <= fault.at_ms);
+        self.faults.insert(place, fault);
     }
 
-    pub(crate) fn add(&mut self, planned: PlannedFault) {
-        match planned {
-            PlannedFault {
-                at_ms,
-                for_ms,
-                fault: Fault::Basic(fault),
-                target,
-                by_ms,
-                aim: None,
-                ahead: None,
-            } => {
-                self.steps.push(Step { at_ms, for_ms, fault, target, by_ms });
-            }
-            _ => self.further.push(planned),
-        }
-    }
-
-    /// Returns the faults of all kinds.
+    /// Returns the faults, in the order of their beginnings.
     #[must_use]
-    pub fn faults(&self) -> Vec<PlannedFault> {
-        let mut faults: Vec<_> =
-            self.steps.iter().map(PlannedFault::from).chain(self.further.clone()).collect();
-        if !self.further.is_empty() {
-            faults.sort_by_key(|fault| fault.at_ms);
-        }
-        faults
+    pub fn faults(&self) -> &[PlannedFault] {
+        &self.faults
     }
 
     /// Whether a fault of this kind is planned.
     #[must_use]
     pub fn has(&self, fault: Fault) -> bool {
-        self.steps.iter().any(|step| fault == step.fault)
-            || self.further.iter().any(|step| step.fault == fault)
+        self.faults.iter().any(|planned| planned.fault == fault)
     }
 
-    /// Returns a schedule that repeats the faults `cues` one after the other, until the next fault would end
-    /// after `duration`. The time `after_ms` of the very first fault counts from `first_ms`, which is a time
-    /// in milliseconds since the recording began.
-    #[must_use]
-    pub fn repeat(cues: &[RepeatedFault], first_ms: u64, duration: Duration) -> Schedule {
-        let end = duration.as_millis() as u64;
-        let mut steps = Vec::new();
-        let mut at_ms = first_ms;
-        for cue in cues.iter().cycle() {
-            at_ms += cue.after_ms;
-            if at_ms + cue.for_ms > end {
-                break;
-            }
-            let RepeatedFault { for_ms, fault, target, by_ms, .. } = *cue;
-            steps.push(Step { at_ms, for_ms, fault, target, by_ms });
-        }
-        Schedule::of(steps)
-    }
-
-    /// Reads a schedule from a file.
+    /// Reads a schedule from a file, which may list its faults in any order.
     ///
     /// # Errors
     /// The file cannot be read, or does not contain a schedule.
@@ -341,7 +280,7 @@ impl Schedule {
                 format!("has the schema {}, but only schema {SCHEMA} can be read", schedule.schema);
             return Err(Error::file(path, what));
         }
-        Ok(schedule)
+        Ok(schedule.faults.into_iter().collect())
     }
 
     /// Writes the schedule to a file.
@@ -456,23 +395,43 @@ mod tests {
     use super::*;
     use crate::Pace;
 
+    const KINDS: [Fault; 8] = {
+        use Fault::*;
+        [Kill, Wipe, Pause, Partition, Mute, Deaf, Delay, Command]
+    };
     const PACE: Pace = Pace { first: 500, gap: (100, 900), length: (200, 1500) };
 
     #[test]
     fn a_written_schedule_is_read_back_unchanged() {
-        let schedule = Schedule::generate(&Kind::ALL, None, PACE, Duration::from_secs(120), 11);
-        assert!(schedule.steps.len() > 40);
-        for kind in Kind::ALL {
-            assert!(schedule.steps.iter().any(|step| step.fault == kind), "{}", kind.name());
+        let schedule = Schedule::generate(&KINDS, None, PACE, Duration::from_secs(120), 11);
+        assert!(schedule.faults().len() > 40);
+        for kind in KINDS {
+            assert!(schedule.faults().iter().any(|step| step.fault == kind), "{}", kind.name());
         }
         let directory = tempfile::tempdir().expect("a directory");
         let path = directory.path().join("schedule.json");
         schedule.write(&path).expect("it is written");
         assert_eq!(Schedule::read(&path).expect("it is read"), schedule);
-        let again = Schedule::generate(&Kind::ALL, None, PACE, Duration::from_secs(120), 11);
+        let again = Schedule::generate(&KINDS, None, PACE, Duration::from_secs(120), 11);
         assert_eq!(again, schedule);
-        let other = Schedule::generate(&Kind::ALL, None, PACE, Duration::from_secs(120), 12);
+        let other = Schedule::generate(&KINDS, None, PACE, Duration::from_secs(120), 12);
         assert_ne!(other, schedule);
+    }
+
+    #[test]
+    fn a_pattern_ends_before_the_first_fault_or_round_that_does_not_fit() {
+        const ROUND: &[PlannedFault] = &[
+            PlannedFault::new(100, Fault::Pause, Target::Leader, 100),
+            PlannedFault::new(500, Fault::Kill, Target::All, 200),
+        ];
+        let beginnings = |needs_whole_rounds| {
+            let pattern = FaultPattern { needs_whole_rounds, ..FaultPattern::every(700, ROUND) };
+            Vec::from_iter(
+                pattern.schedule(Duration::from_secs(1)).faults.iter().map(|one| one.at_ms),
+            )
+        };
+        assert_eq!(beginnings(false), [100, 500, 800]);
+        assert_eq!(beginnings(true), [100, 500]);
     }
 
     #[test]
@@ -502,7 +461,7 @@ mod tests {
         const HUGE: [&str; 6] = ["-1", "18446744073709551615", "1e99", "\"", "[", "null"];
         let directory = tempfile::tempdir().expect("a directory");
         let path = directory.path().join("schedule.json");
-        let schedule = Schedule::generate(&Kind::ALL, None, PACE, Duration::from_secs(9), 3);
+        let schedule = Schedule::generate(&KINDS, None, PACE, Duration::from_secs(9), 3);
         schedule.write(&path).expect("it is written");
         let whole = std::fs::read(&path).expect("it is there");
         let mut good = 0;
@@ -525,7 +484,7 @@ mod tests {
             match Schedule::read(&path) {
                 Err(error) => assert!(error.to_string().contains("schedule.json"), "{error}"),
                 Ok(schedule) if schedule.check(5).is_ok() => {
-                    good += usize::from(schedule.moments().len() == 2 * schedule.steps.len());
+                    good += usize::from(schedule.moments().len() == 2 * schedule.faults().len());
                 }
                 Ok(_) => {}
             }
@@ -535,14 +494,8 @@ mod tests {
 
     #[test]
     fn every_fault_begins_before_it_ends() {
-        let lasting = |at_ms, for_ms| Step {
-            at_ms,
-            for_ms,
-            fault: Kind::Kill,
-            target: Target::Leader,
-            by_ms: None,
-        };
-        let schedule = Schedule::of(vec![lasting(0, 5), lasting(5, 0), lasting(5, 1)]);
+        let lasting = |at_ms, for_ms| PlannedFault::new(at_ms, Fault::Kill, Target::Leader, for_ms);
+        let schedule = Schedule::from_iter([lasting(0, 5), lasting(5, 0), lasting(5, 1)]);
         let moments = schedule.moments();
         let moments: Vec<_> = moments.iter().map(|moment| (moment.step, moment.is_begin)).collect();
         assert_eq!(moments, [(0, true), (0, false), (1, true), (1, false), (2, true), (2, false)]);
@@ -550,13 +503,8 @@ mod tests {
 
     #[test]
     fn a_schedule_that_lasts_more_than_a_year_is_refused() {
-        let huge = Schedule::of(vec![Step {
-            at_ms: u64::MAX,
-            for_ms: 1,
-            fault: Kind::Pause,
-            target: Target::Leader,
-            by_ms: None,
-        }]);
+        let huge =
+            Schedule::from_iter([PlannedFault::new(u64::MAX, Fault::Pause, Target::Leader, 1)]);
         let error = huge.check(3).expect_err("it is too late").to_string();
         assert!(error.contains("more than a year"), "{error}");
     }

@@ -1,7 +1,7 @@
 //! The reads after the faults have healed. Without them, a lost write shows only if a client happens to read its key
 //! again. Real and simulated clusters share this module.
 
-use crate::transaction::{Reply, Task};
+use crate::transaction::Transaction;
 use crate::{Call, Object, Outcome, Output, Plan, Request, Returned};
 
 /// Time in nanoseconds that nodes get to recover from the last fault.
@@ -19,7 +19,7 @@ pub(crate) trait Reader {
     fn now(&self) -> u64;
 
     /// Calls and records an operation. Lets some time pass before it returns an error.
-    fn attempt(&mut self, task: Task) -> Result<Reply, String>;
+    fn attempt(&mut self, request: Request) -> Result<Outcome, String>;
 
     /// Whether another node has answered, in a cluster where only the leader does.
     fn is_needless(&self) -> bool {
@@ -49,15 +49,14 @@ pub(crate) fn read_all(
         Object::Queue => Call::Dequeue,
     };
     for (key, changes) in output.journal.changed_keys() {
-        let task = output
-            .transactions
-            .map_or(Task::Single(Request { key, call }), |keys| Task::reading(keys, key));
+        let request = match plan.transactions {
+            Some(keys) => Request::of_transaction(Transaction::reading(keys, key)),
+            None => Request { key, call },
+        };
         // A faulty queue may never become empty.
         for _ in 0..=changes {
-            let reply = until_answered(reader, task, output, recovered)?;
-            if task.is_read()
-                || !matches!(reply, Reply::Single(Outcome::Ok(Returned::Number(_), _)))
-            {
+            let reply = until_answered(reader, request, output, recovered)?;
+            if request.call.is_read() || !matches!(reply, Outcome::Ok(Returned::Number(_), _)) {
                 break;
             }
         }
@@ -67,13 +66,13 @@ pub(crate) fn read_all(
 
 fn until_answered(
     reader: &mut dyn Reader,
-    task: Task,
+    request: Request,
     output: &Output,
     recovered: u64,
-) -> Result<Reply, String> {
+) -> Result<Outcome, String> {
     let until = recovered.max(reader.now() + PATIENCE);
     for attempts in (1_u64..).take_while(|_| !output.watch.is_stopped()) {
-        let reply = reader.attempt(task);
+        let reply = reader.attempt(request);
         if reply.is_ok()
             || reader.is_needless()
             || attempts >= LEAST_ATTEMPTS && reader.now() > until

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::workload::stream;
-use crate::{Fault, Kind, PlannedFault, Schedule, Target};
+use crate::{Fault, PlannedFault, Schedule, Target};
 
 /// Times between generated faults, and their durations, in milliseconds.
 #[derive(Debug, Clone, Copy)]
@@ -70,22 +70,11 @@ impl Schedule {
     /// so are their targets if `target` is `None`. If there is enough time, each kind occurs, and each role
     /// in `GENERATED`, beginning with the leader. Faults of the kind `command` have no role. The last tenth
     /// of the time has no faults, so the recording also shows the cluster after its last fault.
+    ///
+    /// If a kill is among the kinds, it also ends two of three faults of a disk, because a crash
+    /// in the middle of such work is what loses data.
     #[must_use]
     pub fn generate(
-        kinds: &[Kind],
-        target: Option<Target>,
-        pace: Pace,
-        duration: Duration,
-        seed: u64,
-    ) -> Schedule {
-        let kinds: Vec<_> = kinds.iter().copied().map(Fault::Basic).collect();
-        Schedule::random(&kinds, target, pace, duration, seed)
-    }
-
-    /// Like [`Schedule::generate`], for any kinds. If a kill is among them, it also ends two of three faults of a disk,
-    /// because a crash in the middle of such work is what loses data.
-    #[must_use]
-    pub fn random(
         kinds: &[Fault],
         target: Option<Target>,
         pace: Pace,
@@ -93,7 +82,7 @@ impl Schedule {
         seed: u64,
     ) -> Schedule {
         let mut random = stream(seed, 1);
-        let mut schedule = Schedule::of(Vec::new());
+        let mut schedule = Schedule::default();
         let kills: Vec<_> = kinds.iter().copied().filter(|kind| kind.is_kill()).collect();
         let end = duration.as_millis() as u64 * 9 / 10;
         let pace = pace.with_room_for(kinds.len() as u64, end);
@@ -109,7 +98,7 @@ impl Schedule {
             let is_interrupted = fault.is_of_disk() && random.u8(..3) > 0;
             let kill = is_interrupted.then(|| random.choice(&kills)).flatten();
             let chosen = match fault {
-                Fault::Basic(Kind::Command) => Target::All,
+                Fault::Command => Target::All,
                 Fault::Network(_) => usual_target(fault),
                 // Unlike other roles, this one means the same node for both faults.
                 _ if kill.is_some() => Target::Leader,
@@ -117,30 +106,14 @@ impl Schedule {
             };
             // A partition cuts off a random minority instead of a single random node. In a cluster of five or
             // more nodes, the minority has several nodes.
-            let is_minority = fault == Kind::Partition && chosen == Target::Random;
+            let is_minority = fault == Fault::Partition && chosen == Target::Random;
             let chosen = if is_minority { Target::Minority } else { chosen };
             let by_ms = fault.amounts().map(|amounts| random.u64(amounts));
             let target = target.unwrap_or(chosen);
-            schedule.add(PlannedFault {
-                at_ms,
-                for_ms,
-                fault,
-                target,
-                by_ms,
-                aim: None,
-                ahead: None,
-            });
+            schedule.add(PlannedFault { by_ms, ..PlannedFault::new(at_ms, fault, target, for_ms) });
             if let Some(&fault) = kill {
                 let (at_ms, for_ms) = (at_ms + for_ms / 2, for_ms - for_ms / 2);
-                schedule.add(PlannedFault {
-                    at_ms,
-                    for_ms,
-                    fault,
-                    target,
-                    by_ms: None,
-                    aim: None,
-                    ahead: None,
-                });
+                schedule.add(PlannedFault::new(at_ms, fault, target, for_ms));
             }
             at_ms += for_ms + random.u64(pace.gap.0..=pace.gap.1);
         }
@@ -151,15 +124,7 @@ impl Schedule {
     pub fn add_lasting(&mut self, fault: Fault, target: Option<Target>, duration: Duration) {
         let (tenth, target) =
             (duration.as_millis() as u64 / 10, target.unwrap_or(usual_target(fault)));
-        self.add(PlannedFault {
-            at_ms: tenth,
-            for_ms: 8 * tenth,
-            fault,
-            target,
-            by_ms: None,
-            aim: None,
-            ahead: None,
-        });
+        self.add(PlannedFault::new(tenth, fault, target, 8 * tenth));
     }
 }
 
@@ -185,11 +150,11 @@ mod tests {
                 let schedule = Schedule::generate(kinds, None, defaults.pace, duration, seed);
                 let name = system.name();
                 for kind in kinds {
-                    let is_done = schedule.steps.iter().any(|step| step.fault == *kind);
+                    let is_done = schedule.faults().iter().any(|step| step.fault == *kind);
                     assert!(is_done, "{name}, seed {seed}: no {}", kind.name());
                 }
-                assert_eq!(schedule.steps[0].target, Target::Leader, "{name}, seed {seed}");
-                let last = schedule.steps.last().map_or(0, |step| step.at_ms + step.for_ms);
+                assert_eq!(schedule.faults()[0].target, Target::Leader, "{name}, seed {seed}");
+                let last = schedule.faults().last().map_or(0, |step| step.at_ms + step.for_ms);
                 assert!(last <= 18_000, "{name}, seed {seed}: the last ends at {last} ms");
             }
         }
@@ -200,7 +165,7 @@ mod tests {
         let generate = |seconds, seed| {
             let duration = Duration::from_secs(seconds);
             let pace = Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) };
-            Schedule::generate(&[Kind::Kill], None, pace, duration, seed).steps.len()
+            Schedule::generate(&[Fault::Kill], None, pace, duration, seed).faults().len()
         };
         assert!((0..100).all(|seed| generate(4, seed) > 0));
         assert!((0..100).all(|seed| generate(1, seed) == 0));

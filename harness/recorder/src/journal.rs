@@ -11,9 +11,8 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 
 use crate::fault_schedule::moment;
-use crate::transaction::{Reply, Task};
 use crate::watchers::Notification;
-use crate::{Call, Error, FinalReads, Outcome, Plan, Returned, Watch};
+use crate::{Call, Error, FinalReads, Outcome, Plan, Request, Returned, Watch};
 
 /// Name of the file with the operations.
 pub const HISTORY: &str = "history.jsonl";
@@ -111,7 +110,7 @@ const BLOCK: usize = 1 << 16;
 pub(crate) struct Called {
     pub(crate) process: u32,
     pub(crate) node: usize,
-    pub(crate) task: Task,
+    pub(crate) request: Request,
     pub(crate) at: u64,
     /// Revision of the whole store at which the operation took effect, once it is known.
     pub(crate) revision: Option<u64>,
@@ -222,16 +221,19 @@ impl Journal {
     /// Writes the call of an operation, unless the operation is a read, which has no effect. The caller must
     /// use this method before another client can see the effect of the operation.
     pub(crate) fn called(&self, called: &Called) {
-        if !called.task.is_read() {
+        if !called.request.call.is_read() {
             add(&self.calls, &call_line(called));
             if let Ok(mut changed) = self.changed.lock() {
-                called.task.changed_keys().for_each(|key| *changed.entry(key).or_default() += 1);
+                called.request.changed_keys().for_each(|key| *changed.entry(key).or_default() += 1);
             }
         }
     }
 
     /// Writes an operation that has returned, with its outcome.
     pub(crate) fn returned(&self, called: &Called, end: u64, outcome: &Outcome, watch: &Watch) {
+        if called.request.is_acknowledged_by(outcome) {
+            watch.acknowledged.fetch_add(1, Ordering::Relaxed);
+        }
         let count = match outcome {
             Outcome::Ok(..) => &watch.ok,
             Outcome::Failed(..) => &watch.failed,
@@ -242,28 +244,6 @@ impl Journal {
         };
         count.fetch_add(1, Ordering::Relaxed);
         self.add_operation(&line(called, end, outcome));
-    }
-
-    /// Writes a single operation or a transaction that has ended.
-    pub(crate) fn replied(&self, called: &Called, end: u64, reply: &Reply, watch: &Watch) {
-        if called.task.is_acknowledged_by(reply) {
-            watch.acknowledged.fetch_add(1, Ordering::Relaxed);
-        }
-        match reply {
-            Reply::Single(outcome) => self.returned(called, end, outcome, watch),
-            Reply::Committed(results) => {
-                watch.ok.fetch_add(1, Ordering::Relaxed);
-                self.add_operation(&ended(
-                    begun(called, results),
-                    called,
-                    end,
-                    "ok",
-                    None,
-                    None,
-                    None,
-                ));
-            }
-        }
     }
 
     /// Writes an operation that was never executed, for the reason `why`. The operation has no effect and no
@@ -348,19 +328,14 @@ fn call_line(called: &Called) -> String {
 
 /// Returns the beginning of the line for an operation, with all fields that are known when it is called. The steps of a
 /// transaction also have their `results`.
-fn begun(Called { process, task, .. }: &Called, results: &[Returned]) -> String {
+fn begun(Called { process, request, .. }: &Called, results: &[Returned]) -> String {
     let mut line = String::with_capacity(160);
-    let request = match task {
-        Task::Single(request) => request,
-        Task::Delete(key) => {
-            return format!(r#"{{"process":{process},"key":{key},"f":"write","value":null"#);
-        }
-        Task::Transaction(transaction) => {
-            let _ = write!(line, "{{\"process\":{process},\"f\":\"txn\",\"value\":");
-            transaction.write(results, &mut line);
-            return line;
-        }
-    };
+
+    if let Call::Transaction(transaction) = &request.call {
+        let _ = write!(line, "{{\"process\":{process},\"f\":\"txn\",\"value\":");
+        transaction.write(|step| results.get(step)?.json(), &mut line);
+        return line;
+    }
     let name = request.call.name();
     let _ = write!(line, "{{\"process\":{process},\"key\":{},\"f\":\"{name}\"", request.key);
     let _ = match request.call {
@@ -368,13 +343,17 @@ fn begun(Called { process, task, .. }: &Called, results: &[Returned]) -> String 
             write!(line, ",\"value\":{value}")
         }
         Call::Cas(expected, value) => write!(line, ",\"value\":[{expected},{value}]"),
-        Call::Read | Call::Elements | Call::Dequeue => Ok(()),
+        Call::Delete => write!(line, ",\"value\":null"),
+        Call::Read | Call::Elements | Call::Dequeue | Call::Transaction(_) => Ok(()),
     };
     line
 }
 
 fn line(called: &Called, end: u64, outcome: &Outcome) -> String {
     match outcome {
+        Outcome::Ok(Returned::Steps(results), _) => {
+            ended(begun(called, results), called, end, "ok", None, None, None)
+        }
         Outcome::Ok(returned, version) => {
             ended(begun(called, &[]), called, end, "ok", Some(returned), *version, None)
         }
@@ -419,7 +398,6 @@ fn ended(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Request;
 
     #[test]
     fn the_files_of_a_journal_are_read_as_a_history() {
@@ -435,19 +413,12 @@ mod tests {
         {
             let request = Request { key: 4, call };
             let process = journal.process();
-            let called =
-                Called { process, node: 1, task: Task::Single(request), at: 5, revision: None };
+            let called = Called { process, node: 1, request, at: 5, revision: None };
             journal.called(&called);
             journal.returned(&called, 9, outcome, &watch);
         }
         let request = Request { key: 4, call: Call::Write(8) };
-        let called = Called {
-            process: journal.process(),
-            node: 0,
-            task: Task::Single(request),
-            at: 6,
-            revision: None,
-        };
+        let called = Called { process: journal.process(), node: 0, request, at: 6, revision: None };
         journal.called(&called);
         journal.refused(&called, 7, "READONLY", &watch);
         journal.fault("pause", "n1", (6, 8), "", &watch);
@@ -473,8 +444,7 @@ mod tests {
         let watch = Watch::default();
         assert!(watch.obstacle().is_some_and(|why| why.contains("before any client called")));
         let request = Request { key: 0, call: Call::Read };
-        let called =
-            Called { process: 0, node: 0, task: Task::Single(request), at: 1, revision: None };
+        let called = Called { process: 0, node: 0, request, at: 1, revision: None };
         for why in ["LOADING", "NOAUTH", "NOAUTH"] {
             journal.refused(&called, 2, why, &watch);
         }
@@ -497,8 +467,8 @@ mod tests {
             let journal = Journal::open(directory.path(), Header::default(), is_buffered, &watch);
             let journal = journal.expect("it is opened");
             let called = |process, call| {
-                let task = Task::Single(Request { key: 0, call });
-                Called { process, node: 0, task, at: 1, revision: None }
+                let request = Request { key: 0, call };
+                Called { process, node: 0, request, at: 1, revision: None }
             };
             journal.called(&called(0, Call::Write(7)));
             journal.returned(
@@ -532,22 +502,11 @@ mod tests {
             for value in 0..3_000 {
                 // The write is never answered, but the following read sees its value.
                 let request = Request { key: 0, call: Call::Write(value) };
-                let write = Called {
-                    process: journal.process(),
-                    node: 0,
-                    task: Task::Single(request),
-                    at: 1,
-                    revision: None,
-                };
+                let write =
+                    Called { process: journal.process(), node: 0, request, at: 1, revision: None };
                 journal.called(&write);
                 let request = Request { key: 0, call: Call::Read };
-                let read = Called {
-                    process: 0,
-                    node: 0,
-                    task: Task::Single(request),
-                    at: 2,
-                    revision: None,
-                };
+                let read = Called { process: 0, node: 0, request, at: 2, revision: None };
                 journal.called(&read);
                 let seen = Outcome::Ok(Returned::Number(value), None);
                 journal.returned(&read, 3, &seen, &watch);

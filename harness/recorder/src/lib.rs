@@ -46,6 +46,7 @@
 
 mod access;
 mod credentials;
+mod demonstrations;
 mod error;
 mod fault_kinds;
 mod fault_schedule;
@@ -68,31 +69,28 @@ mod supervision;
 mod system;
 mod systems;
 mod transaction;
-mod variations;
+
 mod watchers;
 mod workload;
 
 pub use credentials::{Credentials, PASSWORD_VARIABLE};
+pub use demonstrations::{Demonstration, Expectation};
 pub use error::Error;
-pub use fault_kinds::{Fault, Kind};
-pub use fault_schedule::{PlannedFault, RepeatedFault, Schedule, Step, Target};
+pub use fault_kinds::Fault;
+pub use fault_schedule::{FaultPattern, PlannedFault, Schedule, Target};
 pub use generate_schedule::Pace;
 pub use journal::{ABORT, CALLS, DIED_OF, FAULTS, HISTORY, Journal, STOP};
 pub use links::Links;
 pub use own::{Client, Contact, Program, record_with};
-pub use plan::{Object, Plan, ReadMode, Sessions};
+pub use plan::{Object, Plan, ReadMode, Sessions, Variation};
 pub use progress::{Counts, FinalReads, Watch};
 pub use recording_cost::{ClockCost, Cost, RecordCost, cost};
 pub use request_error::RequestError;
 pub use run_json::{RUN, Recorded, RecordedCluster};
-pub use run_recording::{Prepared, SCHEDULE, prepare, prepare_transactions, prepare_with, record};
-pub use system::{Bug, Defaults, Demonstration, Output, Promises, PublishedBug, System, nearest};
+pub use run_recording::{Prepared, SCHEDULE, prepare};
+pub use system::{Bug, Defaults, Output, Promises, System, nearest};
 pub use systems::SYSTEMS;
-pub use transaction::{TRANSACTIONS, TransactionKeys};
-pub use variations::OwnServers;
+pub use transaction::{TRANSACTIONS, Transaction, TransactionKeys};
+
 pub use watchers::Watcher;
 pub use workload::{Call, Outcome, Request, Returned};
-
-// Old names of two types, which programs for earlier versions of this crate still use.
-#[doc(hidden)]
-pub use {fault_schedule::RepeatedFault as Cue, run_json::RecordedCluster as Ran};

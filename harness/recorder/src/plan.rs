@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
-use crate::{Error, Schedule};
+use crate::{Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
 
 /// A way in which clients can read. The ways of a system differ in their guarantees, for example in whether a
 /// read can return an old value.
@@ -58,6 +59,35 @@ pub struct Plan {
     pub base_port: Option<u16>,
     /// Whether the data of the nodes is kept after the recording.
     pub keep_data: bool,
+    /// Whether a simulated cluster writes down what its servers do, which takes as long as all the rest.
+    pub keeps_server_logs: bool,
+    /// The keys on which clients run transactions instead of using `object`.
+    pub transactions: Option<TransactionKeys>,
+    /// The clients that watch the keys, if the system has watches.
+    pub watchers: Vec<Watcher>,
+    /// Names and values of further settings for each node of a built-in system.
+    pub settings: Vec<(String, String)>,
+    /// The means by which clients log in to a cluster that already runs.
+    pub credentials: Credentials,
+    /// The shell command of each node, in place of the system's own.
+    pub node_command: Option<String>,
+    /// A shell command that makes one cluster of the nodes, once all of them listen.
+    pub join_command: Option<String>,
+    /// The names of environment variables with secrets, which all commands get. Their values are never saved.
+    pub secret_variables: Vec<String>,
+    /// Whether clients go to another node if theirs refuses, so that only the leader has to answer.
+    pub clients_move: bool,
+    /// Present if the recording is a run of a search.
+    pub variation: Option<Variation>,
+}
+
+/// What only the runs of a search have.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Variation {
+    /// Number of reads among ten operations.
+    pub(crate) reads_in_ten: u8,
+    /// Times in milliseconds, ascending, each with the seed of threads and faults from then on.
+    pub(crate) reseeds: Vec<(u64, u64)>,
 }
 
 /// Type of the objects that clients use.
@@ -86,7 +116,7 @@ impl Object {
         }
     }
 
-    /// Returns the name of this type in the header of a recording. The crate `histories` uses the same name
+    /// Returns the name of this type in the header of a recording. The crate `consistency` uses the same name
     /// for the specification by which it judges the recording.
     #[must_use]
     pub fn judged_as(self) -> &'static str {
@@ -132,6 +162,27 @@ impl Plan {
     #[must_use]
     pub fn node_name(node: usize) -> String {
         format!("n{}", node + 1)
+    }
+
+    /// Returns the value of `--object`.
+    #[must_use]
+    pub fn object_name(&self) -> &'static str {
+        self.transactions.map_or(self.object.name(), |_| TRANSACTIONS)
+    }
+
+    /// Whether to be ready for a fault. A search always is, so that leaving one out changes nothing before it.
+    pub(crate) fn may_have(&self, fault: Fault) -> bool {
+        self.variation.is_some() || self.schedule.has(fault)
+    }
+
+    /// Returns the passwords that must not be written: those of the credentials and of the `command_line`, and those
+    /// in the addresses and in the commands of faults.
+    pub(crate) fn passwords(&self, command_line: &[String]) -> Passwords {
+        let mut passwords = self.credentials.passwords();
+        passwords.add_from_arguments(command_line);
+        self.endpoints.iter().for_each(|address| passwords.add_from_address(address));
+        self.commands.iter().flatten().for_each(|command| passwords.add_from_command(command));
+        passwords
     }
 
     /// Refuses plans that no system can carry out.

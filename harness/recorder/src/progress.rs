@@ -40,7 +40,6 @@ pub struct Watch {
 /// The result of reading all written keys at each node, after the faults. A search also tests whether the cluster has
 /// recovered.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[non_exhaustive]
 pub struct FinalReads {
     /// Number of keys.
     pub keys: usize,

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use crate::journal::{Called, Header};
 use crate::live::Clock;
-use crate::transaction::Task;
 use crate::{Call, Error, Journal, Outcome, Request, Returned, Watch};
 
 /// Number of readings of the clock from which its speed and resolution are computed.
@@ -131,13 +130,7 @@ fn write(journal: &Journal, watch: &Watch, clock: Clock) -> Vec<u64> {
     let mut times = Vec::with_capacity(RECORDS);
     for value in 0..RECORDS {
         let request = Request { key: value as u64 / 200, call: Call::Write(value as i64) };
-        let called = Called {
-            process,
-            node: 1,
-            task: Task::Single(request),
-            at: clock.now(),
-            revision: None,
-        };
+        let called = Called { process, node: 1, request, at: clock.now(), revision: None };
         journal.called(&called);
         journal.returned(&called, called.at, &outcome, watch);
         times.push(clock.now() - called.at);

@@ -12,7 +12,7 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::credentials::masked_command_line;
-use crate::{Counts, Error, Plan, TRANSACTIONS, Watch};
+use crate::{Counts, Error, Plan, Watch};
 
 /// Name of the file that says how a recording was made.
 pub const RUN: &str = "run.json";
@@ -97,7 +97,7 @@ impl RunDescription {
             "nodes": plan.nodes,
             "planned_seconds": plan.duration.as_secs_f64(),
             "reads": plan.reads.name,
-            "object": plan.object,
+            "object": plan.object_name(),
             "sessions": plan.sessions,
             "rate": plan.rate,
             "clients": plan.clients,
@@ -135,11 +135,6 @@ impl RunDescription {
             fields.extend(more);
         }
         self
-    }
-
-    /// Notes that clients run transactions.
-    pub(crate) fn of_transactions(&self) -> &RunDescription {
-        self.with(json!({ "object": TRANSACTIONS }))
     }
 
     /// Adds the facts about the cluster that was started.

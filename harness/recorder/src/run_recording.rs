@@ -4,17 +4,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
+use formats::passwords::Passwords;
 use nix::sys::signal::{SigSet, Signal};
 
+use crate::credentials::command_line;
 use crate::journal::{CALLS, FAULTS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
 use crate::slow_disk::SlowDisk;
 use crate::supervision::is_supervised;
-use crate::variations::{OwnServers, Variation};
-use crate::{
-    Credentials, Error, Fault, Journal, Output, Plan, PlannedFault, System, TRANSACTIONS,
-    TransactionKeys, Watch, Watcher,
-};
+
+use crate::{Error, Fault, Journal, Output, Plan, PlannedFault, System, TRANSACTIONS, Watch};
 
 /// Name of the file with the schedule of faults.
 pub const SCHEDULE: &str = "schedule.json";
@@ -24,13 +23,6 @@ pub struct Prepared<'a> {
     system: &'a dyn System,
     plan: &'a Plan,
     directory: PathBuf,
-    keeps_server_logs: bool,
-    transactions: Option<TransactionKeys>,
-    credentials: Credentials,
-    watchers: Vec<Watcher>,
-    settings: Vec<(String, String)>,
-    own: OwnServers,
-    pub(crate) variation: Option<Variation>,
 }
 
 /// Checks that a system can be recorded as planned, and creates the directory, which must be empty or not
@@ -43,118 +35,38 @@ pub fn prepare<'a>(
     plan: &'a Plan,
     directory: &Path,
 ) -> Result<Prepared<'a>, Error> {
-    prepare_with(system, plan, directory, OwnServers::default())
-}
-
-/// Like [`prepare`], for servers of the user's own.
-///
-/// # Errors
-/// Those of [`prepare`].
-pub fn prepare_with<'a>(
-    system: &'a dyn System,
-    plan: &'a Plan,
-    directory: &Path,
-    own: OwnServers,
-) -> Result<Prepared<'a>, Error> {
     plan.check()?;
     system.check(plan)?;
     if !is_supervised() {
-        check_in_real_time(system, plan, &own)?;
+        check_in_real_time(system, plan)?;
     }
     make_directory(directory)?;
-    Ok(Prepared {
-        system,
-        plan,
-        directory: directory.to_owned(),
-        keeps_server_logs: true,
-        transactions: None,
-        credentials: Credentials::default(),
-        watchers: Vec::new(),
-        settings: Vec::new(),
-        own,
-        variation: None,
-    })
+    Ok(Prepared { system, plan, directory: directory.to_owned() })
 }
 
-fn check_in_real_time(system: &dyn System, plan: &Plan, own: &OwnServers) -> Result<(), Error> {
+fn check_in_real_time(system: &dyn System, plan: &Plan) -> Result<(), Error> {
     plan.schedule.faults().iter().try_for_each(PlannedFault::check_in_real_time)?;
-    if plan.endpoints.is_empty() && own.node_command.is_none() {
+    if plan.endpoints.is_empty() && plan.node_command.is_none() {
         system.check_installed()?;
     }
     if plan.schedule.has(Fault::SlowDisk) { SlowDisk::check() } else { Ok(()) }
 }
 
-/// Like [`prepare`], for a recording in which clients run transactions, instead of using [`Plan::object`].
-///
-/// # Errors
-/// The system has no transactions, or [`prepare`] fails.
-pub fn prepare_transactions<'a>(
-    system: &'a dyn System,
-    plan: &'a Plan,
-    directory: &Path,
-) -> Result<Prepared<'a>, Error> {
-    if system.transaction_keys().is_none() {
-        return Err(Error::Plan(format!("{} has no transactions", system.name())));
-    }
-    Ok(prepare(system, plan, directory)?.with_transactions(true))
-}
-
 impl Prepared<'_> {
-    /// Leaves out the log of a simulated cluster's servers, which takes as long to write as all the rest.
-    #[must_use]
-    pub fn without_server_logs(self) -> Self {
-        Prepared { keeps_server_logs: false, ..self }
-    }
-
-    /// Lets clients connect with these credentials to a cluster that already runs.
-    #[must_use]
-    pub fn with_credentials(self, credentials: Credentials) -> Self {
-        Prepared { credentials, ..self }
-    }
-
-    /// Lets clients run transactions if they `are_wanted`, and the system has them.
-    #[must_use]
-    pub fn with_transactions(self, are_wanted: bool) -> Self {
-        Prepared { transactions: self.system.transaction_keys().filter(|_| are_wanted), ..self }
-    }
-
-    /// Adds clients that watch the keys, if the system has watches.
-    #[must_use]
-    pub fn with_watchers(self, watchers: Vec<Watcher>) -> Self {
-        Prepared { watchers, ..self }
-    }
-
-    /// Starts the nodes of a built-in system with further settings, each with its name and value.
-    #[must_use]
-    pub fn with_settings(self, settings: Vec<(String, String)>) -> Self {
-        Prepared { settings, ..self }
-    }
-
     /// Runs the recording. Starts a cluster first, unless the plan names one that already runs. Blocks SIGXFSZ in this
     /// thread.
     ///
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
     pub fn record(self, watch: &Arc<Watch>) -> Result<Recorded, Error> {
-        let Prepared { system, plan, directory, transactions, credentials, settings, .. } = self;
-        let (began, mut passwords) = (Instant::now(), credentials.passwords(plan));
-        settings
-            .iter()
-            .filter(|(name, _)| is_secret(name))
-            .for_each(|(_, value)| passwords.add(value));
-        self.own
-            .secret_variables
-            .iter()
-            .flat_map(std::env::var)
-            .for_each(|value| passwords.add(&value));
+        let Prepared { system, plan, directory } = self;
+        let (began, passwords) = (Instant::now(), secrets(plan));
         let description =
             RunDescription::of(system.name(), system.is_embedded(), plan, &directory, &passwords);
-        if transactions.is_some() {
-            description.of_transactions();
-        }
+
         survive_file_size_limit();
         let is_buffered = system.is_embedded();
-        let object = if transactions.is_some() { TRANSACTIONS } else { plan.object.judged_as() };
+        let object = plan.transactions.map_or(plan.object.judged_as(), |_| TRANSACTIONS);
         let header = Header {
             object,
             failed_cas: system.failed_cas(),
@@ -165,7 +77,7 @@ impl Prepared<'_> {
             description.write()?;
             plan.schedule.write(&directory.join(SCHEDULE))?;
             let mut journal = Journal::open(&directory, header, is_buffered, watch)?;
-            if !self.watchers.is_empty() {
+            if !plan.watchers.is_empty() {
                 journal.open_watches(&directory)?;
             }
             Ok(journal)
@@ -175,13 +87,6 @@ impl Prepared<'_> {
             directory: directory.clone(),
             journal,
             description,
-            keeps_server_logs: self.keeps_server_logs,
-            transactions,
-            watchers: self.watchers,
-            settings,
-            own: self.own,
-            variation: self.variation,
-            credentials,
             passwords,
             watch: watch.clone(),
         };
@@ -207,17 +112,13 @@ impl Prepared<'_> {
     }
 }
 
-/// Records a system, as planned, into a directory that is empty or does not exist.
-///
-/// # Errors
-/// The plan is impossible, the directory cannot be written, or the cluster does not start.
-pub fn record(
-    system: &dyn System,
-    plan: &Plan,
-    directory: &Path,
-    watch: &Arc<Watch>,
-) -> Result<Recorded, Error> {
-    prepare(system, plan, directory)?.record(watch)
+/// Returns all texts that are masked in a recording.
+fn secrets(plan: &Plan) -> Passwords {
+    let mut passwords = plan.passwords(&command_line());
+    let settings = plan.settings.iter().filter(|(name, _)| is_secret(name));
+    settings.for_each(|(_, value)| passwords.add(value));
+    plan.secret_variables.iter().flat_map(std::env::var).for_each(|value| passwords.add(&value));
+    passwords
 }
 
 /// Makes a write beyond `ulimit -f` fail, in this thread and those that it starts. Its signal would end the program

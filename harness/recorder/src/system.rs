@@ -7,15 +7,25 @@ use std::time::Duration;
 use formats::passwords::Passwords;
 
 use crate::run_json::{RecordedCluster, RunDescription};
-use crate::variations::{OwnServers, Variation};
+
 use crate::{
-    Credentials, Error, Fault, Journal, Kind, Object, Pace, Plan, PlannedFault, ReadMode,
-    RepeatedFault, Schedule, Sessions, TransactionKeys, Watch, Watcher,
+    Credentials, Demonstration, Error, Fault, FaultPattern, Journal, Object, Pace, Plan, ReadMode,
+    Schedule, Sessions, TransactionKeys, Watch,
 };
 
 /// The faults that can happen to nodes that the recorder runs as processes.
-pub(crate) const PROCESS_FAULTS: &[Kind] =
-    &[Kind::Kill, Kind::Pause, Kind::Partition, Kind::Mute, Kind::Deaf, Kind::Delay, Kind::Wipe];
+pub(crate) const PROCESS_FAULTS: &[Fault] = &[
+    Fault::Kill,
+    Fault::Pause,
+    Fault::Partition,
+    Fault::Mute,
+    Fault::Deaf,
+    Fault::Delay,
+    Fault::Wipe,
+];
+
+/// Length of a recording. It has room for each kind of fault that a built-in system has by default.
+const DEFAULT_DURATION: Duration = Duration::from_secs(20);
 
 /// A system that can be recorded. Only `name`, `summary` and `record` have no default.
 pub trait System: Sync {
@@ -48,8 +58,8 @@ pub trait System: Sync {
     }
 
     /// Returns the kinds of faults that can happen to this system. By default, these are all kinds if the recorder
-    /// starts the nodes. Faults of the kind [`Kind::Command`] need no entry.
-    fn faults(&self) -> &'static [Kind] {
+    /// starts the nodes. Faults of the kind [`Fault::Command`] need no entry.
+    fn faults(&self) -> &'static [Fault] {
         if self.node_command().is_some() { PROCESS_FAULTS } else { &[] }
     }
 
@@ -57,15 +67,15 @@ pub trait System: Sync {
     fn supports(&self, fault: Fault) -> bool {
         let has = |kind| self.faults().contains(&kind);
         match fault {
-            Fault::Basic(kind) => has(kind),
-            Fault::KillAfterAck => has(Kind::Kill),
+            Fault::KillAfterAck => has(Fault::Kill),
             Fault::SlowDisk
             | Fault::Disconnect
             | Fault::Stall
             | Fault::Clock
-            | Fault::PowerLoss => has(Kind::Kill) && !self.is_embedded(),
-            Fault::Network(_) => has(Kind::Kill) && has(Kind::Partition),
+            | Fault::PowerLoss => has(Fault::Kill) && !self.is_embedded(),
+            Fault::Network(_) => has(Fault::Kill) && has(Fault::Partition),
             Fault::Compact | Fault::Defragment => self.has_watches(),
+            kind => has(kind),
         }
     }
 
@@ -98,11 +108,6 @@ pub trait System: Sync {
         None
     }
 
-    /// Returns further demonstrations, of bugs that releases of the system had.
-    fn published_bugs(&self) -> &'static [PublishedBug] {
-        &[]
-    }
-
     /// Returns the seeded bugs that can be switched on.
     fn bugs(&self) -> &'static [Bug] {
         &[]
@@ -110,11 +115,6 @@ pub trait System: Sync {
 
     /// Returns ready-made recordings, each of which demonstrates a behaviour of the system.
     fn demonstrations(&self) -> &'static [Demonstration] {
-        &[]
-    }
-
-    /// Returns further demonstrations, in which clients run transactions.
-    fn demonstrations_of_transactions(&self) -> &'static [Demonstration] {
         &[]
     }
 
@@ -127,7 +127,39 @@ pub trait System: Sync {
             clients: 9,
             timeout_ms: 5000,
             pace: Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) },
-            faults: if starts_nodes { &[Kind::Kill, Kind::Pause, Kind::Partition] } else { &[] },
+            faults: if starts_nodes { &[Fault::Kill, Fault::Pause, Fault::Partition] } else { &[] },
+        }
+    }
+
+    /// Returns the plan of a recording without faults, for which the user has given no option.
+    fn default_plan(&self) -> Plan {
+        let Defaults { nodes, rate, clients, timeout_ms, .. } = self.defaults();
+        Plan {
+            nodes,
+            duration: DEFAULT_DURATION,
+            seed: 0,
+            rate,
+            clients,
+            reads: &self.reads()[0],
+            object: self.objects()[0],
+            sessions: Sessions::Pinned,
+            timeout: Duration::from_millis(timeout_ms),
+            schedule: Schedule::default(),
+            bug: None,
+            endpoints: Vec::new(),
+            commands: [None, None],
+            base_port: None,
+            keep_data: false,
+            keeps_server_logs: true,
+            transactions: None,
+            watchers: Vec::new(),
+            settings: Vec::new(),
+            credentials: Credentials::default(),
+            node_command: None,
+            join_command: None,
+            secret_variables: Vec::new(),
+            clients_move: false,
+            variation: None,
         }
     }
 
@@ -181,28 +213,10 @@ pub struct Output {
     pub journal: Journal,
     /// Contents of `run.json` so far.
     pub(crate) description: RunDescription,
-    /// Whether a simulated cluster writes down what its servers do.
-    pub(crate) keeps_server_logs: bool,
-    /// The keys on which clients run transactions; `None` if they call single operations.
-    pub(crate) transactions: Option<TransactionKeys>,
-    pub(crate) watchers: Vec<Watcher>,
-    /// Names and values of further settings for each node.
-    pub(crate) settings: Vec<(String, String)>,
-    pub(crate) own: OwnServers,
-    pub(crate) variation: Option<Variation>,
-    /// The means by which clients log in to a cluster that already runs.
-    pub(crate) credentials: Credentials,
     /// Passwords that are masked in everything that is written.
     pub(crate) passwords: Passwords,
     /// Progress of the recording, and the switch that stops it.
     pub watch: Arc<Watch>,
-}
-
-impl Output {
-    /// Whether to be ready for a fault. A search always is, so that leaving one out changes nothing before it.
-    pub(crate) fn may_have(&self, plan: &Plan, fault: Fault) -> bool {
-        self.variation.is_some() || plan.schedule.has(fault)
-    }
 }
 
 /// The conditions under which a system is meant to stay correct.
@@ -246,80 +260,8 @@ pub struct Bug {
     pub name: &'static str,
     /// Short description of what the system does wrong.
     pub summary: &'static str,
-    /// Faults that reveal the bug when they are repeated.
-    pub cues: &'static [RepeatedFault],
-}
-
-/// A ready-made recording that demonstrates a behaviour of a system.
-#[derive(Debug)]
-pub struct Demonstration {
-    /// Name on the command line.
-    pub name: &'static str,
-    /// Short description of the behaviour.
-    pub summary: &'static str,
-    /// Whether the recording is expected not to be linearizable, or not to be strictly serializable.
-    pub violates: bool,
-    /// Name of the [`ReadMode`] that clients use.
-    pub reads: &'static str,
-    /// Name of the seeded bug that is switched on; `None` if the behaviour needs no bug.
-    pub bug: Option<&'static str>,
-    /// How clients choose the node for an operation.
-    pub sessions: Sessions,
-    /// Duration in seconds.
-    pub seconds: u64,
-    /// Operations per second, of all clients together.
-    pub rate: u32,
-    /// Number of clients.
-    pub clients: usize,
-    /// Faults, which are repeated until the end.
-    pub cues: &'static [RepeatedFault],
-}
-
-/// A demonstration of a bug that some releases of a system have.
-#[derive(Debug)]
-#[non_exhaustive]
-pub struct PublishedBug {
-    /// The name and the clients.
-    pub demonstration: Demonstration,
-    /// Number of nodes.
-    pub nodes: usize,
-    /// Type of the objects that clients use.
-    pub object: Object,
-    /// Names and values of further settings for each node.
-    pub settings: &'static [(&'static str, &'static str)],
-    /// The clients that watch keys.
-    pub watchers: &'static [Watcher],
-    /// Faults that begin again when the last of them has ended.
-    pub(crate) faults: &'static [PlannedFault],
-    /// The first repaired release of each series, in ascending order.
-    pub(crate) repaired_in: &'static [[u32; 3]],
-}
-
-impl PublishedBug {
-    /// Returns the schedule for a recording of this length, and the kinds of faults that the bug needs.
-    #[must_use]
-    pub fn schedule(&self, duration: Duration) -> (Schedule, Vec<Fault>) {
-        let period = self.faults.iter().map(|one| one.at_ms + one.for_ms).max().unwrap_or(u64::MAX);
-        let mut schedule = Schedule::of(Vec::new());
-        for round in 0..duration.as_millis() as u64 / period {
-            for one in self.faults {
-                schedule.add(PlannedFault { at_ms: round * period + one.at_ms, ..*one });
-            }
-        }
-        (schedule, self.faults.iter().map(|one| one.fault).collect())
-    }
-
-    /// Whether a release has the bug. `version` ends with its number, as [`RecordedCluster::version`] does.
-    #[must_use]
-    pub fn affects(&self, version: &str) -> bool {
-        let mut numbers = version.rsplit(' ').take(1).flat_map(|last| last.split(['.', '-']));
-        let release: [u32; 3] =
-            std::array::from_fn(|_| numbers.next().and_then(|one| one.parse().ok()).unwrap_or(0));
-        self.repaired_in
-            .iter()
-            .find(|repaired| release[..2] <= repaired[..2])
-            .is_some_and(|repaired| release < *repaired)
-    }
+    /// Faults that reveal the bug.
+    pub faults: FaultPattern,
 }
 
 /// Values of a [`Plan`] for options that the user has not given.
@@ -336,7 +278,7 @@ pub struct Defaults {
     /// Times between generated faults, and their durations.
     pub pace: Pace,
     /// Kinds of generated faults.
-    pub faults: &'static [Kind],
+    pub faults: &'static [Fault],
 }
 
 /// Returns the known name with the smallest edit distance to `name`, if the distance is small enough for a

@@ -3,7 +3,6 @@
 /// A kind of client that watches all keys of a recording. A recording has one for each node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Watcher {
     /// Stays at its node. Resumes after its last event if the watch breaks.
     Steady,

@@ -6,9 +6,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::Object;
-
-/// Number of steps in each transaction.
-pub(crate) const STEPS: usize = 3;
+use crate::transaction::{STEPS, Step, Transaction, TransactionKeys};
 
 /// Time in nanoseconds after which a key is replaced by a new one. Otherwise, a key would have too many
 /// operations to check whether they are linearizable.
@@ -22,10 +20,32 @@ const OPERATIONS_OF_A_QUEUE: u64 = 50;
 /// An operation and the key on which it is called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Request {
-    /// Number of the key. Operations on different keys do not influence each other.
+    /// Number of the key. Operations on different keys do not influence each other. A transaction has
+    /// its keys in its steps, and this is the first of them.
     pub key: u64,
     /// Operation with its arguments.
     pub call: Call,
+}
+
+impl Request {
+    pub(crate) fn of_transaction(transaction: Transaction) -> Request {
+        Request { key: transaction.steps[0].key, call: Call::Transaction(transaction) }
+    }
+
+    /// Returns the keys that the operation may change.
+    pub(crate) fn changed_keys(&self) -> impl Iterator<Item = u64> {
+        let (key, steps) = match &self.call {
+            Call::Transaction(transaction) => (None, &transaction.steps[..]),
+            call => ((!call.is_read()).then_some(self.key), &[][..]),
+        };
+        steps.iter().filter(|step| step.change.is_some()).map(|step| step.key).chain(key)
+    }
+
+    /// Whether the operation is a write that has succeeded with this outcome.
+    pub(crate) fn is_acknowledged_by(&self, outcome: &Outcome) -> bool {
+        !self.call.is_read()
+            && matches!(outcome, Outcome::Ok(Returned::Nothing | Returned::Steps(_), _))
+    }
 }
 
 /// An operation with its arguments.
@@ -45,6 +65,10 @@ pub enum Call {
     Enqueue(i64),
     /// Removes the first value of a queue.
     Dequeue,
+    /// Removes a register. Recordings show this as a write of null. Only built-in systems get this call.
+    Delete,
+    /// Runs several steps at once. Only built-in systems get this call.
+    Transaction(Transaction),
 }
 
 impl Call {
@@ -53,7 +77,8 @@ impl Call {
     pub fn name(self) -> &'static str {
         match self {
             Call::Read | Call::Elements => "read",
-            Call::Write(_) => "write",
+            Call::Write(_) | Call::Delete => "write",
+            Call::Transaction(_) => "txn",
             Call::Cas(..) => "cas",
             Call::Add(_) => "add",
             Call::Enqueue(_) => "enqueue",
@@ -64,7 +89,10 @@ impl Call {
     /// Whether the operation never changes the object.
     #[must_use]
     pub fn is_read(self) -> bool {
-        matches!(self, Call::Read | Call::Elements)
+        match self {
+            Call::Transaction(transaction) => transaction.is_read(),
+            call => matches!(call, Call::Read | Call::Elements),
+        }
     }
 }
 
@@ -93,13 +121,15 @@ pub enum Returned {
     Number(i64),
     /// All elements of a set.
     Numbers(Vec<i64>),
+    /// The result of each step of a transaction that has committed.
+    Steps(Vec<Returned>),
 }
 
 impl Returned {
     /// Returns the value as JSON, or `None` if there is none.
     pub(crate) fn json(&self) -> Option<String> {
         match self {
-            Returned::Nothing => None,
+            Returned::Nothing | Returned::Steps(_) => None,
             Returned::Absent => Some("null".to_owned()),
             Returned::Number(value) => Some(value.to_string()),
             Returned::Numbers(values) => {
@@ -173,8 +203,12 @@ impl Workload {
         Workload { has_cas: false, next: used as i64 + 1, ..workload }
     }
 
-    /// Returns the next operation. `now` is in nanoseconds since the beginning.
-    pub(crate) fn next(&mut self, now: u64) -> Request {
+    /// Returns the next operation, which is a transaction if `keys` is given. `now` is in nanoseconds since the
+    /// beginning.
+    pub(crate) fn next(&mut self, keys: Option<TransactionKeys>, now: u64) -> Request {
+        if let Some(keys) = keys {
+            return Request::of_transaction(Transaction { keys, steps: self.next_steps(now) });
+        }
         let key = self.key(now);
         if self.seen.len() as u64 > 4 * self.keys {
             self.seen.retain(|known, _| *known + self.keys >= key);
@@ -195,18 +229,18 @@ impl Workload {
         Request { key, call }
     }
 
-    /// Returns the keys of the next transaction, each with the value that changes it, if any. A third of the
+    /// Returns the steps of the next transaction. A third of the
     /// transactions only read. In the others, the last step and half of the earlier ones change a key.
-    pub(crate) fn next_steps<const N: usize>(&mut self, now: u64) -> [(u64, Option<i64>); N] {
+    fn next_steps(&mut self, now: u64) -> [Step; STEPS] {
         let wants_reads = self.random.u8(0..3) == 0;
         let is_read = self.reads_if(wants_reads);
         let mut changed = Vec::new();
         std::array::from_fn(|index| {
             let key = self.key(now);
             let is_change =
-                !is_read && (index == N - 1 || self.random.bool()) && !changed.contains(&key);
+                !is_read && (index == STEPS - 1 || self.random.bool()) && !changed.contains(&key);
             changed.extend(is_change.then_some(key));
-            (key, is_change.then(|| self.value()))
+            Step { key, change: is_change.then(|| self.value()) }
         })
     }
 
@@ -295,7 +329,7 @@ mod tests {
                 Workload::new(Object::Register, Part::Both, (client, clients), rate, 7);
             for index in 0..5_000_u64 {
                 let now = index * 1_000_000_000 * clients as u64 / u64::from(rate);
-                let request = workload.next(now);
+                let request = workload.next(None, now);
                 *of_a_key.entry(request.key).or_insert(0) += 1;
                 if let Call::Write(value) | Call::Cas(_, value) = request.call {
                     assert!(values.insert(value), "{value} is there twice");

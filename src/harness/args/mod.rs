@@ -10,6 +10,4 @@ pub(crate) mod record;
 pub(crate) use credentials::CredentialArgs;
 pub(crate) use drive::DriveArgs;
 #[cfg(feature = "record")]
-pub(crate) use record::{
-    FindingArgs, RecordArgs, all_demonstrations, all_systems, fault_names, object_names,
-};
+pub(crate) use record::{FindingArgs, RecordArgs, all_systems, fault_names, object_names};

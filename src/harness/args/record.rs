@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
-use recorder::{Demonstration, Fault, Program, System};
+use recorder::{Fault, Program, System};
 
 use super::credentials::CredentialArgs;
 use crate::shared::args::{OutputArg, ThreadsArg, parse_size};
@@ -205,14 +205,6 @@ pub(crate) fn fault_names(system: &dyn System) -> Vec<&'static str> {
     Fault::all().filter(|fault| system.supports(*fault)).map(Fault::name).collect()
 }
 
-/// Returns the demonstrations of a system, with those of transactions and of published bugs.
-pub(crate) fn all_demonstrations(
-    system: &dyn System,
-) -> impl Iterator<Item = &'static Demonstration> + use<> {
-    let published = system.published_bugs().iter().map(|bug| &bug.demonstration);
-    system.demonstrations().iter().chain(system.demonstrations_of_transactions()).chain(published)
-}
-
 /// Lists the systems that can be recorded, with their options, for the end of the help text.
 pub fn systems(own: Systems) -> String {
     let mut text = "Systems:\n".to_owned();
@@ -228,7 +220,7 @@ pub fn systems(own: Systems) -> String {
         line("--object", names(object_names(system)));
         line("--faults", names(fault_names(system)));
         line("--bug   ", names(system.bugs().iter().map(|bug| bug.name).collect()));
-        line("--demo  ", names(all_demonstrations(system).map(|demo| demo.name).collect()));
+        line("--demo  ", names(system.demonstrations().iter().map(|demo| demo.name).collect()));
     }
     text.trim_end().to_owned()
 }

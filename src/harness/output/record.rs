@@ -5,7 +5,7 @@ use std::path::Path;
 
 use recorder::seeded::SeededRun;
 use recorder::{
-    Cost, Demonstration, Fault, FinalReads, Plan, PublishedBug, ReadMode, Recorded, System, Watch,
+    Cost, Demonstration, Expectation, Fault, FinalReads, Plan, ReadMode, Recorded, System, Watch,
 };
 use serde_json::json;
 
@@ -28,8 +28,6 @@ pub(crate) struct RecordReport<'a> {
     pub(crate) context: &'a Context,
     pub(crate) system: &'a dyn System,
     pub(crate) plan: &'a Plan,
-    /// Name of the object that clients used.
-    pub(crate) object: &'static str,
     pub(crate) recorded: &'a Recorded,
     pub(crate) seeded: Option<&'a SeededRun>,
     /// Number of operations that were refused, with the most common error, if there was any error.
@@ -45,7 +43,7 @@ pub(crate) struct DemonstrationRow {
     pub(crate) version: String,
     pub(crate) demonstration: &'static Demonstration,
     pub(crate) has_transactions: bool,
-    pub(crate) published: Option<&'static PublishedBug>,
+
     /// Numbers of recordings that were linearizable or strictly serializable, that were not, and that were undecided.
     pub(crate) verdicts: [u32; 3],
     pub(crate) operations: u64,
@@ -62,7 +60,7 @@ impl DemonstrationRow {
 
     /// Whether a violation is expected of the version that was recorded.
     fn violates(&self) -> bool {
-        self.published.map_or(self.demonstration.violates, |bug| bug.affects(&self.version))
+        self.demonstration.expected.is_violation_in(&self.version)
     }
 
     pub(crate) fn runs(&self) -> u32 {
@@ -130,7 +128,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
         "{}, sessions {}, object {}, reads {}",
         plan.clients,
         plan.sessions.name(),
-        shown.object,
+        plan.object_name(),
         plan.reads.name,
     );
     line("clients", clients);
@@ -214,7 +212,7 @@ pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
         "directory": recorded.directory,
         "nodes": plan.nodes,
         "reads": plan.reads.name,
-        "object": shown.object,
+        "object": plan.object_name(),
         "sessions": plan.sessions,
         "clients": plan.clients,
         "bug": plan.bug,
@@ -290,7 +288,9 @@ pub(crate) fn print_round(row: &DemonstrationRow, round: u32, times: u32) {
 /// Returns the verdict that the demonstration should have.
 fn expected_verdict(row: &DemonstrationRow) -> &'static str {
     match (row.has_transactions, row.violates()) {
-        (_, true) if row.published.is_some() => "breaks a guarantee",
+        (_, true) if matches!(row.demonstration.expected, Expectation::ViolationUntil(_)) => {
+            "breaks a guarantee"
+        }
         (false, false) => "linearizable",
         (false, true) => "not linearizable",
         (true, false) => "keeps strict-serializable",

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use recorder::{Demonstration, System, Watch};
+use recorder::{Demonstration, Plan, System, Watch};
 
 use super::{judging, plan, progress};
-use crate::harness::args::{RecordArgs, all_demonstrations};
+use crate::harness::args::RecordArgs;
 use crate::harness::output::record::DemonstrationRow;
 use crate::shared::output;
 use crate::shared::runtime::command_context::Context;
@@ -31,7 +31,7 @@ pub(super) fn run(
             absent.push((system.name(), error.to_string()));
             continue;
         }
-        for demonstration in all_demonstrations(system) {
+        for demonstration in system.demonstrations() {
             let wanted = args.demo.as_deref().is_none_or(|name| name == demonstration.name);
             if wanted && !is_stopped(watch) {
                 rows.push(repeat(context, args, system, demonstration, times, watch)?);
@@ -72,7 +72,7 @@ fn repeat(
         version: String::new(),
         demonstration,
         has_transactions: false,
-        published: None,
+
         verdicts: [0; 3],
         operations: 0,
         pending: 0,
@@ -84,15 +84,14 @@ fn repeat(
         }
         let name = Some(demonstration.name.to_owned());
         let of_round = args.of_round(system.name(), name, args.seed + u64::from(round));
-        let (plan, _) = plan::plan(system, &of_round)?;
-        row.has_transactions = plan::has_transactions(system, &of_round);
-        row.published = plan::published(system, &of_round);
+        let plan = Plan { keeps_server_logs: false, ..plan::plan(system, &of_round)?.0 };
+        row.has_transactions = plan.transactions.is_some();
         let folder = tempfile::tempdir().map_err(|error| {
             Failure::new(Kind::File, format!("no temporary directory can be created: {error}"))
         })?;
         let watch = Arc::new(Watch::default());
         let directory = folder.path().join("recording");
-        let prepared = plan::prepare(system, &plan, &of_round, &directory)?.without_server_logs();
+        let prepared = recorder::prepare(system, &plan, &directory)?;
         let recorded = progress::with_bar_only(
             || interrupted.stop.load(Ordering::Relaxed),
             &watch,

@@ -106,9 +106,9 @@ fn watch_until_ctrl_c(judging: Arc<Attention>) -> Result<Arc<Watch>, Failure> {
 
 /// Makes one recording, and prints its report.
 fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<Exit, Failure> {
-    let (plan, left_out) = plan::plan(system, args)?;
+    let (mut plan, left_out) = plan::plan(system, args)?;
     // Asks for the password first, so that Ctrl-C still ends the program at the prompt.
-    let credentials = credentials::credentials(system, args)?;
+    plan.credentials = credentials::credentials(system, args)?;
     let default = || PathBuf::from(format!("recording-{}-{}", system.name(), plan.seed));
     let directory = args.out.clone().unwrap_or_else(default);
     let mut judging = judging(context, args, &directory)?;
@@ -125,8 +125,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         recipe.prepare(system, directory)?;
         Box::new(move || recipe.record(directory, watch).map(|(all, run)| (all, Some(run))))
     } else {
-        let prepared =
-            plan::prepare(system, &plan, args, &directory)?.with_credentials(credentials);
+        let prepared = recorder::prepare(system, &plan, &directory)?;
         Box::new(|| prepared.record(&watch).map(|all| (all, None)))
     };
     crate::harness::output::record::print_beginning(system, &plan, &left_out, &directory);
@@ -135,16 +134,10 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
         return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
     }
-    let object = if plan::has_transactions(system, args) {
-        recorder::TRANSACTIONS
-    } else {
-        plan.object.name()
-    };
     let shown = RecordReport {
         context,
         system,
         plan: &plan,
-        object,
         recorded: &recorded,
         seeded: seeded.as_ref(),
         refusals: watch.refusals(),

@@ -1,26 +1,18 @@
 //! Makes the plan of a recording from the arguments. Values that are not given come from the demonstration or
 //! the bug, and then from the defaults of the system.
 
-use std::path::Path;
 use std::time::Duration;
 
 use recorder::seeded::{Choice, Recipe, Space};
 use recorder::{
-    Demonstration, Fault, Kind, Object, OwnServers, Plan, Prepared, PublishedBug, ReadMode,
-    RepeatedFault, Schedule, Sessions, System, TRANSACTIONS, Target, Watcher,
+    Demonstration, Fault, FaultPattern, Object, Plan, ReadMode, Schedule, Sessions, System,
+    TRANSACTIONS, Target, TransactionKeys, Watcher,
 };
 use registry::NETWORKS;
 
 use super::unknown;
-use crate::harness::args::{RecordArgs, all_demonstrations, fault_names, object_names};
+use crate::harness::args::{RecordArgs, fault_names, object_names};
 use crate::shared::runtime::error::{self, Failure};
-
-/// Default length of a recording in seconds.
-const DEFAULT_SECONDS: u64 = 20;
-
-/// Time in milliseconds before the first fault, if faults are repeated until the end. By then, clients use
-/// the cluster.
-const FIRST_FAULT_MS: u64 = 1000;
 
 /// Name on the command line that stands for two kinds of faults: a node that cannot send to other nodes, and one
 /// that cannot receive from them. Each fault gets one of these kinds at random.
@@ -29,44 +21,30 @@ const ONE_WAY: &str = "one-way";
 /// The end of a value of `--without` that leaves out only the faults of all nodes at once.
 pub(super) const ON_ALL_NODES: &str = ":all";
 
-/// Whether clients run transactions: by `--object`, or else by the demonstration.
-pub(super) fn has_transactions(system: &dyn System, args: &RecordArgs) -> bool {
-    let mut demonstrations = system.demonstrations_of_transactions().iter();
-    let is_demonstrated = demonstrations.any(|demo| Some(demo.name) == args.demo.as_deref());
-    args.object.as_deref().map_or(is_demonstrated, |object| object == TRANSACTIONS)
+/// Returns the keys on which clients run transactions: by `--object`, or else by the demonstration.
+fn transactions(
+    system: &dyn System,
+    args: &RecordArgs,
+    demo: Option<&Demonstration>,
+) -> Option<TransactionKeys> {
+    let is_demonstrated = demo.is_some_and(|demo| demo.has_transactions);
+    let are_wanted =
+        args.object.as_deref().map_or(is_demonstrated, |object| object == TRANSACTIONS);
+    system.transaction_keys().filter(|_| are_wanted)
 }
 
-/// Checks the plan and creates the directory, for transactions or for single operations.
-pub(super) fn prepare<'a>(
-    system: &'a dyn System,
-    plan: &'a Plan,
-    args: &RecordArgs,
-    directory: &Path,
-) -> Result<Prepared<'a>, Failure> {
-    let (watchers, settings) = (watchers(system, args)?, settings(system, args)?);
-    let prepared = recorder::prepare_with(system, plan, directory, own_servers(system, args))?;
-    Ok(prepared
-        .with_transactions(has_transactions(system, args))
-        .with_watchers(watchers)
-        .with_settings(settings))
+/// Whether clients look for a node that serves them. The user's own servers may answer only at their leader.
+fn clients_move(system: &dyn System, args: &RecordArgs) -> bool {
+    let is_built_in = recorder::SYSTEMS.iter().any(|known| known.name() == system.name());
+    (args.node_command.is_some() || !is_built_in)
+        && !has_fixed_sessions(args)
+        && args.demo.is_none()
 }
 
 /// A system may promise a weaker level only to clients that stay at their nodes.
 fn has_fixed_sessions(args: &RecordArgs) -> bool {
     args.sessions.is_some()
         || args.judging.level.as_deref().is_some_and(|level| level != "linearizable")
-}
-
-fn own_servers(system: &dyn System, args: &RecordArgs) -> OwnServers {
-    let is_built_in = recorder::SYSTEMS.iter().any(|known| known.name() == system.name());
-    let mut own = OwnServers::default();
-    own.node_command.clone_from(&args.node_command);
-    own.join_command.clone_from(&args.join_command);
-    own.secret_variables.clone_from(&args.env);
-    own.clients_move = (args.node_command.is_some() || !is_built_in)
-        && !has_fixed_sessions(args)
-        && args.demo.is_none();
-    own
 }
 
 /// Returns all that decides a deterministic run.
@@ -76,9 +54,6 @@ pub(super) fn recipe(
     args: &RecordArgs,
 ) -> Result<Recipe, Failure> {
     let mut recipe = Recipe::new(system, plan);
-    recipe.transactions = has_transactions(system, args);
-    (recipe.watchers, recipe.settings) = (watchers(system, args)?, settings(system, args)?);
-    recipe.own = own_servers(system, args);
     let client: Option<_> =
         args.client.iter().map(|word| word.to_str().map(str::to_owned)).collect();
     recipe.client =
@@ -128,14 +103,13 @@ pub(super) fn space<'a>(
     Ok(space)
 }
 
-/// Returns the bug of a release that `--demo` names, if it names one.
-pub(super) fn published(system: &dyn System, args: &RecordArgs) -> Option<&'static PublishedBug> {
-    system.published_bugs().iter().find(|bug| Some(bug.demonstration.name) == args.demo.as_deref())
-}
-
-fn watchers(system: &dyn System, args: &RecordArgs) -> Result<Vec<Watcher>, Failure> {
+fn watchers(
+    system: &dyn System,
+    args: &RecordArgs,
+    demo: Option<&Demonstration>,
+) -> Result<Vec<Watcher>, Failure> {
     if args.watch.is_empty() {
-        return Ok(published(system, args).map(|bug| bug.watchers.to_vec()).unwrap_or_default());
+        return Ok(demo.map(|demo| demo.watchers.to_vec()).unwrap_or_default());
     }
     if !system.has_watches() {
         return Err(usage(format!("{} does not support --watch", system.name())));
@@ -147,11 +121,15 @@ fn watchers(system: &dyn System, args: &RecordArgs) -> Result<Vec<Watcher>, Fail
 }
 
 /// Returns the settings of the demonstration, and then those of the user, which thereby take precedence.
-fn settings(system: &dyn System, args: &RecordArgs) -> Result<Vec<(String, String)>, Failure> {
+fn settings(
+    system: &dyn System,
+    args: &RecordArgs,
+    demo: Option<&Demonstration>,
+) -> Result<Vec<(String, String)>, Failure> {
     if !args.set.is_empty() && !system.has_settings() {
         return Err(usage(format!("{} does not support --set", system.name())));
     }
-    let mut all = published(system, args).map(|bug| bug.settings.to_vec()).unwrap_or_default();
+    let mut all = demo.map(|demo| demo.settings.to_vec()).unwrap_or_default();
     for setting in &args.set {
         let parts =
             setting.trim_start_matches('-').split_once('=').filter(|(name, _)| !name.is_empty());
@@ -166,7 +144,7 @@ fn settings(system: &dyn System, args: &RecordArgs) -> Result<Vec<(String, Strin
 fn network(args: &RecordArgs) -> Result<Option<Fault>, Failure> {
     match args.network.as_deref().map(|name| (name, Fault::parse(name))) {
         None | Some(("full", _)) => Ok(None),
-        Some(("one-down", _)) => Ok(Some(Fault::Basic(Kind::Kill))),
+        Some(("one-down", _)) => Ok(Some(Fault::Kill)),
         Some((_, fault @ Some(Fault::Network(_)))) => Ok(fault),
         Some((name, _)) => Err(unknown(
             "network",
@@ -180,21 +158,22 @@ fn network(args: &RecordArgs) -> Result<Option<Fault>, Failure> {
 pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<Fault>), Failure> {
     let demo = args.demo.as_deref().map(|name| demonstration(system, name)).transpose()?;
     let bug = args.bug.as_deref().map(|name| bug(system, name)).transpose()?;
-    let defaults = system.defaults();
-    let seconds = args.seconds.or(demo.map(|demo| demo.seconds)).unwrap_or(DEFAULT_SECONDS);
+    let defaults = system.default_plan();
+    let seconds =
+        args.seconds.or(demo.map(|demo| demo.seconds)).unwrap_or(defaults.duration.as_secs());
     if seconds == 0 || seconds > 86_400 {
         return Err(usage("--seconds has to be from 1 to 86400"));
     }
     let duration = Duration::from_secs(seconds);
-    let cues = demo.map(|demo| demo.cues).or(bug.map(|bug| bug.cues));
+    let pattern = demo.map(|demo| demo.faults).or(bug.map(|bug| bug.faults));
     let sessions = match args.sessions.as_deref() {
         Some(name) => find_named("kind of sessions", name, &Sessions::ALL, Sessions::name)?,
         None => demo.map_or(Sessions::Pinned, |demo| demo.sessions),
     };
     let endpoints = endpoints(args)?;
-    let (schedule, mut left_out) = schedule(system, args, cues, duration)?;
+    let (schedule, mut left_out) = schedule(system, args, pattern, duration)?;
     left_out.retain(|kind| !schedule.has(*kind));
-    let usual = published(system, args).map_or(defaults.nodes, |bug| bug.nodes);
+    let usual = demo.and_then(|demo| demo.nodes).unwrap_or(defaults.nodes);
     let usual = schedule.faults().iter().fold(usual, |nodes, step| match step.fault {
         Fault::Network(links) => nodes.max(links.servers()),
         _ => nodes,
@@ -207,16 +186,28 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         seed: args.seed,
         rate: args.rate.or(demo.map(|demo| demo.rate)).unwrap_or(defaults.rate),
         clients: args.clients.or(demo.map(|demo| demo.clients)).unwrap_or(defaults.clients),
-        reads: reads(system, args.reads.as_deref().or(demo.map(|demo| demo.reads)), needs_reads)?,
-        object: object(system, args)?,
+        reads: reads(
+            system,
+            args.reads.as_deref().or(demo.and_then(|demo| demo.reads)),
+            needs_reads,
+        )?,
+        object: object(system, args, demo)?,
         sessions,
-        timeout: args.timeout.unwrap_or(Duration::from_millis(defaults.timeout_ms)),
+        timeout: args.timeout.unwrap_or(defaults.timeout),
         schedule,
         bug: bug.map(|bug| bug.name).or(demo.and_then(|demo| demo.bug)),
         endpoints,
         commands: [args.fault_command.clone(), args.heal_command.clone()],
         base_port: args.base_port,
         keep_data: args.keep_data,
+        transactions: transactions(system, args, demo),
+        watchers: watchers(system, args, demo)?,
+        settings: settings(system, args, demo)?,
+        node_command: args.node_command.clone(),
+        join_command: args.join_command.clone(),
+        secret_variables: args.env.clone(),
+        clients_move: clients_move(system, args),
+        ..defaults
     };
     check_supported(system, &plan)?;
     if !args.faults.is_empty() {
@@ -258,11 +249,8 @@ fn find_named<T: Copy>(
     found.ok_or_else(|| unknown(what, name, &names))
 }
 
-pub(super) fn demonstration(
-    system: &dyn System,
-    name: &str,
-) -> Result<&'static Demonstration, Failure> {
-    let all: Vec<&'static Demonstration> = all_demonstrations(system).collect();
+fn demonstration(system: &dyn System, name: &str) -> Result<&'static Demonstration, Failure> {
+    let all: Vec<&'static Demonstration> = system.demonstrations().iter().collect();
     find_named(&format!("demonstration of {}", system.name()), name, &all, |demo| demo.name)
 }
 
@@ -290,9 +278,13 @@ fn reads(
     }
 }
 
-fn object(system: &dyn System, args: &RecordArgs) -> Result<Object, Failure> {
+fn object(
+    system: &dyn System,
+    args: &RecordArgs,
+    demo: Option<&Demonstration>,
+) -> Result<Object, Failure> {
     let Some(name) = args.object.as_deref() else {
-        return Ok(published(system, args).map_or(system.objects()[0], |bug| bug.object));
+        return Ok(demo.and_then(|demo| demo.object).unwrap_or(system.objects()[0]));
     };
     find_named(&format!("object of {}", system.name()), name, &object_names(system), |name| name)?;
     // Transactions use their keys as often as operations on the first object do.
@@ -310,7 +302,7 @@ fn object(system: &dyn System, args: &RecordArgs) -> Result<Object, Failure> {
 fn schedule(
     system: &dyn System,
     args: &RecordArgs,
-    cues: Option<&'static [RepeatedFault]>,
+    pattern: Option<FaultPattern>,
     duration: Duration,
 ) -> Result<(Schedule, Vec<Fault>), Failure> {
     if let Some(path) = &args.schedule {
@@ -318,15 +310,13 @@ fn schedule(
     }
     let target = args.target.as_deref().map(str::parse::<Target>).transpose();
     let target = target.map_err(usage)?;
-    let (mut schedule, kinds) = match (args.faults.is_empty(), published(system, args), cues) {
-        (true, Some(bug), _) => bug.schedule(duration),
-        (true, None, Some(cues)) => {
-            let kinds = cues.iter().map(|cue| Fault::Basic(cue.fault)).collect();
-            (Schedule::repeat(cues, FIRST_FAULT_MS, duration), kinds)
+    let (mut schedule, kinds) = match pattern.filter(|_| args.faults.is_empty()) {
+        Some(pattern) => {
+            (pattern.schedule(duration), pattern.round.iter().map(|one| one.fault).collect())
         }
-        _ => {
+        None => {
             let (kinds, pace) = (fault_kinds(system, args)?, system.defaults().pace);
-            (Schedule::random(&kinds, target, pace, duration, args.seed), kinds)
+            (Schedule::generate(&kinds, target, pace, duration, args.seed), kinds)
         }
     };
     if let Some(fault) = network(args)? {
@@ -338,9 +328,9 @@ fn schedule(
 fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Failure> {
     if args.faults.is_empty() && args.network.is_none() {
         let is_ours = args.endpoints.is_empty() && !system.faults().is_empty();
-        let commanded = if args.fault_command.is_some() { vec![Kind::Command] } else { Vec::new() };
-        let kinds = if is_ours { system.defaults().faults.to_vec() } else { commanded };
-        return Ok(kinds.into_iter().map(Fault::Basic).collect());
+        let commanded =
+            if args.fault_command.is_some() { vec![Fault::Command] } else { Vec::new() };
+        return Ok(if is_ours { system.defaults().faults.to_vec() } else { commanded });
     }
     let mut kinds = Vec::new();
     for name in args.faults.iter().filter(|name| *name != "none") {
@@ -351,7 +341,7 @@ fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Fai
 
 fn kinds_named(name: &str) -> Result<Vec<Fault>, Failure> {
     if name == ONE_WAY {
-        return Ok([Kind::Mute, Kind::Deaf].map(Fault::Basic).to_vec());
+        return Ok(vec![Fault::Mute, Fault::Deaf]);
     }
     let found = Fault::all().find(|kind| kind.name() == name);
     let names: Vec<&str> = Fault::all().map(Fault::name).chain([ONE_WAY]).collect();
@@ -370,16 +360,16 @@ fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
 }
 
 fn check_fault(system: &dyn System, plan: &Plan, fault: Fault) -> Result<(), Failure> {
-    if fault == Kind::Command && plan.commands[0].is_none() {
+    if fault == Fault::Command && plan.commands[0].is_none() {
         return Err(usage("a fault of the kind `command` needs a --fault-command"));
     }
-    if (!plan.endpoints.is_empty() || system.faults().is_empty()) && fault != Kind::Command {
+    if (!plan.endpoints.is_empty() || system.faults().is_empty()) && fault != Fault::Command {
         let what = "a cluster that already runs can only have the faults of the kind `command`, \
                     which --fault-command causes";
         let own = "for a system of your own, --node-command lets the recorder start the nodes";
         return Err(if plan.endpoints.is_empty() { usage(what).hint(own) } else { usage(what) });
     }
-    let is_offered = fault == Kind::Command && !system.is_embedded() || system.supports(fault);
+    let is_offered = fault == Fault::Command && !system.is_embedded() || system.supports(fault);
     if !is_offered {
         let known = fault_names(system);
         return Err(usage(format!(

@@ -27,14 +27,14 @@ const LONGEST_POSTPONEMENT: u64 = 3_000_000_000;
 impl FaultInjector<'_> {
     /// In a search, returns a stream for this fault alone, so that it draws the same if others are left out.
     pub(super) fn own_stream(&self, step: &PlannedFault) -> Option<Rng> {
-        let mut reseeds = self.output.variation.as_ref()?.reseeds.iter();
+        let mut reseeds = self.plan.variation.as_ref()?.reseeds.iter();
         let last = reseeds.rfind(|(at_ms, _)| *at_ms <= step.at_ms);
         Some(stream(last.map_or(self.plan.seed, |(_, seed)| *seed), 20_000 + step.at_ms))
     }
 
     /// Gives the supervisor the seeds that are due at this time of the schedule.
     pub(super) fn reseed(&mut self, now: u64) {
-        let all = self.output.variation.iter().flat_map(|variation| &variation.reseeds);
+        let all = self.plan.variation.iter().flat_map(|variation| &variation.reseeds);
         for (_, seed) in all.skip(self.reseeds).take_while(|(at_ms, _)| *at_ms <= now / 1_000_000) {
             order(&Order::Reseed(*seed));
             self.reseeds += 1;
@@ -46,7 +46,7 @@ impl FaultInjector<'_> {
     pub(super) fn await_service(&mut self, step: PlannedFault) -> Option<u64> {
         let is_sequel = step.aim == Some(Aim::Recovery) || self.active.iter().any(Option::is_some);
         let mut waited = 0;
-        while self.output.variation.is_some()
+        while self.plan.variation.is_some()
             && !is_sequel
             && self.output.watch.acknowledged_writes() == self.writes_at_healing
             && waited < LONGEST_POSTPONEMENT

@@ -59,11 +59,11 @@ pub(super) struct Background<'a> {
 impl Background<'_> {
     pub(super) fn spawn<'scope>(&'scope self, scope: &'scope std::thread::Scope<'scope, '_>) {
         for fault in [Fault::Compact, Fault::Defragment] {
-            if self.output.may_have(self.plan, fault) {
+            if self.plan.may_have(fault) {
                 scope.spawn(move || self.maintain(fault));
             }
         }
-        for (number, &kind) in (0..).zip(&self.output.watchers) {
+        for (number, &kind) in (0..).zip(&self.plan.watchers) {
             for node in 0..self.plan.nodes {
                 let random = stream(self.plan.seed, 9000 + 10 * number + node as u64);
                 scope.spawn(move || self.watch(kind, node, random));

@@ -13,7 +13,6 @@ use crate::fault_schedule::moment;
 use crate::final_reads::{self, Reader};
 use crate::journal::Called;
 use crate::supervision::{is_supervised, look_interval};
-use crate::transaction::{Reply, Task};
 use crate::workload::{Part, Workload, stream};
 use crate::{Call, Error, Fault, Outcome, Output, Plan, Request, RequestError, Sessions};
 
@@ -49,7 +48,7 @@ impl Client<'_> {
         let Plan { object, clients, rate, seed, .. } = *self.plan;
         let mut workload = Workload::new(object, self.part(), (self.number, clients), rate, seed);
         workload.has_cas = self.server.has_cas();
-        if let Some(variation) = &self.output.variation {
+        if let Some(variation) = &self.plan.variation {
             workload.reads_in_ten = variation.reads_in_ten;
         } else if *self.plan.reads == crate::ReadMode::FINAL {
             workload.reads_in_ten = 0;
@@ -88,7 +87,7 @@ impl Client<'_> {
         let end = plan.duration.as_nanos() as u64;
         // Deletions leave tombstones, which compaction and watches have to handle.
         let deletes = self.server.store().is_some()
-            && (!output.watchers.is_empty() || output.may_have(plan, Fault::Compact));
+            && (!plan.watchers.is_empty() || plan.may_have(Fault::Compact));
         let mut next = random.u64(0..=interval);
         // Computing takes no virtual time, so operations overlap only if they begin together.
         let beat = if is_supervised() { interval } else { 1 };
@@ -96,30 +95,23 @@ impl Client<'_> {
             let earliest = clock.now() / beat * beat;
             next = (next + interval / 2 + random.u64(0..=interval)).max(earliest);
             let preferred = self.choose(&mut random);
-            let task = match Task::next(&mut workload, output.transactions, clock.now()) {
-                Task::Single(Request { key, call: Call::Write(_) })
-                    if deletes && random.u8(..3) == 0 =>
-                {
-                    Task::Delete(key)
-                }
-                task => task,
-            };
-            let own = match &task {
-                Task::Single(request) => self.server.route(request, preferred, plan),
-                Task::Transaction(_) | Task::Delete(_) => preferred,
-            };
-            let node = detours.choose(&task, own);
-            let answer = self.call(process, node, task, &mut open[node]);
-            if output.own.clients_move {
-                detours.learn(&task, [own, node], answer.as_ref().err());
+            let mut request = workload.next(plan.transactions, clock.now());
+            if matches!(request.call, Call::Write(_)) && deletes && random.u8(..3) == 0 {
+                request.call = Call::Delete;
+            }
+            let own = self.server.route(&request, preferred, plan);
+            let node = detours.choose(&request, own);
+            let answer = self.call(process, node, request, &mut open[node]);
+            if plan.clients_move {
+                detours.learn(&request, [own, node], answer.as_ref().err());
                 let served =
                     open[node].as_ref().and_then(|one| one.redirected_to()).unwrap_or(node);
-                if served != own && answer.is_ok() && !task.is_read() {
+                if served != own && answer.is_ok() && !request.call.is_read() {
                     output.watch.note_writer(served);
                 }
             }
             match answer {
-                Ok(reply) => task.teach(&mut workload, &reply),
+                Ok(reply) => workload.learn(&request, &reply),
                 Err(RequestError::Refused(_)) if open[node].is_some() => {}
                 Err(RequestError::Refused(_)) => {
                     next = next.max(clock.now() + SESSION_RETRY_WAIT.as_nanos() as u64);
@@ -156,7 +148,7 @@ impl Client<'_> {
     }
 
     /// Tries one write at that node.
-    pub(super) fn write_finally(&self, write: Task) -> Result<(), String> {
+    pub(super) fn write_finally(&self, write: Request) -> Result<(), String> {
         self.at_own_node(&AtomicBool::new(false), |reader| reader.attempt(write).map(drop))
     }
 
@@ -178,11 +170,11 @@ impl Client<'_> {
         &self,
         process: u32,
         node: usize,
-        task: Task,
+        request: Request,
         session: &mut Option<Box<dyn Session>>,
-    ) -> Result<Reply, RequestError> {
+    ) -> Result<Outcome, RequestError> {
         let Client { output: Output { journal, watch, passwords, .. }, clock, .. } = self;
-        let mut called = Called { process, node, task, at: clock.now(), revision: None };
+        let mut called = Called { process, node, request, at: clock.now(), revision: None };
         let session = match session {
             Some(session) => session,
             None => match self.server.session(node, self.setup, self.plan) {
@@ -197,17 +189,13 @@ impl Client<'_> {
         };
         called.at = clock.now();
         journal.called(&called);
-        let answer = match &task {
-            Task::Single(request) => session.call(request).map(Reply::Single),
-            Task::Delete(key) => session.delete(*key).map(Reply::Single),
-            Task::Transaction(transaction) => session.transact(transaction).map(Reply::Committed),
-        };
+        let answer = session.call(&request);
         let end = clock.now();
         called.node = session.redirected_to().unwrap_or(node);
         called.revision = session.revision();
         let answer = answer.map_err(|error| error.reworded(|why| passwords.masked(&why)));
         match &answer {
-            Ok(reply) => journal.replied(&called, end, reply, watch),
+            Ok(reply) => journal.returned(&called, end, reply, watch),
             Err(RequestError::Refused(why)) => journal.refused(&called, end, why, watch),
             Err(RequestError::UnknownOutcome(why) | RequestError::Fatal(why)) => {
                 journal.returned(&called, end, &Outcome::Unknown(why.clone()), watch);
@@ -260,16 +248,14 @@ struct FinalReader<'a> {
 }
 
 impl FinalReader<'_> {
-    fn call(&mut self, task: Task) -> Result<Reply, RequestError> {
+    fn call(&mut self, request: Request) -> Result<Outcome, RequestError> {
         let Client { number, server, plan, setup, .. } = *self.client;
-        let node = match &task {
-            Task::Single(request) if !task.is_read() => server.route(request, number, plan),
-            _ => number,
-        };
+        let node =
+            if request.call.is_read() { number } else { server.route(&request, number, plan) };
         if self.session.is_none() {
             self.session = Some(server.final_session(node, setup, plan)?);
         }
-        self.client.call(self.process, node, task, &mut self.session)
+        self.client.call(self.process, node, request, &mut self.session)
     }
 }
 
@@ -282,8 +268,8 @@ impl Reader for FinalReader<'_> {
         self.is_needless.load(Ordering::Relaxed)
     }
 
-    fn attempt(&mut self, task: Task) -> Result<Reply, String> {
-        self.call(task).map_err(|error| {
+    fn attempt(&mut self, request: Request) -> Result<Outcome, String> {
+        self.call(request).map_err(|error| {
             let Output { journal, passwords, .. } = self.client.output;
             let keeps =
                 matches!(error, RequestError::Refused(_)) && self.client.server.reuses_sessions();
@@ -294,7 +280,7 @@ impl Reader for FinalReader<'_> {
             let overtime =
                 Duration::from_nanos(self.now()).saturating_sub(self.client.plan.duration);
             let pause =
-                if self.client.output.variation.is_some() { overtime / 10 } else { Duration::ZERO };
+                if self.client.plan.variation.is_some() { overtime / 10 } else { Duration::ZERO };
             std::thread::sleep(pause.max(10 * SESSION_RETRY_WAIT));
             passwords.masked(&error.into_text())
         })

@@ -1,6 +1,5 @@
 //! Lets a client find a node that serves it, in a cluster where perhaps only the leader does.
 
-use crate::transaction::Task;
 use crate::{Call, Request, RequestError};
 
 /// One in so many operations tries the client's own node again, which may wrongly believe that it leads.
@@ -19,28 +18,26 @@ impl Detours {
         Detours { nodes, of_writes_and_reads: [None; 2], random }
     }
 
-    pub(super) fn choose(&mut self, task: &Task, own: usize) -> usize {
-        let detour = self.of_writes_and_reads[usize::from(task.is_read())];
+    pub(super) fn choose(&mut self, request: &Request, own: usize) -> usize {
+        let detour = self.of_writes_and_reads[usize::from(request.call.is_read())];
         detour.filter(|_| self.random.u32(..RETURN_ODDS) > 0).unwrap_or(own)
     }
 
     /// Takes the result of an operation at `node`.
     pub(super) fn learn(
         &mut self,
-        task: &Task,
+        request: &Request,
         [own, node]: [usize; 2],
         error: Option<&RequestError>,
     ) {
         let moves = match error {
             None => false,
             // The refusal of a compare-and-set may only mean that it has found another value.
-            Some(RequestError::Refused(_)) => {
-                !matches!(task, Task::Single(Request { call: Call::Cas(..), .. }))
-            }
+            Some(RequestError::Refused(_)) => !matches!(request.call, Call::Cas(..)),
             // Some clients stay, and so are the first to ask a leader that wakes up.
             Some(_) => self.random.bool(),
         };
-        let detour = &mut self.of_writes_and_reads[usize::from(task.is_read())];
+        let detour = &mut self.of_writes_and_reads[usize::from(request.call.is_read())];
         if moves && detour.unwrap_or(own) == node {
             *detour = Some((node + 1) % self.nodes);
         } else if error.is_none() && node == own {

@@ -16,7 +16,7 @@ use crate::links::{Damage, described};
 use crate::live::process::shell;
 use crate::supervision::{look_interval, order};
 use crate::workload::stream;
-use crate::{Fault, Kind, Output, Plan, PlannedFault};
+use crate::{Fault, Output, Plan, PlannedFault};
 
 /// Maximum time to wait for a leader, if there is none when a fault should hit the leader or a follower.
 const LEADER_WAIT: Duration = Duration::from_millis(1500);
@@ -138,7 +138,7 @@ impl<'a> FaultInjector<'a> {
         clock: Clock,
         faulty_nodes: &'a FaultyNodes,
     ) -> FaultInjector<'a> {
-        let steps = plan.schedule.faults();
+        let steps = plan.schedule.faults().to_vec();
         let active = steps.iter().map(|_| None).collect();
         let data = vec![DataState::Kept; plan.nodes];
         let commands = cluster.nodes.iter().map(|node| node.command.clone()).collect();
@@ -207,7 +207,7 @@ impl<'a> FaultInjector<'a> {
             }
             if let Some(active) = &mut self.active[step]
                 && active.note.is_empty()
-                && self.steps[step].fault == Kind::Wipe
+                && self.steps[step].fault == Fault::Wipe
             {
                 RECORDING_ENDED.clone_into(&mut active.note);
             }
@@ -257,7 +257,7 @@ impl<'a> FaultInjector<'a> {
         let since = self.clock.now();
         self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
         self.output.watch.report(step.begun(since, &nodes, leader));
-        if step.fault == Kind::Wipe {
+        if step.fault == Fault::Wipe {
             self.forget(&nodes);
         }
         self.active[index] =
@@ -286,7 +286,7 @@ impl<'a> FaultInjector<'a> {
 
     fn end(&mut self, index: usize) {
         let Some(active) = &mut self.active[index] else { return };
-        if self.steps[index].fault == Kind::Wipe {
+        if self.steps[index].fault == Fault::Wipe {
             active.away.clone_from(&active.nodes);
             return self.readmit(index);
         }
@@ -325,7 +325,7 @@ impl<'a> FaultInjector<'a> {
             all.extend(active.iter().flat_map(|one| &one.nodes).map(|node| (*node, step.fault)));
         }
         let down = (0..self.plan.nodes).filter(|node| self.down[*node] > 0);
-        all.extend(down.map(|node| (node, Fault::Basic(Kind::Kill))));
+        all.extend(down.map(|node| (node, Fault::Kill)));
     }
 
     /// Waits until the time `at`. Meanwhile, tries to bring back nodes that have lost their data. Returns
@@ -368,7 +368,7 @@ impl<'a> FaultInjector<'a> {
     /// Begins the fault `index` of the schedule, or ends the fault if `is_begin` is false.
     fn apply(&mut self, index: usize, is_begin: bool) {
         let step = self.steps[index];
-        if step.fault == Kind::Command {
+        if step.fault == Fault::Command {
             if let Some(command) = &self.plan.commands[usize::from(!is_begin)] {
                 let open = || {
                     Log::open(
@@ -397,14 +397,7 @@ impl<'a> FaultInjector<'a> {
             nodes.iter().for_each(|node| self.lose_power(index, *node));
         }
         for &node in &nodes {
-            match step.fault {
-                Fault::Basic(kind) => self.apply_to(kind, step.by_ms, node, &nodes, is_begin),
-                Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
-                Fault::Disconnect => drop(order(&Order::Disconnect(node))),
-                // `adjust` and the background load follow the active faults.
-                Fault::Stall | Fault::Clock | Fault::SlowDisk => {}
-                Fault::Compact | Fault::Defragment | Fault::Network(_) => {}
-            }
+            self.apply_to(&step, node, &nodes, is_begin);
         }
     }
 
@@ -455,38 +448,36 @@ impl<'a> FaultInjector<'a> {
         }
     }
 
-    fn apply_to(
-        &mut self,
-        kind: Kind,
-        by_ms: Option<u64>,
-        node: usize,
-        nodes: &[usize],
-        is_begin: bool,
-    ) {
+    /// Begins or ends a fault at `node`, which is one of its `nodes`.
+    fn apply_to(&mut self, step: &PlannedFault, node: usize, nodes: &[usize], is_begin: bool) {
+        let PlannedFault { fault: kind, by_ms, .. } = *step;
         let process = &mut self.cluster.nodes[node];
         match kind {
-            Kind::Kill => self.keep_down(node, is_begin),
-            Kind::Wipe if is_begin => {
+            Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
+            Fault::Disconnect => drop(order(&Order::Disconnect(node))),
+            Fault::Wipe if is_begin => {
                 process.kill();
                 let _ = process.wipe();
                 self.data[node] = DataState::Lost;
             }
-            Kind::Pause if is_begin => process.pause(),
-            Kind::Pause => process.resume(),
-            Kind::Delay => {
+            Fault::Pause if is_begin => process.pause(),
+            Fault::Pause => process.resume(),
+            Fault::Delay => {
                 self.cluster.network.delay(node, by_ms.unwrap_or(0), is_begin);
             }
-            Kind::Partition | Kind::Mute | Kind::Deaf => {
+            Fault::Partition | Fault::Mute | Fault::Deaf => {
                 for other in (0..self.plan.nodes).filter(|other| !nodes.contains(other)) {
-                    if kind != Kind::Deaf {
+                    if kind != Fault::Deaf {
                         self.cluster.network.cut(node, other, is_begin);
                     }
-                    if kind != Kind::Mute {
+                    if kind != Fault::Mute {
                         self.cluster.network.cut(other, node, is_begin);
                     }
                 }
             }
-            Kind::Wipe | Kind::Command => {}
+            // `adjust` and the background load follow the active faults.
+            Fault::Stall | Fault::Clock | Fault::SlowDisk | Fault::Compact | Fault::Defragment => {}
+            Fault::Wipe | Fault::Command | Fault::Network(_) => {}
         }
     }
 }

@@ -40,10 +40,7 @@ use self::network::{Network, Ports};
 use self::process::Node;
 use self::recovery::Roles;
 use crate::supervision::{is_supervised, look_interval};
-use crate::transaction::Transaction;
-use crate::{
-    Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, Returned, workload,
-};
+use crate::{Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, workload};
 
 /// Maximum time for deleting the keys of a recording from a cluster that already ran before. If a fault has
 /// just ended, the nodes may first have to elect a leader.
@@ -165,16 +162,6 @@ pub(crate) trait Session: Send {
     /// Sends a request and waits for the answer. After [`RequestError::UnknownOutcome`], the session cannot
     /// be used any more.
     fn call(&mut self, request: &Request) -> Result<Outcome, RequestError>;
-
-    /// Runs a transaction, like [`Session::call`]. Returns the result of each step.
-    fn transact(&mut self, _transaction: &Transaction) -> Result<Vec<Returned>, RequestError> {
-        Err(RequestError::Refused("the system has no transactions".to_owned()))
-    }
-
-    /// Removes a register of a [`Store`]. The outcome has no version if there was none.
-    fn delete(&mut self, _key: u64) -> Result<Outcome, RequestError> {
-        Err(RequestError::Refused("the system has no deletions".to_owned()))
-    }
 
     /// Returns the revision of the whole store after the last request, if the system promises that it was the newest.
     fn revision(&self) -> Option<u64> {
@@ -315,7 +302,7 @@ pub(crate) fn record(
     let is_ours = plan.endpoints.is_empty() && server.can_start_nodes();
     output.watch.say(if is_ours { "starting the cluster" } else { "trying the nodes" });
     let mut cluster = if is_ours {
-        starting::start(own_nodes::launcher(server, output), plan, output)?
+        starting::start(own_nodes::launcher(server, plan), plan, output)?
     } else {
         let network = Arc::new(Network::new(plan.nodes));
         let mut endpoints = plan.endpoints.clone();
@@ -336,7 +323,7 @@ pub(crate) fn record(
         |ran: &RecordedCluster| output.description.started(&ran.masked(&output.passwords)).write();
     describe(&ran)?;
     cluster.roles.silent = trial::try_nodes(server, &setup, plan, is_ours, output)?;
-    if output.variation.is_some() && server.has_leader() {
+    if plan.variation.is_some() && server.has_leader() {
         cluster.roles.leader = server.leader(&setup);
     }
     ran.start_seconds = began.elapsed().as_secs_f64();

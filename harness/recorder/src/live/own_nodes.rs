@@ -10,7 +10,7 @@ use crate::live::log::{Log, end_of};
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, shell};
 use crate::live::{Launcher, Layout, Member, Server};
-use crate::{Error, Output, OwnServers, Plan};
+use crate::{Error, Output, Plan};
 
 /// The variable with the client addresses of all nodes.
 const ADDRESSES: &str = "QUORATE_ADDRESSES";
@@ -20,12 +20,12 @@ const DATA: &str = "QUORATE_DATA";
 
 const JOIN_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Returns what starts the nodes: the user's command if there is one, and otherwise the system.
-pub(super) fn launcher<'a>(server: &'a dyn Server, output: &'a Output) -> &'a dyn Launcher {
-    if output.own.node_command.is_some() { &output.own } else { server }
+/// Returns what starts the nodes: the user's command if the plan has one, and otherwise the system.
+pub(super) fn launcher<'a>(server: &'a dyn Server, plan: &'a Plan) -> &'a dyn Launcher {
+    if plan.node_command.is_some() { plan } else { server }
 }
 
-impl Launcher for OwnServers {
+impl Launcher for Plan {
     fn members(&self, layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
         members(&in_shell(self.node_command.as_deref().unwrap_or_default()), layout)
     }
@@ -91,8 +91,8 @@ pub(crate) fn listens(endpoint: &str) -> bool {
 }
 
 /// Runs the user's command that makes a cluster of the nodes at `endpoints`, if there is one.
-pub(super) fn join(endpoints: &[String], output: &Output) -> Result<(), Error> {
-    let Some(command) = &output.own.join_command else { return Ok(()) };
+pub(super) fn join(endpoints: &[String], plan: &Plan, output: &Output) -> Result<(), Error> {
+    let Some(command) = &plan.join_command else { return Ok(()) };
     let path = output.directory.join("commands.log");
     let command = format!("export {ADDRESSES}={}; {command}", endpoints.join(","));
     let began = Instant::now();

@@ -59,7 +59,7 @@ impl FaultInjector<'_> {
         if self.data.iter().all(|data| *data == DataState::Lost) {
             self.data.fill(DataState::AllLost);
         }
-        let launcher = launcher(self.server, self.output);
+        let launcher = launcher(self.server, self.plan);
         let how = match self.data[node] {
             DataState::Kept => return Ok(launcher.readmission()),
             DataState::Restarting(how) => return self.is_back(node, how),
@@ -95,7 +95,7 @@ impl FaultInjector<'_> {
             self.data[node] = if how == NEW_CLUSTER { DataState::AllLost } else { DataState::Lost };
             return Err(format!("it {end}"));
         }
-        if !launcher(self.server, self.output).is_ready(node, &self.cluster.endpoints[node]) {
+        if !launcher(self.server, self.plan).is_ready(node, &self.cluster.endpoints[node]) {
             return Err("the node was started, but was not ready yet".to_owned());
         }
         self.data[node] = DataState::Kept;

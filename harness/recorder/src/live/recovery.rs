@@ -8,7 +8,6 @@ use std::time::Duration;
 use super::clients::Client;
 use super::fault_injection::FaultInjector;
 use super::trial::at_each_node;
-use crate::transaction::Task;
 use crate::workload::Workload;
 use crate::{FinalReads, Plan, ReadMode, final_reads};
 
@@ -45,7 +44,7 @@ pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
         return injector.notice_aborts();
     }
     output.watch.say("reading all keys");
-    let is_search = output.variation.is_some();
+    let is_search = injector.plan.variation.is_some();
     if is_search || *injector.plan.reads == ReadMode::FINAL {
         let healed = injector.recovered.saturating_sub(final_reads::RECOVERY);
         let passed = Duration::from_nanos(injector.clock.now() - healed);
@@ -168,9 +167,8 @@ impl Recovery<'_, '_> {
         loop {
             let mut errors = Vec::new();
             for client in self.clients {
-                let task =
-                    Task::next(&mut workload, output.transactions, plan.duration.as_nanos() as u64);
-                match client.write_finally(task) {
+                let request = workload.next(plan.transactions, plan.duration.as_nanos() as u64);
+                match client.write_finally(request) {
                     Ok(()) => return Ok(()),
                     Err(why) => errors.push(why),
                 }

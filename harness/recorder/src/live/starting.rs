@@ -63,7 +63,7 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
         directories: directories.clone(),
         ports: Ports::new(plan.base_port),
         network: &network,
-        settings: &output.settings,
+        settings: &plan.settings,
     };
     let members = launcher.members(&mut layout).inspect_err(|_| network.close())?;
     layout.ports.release();
@@ -83,7 +83,7 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
         node.start()?;
     }
     await_ready(launcher, output, &mut cluster)?;
-    own_nodes::join(&cluster.endpoints, output)?;
+    own_nodes::join(&cluster.endpoints, plan, output)?;
     Ok(cluster)
 }
 

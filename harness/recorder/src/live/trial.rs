@@ -45,7 +45,7 @@ pub(super) fn try_nodes(
     let is_silent = Vec::from_iter((0..plan.nodes).map(|_| AtomicBool::new(false)));
     let may_be_silent = || {
         let is_late = first_answer.get().is_some_and(|at| at.elapsed() > FOLLOWER_TIMEOUT);
-        is_ours && output.own.clients_move && is_late
+        is_ours && plan.clients_move && is_late
     };
     let probe = |node: usize, timeout| match server.probe(node, setup, timeout) {
         Err(RequestError::Refused(_) | RequestError::UnknownOutcome(_)) if may_be_silent() => {

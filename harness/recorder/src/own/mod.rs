@@ -53,7 +53,7 @@ pub trait Client: Send {
 }
 
 /// Everything that a client needs to connect to a node.
-#[non_exhaustive]
+
 pub struct Contact<'a> {
     /// Index of the node, from 0.
     pub node: usize,
@@ -82,9 +82,9 @@ pub fn record_with<C: Client + 'static>(
     connect: impl Fn(&Contact<'_>) -> Result<C, RequestError> + Sync,
 ) -> Result<RecordedCluster, Error> {
     let connect = &|contact: &Contact<'_>| Ok(Box::new(connect(contact)?) as Box<dyn Client>);
-    let credentials = &output.credentials;
+
     let (has_leader, has_cas) = (AtomicBool::new(false), AtomicBool::new(true));
-    live::record(&Own { system, plan, credentials, connect, has_leader, has_cas }, plan, output)
+    live::record(&Own { system, plan, connect, has_leader, has_cas }, plan, output)
 }
 
 type Connect<'a> = dyn Fn(&Contact<'_>) -> Result<Box<dyn Client>, RequestError> + Sync + 'a;
@@ -92,7 +92,6 @@ type Connect<'a> = dyn Fn(&Contact<'_>) -> Result<Box<dyn Client>, RequestError>
 struct Own<'a> {
     system: &'a dyn System,
     plan: &'a Plan,
-    credentials: &'a Credentials,
     connect: &'a Connect<'a>,
     /// Whether a client has said anything about a leader.
     has_leader: AtomicBool,
@@ -106,7 +105,7 @@ impl Own<'_> {
         setup: &Setup,
         timeout: Duration,
     ) -> Result<Box<dyn Client>, RequestError> {
-        let Own { plan, credentials, .. } = *self;
+        let (plan, credentials) = (self.plan, &self.plan.credentials);
         let (address, prefix) = (&setup.endpoints[node], &setup.prefix);
         without_panic(|| {
             (self.connect)(&Contact { node, address, prefix, timeout, credentials, plan })

@@ -198,7 +198,7 @@ impl Client for Conversation {
                 question["value"] = json!(value)
             }
             Call::Cas(expected, value) => question["value"] = json!([expected, value]),
-            Call::Read | Call::Elements | Call::Dequeue => {}
+            Call::Read | Call::Elements | Call::Dequeue | Call::Delete | Call::Transaction(_) => {}
         }
         let answer = self.ask(&question)?;
         let result = || {

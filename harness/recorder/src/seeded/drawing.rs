@@ -4,9 +4,9 @@ use fastrand::Rng;
 
 use super::drawing_faults::{Episodes, can_hit, in_turns_of_families};
 use super::recipe::Recipe;
-use crate::variations::Variation;
+
 use crate::workload::{pick, stream};
-use crate::{Fault, Kind, Promises, ReadMode, Sessions, System, Target, Watcher};
+use crate::{Fault, Promises, ReadMode, Sessions, System, Target, Variation, Watcher};
 
 /// One in so many runs lets a node fall far behind, which takes several times as long as another run.
 const BACKLOG_PERIOD: u64 = 32;
@@ -19,7 +19,6 @@ const KINDS_OF_A_FIRST_RUN: usize = 4;
 
 /// A part of a recipe that a search can draw.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "the options of `record` have these names")]
 pub enum Choice {
     Nodes,
@@ -54,10 +53,10 @@ impl<'a> Space<'a> {
     #[must_use]
     pub fn new(system: &'a dyn System, base: Recipe) -> Space<'a> {
         let promises =
-            if base.own.node_command.is_some() { Promises::UNKNOWN } else { system.promises() };
+            if base.node_command.is_some() { Promises::UNKNOWN } else { system.promises() };
         let is_promised = |fault: &Fault| match fault {
-            Fault::Basic(Kind::Command) => base.fault_commands[0].is_some(),
-            Fault::Basic(Kind::Wipe) => false,
+            Fault::Command => base.fault_commands[0].is_some(),
+            Fault::Wipe => false,
             _ => system.supports(*fault) && !promises.excepted.contains(fault),
         };
         let faults = Fault::all().filter(is_promised).collect();
@@ -157,14 +156,14 @@ impl<'a> Space<'a> {
             && nodes < recipe.nodes
             && self.promises.nodes.contains(&nodes);
         let faults =
-            recipe.schedule.faults().into_iter().filter(|step| self.fits(step.fault, nodes));
+            recipe.schedule.faults().iter().copied().filter(|step| self.fits(step.fault, nodes));
         is_possible.then(|| Recipe { nodes, ..recipe.with_faults(faults) }.reseeded(0, attempt))
     }
 
     fn allows_backlog(&self) -> bool {
         let needed = [Choice::Schedule, Choice::Rate, Choice::Clients, Choice::Sessions];
         needed.into_iter().all(|choice| self.is_free(choice))
-            && self.faults.contains(&Fault::Basic(Kind::Partition))
+            && self.faults.contains(&Fault::Partition)
             && self.base.nodes > 1
     }
 
@@ -183,7 +182,7 @@ impl<'a> Space<'a> {
     fn draws_watchers(&self) -> bool {
         self.is_free(Choice::Watchers)
             && self.system.has_watches()
-            && self.base.own.node_command.is_none()
+            && self.base.node_command.is_none()
     }
 
     /// Draws a size that all `dealt` kinds of faults fit.
@@ -251,29 +250,12 @@ impl<'a> Space<'a> {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
-    use std::time::Duration;
 
     use super::*;
-    use crate::{Object, Plan, SYSTEMS, Schedule};
+    use crate::{Object, Plan, SYSTEMS};
 
     fn space(system: &dyn System) -> Space<'_> {
-        let plan = Plan {
-            nodes: 3,
-            duration: Duration::from_secs(20),
-            seed: 0,
-            rate: 7,
-            clients: 2,
-            reads: &system.reads()[0],
-            object: Object::Register,
-            sessions: Sessions::Pinned,
-            timeout: Duration::from_secs(5),
-            schedule: Schedule::of(Vec::new()),
-            bug: None,
-            endpoints: Vec::new(),
-            commands: [None, None],
-            base_port: None,
-            keep_data: false,
-        };
+        let plan = Plan { rate: 7, clients: 2, ..system.default_plan() };
         Space::new(system, Recipe::new(system, &plan))
     }
 
@@ -312,7 +294,9 @@ mod tests {
                 let mut space = space(system);
                 space.base.seed = seed;
                 let kinds_of = |number| {
-                    space.draw(number).schedule.faults().into_iter().map(|step| step.fault.name())
+                    Vec::from_iter(
+                        space.draw(number).schedule.faults().iter().map(|step| step.fault.name()),
+                    )
                 };
                 assert!(BTreeSet::from_iter(kinds_of(0)).iter().eq(&["clock", "power-loss"]));
                 let sizes =
@@ -337,7 +321,7 @@ mod tests {
         for mut space in servers().map(space) {
             space.only_on_minority = vec![Fault::PowerLoss];
             for recipe in (0..500).map(|number| space.draw(number)) {
-                let mut losses = recipe.schedule.faults();
+                let mut losses = recipe.schedule.faults().to_vec();
                 losses.retain(|step| step.fault == Fault::PowerLoss);
                 assert!(losses.iter().all(|step| step.target != Target::All && recipe.nodes > 2));
                 assert!(losses.windows(2).all(|two| two[0].at_ms + two[0].for_ms < two[1].at_ms));

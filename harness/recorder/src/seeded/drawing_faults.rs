@@ -7,7 +7,7 @@ use fastrand::Rng;
 use super::recipe::Recipe;
 use crate::fault_kinds::Aim;
 use crate::workload::{of_any_magnitude, pick, stream};
-use crate::{Fault, Kind, PlannedFault, Schedule, Target};
+use crate::{Fault, PlannedFault, Schedule, Target};
 
 /// Shortest length of a fault that is meant to outlast an election timeout.
 const LONG_MS: u64 = 2000;
@@ -24,7 +24,7 @@ fn family(fault: Fault) -> (u8, u8) {
     match fault {
         _ if fault.is_kill() => (0, 4),
         _ if fault.is_of_network() => (1, 3),
-        Fault::Basic(Kind::Pause) | Fault::Stall => (2, 2),
+        Fault::Pause | Fault::Stall => (2, 2),
         Fault::SlowDisk => (3, 2),
         Fault::Compact => (4, 3),
         _ => (5, 1),
@@ -33,11 +33,8 @@ fn family(fault: Fault) -> (u8, u8) {
 
 /// Whether a fault stops a node or its messages at once, so that its exact moment matters.
 fn is_sudden(fault: Fault) -> bool {
-    use Kind::{Deaf, Kill, Mute, Partition, Pause};
-    matches!(
-        fault,
-        Fault::Basic(Kill | Pause | Partition | Mute | Deaf) | Fault::PowerLoss | Fault::Disconnect
-    )
+    use Fault::*;
+    matches!(fault, Kill | Pause | Partition | Mute | Deaf | PowerLoss | Disconnect)
 }
 
 /// Orders kinds of faults so that those which follow each other are of different families.
@@ -96,16 +93,15 @@ impl<'a> Episodes<'a> {
     }
 
     pub(super) fn long_partition(self) -> Schedule {
-        let (mut schedule, target) =
-            (Schedule::of(Vec::new()), self.target.or(Some(Target::Follower)));
+        let (mut schedule, target) = (Schedule::default(), self.target.or(Some(Target::Follower)));
         let duration = std::time::Duration::from_millis(self.duration_ms);
-        schedule.add_lasting(Fault::Basic(Kind::Partition), target, duration);
+        schedule.add_lasting(Fault::Partition, target, duration);
         schedule
     }
 
     /// Returns a schedule with a few of the `allowed` kinds.
     pub(super) fn of_some(mut self, allowed: &[Fault]) -> Schedule {
-        let (kinds, mut schedule) = (self.few_of(allowed), Schedule::of(Vec::new()));
+        let (kinds, mut schedule) = (self.few_of(allowed), Schedule::default());
         // A single node has no election to wait for.
         self.is_dense = self.nodes == 1 || self.random.u8(..6) == 0;
         let mut at_ms = self.duration_ms / 20;
@@ -126,7 +122,7 @@ impl<'a> Episodes<'a> {
 
     /// Returns a schedule in which these kinds take turns, each alone.
     pub(super) fn of_each(mut self, kinds: &[Fault]) -> Schedule {
-        let (mut schedule, mut at_ms) = (Schedule::of(Vec::new()), self.duration_ms / 20);
+        let (mut schedule, mut at_ms) = (Schedule::default(), self.duration_ms / 20);
         for (round, kind) in (0..).flat_map(|round| kinds.iter().map(move |kind| (round, *kind))) {
             if at_ms >= self.duration_ms * 85 / 100 {
                 break;
@@ -183,8 +179,8 @@ impl<'a> Episodes<'a> {
         use Target::{All, Follower, Leader, Minority, Random};
         let (longest, random) = (self.longest_ms(), &mut self.random);
         let targets: &[Target] = match fault {
-            _ if self.nodes == 1 || fault == Kind::Command => &[All],
-            Fault::Network(_) | Fault::Basic(Kind::Wipe) => &[Leader, Follower],
+            _ if self.nodes == 1 || fault == Fault::Command => &[All],
+            Fault::Network(_) | Fault::Wipe => &[Leader, Follower],
             _ if fault.is_kill() => &[Leader, Leader, Follower, Random, Minority, All],
             _ => &[Leader, Leader, Follower, Minority],
         };
@@ -221,7 +217,7 @@ impl<'a> Episodes<'a> {
         sudden.retain(|kind| *kind != first.fault || !self.only_on_minority.contains(kind));
         let stays_alone = self.random.u8(..3) == 0 && !first.fault.is_of_disk();
         // With a node that has lost its data, another fault could take the quorum away.
-        if sudden.is_empty() || first.fault == Kind::Wipe || stays_alone {
+        if sudden.is_empty() || first.fault == Fault::Wipe || stays_alone {
             return None;
         }
         let kind = pick(&mut self.random, &sudden);

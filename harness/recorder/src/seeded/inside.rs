@@ -12,7 +12,7 @@ use supervisor::{DIRECTORY, Order, STOP};
 
 use super::recipe::Recipe;
 use crate::progress::Snapshot;
-use crate::{Error, Plan, Recorded, RecordedCluster, System, Watch, prepare_with, supervision};
+use crate::{Error, Plan, Recorded, RecordedCluster, System, Watch, prepare, supervision};
 
 /// The argument before the parts of a recipe in JSON.
 pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
@@ -87,11 +87,5 @@ fn record(recipe: &Recipe, own: &[&dyn System], watch: &Arc<Watch>) -> Result<Re
     let mut plan = recipe.plan(system)?;
     // All ports are free here.
     plan.base_port.get_or_insert(12_000);
-    let mut prepared = prepare_with(system, &plan, Path::new(DIRECTORY), recipe.own.clone())?;
-    prepared.variation.clone_from(&recipe.variation);
-    prepared
-        .with_transactions(recipe.transactions)
-        .with_watchers(recipe.watchers.clone())
-        .with_settings(recipe.settings.clone())
-        .record(watch)
+    prepare(system, &plan, Path::new(DIRECTORY))?.record(watch)
 }

@@ -7,8 +7,6 @@ mod outside;
 mod recipe;
 mod replay;
 mod smaller;
-
-#[doc(hidden)]
 pub use self::drawing::{Choice, Space};
 pub use self::inside::serve_if_asked;
 pub use self::outside::{REPLAY, SeededRun};

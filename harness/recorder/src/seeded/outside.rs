@@ -42,11 +42,9 @@ pub struct SeededRun {
     pub(super) inputs: BTreeMap<String, Option<u32>>,
     pub(super) digests: BTreeMap<u64, String>,
     /// In a search, times of the history, each with the length of each node's log.
-    #[doc(hidden)]
     #[serde(skip)]
     pub log_sizes: Vec<(u64, Vec<u64>)>,
     /// Whether a fault of a network or a disk, or a stall, has hit any call.
-    #[doc(hidden)]
     #[serde(skip)]
     pub has_hindered: bool,
 }
@@ -68,10 +66,10 @@ impl Recipe {
     /// Those of [`prepare`](crate::prepare), or the system cannot be recorded deterministically.
     pub fn prepare(&self, system: &dyn System, directory: &Path) -> Result<(), Error> {
         self.plan(system)?;
-        if self.own.node_command.is_none() {
+        if self.node_command.is_none() {
             system.check_installed()?;
         }
-        let mut variables = self.own.secret_variables.iter();
+        let mut variables = self.secret_variables.iter();
         if let Some(name) = variables.find(|name| std::env::var(name).is_err()) {
             return Err(Error::Plan(format!("--env passes the variable {name}, which is not set")));
         }
@@ -162,14 +160,14 @@ impl Recipe {
         job.environment.clone_from(&self.environment);
         // Even the length of a variable can change a run, so built-in systems get only what they need.
         let is_built_in = crate::SYSTEMS.iter().any(|system| system.name() == self.system);
-        let commands = [&self.own.node_command, &self.own.join_command];
+        let commands = [&self.node_command, &self.join_command];
         if is_built_in && self.fault_commands.iter().chain(commands).all(Option::is_none) {
             job.environment.retain(|name, _| ["JAVA_HOME", "LD_LIBRARY_PATH"].contains(&&**name));
             job.environment.insert("PATH".to_owned(), self.shortest_path());
         } else {
             job.working_directory.clone_from(&self.working_directory);
         }
-        let secrets = self.own.secret_variables.iter();
+        let secrets = self.secret_variables.iter();
         job.environment
             .extend(secrets.filter_map(|name| Some((name.clone(), std::env::var(name).ok()?))));
         job.seed = self.seed;

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::credentials::command_line;
 use crate::run_recording::is_secret;
-use crate::variations::{OwnServers, Variation};
+
 use crate::workload::stream;
-use crate::{Credentials, Error, Object, Plan, Program, Schedule, Sessions, System, Watcher};
+use crate::{Error, Object, Plan, Program, Schedule, Sessions, System, Variation, Watcher};
 
 /// The variables by which programs are found. Others would let the terminal change a run, or be secret.
 const INHERITED: [&str; 9] = [
@@ -28,7 +29,8 @@ const INHERITED: [&str; 9] = [
 const FIXED: [(&str, &str); 3] =
     [("LANG", "C.UTF-8"), ("TZ", "UTC"), ("PYTHONDONTWRITEBYTECODE", "1")];
 
-/// Everything that decides a deterministic recording, beside its programs.
+/// Everything that decides a deterministic recording, beside its programs: a [`Plan`] in the form in which
+/// `replay.json` stores it, with the client, the working directory and the environment.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Recipe {
     pub(super) system: String,
@@ -45,15 +47,15 @@ pub struct Recipe {
     pub(super) bug: Option<String>,
     pub(super) base_port: Option<u16>,
     pub(super) keep_data: bool,
-    /// Whether clients run transactions.
-    pub transactions: bool,
-    /// The clients that watch keys.
-    pub watchers: Vec<Watcher>,
-    /// Names and values of further settings for each node.
-    pub settings: Vec<(String, String)>,
-    /// The commands of the user's own servers.
-    #[serde(flatten)]
-    pub own: OwnServers,
+    pub(super) transactions: bool,
+    pub(super) watchers: Vec<Watcher>,
+    pub(super) settings: Vec<(String, String)>,
+    pub(super) node_command: Option<String>,
+    pub(super) join_command: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) secret_variables: Vec<String>,
+    #[serde(default)]
+    pub(super) clients_move: bool,
     /// The client of the system `command`, with arguments.
     pub client: Vec<String>,
     /// Size in bytes at which any log ends the run.
@@ -86,17 +88,20 @@ impl Recipe {
             bug: plan.bug.map(str::to_owned),
             base_port: plan.base_port,
             keep_data: plan.keep_data,
-            transactions: false,
-            watchers: Vec::new(),
-            settings: Vec::new(),
-            own: OwnServers::default(),
+            transactions: plan.transactions.is_some(),
+            watchers: plan.watchers.clone(),
+            settings: plan.settings.clone(),
+            node_command: plan.node_command.clone(),
+            join_command: plan.join_command.clone(),
+            secret_variables: plan.secret_variables.clone(),
+            clients_move: plan.clients_move,
             client: Vec::new(),
             log_limit: None,
             fault_commands: plan.commands.clone(),
             working_directory: PathBuf::new(),
             environment: BTreeMap::new(),
             schedule: plan.schedule.clone(),
-            variation: None,
+            variation: plan.variation.clone(),
         };
         recipe.move_here();
         recipe
@@ -132,7 +137,7 @@ impl Recipe {
     }
 
     pub(super) fn program(&self) -> Program {
-        Program::new(self.client.iter().map(Into::into).collect(), self.own.node_command.clone())
+        Program::new(self.client.iter().map(Into::into).collect(), self.node_command.clone())
     }
 
     pub(super) fn system<'a>(
@@ -163,10 +168,19 @@ impl Recipe {
             timeout: Duration::from_millis(self.timeout_ms.into()),
             schedule: self.schedule.clone(),
             bug: self.bug.as_deref().map(bug).transpose()?.map(|bug| bug.name),
-            endpoints: Vec::new(),
+
             commands: self.fault_commands.clone(),
             base_port: self.base_port,
             keep_data: self.keep_data,
+            transactions: system.transaction_keys().filter(|_| self.transactions),
+            watchers: self.watchers.clone(),
+            settings: self.settings.clone(),
+            node_command: self.node_command.clone(),
+            join_command: self.join_command.clone(),
+            secret_variables: self.secret_variables.clone(),
+            variation: self.variation.clone(),
+            clients_move: self.clients_move,
+            ..system.default_plan()
         };
         let refusal = if system.is_embedded() {
             "this system runs inside the program, and repeats by --seed without --deterministic or --search"
@@ -183,7 +197,7 @@ impl Recipe {
     /// # Errors
     /// It does, or the recipe is impossible.
     pub fn refuse_secrets(&self, system: &dyn System) -> Result<(), Error> {
-        let passwords = Credentials::default().passwords(&self.plan(system)?);
+        let passwords = self.plan(system)?.passwords(&command_line());
         let commands = self.commands(system);
         let in_command = commands.iter().find(|command| passwords.masked(command) != **command);
         let place = match in_command.and_then(|command| command.split(' ').next()) {
@@ -219,8 +233,8 @@ impl Recipe {
         let [fault, heal] = &self.fault_commands;
         let client = (!self.client.is_empty()).then(|| self.client.join(" "));
         let options = [
-            ("--node-command", &self.own.node_command),
-            ("--join-command", &self.own.join_command),
+            ("--node-command", &self.node_command),
+            ("--join-command", &self.join_command),
             ("--fault-command", fault),
             ("--heal-command", heal),
             ("--", &client),
@@ -230,11 +244,14 @@ impl Recipe {
         let is_foreign = |(name, value): &&(String, String)| {
             let mut drawn = system.promises().settings.iter();
             !drawn.any(|(known, values)| known == name && values.contains(&value.as_str()))
-                && !system.published_bugs().iter().any(|bug| bug.settings.contains(&(name, value)))
+                && !system
+                    .demonstrations()
+                    .iter()
+                    .any(|demo| demo.settings.contains(&(name, value)))
         };
         let settings = self.settings.iter().filter(is_foreign);
         let settings = settings.map(|(name, value)| format!("--set {name}={value}"));
-        let variables = self.own.secret_variables.iter().map(|name| format!("--env {name}"));
+        let variables = self.secret_variables.iter().map(|name| format!("--env {name}"));
         settings.chain(variables).chain(commands).collect()
     }
 }

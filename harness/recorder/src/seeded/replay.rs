@@ -13,7 +13,6 @@ use crate::{Error, FAULTS, HISTORY, System};
 
 /// The comparison of a recording with its replay.
 #[derive(Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Replayed {
     /// The virtual second in which threads first made other calls, counted from before the start of the cluster.
     pub diverges_in_second: Option<u64>,
@@ -27,7 +26,6 @@ pub struct Replayed {
 
 /// The first line of a file that a replay has written differently.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Difference {
     /// Path within the recording.
     pub file: String,
@@ -116,7 +114,6 @@ impl SeededRun {
     }
 
     /// Compares this run with another `run` of its recipe. `directories` has the files of both.
-    #[doc(hidden)]
     #[must_use]
     pub fn compared(&self, run: &SeededRun, directories: [&Path; 2]) -> Replayed {
         let files =

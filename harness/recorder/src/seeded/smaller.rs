@@ -4,12 +4,11 @@ use std::ops::Range;
 
 use super::recipe::Recipe;
 use crate::workload::stream;
-use crate::{Fault, Kind, PlannedFault, Schedule, Sessions, Target};
+use crate::{Fault, PlannedFault, Sessions, Target};
 
 /// Time in which clients work before the first fault of a short run.
 const LEAD_MS: u64 = 1000;
 
-#[doc(hidden)]
 impl Recipe {
     /// Returns the number of planned faults.
     #[must_use]
@@ -32,7 +31,7 @@ impl Recipe {
     /// Leaves out a stretch of the faults. The run stays the same up to there, and then depends on the `attempt`.
     #[must_use]
     pub fn without_faults(&self, stretch: Range<usize>, attempt: u64) -> Recipe {
-        let mut faults = self.schedule.faults();
+        let mut faults = self.schedule.faults().to_vec();
         let from_ms = faults.drain(stretch).map(|step| step.at_ms).min().unwrap_or(0);
         self.with_faults(faults).reseeded(from_ms, attempt)
     }
@@ -56,7 +55,7 @@ impl Recipe {
     #[must_use]
     pub fn without_lost_data(&self, attempt: u64) -> Option<Recipe> {
         self.with_changed(attempt, |step| match step.fault {
-            Fault::PowerLoss => Some(PlannedFault { fault: Fault::Basic(Kind::Kill), ..step }),
+            Fault::PowerLoss => Some(PlannedFault { fault: Fault::Kill, ..step }),
             _ => Some(step),
         })
     }
@@ -68,7 +67,7 @@ impl Recipe {
         let nodes = self.nodes as u64;
         let target = Target::Node((attempt % nodes) as usize);
         let narrowed = self.with_changed(attempt / nodes, |step| match step.target {
-            Target::All if step.fault != Kind::Command => Some(PlannedFault { target, ..step }),
+            Target::All if step.fault != Fault::Command => Some(PlannedFault { target, ..step }),
             _ => Some(step),
         });
         narrowed.filter(|_| nodes > 1 && attempt < 2 * nodes)
@@ -82,7 +81,7 @@ impl Recipe {
     ) -> Option<Recipe> {
         let faults = self.schedule.faults();
         let from_ms = faults.iter().find(|step| change(**step) != Some(**step))?.at_ms;
-        Some(self.with_faults(faults.into_iter().filter_map(change)).reseeded(from_ms, attempt))
+        Some(self.with_faults(faults.iter().copied().filter_map(change)).reseeded(from_ms, attempt))
     }
 
     /// Returns a short run with only the last few faults, or `None` if there are no more than these.
@@ -107,7 +106,7 @@ impl Recipe {
     #[must_use]
     pub fn ending_at(&self, end_ms: u64) -> Option<Recipe> {
         let duration_ms = u32::try_from(end_ms).ok().filter(|end| *end < self.duration_ms)?;
-        let faults = self.schedule.faults().into_iter().filter(|step| step.at_ms < end_ms);
+        let faults = self.schedule.faults().iter().copied().filter(|step| step.at_ms < end_ms);
         Some(Recipe { duration_ms, ..self.with_faults(faults) })
     }
 
@@ -123,9 +122,7 @@ impl Recipe {
     }
 
     pub(super) fn with_faults(&self, faults: impl IntoIterator<Item = PlannedFault>) -> Recipe {
-        let mut schedule = Schedule::of(Vec::new());
-        faults.into_iter().for_each(|step| schedule.add(step));
-        Recipe { schedule, ..self.clone() }
+        Recipe { schedule: faults.into_iter().collect(), ..self.clone() }
     }
 
     /// The first attempt keeps its seeds, so that the remaining faults keep their targets and aims.

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::gateway::Gateway;
 use crate::live::Session;
-use crate::transaction::{Step, Task, Transaction};
+use crate::transaction::{Step, Transaction};
 use crate::{Call, Outcome, Request, RequestError, Returned};
 
 /// A session with one member.
@@ -25,14 +25,14 @@ impl Session for Client {
         outcome
     }
 
-    fn delete(&mut self, key: u64) -> Result<Outcome, RequestError> {
-        let answer = self
-            .ask("kv/deleterange", &json!({ "key": coded(&format!("{}/{key}", self.prefix)) }))?;
-        Ok(Outcome::Ok(Returned::Nothing, number(&answer["deleted"]).and(self.revision)))
-    }
-
     fn revision(&self) -> Option<u64> {
         self.revision
+    }
+}
+
+impl Client {
+    fn ask(&mut self, path: &str, body: &Value) -> Result<Value, RequestError> {
+        self.gateway.ask(path, body).inspect(|answer| self.revision = revision(answer))
     }
 
     /// Sends all steps as one transaction of etcd. A member answers from its own data only if all steps are
@@ -51,19 +51,12 @@ impl Session for Client {
         };
         let requests: Vec<Value> = transaction.steps.iter().map(request).collect();
         let answer = self.ask("kv/txn", &json!({ "success": requests }))?;
-        self.revision
-            .take_if(|_| self.is_serializable && Task::Transaction(*transaction).is_read());
+
         let responses = answer["responses"].as_array().filter(|all| all.len() == requests.len());
         let responses = responses
             .ok_or_else(|| format!("the answer lacks the results of some steps: {answer}"))?;
         let result = |response: &Value| Ok(first(&response["response_range"]["kvs"])?.0.into());
         responses.iter().map(result).collect()
-    }
-}
-
-impl Client {
-    fn ask(&mut self, path: &str, body: &Value) -> Result<Value, RequestError> {
-        self.gateway.ask(path, body).inspect(|answer| self.revision = revision(answer))
     }
 
     fn perform(&mut self, request: &Request) -> Result<Outcome, RequestError> {
@@ -106,6 +99,14 @@ impl Client {
                 Ok(Outcome::Ok(Returned::Nothing, revision(&answer)))
             }
             Call::Elements => self.elements(&name),
+            Call::Delete => {
+                let answer = self.ask("kv/deleterange", &json!({ "key": key }))?;
+                // The outcome has no version if there was nothing to delete.
+                Ok(Outcome::Ok(Returned::Nothing, number(&answer["deleted"]).and(self.revision)))
+            }
+            Call::Transaction(transaction) => {
+                Ok(Outcome::Ok(Returned::Steps(self.transact(&transaction)?), None))
+            }
             Call::Enqueue(_) | Call::Dequeue => Err("etcd has no queues".to_owned().into()),
         }
     }

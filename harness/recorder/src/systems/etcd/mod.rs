@@ -8,7 +8,7 @@
 
 mod client;
 mod gateway;
-mod published_bugs;
+
 mod readmission;
 mod store;
 mod transport;
@@ -21,6 +21,7 @@ use std::time::Duration;
 use self::client::{Client, below};
 use self::gateway::{Gateway, Token, explained};
 use crate::access::{Access, AddressForms};
+use crate::demonstrations;
 use crate::fault_schedule::READMITTED;
 use crate::live::background::Store;
 use crate::live::network::{Dialer, Identify, LOOPBACK, Proxy};
@@ -28,9 +29,8 @@ use crate::live::process::{is_installed, printed};
 use crate::live::{self, Launcher, Layout, Member, NodeWithoutData, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, Promises, PublishedBug,
-    ReadMode, RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target,
-    TransactionKeys,
+    Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
+    RecordedCluster, RequestError, System, TransactionKeys,
 };
 
 /// The system etcd.
@@ -55,35 +55,6 @@ const READS: &[ReadMode] = &[
     },
 ];
 
-const CUT_OFF_MEMBER: Demonstration = Demonstration {
-    name: "cut-off-member",
-    summary: "serializable reads from a member that was cut off",
-    violates: true,
-    reads: "serializable",
-    bug: None,
-    sessions: Sessions::Split,
-    seconds: 12,
-    rate: 300,
-    clients: 9,
-    cues: &[RepeatedFault::new(2500, Kind::Partition, Target::Follower, 1500)],
-};
-
-const LINEARIZABLE_READS: Demonstration = Demonstration {
-    name: "linearizable-reads",
-    summary: "etcd's default reads, while leaders are cut off or paused",
-    violates: false,
-    reads: "linearizable",
-    bug: None,
-    sessions: Sessions::Pinned,
-    seconds: 15,
-    rate: 300,
-    clients: 9,
-    cues: &[
-        RepeatedFault::new(1000, Kind::Partition, Target::Leader, 2000),
-        RepeatedFault::new(4000, Kind::Pause, Target::Leader, 2000),
-    ],
-};
-
 impl System for Etcd {
     fn name(&self) -> &'static str {
         "etcd"
@@ -101,16 +72,12 @@ impl System for Etcd {
         &[Object::Register, Object::Set]
     }
 
-    fn faults(&self) -> &'static [Kind] {
+    fn faults(&self) -> &'static [Fault] {
         PROCESS_FAULTS
     }
 
     fn demonstrations(&self) -> &'static [Demonstration] {
-        &[CUT_OFF_MEMBER, LINEARIZABLE_READS]
-    }
-
-    fn published_bugs(&self) -> &'static [PublishedBug] {
-        published_bugs::ALL
+        demonstrations::ETCD
     }
 
     fn has_watches(&self) -> bool {
@@ -148,21 +115,6 @@ impl System for Etcd {
         Some(TransactionKeys::Registers)
     }
 
-    fn demonstrations_of_transactions(&self) -> &'static [Demonstration] {
-        &[
-            Demonstration {
-                name: "serializable-transactions",
-                summary: "transactions of serializable reads, from a member that was cut off",
-                ..CUT_OFF_MEMBER
-            },
-            Demonstration {
-                name: "linearizable-transactions",
-                summary: "etcd's default transactions, while leaders are cut off or paused",
-                ..LINEARIZABLE_READS
-            },
-        ]
-    }
-
     fn defaults(&self) -> Defaults {
         Defaults {
             nodes: 3,
@@ -170,7 +122,7 @@ impl System for Etcd {
             clients: 9,
             timeout_ms: 5000,
             pace: Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) },
-            faults: &[Kind::Kill, Kind::Pause, Kind::Partition],
+            faults: &[Fault::Kill, Fault::Pause, Fault::Partition],
         }
     }
 
@@ -194,7 +146,7 @@ impl System for Etcd {
     }
 
     fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error> {
-        let access = Access::new(&ADDRESSES, plan, &output.credentials)?;
+        let access = Access::new(&ADDRESSES, plan, &plan.credentials)?;
         live::record(&Members { access, tokens: Mutex::default() }, plan, output)
     }
 }

@@ -19,9 +19,10 @@ mod server_log;
 mod simulation;
 
 use self::server_log::ServerLog;
+use crate::demonstrations;
 use crate::{
-    Bug, Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, ReadMode,
-    RecordedCluster, RepeatedFault, Sessions, System, Target, TransactionKeys,
+    Bug, Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, ReadMode,
+    RecordedCluster, System, TransactionKeys,
 };
 
 /// The system `raft-rs`: a cluster that is simulated inside this process.
@@ -41,7 +42,7 @@ const SEEDED_BUGS: [(&str, SeededBug); 3] = [
     ("stale-reads", SeededBug::StaleReads),
 ];
 
-/// Name of a read mode and of its demonstration. The library distinguishes reads by their contexts. In this
+/// Name of a read mode. The library distinguishes reads by their contexts. In this
 /// mode, all reads of a client have the same context, and only the leader answers them.
 const REUSED_CONTEXT: &str = "reused-context";
 
@@ -53,68 +54,23 @@ const READS: &[ReadMode] = &[
     },
 ];
 
-/// Pattern of faults for `vote-not-persisted`. Slow messages make an election longer, so that it has several
-/// candidates. The leader restarts, and the next node that votes crashes right after it has sent its vote.
-/// With the bug, this node can vote for another candidate in the same term.
-const VOTES: &[RepeatedFault] = &[
-    RepeatedFault { by_ms: Some(30), ..RepeatedFault::new(900, Kind::Delay, Target::All, 500) },
-    RepeatedFault::new(50, Kind::Kill, Target::Leader, 20),
-    RepeatedFault::new(1, Kind::Kill, Target::Voter, 15),
-];
-
-/// Pattern of faults in which all nodes lose power at once.
-const POWER: &[RepeatedFault] = &[RepeatedFault::new(700, Kind::Kill, Target::All, 100)];
-
-/// Pattern of faults in which the leader is cut off.
-const CUT: &[RepeatedFault] = &[RepeatedFault::new(700, Kind::Partition, Target::Leader, 500)];
-
-/// Pattern of faults for `reused-context`. A follower is paused while the leader asks it to acknowledge
-/// reads. When the follower resumes, it acknowledges all of these reads at once, but its messages take half a
-/// second. Meanwhile, the leader is cut off and replaced, so it receives the late acknowledgements when it no
-/// longer leads the cluster.
-const LATE_ACKNOWLEDGEMENTS: &[RepeatedFault] = &[
-    RepeatedFault::new(1100, Kind::Pause, Target::Follower, 400),
-    RepeatedFault { by_ms: Some(500), ..RepeatedFault::new(399, Kind::Delay, Target::Leader, 2) },
-    RepeatedFault::new(3, Kind::Partition, Target::Leader, 700),
-];
-
 const BUGS: &[Bug] = &[
     Bug {
         name: "vote-not-persisted",
         summary: "after a crash, a node has forgotten its vote",
-        cues: VOTES,
+        faults: demonstrations::VOTES,
     },
     Bug {
         name: "acknowledged-entry-dropped",
         summary: "a node acknowledges entries up to 60 ms before they are on its disk",
-        cues: POWER,
+        faults: demonstrations::POWER,
     },
     Bug {
         name: "stale-reads",
         summary: "a node answers reads from its own data, without confirmation by a quorum",
-        cues: CUT,
+        faults: demonstrations::CUT,
     },
 ];
-
-const fn demonstration(
-    name: &'static str,
-    summary: &'static str,
-    bug: Option<&'static str>,
-    cues: &'static [RepeatedFault],
-) -> Demonstration {
-    Demonstration {
-        name,
-        summary,
-        violates: bug.is_some(),
-        reads: "linearizable",
-        bug,
-        sessions: Sessions::Pinned,
-        seconds: 60,
-        rate: 1000,
-        clients: 12,
-        cues,
-    }
-}
 
 impl System for RaftRs {
     fn name(&self) -> &'static str {
@@ -133,8 +89,16 @@ impl System for RaftRs {
         &Object::ALL
     }
 
-    fn faults(&self) -> &'static [Kind] {
-        &[Kind::Kill, Kind::Pause, Kind::Partition, Kind::Mute, Kind::Deaf, Kind::Delay, Kind::Wipe]
+    fn faults(&self) -> &'static [Fault] {
+        &[
+            Fault::Kill,
+            Fault::Pause,
+            Fault::Partition,
+            Fault::Mute,
+            Fault::Deaf,
+            Fault::Delay,
+            Fault::Wipe,
+        ]
     }
 
     fn bugs(&self) -> &'static [Bug] {
@@ -142,71 +106,11 @@ impl System for RaftRs {
     }
 
     fn demonstrations(&self) -> &'static [Demonstration] {
-        const ALL: &[Demonstration] = &[
-            demonstration(
-                "elections",
-                "leaders and voters crash, without any seeded bug",
-                None,
-                VOTES,
-            ),
-            demonstration(
-                "vote-not-persisted",
-                "two leaders in one term, because a voter has forgotten its vote",
-                Some("vote-not-persisted"),
-                VOTES,
-            ),
-            demonstration(
-                "acknowledged-entry-dropped",
-                "acknowledged writes are lost when all nodes lose power",
-                Some("acknowledged-entry-dropped"),
-                POWER,
-            ),
-            demonstration(
-                "stale-reads",
-                "a leader that was cut off answers reads with old values",
-                Some("stale-reads"),
-                CUT,
-            ),
-            // The rate is low, so that few clients call during the election. A call during the election would
-            // time out, and its client would continue with a new context. The library would then not count
-            // late acknowledgements of earlier reads for new reads, and the demonstration would show nothing.
-            Demonstration {
-                violates: true,
-                reads: REUSED_CONTEXT,
-                rate: 120,
-                clients: 60,
-                ..demonstration(
-                    REUSED_CONTEXT,
-                    "a leader that was cut off counts late acknowledgements of earlier reads for new \
-                     reads with the same context",
-                    None,
-                    LATE_ACKNOWLEDGEMENTS,
-                )
-            },
-        ];
-        ALL
+        demonstrations::RAFT_RS
     }
 
     fn transaction_keys(&self) -> Option<TransactionKeys> {
         Some(TransactionKeys::Lists)
-    }
-
-    fn demonstrations_of_transactions(&self) -> &'static [Demonstration] {
-        const ALL: &[Demonstration] = &[
-            demonstration(
-                "stale-transactions",
-                "a leader that was cut off answers transactions with old lists",
-                Some("stale-reads"),
-                CUT,
-            ),
-            demonstration(
-                "linearizable-transactions",
-                "transactions while leaders are cut off, without any seeded bug",
-                None,
-                CUT,
-            ),
-        ];
-        ALL
     }
 
     fn defaults(&self) -> Defaults {
@@ -217,12 +121,12 @@ impl System for RaftRs {
             timeout_ms: 250,
             pace: Pace { first: 500, gap: (100, 600), length: (50, 900) },
             faults: &[
-                Kind::Kill,
-                Kind::Pause,
-                Kind::Partition,
-                Kind::Mute,
-                Kind::Deaf,
-                Kind::Delay,
+                Fault::Kill,
+                Fault::Pause,
+                Fault::Partition,
+                Fault::Mute,
+                Fault::Deaf,
+                Fault::Delay,
             ],
         }
     }
@@ -251,7 +155,7 @@ impl System for RaftRs {
         let bug = plan.bug.and_then(|bug| SEEDED_BUGS.iter().find(|(name, _)| *name == bug));
         let path = output.directory.join(server_log::FILE);
         let failed = |error| Error::file(&path, format!("cannot be written: {error}"));
-        let log = if output.keeps_server_logs {
+        let log = if plan.keeps_server_logs {
             ServerLog::create(&path, &output.watch).map_err(failed)?
         } else {
             ServerLog::default()

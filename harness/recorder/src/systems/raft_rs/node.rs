@@ -12,7 +12,8 @@ use raft::{Config, RawNode, StateRole, Storage};
 use super::SeededBug;
 use super::replicated_data::ReplicatedData;
 use super::server_log::ServerLog;
-use crate::transaction::{Reply, Task};
+use crate::Outcome;
+use crate::Request;
 
 /// Range of the election time-out in ticks, without its end. A node begins an election if it hears nothing
 /// from a leader for a random number of ticks in this range.
@@ -41,7 +42,7 @@ pub(super) enum Input {
 pub(super) struct Effects {
     pub(super) messages: Vec<Message>,
     /// Answers to clients: the ID of the operation and its outcome, or `None` if the operation was refused.
-    pub(super) answers: Vec<(u64, Option<Reply>)>,
+    pub(super) answers: Vec<(u64, Option<Outcome>)>,
     pub(super) has_voted: bool,
 }
 
@@ -200,7 +201,7 @@ impl Node {
     pub(super) fn handle(
         &mut self,
         input: Input,
-        requests: &[Task],
+        requests: &[Request],
         now: u64,
     ) -> Result<Effects, String> {
         let mut effects = Effects::default();
@@ -211,7 +212,7 @@ impl Node {
         Ok(effects)
     }
 
-    fn take(&mut self, input: Input, requests: &[Task], effects: &mut Effects) {
+    fn take(&mut self, input: Input, requests: &[Request], effects: &mut Effects) {
         let Some(node) = self.running.as_mut() else { return };
         match input {
             Input::Tick => drop(node.tick()),
@@ -225,7 +226,7 @@ impl Node {
             Input::Change(change) => drop(node.propose_conf_change(vec![], change)),
             Input::Operation { id, reused_context } => {
                 let Some(request) = requests.get(id as usize) else { return };
-                if !request.is_read() {
+                if !request.call.is_read() {
                     match node.propose(vec![], id.to_be_bytes().to_vec()) {
                         Ok(()) => drop(self.waiting.insert(id)),
                         Err(_) => effects.answers.push((id, None)),
@@ -263,7 +264,7 @@ impl Node {
 
     /// Carries out what the library requests, in the required order: writes entries to the disk, then sends
     /// messages, then applies committed entries.
-    fn settle(&mut self, requests: &[Task], now: u64, effects: &mut Effects) {
+    fn settle(&mut self, requests: &[Request], now: u64, effects: &mut Effects) {
         while let Some(node) = self.running.as_mut().filter(|node| node.has_ready()) {
             let mut ready = node.ready();
             let is_written = !ready.entries().is_empty() || ready.hs().is_some();
@@ -337,7 +338,7 @@ impl Node {
         }
     }
 
-    fn answer_reads(&mut self, requests: &[Task], effects: &mut Effects) {
+    fn answer_reads(&mut self, requests: &[Request], effects: &mut Effects) {
         let later = self.reads.split_off(&(self.applied + 1));
         for id in std::mem::replace(&mut self.reads, later).into_values().flatten() {
             let outcome =
@@ -368,9 +369,9 @@ fn guarded<T>(run: impl FnOnce() -> T) -> Result<T, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Call, Request};
+    use crate::Call;
 
-    const READS: [Task; 2] = [Task::Single(Request { key: 0, call: Call::Read }); 2];
+    const READS: [Request; 2] = [Request { key: 0, call: Call::Read }; 2];
 
     fn give(node: &mut Node, input: Input) -> Effects {
         node.handle(input, &READS, 0).expect("no assertion of the library fails")

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
-use crate::transaction::{Reply, Step, Task};
+use crate::transaction::Step;
 use crate::{Call, Outcome, Request, Returned};
 
 /// The replicated data of one node.
@@ -21,17 +21,11 @@ pub(super) struct ReplicatedData {
 impl ReplicatedData {
     /// Applies the operation at the position `index` of the log. Returns `None` if the same operation took
     /// effect before.
-    pub(super) fn apply(&mut self, id: u64, task: &Task, index: u64) -> Option<Reply> {
+    pub(super) fn apply(&mut self, id: u64, request: &Request, index: u64) -> Option<Outcome> {
         if !self.applied.insert(id) {
             return None;
         }
-        Some(match task {
-            Task::Delete(_) => unreachable!("simulated clients delete nothing"),
-            Task::Single(request) => Reply::Single(self.apply_single(request, index)),
-            Task::Transaction(transaction) => Reply::Committed(
-                transaction.steps.iter().map(|step| self.apply_step(step)).collect(),
-            ),
-        })
+        Some(self.execute(request, index))
     }
 
     fn apply_step(&mut self, step: &Step) -> Returned {
@@ -44,7 +38,7 @@ impl ReplicatedData {
         Returned::Numbers(self.lists.get(&step.key).cloned().unwrap_or_default())
     }
 
-    fn apply_single(&mut self, request: &Request, index: u64) -> Outcome {
+    fn execute(&mut self, request: &Request, index: u64) -> Outcome {
         let mut outcome = Outcome::Ok(Returned::Nothing, Some(index));
         match request.call {
             Call::Write(value) => drop(self.registers.insert(request.key, value)),
@@ -62,28 +56,28 @@ impl ReplicatedData {
                 let first = self.queues.get_mut(&request.key).and_then(VecDeque::pop_front);
                 outcome = Outcome::Ok(first.into(), Some(index));
             }
+            Call::Delete => drop(self.registers.remove(&request.key)),
+            Call::Transaction(transaction) => {
+                let results = transaction.steps.iter().map(|step| self.apply_step(step));
+                outcome = Outcome::Ok(Returned::Steps(results.collect()), None);
+            }
             Call::Read | Call::Elements => {}
         }
         outcome
     }
 
     /// Returns the result of a read after all operations up to the position `index` of the log.
-    pub(super) fn read(&self, task: &Task, index: u64) -> Reply {
-        let request = match task {
-            Task::Single(request) => request,
-            Task::Delete(_) => unreachable!("a deletion is no read"),
-            Task::Transaction(transaction) => {
-                return Reply::Committed(
-                    transaction.steps.iter().map(|step| self.list(step)).collect(),
-                );
-            }
-        };
+    pub(super) fn read(&self, request: &Request, index: u64) -> Outcome {
+        if let Call::Transaction(transaction) = &request.call {
+            let results = transaction.steps.iter().map(|step| self.list(step));
+            return Outcome::Ok(Returned::Steps(results.collect()), None);
+        }
         let returned = if request.call == Call::Elements {
             let elements = self.sets.get(&request.key);
             Returned::Numbers(elements.into_iter().flatten().copied().collect())
         } else {
             self.registers.get(&request.key).copied().into()
         };
-        Reply::Single(Outcome::Ok(returned, Some(index).filter(|index| *index > 0)))
+        Outcome::Ok(returned, Some(index).filter(|index| *index > 0))
     }
 }

@@ -16,9 +16,8 @@ use super::{REUSED_CONTEXT, SeededBug};
 use crate::fault_schedule::Moment;
 use crate::journal::Called;
 use crate::links::Damage;
-use crate::transaction::{Reply, Task};
 use crate::workload::{Part, Workload, stream};
-use crate::{Fault, Outcome, Output, Plan, PlannedFault, Sessions};
+use crate::{Fault, Outcome, Output, Plan, PlannedFault, Request, Sessions};
 
 const MICROSECOND: u64 = 1_000;
 const MILLISECOND: u64 = 1_000_000;
@@ -56,7 +55,7 @@ enum Event {
     },
     Answer {
         operation: u64,
-        outcome: Option<Reply>,
+        outcome: Option<Outcome>,
     },
     GiveUp {
         operation: u64,
@@ -137,7 +136,7 @@ struct Simulation<'a> {
     backlogs: Vec<Vec<Input>>,
     /// Number of faults that cut the link from one node to another.
     cuts: Vec<Vec<u32>>,
-    requests: Vec<Task>,
+    requests: Vec<Request>,
     operations: Vec<Operation>,
     clients: Vec<Client>,
     steps: Vec<PlannedFault>,
@@ -184,7 +183,7 @@ impl<'a> Simulation<'a> {
         output: &'a Output,
         log: &'a ServerLog,
     ) -> Simulation<'a> {
-        let (nodes, steps) = (plan.nodes, plan.schedule.faults());
+        let (nodes, steps) = (plan.nodes, plan.schedule.faults().to_vec());
         let node = |node: usize| {
             Node::new(node as u64 + 1, nodes as u64, bug, stream(plan.seed, 100 + node as u64))
         };
@@ -283,7 +282,7 @@ impl<'a> Simulation<'a> {
             Event::Answer { operation, outcome } => self.answer(operation, outcome),
             Event::GiveUp { operation } => {
                 if !self.operations[operation as usize].is_over {
-                    self.close(operation, &Reply::Single(Outcome::Unknown("time-out".to_owned())));
+                    self.close(operation, &Outcome::Unknown("time-out".to_owned()));
                 }
             }
             Event::Moment(moment) if self.postpone(moment) => {}
@@ -315,15 +314,15 @@ impl<'a> Simulation<'a> {
         let node = self.choose(client);
         let now = self.now;
         let caller = &mut self.clients[client];
-        let task = Task::next(&mut caller.workload, self.output.transactions, now);
-        self.send_task(client, node, task);
+        let request = caller.workload.next(self.plan.transactions, now);
+        self.send_request(client, node, request);
     }
 
     /// Sends the request of a client, and returns the number of its operation.
-    fn send_task(&mut self, client: usize, node: usize, task: Task) -> u64 {
+    fn send_request(&mut self, client: usize, node: usize, request: Request) -> u64 {
         let operation = self.operations.len() as u64;
         let (process, now) = (self.clients[client].process, self.now);
-        self.requests.push(task);
+        self.requests.push(request);
         self.operations.push(Operation { client, process, node, call: now, is_over: false });
         let travel = self.network.u64(20 * MICROSECOND..200 * MICROSECOND);
         self.after(travel, Event::Ask { operation });
@@ -360,7 +359,7 @@ impl<'a> Simulation<'a> {
 
     /// Delivers an answer to a client. If `outcome` is `None`, the node has refused the operation, and the
     /// client soon calls another one.
-    fn answer(&mut self, id: u64, outcome: Option<Reply>) {
+    fn answer(&mut self, id: u64, outcome: Option<Outcome>) {
         if self.operations[id as usize].is_over {
             return;
         }
@@ -377,22 +376,22 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    fn close(&mut self, id: u64, reply: &Reply) {
-        let task = self.requests[id as usize];
+    fn close(&mut self, id: u64, reply: &Outcome) {
+        let request = self.requests[id as usize];
         let operation = &mut self.operations[id as usize];
         operation.is_over = true;
         let Operation { client, process, node, call: at, .. } = *operation;
-        let called = Called { process, node, task, at, revision: None };
-        self.output.journal.replied(&called, self.now, reply, &self.output.watch);
-        if task.is_acknowledged_by(reply) {
+        let called = Called { process, node, request, at, revision: None };
+        self.output.journal.returned(&called, self.now, reply, &self.output.watch);
+        if request.is_acknowledged_by(reply) {
             std::mem::take(&mut self.waiting_kills)
                 .into_iter()
                 .for_each(|step| self.begin_step(step));
         }
         let jitter = self.interval() / 2 + self.chance.u64(0..self.interval());
         let caller = &mut self.clients[client];
-        task.teach(&mut caller.workload, reply);
-        if let Reply::Single(Outcome::Unknown(_)) = reply {
+        caller.workload.learn(&request, reply);
+        if let Outcome::Unknown(_) = reply {
             caller.process = self.output.journal.process();
         }
         caller.next = (caller.next + jitter).max(self.now + MICROSECOND);
@@ -449,8 +448,8 @@ impl<'a> Simulation<'a> {
             |id| result.as_ref().is_ok_and(|effects| effects.answers.contains(&(id, None)));
         if let Some(id) = asked.filter(|id| !is_refused(*id)) {
             let Operation { process, node, call: at, .. } = self.operations[id as usize];
-            let task = self.requests[id as usize];
-            self.output.journal.called(&Called { process, node, task, at, revision: None });
+            let request = self.requests[id as usize];
+            self.output.journal.called(&Called { process, node, request, at, revision: None });
         }
         match result {
             Ok(effects) => self.take_effect(node, effects),

@@ -68,6 +68,11 @@ impl Client {
                     other => return Err(format!("unexpected answer {other:?}").into()),
                 }
             }
+            Call::Delete | Call::Transaction(_) => {
+                return Err(RequestError::Refused(
+                    "the client neither deletes nor runs transactions".to_owned(),
+                ));
+            }
             Call::Add(element) => {
                 ask(&["SADD", &key, &element.to_string()])?;
                 Outcome::Ok(Returned::Nothing, None)

@@ -15,13 +15,14 @@ use self::connection::{Connection, Reply};
 use self::description::Description;
 use self::routing::Router;
 use crate::access::{Access, AddressForms, NO_PERMISSION, USER_NEEDED};
+use crate::demonstrations;
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, is_installed};
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, Promises, ReadMode,
-    RecordedCluster, RepeatedFault, Request, RequestError, Sessions, System, Target,
+    Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
+    RecordedCluster, Request, RequestError, System,
 };
 
 /// The system Redis.
@@ -74,44 +75,12 @@ impl System for Redis {
         &Object::ALL
     }
 
-    fn faults(&self) -> &'static [Kind] {
+    fn faults(&self) -> &'static [Fault] {
         PROCESS_FAULTS
     }
 
     fn demonstrations(&self) -> &'static [Demonstration] {
-        const ALL: &[Demonstration] = &[
-            Demonstration {
-                name: "delayed-replica",
-                summary: "reads from replicas that receive writes 10 ms late",
-                violates: true,
-                reads: "replica",
-                bug: None,
-                sessions: Sessions::Pinned,
-                seconds: 8,
-                rate: 400,
-                clients: 9,
-                cues: &[RepeatedFault {
-                    by_ms: Some(5),
-                    ..RepeatedFault::new(1500, Kind::Delay, Target::All, 1200)
-                }],
-            },
-            Demonstration {
-                name: "primary-reads",
-                summary: "reads from the primary, while replicas are cut off and the primary is paused",
-                violates: false,
-                reads: PRIMARY,
-                bug: None,
-                sessions: Sessions::Pinned,
-                seconds: 10,
-                rate: 400,
-                clients: 9,
-                cues: &[
-                    RepeatedFault::new(1000, Kind::Partition, Target::Follower, 1500),
-                    RepeatedFault::new(2500, Kind::Pause, Target::Leader, 700),
-                ],
-            },
-        ];
-        ALL
+        demonstrations::REDIS
     }
 
     fn defaults(&self) -> Defaults {
@@ -121,7 +90,7 @@ impl System for Redis {
             clients: 9,
             timeout_ms: 5000,
             pace: Pace { first: 1500, gap: (700, 1500), length: (300, 1500) },
-            faults: &[Kind::Pause, Kind::Partition, Kind::Delay],
+            faults: &[Fault::Pause, Fault::Partition, Fault::Delay],
         }
     }
 
@@ -167,12 +136,12 @@ impl System for Redis {
     }
 
     fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error> {
-        let access = Access::new(&ADDRESSES, plan, &output.credentials)?;
+        let access = Access::new(&ADDRESSES, plan, &plan.credentials)?;
         let servers = Servers {
             access,
             reads: plan.reads.name,
             is_cluster: AtomicBool::new(false),
-            are_own: output.own.node_command.is_some(),
+            are_own: plan.node_command.is_some(),
             lacks_scripts: AtomicBool::new(false),
         };
         live::record(&servers, plan, output)

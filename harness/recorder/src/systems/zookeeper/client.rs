@@ -255,6 +255,9 @@ impl Client {
                 elements.sort_unstable();
                 Ok(Outcome::Ok(Returned::Numbers(elements), None))
             }
+            Call::Delete | Call::Transaction(_) => Err(ZooKeeperError::Refused(
+                "the client neither deletes nor runs transactions".to_owned(),
+            )),
             Call::Enqueue(_) | Call::Dequeue => {
                 Err(ZooKeeperError::UnknownOutcome("ZooKeeper has no queues".to_owned()))
             }

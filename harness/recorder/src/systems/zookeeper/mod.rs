@@ -10,7 +10,6 @@ mod digest_md5;
 mod encoding;
 mod errors;
 mod login;
-mod published_bugs;
 
 use std::io::{Read, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -20,14 +19,15 @@ use std::time::Duration;
 use self::client::Client;
 use self::login::Login;
 use crate::access::{Access, AddressForms};
+use crate::demonstrations;
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, is_installed};
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup};
 use crate::supervision::is_supervised;
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Kind, Object, Output, Pace, Plan, Promises, PublishedBug,
-    ReadMode, RecordedCluster, RepeatedFault, RequestError, Sessions, System, Target,
+    Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
+    RecordedCluster, RequestError, System,
 };
 
 /// The system ZooKeeper.
@@ -80,57 +80,12 @@ impl System for ZooKeeper {
         &[Object::Register, Object::Set]
     }
 
-    fn faults(&self) -> &'static [Kind] {
+    fn faults(&self) -> &'static [Fault] {
         PROCESS_FAULTS
     }
 
     fn demonstrations(&self) -> &'static [Demonstration] {
-        const ALL: &[Demonstration] = &[
-            Demonstration {
-                name: "paused-leader",
-                summary: "a `sync` and then a read, on a leader that was paused and replaced",
-                violates: true,
-                reads: "sync",
-                bug: None,
-                sessions: Sessions::Split,
-                seconds: 20,
-                rate: 150,
-                clients: 12,
-                cues: &[RepeatedFault::new(3700, Kind::Pause, Target::Leader, 2200)],
-            },
-            Demonstration {
-                name: "cut-off-follower",
-                summary: "plain reads from a follower that was cut off",
-                violates: true,
-                reads: "plain",
-                bug: None,
-                sessions: Sessions::Split,
-                seconds: 12,
-                rate: 300,
-                clients: 9,
-                cues: &[RepeatedFault::new(4000, Kind::Partition, Target::Follower, 1500)],
-            },
-            Demonstration {
-                name: "sync-reads",
-                summary: "a `sync` before each read, while followers and leaders are cut off",
-                violates: false,
-                reads: "sync",
-                bug: None,
-                sessions: Sessions::Pinned,
-                seconds: 15,
-                rate: 300,
-                clients: 9,
-                cues: &[
-                    RepeatedFault::new(1000, Kind::Partition, Target::Follower, 1500),
-                    RepeatedFault::new(4000, Kind::Partition, Target::Leader, 2000),
-                ],
-            },
-        ];
-        ALL
-    }
-
-    fn published_bugs(&self) -> &'static [PublishedBug] {
-        published_bugs::ALL
+        demonstrations::ZOOKEEPER
     }
 
     fn defaults(&self) -> Defaults {
@@ -140,7 +95,7 @@ impl System for ZooKeeper {
             clients: 9,
             timeout_ms: 5000,
             pace: Pace { first: 1500, gap: (1500, 2500), length: (500, 2500) },
-            faults: &[Kind::Kill, Kind::Pause, Kind::Partition],
+            faults: &[Fault::Kill, Fault::Pause, Fault::Partition],
         }
     }
 
@@ -191,8 +146,8 @@ impl System for ZooKeeper {
     }
 
     fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error> {
-        let access = Access::new(&ADDRESSES, plan, &output.credentials)?;
-        let login = Login::new(output.credentials.auth_scheme.as_deref())?;
+        let access = Access::new(&ADDRESSES, plan, &plan.credentials)?;
+        let login = Login::new(plan.credentials.auth_scheme.as_deref())?;
         live::record(&Ensemble { access, login, parent: parent(plan)? }, plan, output)
     }
 }

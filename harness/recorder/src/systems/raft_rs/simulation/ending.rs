@@ -2,8 +2,7 @@
 
 use super::{Event, MILLISECOND, Simulation};
 use crate::final_reads::{self, Reader};
-use crate::transaction::{Reply, Task};
-use crate::{Kind, Outcome};
+use crate::{Fault, Outcome, Request};
 
 /// Time that simulated nodes get to recover. Their timers are ten times as fast as real ones.
 const RECOVERY: u64 = final_reads::RECOVERY / 10;
@@ -14,16 +13,13 @@ impl Simulation<'_> {
         self.output.watch.set_elapsed(self.now);
         for id in 0..self.operations.len() {
             if !self.operations[id].is_over {
-                self.close(
-                    id as u64,
-                    &Reply::Single(Outcome::Unknown("the recording ended".to_owned())),
-                );
+                self.close(id as u64, &Outcome::Unknown("the recording ended".to_owned()));
             }
         }
         self.next_voter_down_ns = None;
         let reads = final_reads::are_due(self.output);
         for step in 0..self.steps.len() {
-            if self.steps[step].fault != Kind::Wipe || reads && self.returning[step].is_empty() {
+            if self.steps[step].fault != Fault::Wipe || reads && self.returning[step].is_empty() {
                 self.end_step(step);
             }
         }
@@ -46,10 +42,10 @@ impl Reader for AtNode<'_, '_> {
         self.0.now
     }
 
-    fn attempt(&mut self, task: Task) -> Result<Reply, String> {
+    fn attempt(&mut self, request: Request) -> Result<Outcome, String> {
         let AtNode(simulation, node) = self;
         let (own, retry) =
-            (simulation.send_task(0, *node, task), simulation.now + 20 * MILLISECOND);
+            (simulation.send_request(0, *node, request), simulation.now + 20 * MILLISECOND);
         let mut reply = None;
         while let Some(event) = simulation.advance(u64::MAX) {
             let was_over = simulation.operations[own as usize].is_over;
@@ -67,7 +63,7 @@ impl Reader for AtNode<'_, '_> {
                 break;
             }
         }
-        let known = reply.filter(|reply| !matches!(reply, Reply::Single(Outcome::Unknown(_))));
+        let known = reply.filter(|reply| !matches!(reply, Outcome::Unknown(_)));
         known.ok_or_else(|| "the node refuses reads, or does not answer".to_owned())
     }
 }

@@ -3,7 +3,7 @@
 use super::{Event, MILLISECOND, Simulation};
 use crate::fault_schedule::{named, resolve};
 use crate::links::{Damage, described};
-use crate::{Fault, Kind, Output, PlannedFault, Target};
+use crate::{Fault, Output, PlannedFault, Target};
 
 /// Time in which a node that is cut off from the leader falls behind. Shorter than an election timeout.
 const LAG: u64 = 30 * MILLISECOND;
@@ -27,7 +27,7 @@ impl Simulation<'_> {
         let nodes = resolve(step.target, self.nodes.len(), leader, &mut self.chance);
         self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
         self.output.watch.report(step.begun(self.now, &nodes, leader));
-        if step.fault == Kind::Wipe {
+        if step.fault == Fault::Wipe {
             self.forget(&nodes);
         }
         self.apply(&step, &nodes, true);
@@ -72,7 +72,7 @@ impl Simulation<'_> {
         let step = self.steps[index];
         self.waiting_kills.retain(|waiting| *waiting != index);
         let Some((nodes, _)) = self.targets[index].clone() else { return };
-        if step.fault == Kind::Wipe {
+        if step.fault == Fault::Wipe {
             self.returning[index] = nodes;
             return self.readmit(index);
         }
@@ -95,32 +95,28 @@ impl Simulation<'_> {
     }
 
     fn apply(&mut self, step: &PlannedFault, nodes: &[usize], is_begin: bool) {
-        let kind = match step.fault {
-            Fault::Basic(kind) => kind,
-            Fault::KillAfterAck => Kind::Kill,
-            _ => return,
-        };
         for &node in nodes {
-            match kind {
-                Kind::Kill | Kind::Wipe if is_begin => {
+            match step.fault {
+                Fault::Kill | Fault::KillAfterAck | Fault::Wipe if is_begin => {
                     self.kill(node);
-                    if step.fault == Kind::Wipe {
+                    if step.fault == Fault::Wipe {
                         self.node_faults[node].is_empty = true;
                         self.node_faults[node].is_in_new_cluster = false;
                     }
                 }
-                Kind::Kill => self.revive(node),
-                Kind::Pause if is_begin => self.node_faults[node].paused += 1,
-                Kind::Pause => self.resume(node),
-                Kind::Delay => {
+                Fault::Kill | Fault::KillAfterAck => self.revive(node),
+                Fault::Pause if is_begin => self.node_faults[node].paused += 1,
+                Fault::Pause => self.resume(node),
+                Fault::Delay => {
                     let by = step.by_ms.unwrap_or(0) * MILLISECOND;
                     let late_by = &mut self.node_faults[node].late_by;
                     *late_by = if is_begin { *late_by + by } else { late_by.saturating_sub(by) };
                 }
-                Kind::Partition | Kind::Mute | Kind::Deaf => {
-                    self.cut(kind, node, nodes, is_begin);
+                Fault::Partition | Fault::Mute | Fault::Deaf => {
+                    self.cut(step.fault, node, nodes, is_begin);
                 }
-                Kind::Wipe | Kind::Command => {}
+                // The caller handles networks, and the simulation has no other kinds.
+                _ => {}
             }
         }
     }
@@ -134,9 +130,9 @@ impl Simulation<'_> {
         }
     }
 
-    fn cut(&mut self, fault: Kind, node: usize, nodes: &[usize], is_begin: bool) {
+    fn cut(&mut self, fault: Fault, node: usize, nodes: &[usize], is_begin: bool) {
         for other in (0..self.nodes.len()).filter(|other| !nodes.contains(other)) {
-            let links = [(fault != Kind::Deaf, node, other), (fault != Kind::Mute, other, node)];
+            let links = [(fault != Fault::Deaf, node, other), (fault != Fault::Mute, other, node)];
             for (_, from, to) in links.into_iter().filter(|(is_cut, ..)| *is_cut) {
                 self.cut_link(from, to, is_begin);
             }
