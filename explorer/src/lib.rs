@@ -47,7 +47,7 @@ pub use measured::{
     CaseView, CurveView, ExperimentView, MeasuredView, ParameterView, QuantityView, TableView,
     Texts, ValueView, experiments,
 };
-pub use page::Page;
+pub use page::{CheckView, OutcomeView, Page};
 pub use problem::Problem;
 pub use reached_state::{ImpossibleStep, Possibilities, ReachedState, Verdict, explore};
 #[cfg(feature = "server")]

@@ -1,6 +1,6 @@
 //! Pages with an outcome, uploads of several files, and what the chart gets about a broken guarantee.
 
-use explorer::{Opened, Page, report_on_page};
+use explorer::{Opened, OutcomeView, Page, report_on_page};
 use serde_json::{Value, json};
 
 use crate::api::TestServer;
@@ -20,32 +20,36 @@ fn upload_of(files: &[(&str, &str)]) -> String {
     format!("{}\n{contents}", json!(list))
 }
 
-fn page_of(outcome: Value) -> Page {
-    let mut page = Page::default();
-    page.outcome = outcome;
-    page
+fn page_of(headline: &str) -> Page {
+    let (verdict, headline) = ("holds".to_owned(), headline.to_owned());
+    let outcome = OutcomeView { verdict, headline, ..OutcomeView::default() };
+    Page { outcome: Some(outcome), ..Page::default() }
 }
 
 #[test]
 fn an_outcome_alone_is_a_page_in_a_file_and_on_a_server() {
-    let page = page_of(json!({"verdict": "holds"}));
+    let page = page_of("all is well");
+    let outcome = json!({
+        "verdict": "holds", "headline": "all is well", "warnings": [], "not_checked": [], "checks": [],
+    });
     let report = report_on_page(&page).expect("a report");
-    assert!(report.contains(r#">{"kind":"outcome","outcome":{"verdict":"holds"}}</script>"#));
+    assert!(report.contains(&format!(r#">{{"kind":"outcome","outcome":{outcome}}}</script>"#)));
     let server = TestServer::with(Opened::Nothing, |server| server.showing(page, None));
     let opened = server.client.get("/api/v1/opened").json();
-    assert_eq!(opened, json!({"schema": 1, "kind": "outcome", "outcome": {"verdict": "holds"}}));
+    assert_eq!(opened, json!({"schema": 1, "kind": "outcome", "outcome": outcome}));
 }
 
 #[test]
 fn the_program_gets_all_uploaded_files_at_once() {
     let server = TestServer::with(Opened::Nothing, |server| {
         server.judging_uploads(|upload| {
-            Ok((page_of(json!([upload.files, upload.format, upload.object])), None))
+            Ok((page_of(&json!([upload.files, upload.format, upload.object]).to_string()), None))
         })
     });
     let page =
         server.client.post("/pages?format=&object=set", upload_of(&[("a", "A"), ("b", "B\n")]));
-    assert_eq!(page.json()["outcome"], json!([[["a", [65]], ["b", [66, 10]]], null, "set"]));
+    let received = json!([[["a", [65]], ["b", [66, 10]]], null, "set"]);
+    assert_eq!(page.json()["outcome"]["headline"], received.to_string());
     for body in ["", "[]\n", "[[\"a\",2]]\nA"] {
         assert_eq!(server.client.post("/pages", body).status, 400, "{body}");
     }

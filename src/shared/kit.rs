@@ -60,7 +60,7 @@ pub fn write_page(
     outcome: &Outcome,
 ) -> Result<(), Failure> {
     create(folder).map_err(|error| files::unwritable(folder, error))?;
-    page.outcome = outcome.json();
+    page.outcome = Some(outcome.view());
     files::write_text(&folder.join(PAGE), ResultFile::Page, &explorer::report_on_page(&page)?)
 }
 

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use explorer::Page;
+use explorer::{OutcomeView, Page};
 use serde::Serialize;
 
 use crate::shared::args::{self, Format, ReportArgs};
@@ -15,6 +15,33 @@ use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure};
 use crate::shared::runtime::waiting;
 
+/// The result of a command. Its text, its JSON, its JUnit report, its page and its exit code are all made from this.
+pub(crate) trait Report {
+    /// Returns the checks with their verdicts, and the text for people. JUnit and the exit code need nothing else.
+    fn outcome(&self) -> Outcome;
+
+    /// Returns the fields of the JSON that stand before `outcome`. If the report has a field `verdict` of its own, it
+    /// fills that with [`Overruled::or`].
+    fn json(&self, overruled: Overruled) -> impl Serialize;
+
+    /// Returns the evidence for `--report`, to which the teller adds the outcome. Called only if the user wants a page.
+    fn page(&self) -> Result<Page, Failure> {
+        Ok(Page::default())
+    }
+}
+
+/// Whether a result file could not be written. That turns the verdict into an error, whatever the command has found.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Overruled(bool);
+
+impl Overruled {
+    /// Returns the name of the verdict to report: `error`, or else `own`.
+    pub(crate) fn or(self, own: &str) -> &str {
+        if self.0 { Exit::Failed.name() } else { own }
+    }
+}
+
+/// Tells a [`Report`] in the outputs that the user has asked for, and remembers the files that could not be written.
 pub(crate) struct Teller<'a> {
     format: Format,
     files: &'a ReportArgs,
@@ -45,11 +72,35 @@ impl<'a> Teller<'a> {
         result.is_some_and(|result| result.map_err(|error| self.unwritten.push(error)).is_ok())
     }
 
-    /// Prints the outcome, writes the reports, and returns the exit code. `json` and `page` have the evidence.
+    /// Prints a report, writes its page and its JUnit file, and returns the exit code.
+    pub(crate) fn tell_report(self, report: &impl Report) -> Exit {
+        self.tell_parts(report.outcome(), |overruled| report.json(overruled), || report.page())
+    }
+
+    /// Does the same for a command that has no [`Report`].
     pub(crate) fn tell(
+        self,
+        outcome: Outcome,
+        json: &impl Serialize,
+        page: impl FnOnce() -> Result<Page, Failure>,
+    ) -> Exit {
+        #[derive(Serialize)]
+        #[serde(untagged)]
+        enum Json<T> {
+            Own(T),
+            Overruled(serde_json::Value),
+        }
+        let json = |overruled| match overruled {
+            Overruled(false) => Json::Own(json),
+            Overruled(true) => Json::Overruled(with_error_as_verdict(json)),
+        };
+        self.tell_parts(outcome, json, page)
+    }
+
+    fn tell_parts<J: Serialize>(
         mut self,
         mut outcome: Outcome,
-        json: &impl Serialize,
+        json: impl FnOnce(Overruled) -> J,
         page: impl FnOnce() -> Result<Page, Failure>,
     ) -> Exit {
         if !self.format.is_json() {
@@ -62,11 +113,7 @@ impl<'a> Teller<'a> {
         }
         let before = outcome.exit();
         let mut reports = self.write_reports(&mut outcome, page);
-        let printed = match outcome.exit() == before {
-            true => print_json(json, &outcome),
-            false => print_json(&with_error_as_verdict(json), &outcome),
-        };
-        if let Err(failure) = printed {
+        if let Err(failure) = print_json(&json(Overruled(outcome.exit() != before)), &outcome) {
             fail(&mut outcome, &failure);
             reports.write(&mut outcome);
         }
@@ -83,10 +130,10 @@ impl<'a> Teller<'a> {
         self,
         outcome: &mut Outcome,
         page: impl FnOnce() -> Result<Page, Failure>,
-    ) -> Reports<'a> {
+    ) -> ReportFiles<'a> {
         self.unwritten.iter().for_each(|failure| fail(outcome, failure));
         let mut reports =
-            Reports { page: None, junit: self.files.junit.as_deref(), began: Instant::now() };
+            ReportFiles { page: None, junit: self.files.junit.as_deref(), began: Instant::now() };
         if let Some(path) = &self.files.report {
             match page() {
                 Ok(page) => reports.page = Some((path, Arc::new(page))),
@@ -99,16 +146,16 @@ impl<'a> Teller<'a> {
 }
 
 /// The reports that can still be written. A file is replaced if the verdict changes, but a pipe gets only one report.
-struct Reports<'a> {
+struct ReportFiles<'a> {
     page: Option<(&'a Path, Arc<Page>)>,
     junit: Option<&'a Path>,
     began: Instant,
 }
 
-impl Reports<'_> {
+impl ReportFiles<'_> {
     fn write(&mut self, outcome: &mut Outcome) {
         if let Some((path, mut page)) = self.page.take() {
-            Arc::make_mut(&mut page).outcome = outcome.json();
+            Arc::make_mut(&mut page).outcome = Some(outcome.view());
             match write_page(path, Arc::clone(&page), self.began) {
                 Ok(()) => self.page = path.is_file().then_some((path, page)),
                 Err(failure) => fail_page(outcome, path, &failure),
@@ -177,8 +224,7 @@ pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
 }
 
 fn write_page(path: &Path, page: Arc<Page>, began: Instant) -> Result<(), Failure> {
-    let mut bare = Page::default();
-    bare.outcome = page.outcome.clone();
+    let bare = Page { outcome: page.outcome.clone(), ..Page::default() };
     // Only a history can be so large that it takes seconds.
     let text = match page.history {
         Some(_) => waiting::unless_interrupted(began, move || explorer::report_on_page(&page)),
@@ -193,12 +239,12 @@ fn write_page(path: &Path, page: Arc<Page>, began: Instant) -> Result<(), Failur
 
 fn print_json(report: &impl Serialize, outcome: &Outcome) -> Result<(), Failure> {
     #[derive(Serialize)]
-    struct Whole<T> {
+    struct WithOutcome<T> {
         #[serde(flatten)]
         report: T,
-        outcome: serde_json::Value,
+        outcome: OutcomeView,
     }
-    output::print(&output::json::text(&Whole { report, outcome: outcome.json() })?)
+    output::print(&output::json::text(&WithOutcome { report, outcome: outcome.view() })?)
 }
 
 fn write_junit(path: &Path, outcome: &Outcome) -> Result<(), Failure> {

@@ -31,8 +31,8 @@ use crate::reached_state::why_path_ends;
 use crate::survey::SurveyView;
 use crate::trace::TraceRequest;
 use crate::{
-    Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, Page, Problem,
-    SCHEMA, Subject, Trace, explore, export, minimised, report_on_page, trace,
+    Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, OutcomeView,
+    Page, Problem, SCHEMA, Subject, Trace, explore, export, minimised, report_on_page, trace,
 };
 
 /// Time limit for minimising a path, which removes the steps that its property does not need.
@@ -270,7 +270,7 @@ struct PathRequest {
     property: Option<String>,
     /// The outcome that a report of the path shows.
     #[serde(default)]
-    outcome: serde_json::Value,
+    outcome: Option<OutcomeView>,
 }
 
 impl PathRequest {

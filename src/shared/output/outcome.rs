@@ -4,12 +4,13 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use serde_json::{Value, json};
+use explorer::{CheckView, OutcomeView};
 
 use super::formatting::{BAD, GOOD, OPEN, paragraph, width};
 use super::style::{one_line, plain};
 use crate::shared::runtime::error::{Exit, Failure, Kind};
 
+/// The part that the reports of all commands have in common: the checks with their verdicts, and the text for people.
 #[derive(Clone, Default)]
 pub(crate) struct Outcome {
     /// What the reader must know before the verdict.
@@ -113,27 +114,28 @@ impl Outcome {
         )
     }
 
-    pub(crate) fn json(&self) -> Value {
+    /// Returns the outcome as JSON and pages show it: without colours and details, and with the worst check first.
+    pub(crate) fn view(&self) -> OutcomeView {
         let mut checks = Vec::from_iter(&self.checks);
         checks.sort_by_key(|check| Reverse(check.verdict));
         let checks = checks.into_iter().map(|check| {
             let is_this =
                 |[class, name]: &[String; 2]| *class == check.class && *name == check.name;
-            json!({
-                "name": check.name,
-                "class": check.class,
-                "verdict": check.verdict.map_or("skipped", Exit::name),
-                "summary": plain(&check.summary),
-                "names_subject": check.names_subject,
-                "in_headline": self.headline_check.as_ref().is_some_and(is_this),
-            })
+            CheckView {
+                name: check.name.clone(),
+                class: check.class.clone(),
+                verdict: check.verdict.map_or("skipped", Exit::name).to_owned(),
+                summary: plain(&check.summary),
+                names_subject: check.names_subject,
+                in_headline: self.headline_check.as_ref().is_some_and(is_this),
+            }
         });
-        json!({
-            "verdict": self.exit().name(),
-            "headline": plain(&self.headline),
-            "warnings": self.warnings,
-            "not_checked": self.not_checked,
-            "checks": Value::from_iter(checks),
-        })
+        OutcomeView {
+            verdict: self.exit().name().to_owned(),
+            headline: plain(&self.headline),
+            warnings: self.warnings.clone(),
+            not_checked: self.not_checked.clone(),
+            checks: checks.collect(),
+        }
     }
 }

@@ -209,6 +209,6 @@ pub(crate) fn for_server(
     validation: Validation,
 ) -> (Page, Option<explorer::Recording>) {
     let mut page = page(plan, &validation, false);
-    page.outcome = validation.report().0.json();
+    page.outcome = Some(validation.report().0.view());
     (page, validation.last.map(|recording| recording.judged.for_server()))
 }

@@ -54,7 +54,7 @@ impl Keeper<'_> {
             (finding.history, finding.validation) = (outcome, json!(report));
             page = validate::page(&plan, &validation, true);
         }
-        page.outcome = finding.outcome().json();
+        page.outcome = Some(finding.outcome().view());
         files::write_text(&finding.page, ResultFile::Page, &explorer::report_on_page(&page)?)?;
         Ok(finding)
     }
