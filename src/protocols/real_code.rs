@@ -12,10 +12,10 @@ use registry::{Instance, Request, SavedCounterexample};
 use crate::shared::args::AdapterArgs;
 use crate::shared::files::{self, ResultFile, Stream};
 use crate::shared::output::formatting::shell_word;
-use crate::shared::output::outcome::Outcome;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Failure, Kind};
 use crate::shared::runtime::waiting;
+use crate::shared::telling::{Report, Teller};
 use crate::shared::{kit, output};
 
 /// An adapter that is running.
@@ -80,19 +80,26 @@ impl<'a> RealCode<'a> {
         format!(" -- {}", words.collect::<Vec<_>>().join(" "))
     }
 
-    /// Writes a counterexample into the folder of `--kit`, and names its page in the report; `None` without either.
+    /// Writes a counterexample into the folder of `--kit`, and returns the advice on its page; `None` without either.
     pub(crate) fn keep_for_kit(
         &self,
         found: Option<(&dyn Instance, &SavedCounterexample)>,
-        outcome: &mut Outcome,
-    ) -> Option<Result<(), Failure>> {
+        report: &impl Report,
+        teller: &mut Teller<'_>,
+    ) -> Option<String> {
         let (folder, (instance, saved)) = self.kit.zip(found)?;
         let requests = self.code.requests(instance, saved).map_err(Failure::from);
         let written = requests.and_then(|requests| {
-            kit::write(folder, self.context.registry, (instance, saved), &requests, outcome)
+            kit::write(
+                folder,
+                self.context.registry,
+                (instance, saved),
+                &requests,
+                &report.outcome(),
+            )
         });
-        outcome.details.extend(self.advice_for_kit());
-        Some(written)
+        teller.wrote(Some(written));
+        self.advice_for_kit()
     }
 
     /// Returns the end of a report for a kit, whose users have no command of an adapter to go on with.

@@ -7,8 +7,8 @@ use checker::{Limits, Options, Watch};
 use registry::{Instance, Listed, Network, NetworkError, Request, instance_in_network};
 
 use super::plan::Plan;
+use super::report::NetworkRun;
 use crate::protocols::args::FromArg;
-use crate::protocols::output::check::result_data::NetworkRun;
 use crate::shared::progress;
 use crate::shared::runtime::error::Failure;
 

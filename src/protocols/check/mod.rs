@@ -1,21 +1,28 @@
 //! `check`: explores a protocol within one scope, or within all of its scopes.
+//!
+//! `plan` reads the options. The check of one scope is in this file, and its result in `report`, from which `outcome`,
+//! `text` and `json` make the output. `all_scopes` and `network_table` check several scopes, and have the same parts.
 
+mod all_scopes;
 pub(crate) mod example;
 mod forecast;
+mod json;
 mod liveness;
 mod network_table;
+mod outcome;
 mod plan;
 #[cfg(feature = "processes")]
 mod processes;
+mod report;
 mod scale;
-mod scope_all;
 mod second_search;
+mod text;
 mod without_purge;
 
+pub(crate) use self::all_scopes::DEFAULT_TIME_LIMIT;
 pub(crate) use self::plan::ALL_SCOPES;
 #[cfg(feature = "bench")]
 pub(crate) use self::plan::parse_engine;
-pub(crate) use self::scope_all::DEFAULT_TIME_LIMIT;
 
 use std::ffi::OsString;
 use std::sync::Arc;
@@ -24,24 +31,27 @@ use std::time::Instant;
 use checker::search::Cut;
 use checker::system::Kind as PropertyKind;
 use checker::{Limits, Options, Verdict, Watch};
+use explorer::Page;
 use registry::{
     Instance, Listed, Network, PropertyInfo, Request, UNBOUNDED_FAULTS, instance_with_property,
     shrink_paths, within_bounds,
 };
+use serde::Serialize;
 use simulation::stages::{Need, Stage, Stages};
 
 use self::example::{find_example, path_to_example};
 use self::plan::{Plan, Task};
+use self::report::{NetworkRun, ScopeReport};
 use super::real_code::RealCode;
 use crate::protocols::args::CheckArgs;
-use crate::protocols::output::check::result_data::{CheckRun, NetworkRun};
 use crate::shared::files::{self, ResultFile, html_report};
 use crate::shared::output::formatting::shell_word;
 use crate::shared::output::next_steps::SavedPath;
+use crate::shared::output::outcome::Outcome;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure};
 use crate::shared::runtime::{interrupt, memory};
-use crate::shared::telling::Teller;
+use crate::shared::telling::{Overruled, Report, Teller};
 use crate::shared::{kit, output, progress};
 
 pub(crate) fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
@@ -78,7 +88,7 @@ fn check_code(plan: &Plan<'_>, real: &RealCode<'_>) -> Result<Exit, Failure> {
     let (code, instance) = (real.code.listed(), &*checked.instance);
     let run =
         plan.run(options, code, (&checked.stages, checked.subject), (instance, &checked.report));
-    let run = CheckRun { real: Some(checked.facts), judgement: checked.judgement, ..run };
+    let run = ScopeReport { real: Some(checked.facts), judgement: checked.judgement, ..run };
     Ok(publish(plan, code, run, example(plan, code, instance)?, teller))
 }
 
@@ -90,7 +100,7 @@ fn execute(plan: &Plan<'_>) -> Result<Exit, Failure> {
                 instance_with_property(protocol, request, plan.asked.example.as_deref())?;
             check_one(plan, protocol, (instance, None))
         }
-        Task::AllScopes(protocol) => scope_all::run(plan, protocol),
+        Task::AllScopes(protocol) => all_scopes::run(plan, protocol),
         Task::Network(protocol, name) => {
             let (instance, network) =
                 liveness::instance_and_network(protocol, (request, name), plan)?;
@@ -149,7 +159,7 @@ fn example(
 fn publish(
     plan: &Plan<'_>,
     protocol: &'static dyn Listed,
-    run: CheckRun<'_>,
+    run: ScopeReport<'_>,
     example: Option<PropertyInfo>,
     mut teller: Teller<'_>,
 ) -> Exit {
@@ -160,20 +170,35 @@ fn publish(
     let within = shown.and_then(|(name, path)| within_bounds(protocol, run.instance, name, path));
     let shown =
         shown.map(|(name, path)| (name, within.as_ref().map_or(path, |within| &within.path)));
-    let run = CheckRun { shown, within: within.as_ref(), ..run };
+    let run = ScopeReport { shown, within: within.as_ref(), ..run };
     let (instance, prefix_steps) = run.shown_in();
     let saved = run.shown.map(|(name, path)| instance.save(name, prefix_steps, path));
     let found = saved.as_ref().map(|saved| (instance, saved));
     let is_stored = teller.wrote(files::save_counterexample(&plan.save, found));
-    let run = CheckRun { saved: saved.as_ref(), replay: Some(saved_path(plan, is_stored)), ..run };
-    let mut outcome = crate::protocols::output::check_outcome::of_scope(&run);
+    let mut run =
+        ScopeReport { saved: saved.as_ref(), replay: Some(saved_path(plan, is_stored)), ..run };
     if let Some(real) = plan.real {
         let violation = found.filter(|(_, one)| run.judgement.violated.contains(&&*one.property));
         teller.wrote(real.export(violation));
-        teller.wrote(real.keep_for_kit(violation, &mut outcome));
+        run.kit_advice = real.keep_for_kit(violation, &run, &mut teller);
     }
-    let page = || html_report::counterexample(plan.context.registry, run.saved);
-    teller.tell(outcome, &crate::protocols::output::json::check(&run), page)
+    teller.tell_report(&run)
+}
+
+impl Report for ScopeReport<'_> {
+    fn outcome(&self) -> Outcome {
+        let mut outcome = outcome::of(self);
+        outcome.details.extend(self.kit_advice.as_deref());
+        outcome
+    }
+
+    fn json(&self, overruled: Overruled) -> impl Serialize {
+        json::report(self, overruled)
+    }
+
+    fn page(&self) -> Result<Page, Failure> {
+        html_report::counterexample(self.registry, self.saved)
+    }
 }
 
 /// Runs the stages that look for violations of safety in one scope of a model.

@@ -9,8 +9,8 @@ use registry::{
 };
 use simulation::stages::{self, End, Stage};
 
+use super::report::{Asked, ScopeReport};
 use crate::protocols::args::CheckArgs;
-use crate::protocols::output::check::result_data::{Asked, CheckRun};
 use crate::protocols::real_code::{self, RealCode};
 use crate::shared::args::{Format, ReportArgs};
 use crate::shared::files::ResultFile;
@@ -91,7 +91,7 @@ impl<'a> Plan<'a> {
         options: &'r Options,
         protocol: &dyn Listed,
         stages: &'r [Stage],
-    ) -> CheckRun<'r> {
+    ) -> ScopeReport<'r> {
         let subject = stages.iter().position(|stage| stage.end == End::Violated).unwrap_or(0);
         let searched = stages[subject].searched().expect("a scope is searched");
         self.run(options, protocol, (stages, subject), (&*searched.instance, &searched.checked))
@@ -104,10 +104,11 @@ impl<'a> Plan<'a> {
         protocol: &dyn Listed,
         (stages, subject): (&'r [Stage], usize),
         (instance, checked): (&'r dyn Instance, &'r CheckReport),
-    ) -> CheckRun<'r> {
+    ) -> ScopeReport<'r> {
         let mut judgement = instance.judge(checked);
         judgement.verdict = stages::verdict(stages);
-        CheckRun {
+        ScopeReport {
+            registry: self.context.registry,
             instance,
             real: None,
             scopes: protocol.scopes().len(),
@@ -125,6 +126,7 @@ impl<'a> Plan<'a> {
             saved: None,
             replay: None,
             within: None,
+            kit_advice: None,
         }
     }
 

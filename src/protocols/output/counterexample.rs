@@ -4,7 +4,8 @@
 use checker::search::Path;
 use checker::system::Kind;
 use registry::{
-    ActorView, EventView, Instance, PlaceView, PropertyInfo, StateView, WitnessView, step_number,
+    ActorView, EventView, Instance, LassoView, PlaceView, PropertyInfo, StateView, WitnessView,
+    step_number,
 };
 use textwrap::core::display_width;
 
@@ -139,7 +140,7 @@ pub fn steps_as_table(
 }
 
 /// Draws a path like [`steps_as_table`]. Each of the `notes` stands in a line before the step with its index.
-pub(super) fn steps_with_notes(
+pub(crate) fn steps_with_notes(
     path: &Path<StateView, EventView>,
     prefix_steps: usize,
     notes: &[(usize, &'static str)],
@@ -396,6 +397,20 @@ fn style(rows: &[Row], index: usize) -> Style {
 /// Returns the line with the remark that belongs before a row, if there is one.
 fn note(row: &Row) -> String {
     row.note.map_or_else(String::new, |note| format!("{DIM}   -- {note} --{DIM:#}\n"))
+}
+
+/// Says which steps of a lasso repeat, and draws them.
+pub(crate) fn lasso_text(lasso: &LassoView, width: usize) -> String {
+    let repeats = &lasso.repeats;
+    let notes = [(repeats.first, "here the loop begins")];
+    let conclusion = paragraph("", &repeats.conclusion(), width);
+    let says = format!("`{}` says: {}.", repeats.goal.name, repeats.goal.statement);
+    format!(
+        "{BAD}{}{BAD:#}\n{}\n{}",
+        conclusion.trim_end(),
+        paragraph("", &says, width),
+        steps_with_notes(&lasso.path, lasso.prefix_steps, &notes, width),
+    )
 }
 
 #[cfg(test)]

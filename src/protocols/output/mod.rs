@@ -1,11 +1,5 @@
-//! The reports of the commands for protocols.
+//! The text that several commands print.
 
-pub(crate) mod check;
-pub(crate) mod check_outcome;
-pub(crate) mod compare;
 pub(crate) mod counterexample;
-pub(crate) mod json;
-pub(crate) mod list;
-pub(crate) mod liveness;
-pub(crate) mod measure;
-pub(crate) mod simulate;
+pub(crate) mod instance;
+pub(crate) mod real_code;

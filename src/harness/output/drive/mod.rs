@@ -12,8 +12,8 @@ use drive::{Allowed, Paths, Repeated, Report, SavedFailure};
 use registry::Instance;
 
 pub(crate) use self::json::json;
-use crate::protocols::output::check::{bounds, class, subject};
 use crate::protocols::output::counterexample::steps_as_table;
+use crate::protocols::output::instance::{bounds, class, subject};
 use crate::shared::output::formatting::{
     BAD, BOLD, MOST_NAMES, and, bytes, counted, listed, paragraph, seconds, thousands, width,
 };

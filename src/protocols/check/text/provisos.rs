@@ -1,0 +1,120 @@
+//! What a search of all states has left open: bugs, goals, the network, and all that never happened.
+
+use adapter::design::GOAL;
+use checker::search::PropertyVerdict;
+use checker::system::NetworkKind;
+use registry::{Bug, Instance};
+
+use crate::protocols::check::report::ScopeReport;
+use crate::shared::output::formatting::{counted, shell_word, thousands};
+
+/// For the first property of a design that is still open, returns the reason and some advice.
+pub(super) fn open_property(run: &ScopeReport<'_>) -> Option<(String, String)> {
+    let report = &run.checked.report;
+    let is_exhausted =
+        report.complete && run.real.is_none() && run.instance.unbounded_faults().is_none();
+    let name = report
+        .properties
+        .iter()
+        .find(|one| is_exhausted && one.verdict == PropertyVerdict::Inconclusive)?
+        .name;
+    let states = thousands(report.distinct);
+    Some(match name.starts_with(GOAL) {
+        true => (
+            format!("`{name}` is undecided in some of the {states} reachable states"),
+            format!(
+                "No way from there to the goal was found, but beyond the bounds of the actions, too many states \
+                 follow to rule one out, or a step fails. `--example {}` shows such a state. Guards that stop \
+                 numbers from growing make this decidable.",
+                shell_word(&format!("undecided {name}"))
+            ),
+        ),
+        false => (
+            format!("`{name}` is reached in none of the {states} reachable states"),
+            "No invariant is violated, but that says little while a part of the design never happens. Raise a \
+             bound with --set, or look at the guards."
+                .to_owned(),
+        ),
+    })
+}
+
+fn has_goals(instance: &dyn Instance) -> bool {
+    instance.properties().iter().any(|one| one.name.starts_with(GOAL))
+}
+
+/// Returns what is known about shorter counterexamples, as the end of a sentence.
+pub(super) fn shorter_paths(run: &ScopeReport<'_>) -> &'static str {
+    if !run.checked.report.engine.finds_shortest() || run.instance.unbounded_faults().is_some() {
+        ""
+    } else if has_goals(run.instance) {
+        // A goal can be undecided in an earlier state.
+        ", and no shorter path leads to one that it could prove"
+    } else {
+        ", and no shorter path leads to a violation"
+    }
+}
+
+/// A design has only `no error` if its author has forgotten the decorators.
+pub(super) fn without_properties(instance: &dyn Instance) -> Option<String> {
+    (instance.protocol().ends_with(".py") && instance.properties().len() == 1).then(|| {
+        "The design has no `@design.invariant` or other property, so only exceptions were looked for.".to_owned()
+    })
+}
+
+/// Unlike an invariant, a design's goal can depend on the arrival of a message.
+pub(super) fn losses_for_goals(instance: &dyn Instance) -> Option<String> {
+    has_goals(instance).then(|| match instance.environment().losses {
+        0 => "Goals assume that no message is lost; `--set losses=1` tries that.".to_owned(),
+        losses => format!("Goals assume at most {}.", counted(losses.into(), "lost message")),
+    })
+}
+
+/// Says why a seeded bug has violated no property.
+pub(super) fn harmless_bug(
+    instance: &dyn Instance,
+    Bug { name, breaks, scope, .. }: Bug,
+) -> String {
+    if breaks.is_empty() {
+        return format!("The bug `{name}` breaks no property within these bounds.");
+    }
+    let is_own_scope = instance.scope() == scope && instance.changed_bounds().is_empty();
+    if is_own_scope && instance.goals().iter().all(|goal| goal.name != breaks) {
+        return format!(
+            "The bug `{name}` should break `{breaks}` in this scope, but breaks nothing. Either \
+             `Describe::protocol` does not switch it on, or the properties or the bounds do not reveal it."
+        );
+    }
+    format!(
+        "The bug `{name}` breaks no property within these bounds. It breaks `{breaks}` in the scope `{scope}` if \
+         --set changes no bound."
+    )
+}
+
+/// Says in which order messages arrive and which can be lost, because the verdict depends on that.
+pub(super) fn network_assumptions(instance: &dyn Instance) -> String {
+    let environment = instance.environment();
+    let text = match (environment.rounds, environment.network, environment.losses) {
+        (true, _, _) => {
+            "No messages stay in flight in this scope: a message arrives at once or is lost. What a \
+             delayed message can do was not explored."
+        }
+        (false, NetworkKind::Unordered, _) => {
+            "Messages arrive in any order, or not at all, so the `always` properties cover the loss of \
+             any message."
+        }
+        (false, NetworkKind::Ordered, 0) if instance.has_connections() => {
+            "Messages between two actors keep their order, and are lost only when a connection \
+             breaks."
+        }
+        (false, NetworkKind::Ordered, 0) => {
+            "Messages between two actors keep their order, and the network loses none."
+        }
+        (false, NetworkKind::Ordered, losses) => {
+            return format!(
+                "Messages between two actors keep their order, and the network loses at most \
+                 {losses} in a run."
+            );
+        }
+    };
+    text.to_owned()
+}
