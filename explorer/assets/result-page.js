@@ -11,6 +11,7 @@ import { leadersOnAxis } from './history/leaders.js';
 import { HistoryPage, historyLook } from './history/page.js';
 import { LessonPage } from './lesson-page.js';
 import { MeasuredReport, pageKeys } from './measure-page.js';
+import { specialParts } from './trace/data.js';
 import { TracePage, placeIn } from './trace/page.js';
 
 const PART_NAMES = { history: 'History', lesson: 'Lesson', leaders: 'Leaders', steps: 'Steps' };
@@ -20,7 +21,8 @@ const PART_NAMES = { history: 'History', lesson: 'Lesson', leaders: 'Leaders', s
 export function ResultPage({ content, tabs, first, columns, isLasting, hasServer }) {
   const { query } = readRoute(location.hash);
   const [history] = useState(() => historyIn(content, columns));
-  const parts = [history && 'history', content.trace?.initial.scenario && 'lesson', accountsIn(content).length > 0 && 'leaders', tabs && 'steps'].filter(Boolean);
+  const { scenario, observed } = specialParts(content.trace);
+  const parts = [history && 'history', scenario && 'lesson', accountsIn(content).length > 0 && 'leaders', tabs && 'steps'].filter(Boolean);
   const [part, setPart] = useState([query.get('view'), firstPart(content), ...parts].find((one) => parts.includes(one)));
   const [hasSwitched, setSwitched] = useState(false);
   const showPart = (to) => {
@@ -32,7 +34,7 @@ export function ResultPage({ content, tabs, first, columns, isLasting, hasServer
   useEffect(() => { if (hasSwitched) document.querySelector('.parts-switch .on button').focus(); }, [part]);
   const result = {
     outcome: content.outcome, part, showPart,
-    logs: content.trace?.initial.observed,
+    logs: observed,
     partsSwitch: parts.length > 1 && html`<${PartsSwitch} parts=${parts} part=${part} showPart=${showPart} />`,
     asReport: hasServer && ((view) => reportOf(content, history, view)),
   };
@@ -51,12 +53,12 @@ function historyIn(content, columns) {
 }
 
 function accountsIn({ trace }) {
-  return trace?.initial.observed?.accounts ?? [];
+  return specialParts(trace).observed?.accounts ?? [];
 }
 
 function firstPart({ kind, trace }) {
   if (kind === 'history') return 'history';
-  if (trace?.initial.scenario) return 'lesson';
+  if (specialParts(trace).scenario) return 'lesson';
   return trace?.violation === null && accountsIn({ trace }).length > 0 ? 'leaders' : 'steps';
 }
 

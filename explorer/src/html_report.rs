@@ -6,26 +6,7 @@
 use serde::Serialize;
 
 use crate::assets::asset;
-use crate::{HistoryPage, HistoryView, MeasuredView, Page, Problem, Trace};
-
-/// The data that a report shows. The page selects its view by `kind`.
-#[derive(Serialize)]
-#[serde(rename_all = "lowercase", tag = "kind")]
-enum Content<'a> {
-    Trace {
-        trace: &'a Trace,
-    },
-    History {
-        history: &'a HistoryView,
-    },
-    #[serde(rename = "history")]
-    HistoryPage {
-        history: &'a HistoryPage,
-    },
-    Measured {
-        measured: &'a MeasuredView,
-    },
-}
+use crate::{Page, Problem};
 
 /// Builds a report that shows the outcome of a command with its evidence.
 ///
@@ -33,38 +14,6 @@ enum Content<'a> {
 /// The page that is compiled into the program is incomplete, which is a mistake in the program.
 pub fn report_on_page(shown: &Page) -> Result<String, Problem> {
     page(&shown.view())
-}
-
-/// Builds a report that shows a trace.
-///
-/// # Errors
-/// The page that is compiled into the program is incomplete, which is a mistake in the program.
-pub fn report_on_trace(trace: &Trace) -> Result<String, Problem> {
-    page(&Content::Trace { trace })
-}
-
-/// Builds a report that shows a history.
-///
-/// # Errors
-/// The page that is compiled into the program is incomplete, which is a mistake in the program.
-pub fn report_on_history(history: &HistoryView) -> Result<String, Problem> {
-    page(&Content::History { history })
-}
-
-/// Builds a report that shows a history with its explanation and its states.
-///
-/// # Errors
-/// The page that is compiled into the program is incomplete, which is a mistake in the program.
-pub fn report_on_history_page(history: &HistoryPage) -> Result<String, Problem> {
-    page(&Content::HistoryPage { history })
-}
-
-/// Builds a report that shows a measurement.
-///
-/// # Errors
-/// The page that is compiled into the program is incomplete, which is a mistake in the program.
-pub fn report_on_measured(measured: &MeasuredView) -> Result<String, Problem> {
-    page(&Content::Measured { measured })
 }
 
 /// Number of steps up to which the report of a path lists the possible events of every state. These events

@@ -2,9 +2,8 @@
 
 use registry::play::cluster_along;
 use registry::{Listed, Scenario, find};
-use serde_json::json;
 
-use crate::trace::{TraceRequest, trace};
+use crate::trace::{Lesson, TraceRequest, trace};
 use crate::{Problem, Registry, Subject, Trace};
 
 /// Executes the scenario `name` of a protocol.
@@ -30,12 +29,12 @@ pub fn scenario_trace(
         with_next,
     })?;
     trace.sentence = scenario.title.to_owned();
-    // `Trace` cannot get a field for this, because programs construct that type.
-    trace.initial["scenario"] = json!(scenario);
-    trace.initial["scenario"]["notes"] = scenario.steps.iter().map(|step| &*step.note).collect();
-    trace.initial["scenario"]["next"] = json!(next);
-    // A protocol without free play has no ring.
-    trace.initial["scenario"]["cluster"] = json!(cluster_along(&*instance, &actions).ok());
+    trace.initial.lesson = Some(Lesson {
+        notes: scenario.steps.iter().map(|step| step.note.to_string()).collect(),
+        scenario,
+        next,
+        cluster: cluster_along(&*instance, &actions).ok(),
+    });
     Ok(trace)
 }
 

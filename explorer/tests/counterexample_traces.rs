@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 /// Computes all states of a trace from its patches.
 fn states(trace: &Trace) -> Vec<Value> {
-    let mut states = vec![trace.initial.clone()];
+    let mut states = vec![trace.initial.state.clone()];
     for step in &trace.steps {
         let mut state = states.last().expect("a state").clone();
         json_patch::patch(&mut state, &step.patch).expect("the patch fits");

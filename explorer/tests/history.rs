@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use consistency::judge::{JudgeOptions, fitting};
-use explorer::{HistoryView, Words, history_view};
+use consistency::guarantees;
+use consistency::judge::{JudgeOptions, decide_as};
+use explorer::{HistoryPage, Words};
 use formats::{Options, Source};
 use history::History;
 use linearize::{Attention, Level, Limits};
@@ -20,9 +21,8 @@ fn read(text: &str) -> History {
     formats::read([source], &Options::default()).expect("a recording")
 }
 
-fn view(text: &str) -> HistoryView {
-    let history = read(text);
-    let judge = fitting(consistency::OBJECTS, &history)[0];
+fn view(text: &str) -> HistoryPage {
+    let mut history = read(text);
     let limits = Limits { time: None, memory: None, steps: None };
     let core_time = std::time::Duration::from_secs(60);
     let options = JudgeOptions {
@@ -32,8 +32,10 @@ fn view(text: &str) -> HistoryView {
         weaker_time: core_time,
         attention: &Attention::default(),
     };
-    let judgement = judge.judge(&history, &options).expect("a judgement");
-    history_view(&history, judge, &judgement, &WORDS)
+    let decided = decide_as(consistency::OBJECTS, None, &mut history, &options);
+    let Ok((judge, mut decision)) = decided else { panic!("no object fits") };
+    decision.explain(judge, &history, &options, WORDS.operation);
+    HistoryPage::of_decision(&history, judge, &decision, &WORDS, &guarantees::check(&history))
 }
 
 #[test]

@@ -35,7 +35,8 @@ pub(crate) fn run(context: &Context, args: &ExploreArgs) -> Result<Exit, Failure
         (&args.scenario, &args.judging.reports.report, &args.what[..])
     {
         files::check_writable(file, ResultFile::Page)?;
-        let page = explorer::report_on_trace(&named_paths::scenario(context, args, name)?)?;
+        let trace = Some(named_paths::scenario(context, args, name)?);
+        let page = explorer::report_on_page(&Page { trace, ..Page::default() })?;
         return files::write_text(file, ResultFile::Page, &page).map(|()| Exit::Holds);
     }
     // The port is opened first: if it is in use, the user should not have to wait for the verdict on a file.

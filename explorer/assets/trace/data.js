@@ -13,10 +13,24 @@ const MOST_ROWS_WITH_CHANGES = 2000;
 /** The timers by which a model cuts a server off and connects it again. They are faults, and no timers of the server. */
 export const PARTITION_TIMERS = ['Cut', 'Heal'];
 
+/** Returns the parts that only some traces have, as `Initial` in trace/mod.rs defines them. Each may be null.
+ * - `observed`: for a run of real servers, the `details` of its verdict. Such a run cannot be executed, so it has no
+ *   branches, no other forms and no possible events.
+ * - `loop`: the loop at the end of a trace about liveness, with the index of its `first` step.
+ * - `scenario`: the lesson that the trace shows, with its `title`, `summary` and `notes`. */
+export function specialParts(data) {
+  const { observed = null, loop = null, scenario = null } = data?.initial ?? {};
+  return { observed, loop, scenario };
+}
+
 /** A trace with everything that is computed from its JSON. */
 export class Trace {
   constructor(data) {
     this.data = data;
+    const { observed, loop, scenario } = specialParts(data);
+    this.observed = observed;
+    this.loop = loop;
+    this.scenario = scenario;
     this.steps = data.steps;
     this.rows = data.steps.length + 1;
     this.names = data.lanes.map((lane) => lane.name);
@@ -122,22 +136,6 @@ export class Trace {
     if (this.isTolerated) return { name: 'Loop', is: 'is missed', does: 'misses', icon: 'flag', place: 'the end of the loop' };
     if (this.isSuspicion) return { verdict: 'inconclusive', name: 'Suspicion', is: 'is in doubt', does: 'casts doubt on', icon: 'question', place: 'the suspicious state' };
     return { verdict: 'violated', name: 'Violation', is: 'is broken', does: 'breaks', icon: 'flag', place: 'the violation' };
-  }
-
-  /** For a run of real servers, the `details` of its verdict; null for a path of a model. Such a run cannot be
-   * executed, so it has no branches, no other forms and no possible events. */
-  get observed() {
-    return this.data.initial.observed ?? null;
-  }
-
-  /** The loop at the end of a trace about liveness, with the index of its `first` step; null if there is none. */
-  get loop() {
-    return this.data.initial.loop ?? null;
-  }
-
-  /** The scenario that the trace shows, with its `title`, `summary` and `notes`; null for other traces. */
-  get scenario() {
-    return this.data.initial.scenario ?? null;
   }
 
   /** Returns the scenario's note on a row, or what a player did to the links after it; empty if there is none. */

@@ -28,11 +28,10 @@ use crate::export::file_name as export_name;
 use crate::graph::graph;
 use crate::html_report::{SentReport, report_on};
 use crate::reached_state::why_path_ends;
-use crate::survey::SurveyView;
 use crate::trace::TraceRequest;
 use crate::{
-    Action, Explanation, Form, HistoryView, ImpossibleStep, MOST_STEPS_WITH_EVENTS, OutcomeView,
-    Page, Problem, SCHEMA, Subject, Trace, explore, export, minimised, report_on_page, trace,
+    Action, Form, ImpossibleStep, MOST_STEPS_WITH_EVENTS, OutcomeView, Page, Problem, SCHEMA,
+    Subject, Trace, explore, export, minimised, report_on_page, trace,
 };
 
 /// Time limit for minimising a path, which removes the steps that its property does not need.
@@ -65,7 +64,6 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/graph", post(state_graph))
         .route("/export/{form}", post(exported))
         .route("/report", post(report))
-        .route("/logs", post(pages_api::upload_logs).layer(for_files))
         .route("/pages", post(pages_api::upload).layer(for_files))
         .merge(super::measuring_api::router())
         .merge(super::play_api::router())
@@ -415,17 +413,6 @@ struct OpenedView<'a> {
     network: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     trace: Option<&'a Trace>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    history: Option<OpenedHistory<'a>>,
-}
-
-#[derive(Serialize)]
-struct OpenedHistory<'a> {
-    #[serde(flatten)]
-    view: &'a HistoryView,
-    explanation: Option<Explanation>,
-    #[serde(flatten)]
-    survey: Option<SurveyView>,
 }
 
 #[derive(Deserialize)]
@@ -441,7 +428,6 @@ async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> An
         if let Some(page) = &all.page {
             return pages_api::answer(page, how.brief != 0);
         }
-        let brief;
         let mut view = OpenedView {
             schema: SCHEMA,
             kind: "none",
@@ -449,7 +435,6 @@ async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> An
             start: None,
             network: all.network.as_deref(),
             trace: None,
-            history: None,
         };
         match &all.config.opened {
             Opened::Nothing => {}
@@ -462,17 +447,6 @@ async fn opened(State(all): SharedState, Query(how): Query<OpenedOptions>) -> An
                 view.kind = "trace";
                 view.name = Some(&trace.subject.protocol);
                 view.trace = Some(trace);
-            }
-            Opened::History(history) => {
-                view.kind = "history";
-                view.name = Some(&history.file);
-                let held = history.handle.as_ref().and_then(|one| all.recordings.find(one).ok());
-                brief = (how.brief != 0 && history.omitted > 0 && held.is_some())
-                    .then(|| history.brief());
-                let survey = held.as_ref().map(|recording| recording.survey());
-                let explanation = held.and_then(|recording| recording.explanation.clone());
-                let history = brief.as_ref().unwrap_or(history);
-                view.history = Some(OpenedHistory { view: history, explanation, survey });
             }
         }
         json(&view)

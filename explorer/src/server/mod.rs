@@ -27,11 +27,11 @@ use std::sync::{Arc, Mutex};
 use consistency::judge::Judge;
 use tokio::sync::Notify;
 
-use self::pages_api::{LogJudge, UploadJudge, UploadsAtWork};
+use self::pages_api::{UploadJudge, UploadsAtWork};
 use self::stored_games::StoredGames;
 use self::stored_recordings::StoredRecordings;
 use self::stored_traces::StoredTraces;
-use crate::{HistoryView, Page, Problem, Recording, Registry, Subject, Trace, Words};
+use crate::{Page, Problem, Recording, Registry, Subject, Trace, Words};
 pub use pages_api::Upload;
 pub(crate) use runs::Runs;
 
@@ -57,8 +57,6 @@ pub enum Opened {
     Protocol(Subject),
     /// A counterexample or another path.
     Trace(Box<Trace>),
-    /// A judged recording.
-    History(Box<HistoryView>),
 }
 
 /// Data that all requests share.
@@ -67,7 +65,6 @@ struct Shared {
     /// The network for the check of [`Opened::Protocol`].
     network: Option<String>,
     runs: Runs,
-    logs: Option<Box<LogJudge>>,
     uploads: Option<Box<UploadJudge>>,
     uploads_at_work: UploadsAtWork,
     /// Shown in place of [`Config::opened`].
@@ -86,13 +83,8 @@ struct Shared {
 pub struct Server {
     listener: TcpListener,
     address: SocketAddr,
-    config: Config,
-    recordings: StoredRecordings,
     stop: Stop,
-    network: Option<String>,
-    logs: Option<Box<LogJudge>>,
-    uploads: Option<Box<UploadJudge>>,
-    page: Option<Page>,
+    shared: Shared,
 }
 
 /// Stops a server from another thread.
@@ -127,66 +119,53 @@ impl Server {
                 format!("the server may not listen on {address}, which other machines can reach");
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
-        let (recordings, stop) = (StoredRecordings::default(), Stop::default());
-        Ok(Server {
-            listener,
-            address,
+        let shared = Shared {
+            runs: Runs::new(config.registry, config.memory),
             config,
-            recordings,
-            stop,
             network: None,
-            logs: None,
             uploads: None,
+            uploads_at_work: UploadsAtWork::default(),
             page: None,
-        })
+            simulation: Default::default(),
+            play_search: Mutex::default(),
+            games: StoredGames::default(),
+            traces: StoredTraces::default(),
+            recordings: StoredRecordings::default(),
+            hosts: ["127.0.0.1", "localhost"]
+                .map(|name| format!("{name}:{}", address.port()))
+                .to_vec(),
+        };
+        Ok(Server { listener, address, stop: Stop::default(), shared })
     }
 
     /// Shows this page first, in place of [`Config::opened`]. `recording` is the whole of the page's history.
     #[must_use]
-    pub fn showing(self, mut page: Page, recording: Option<Recording>) -> Server {
+    pub fn showing(mut self, mut page: Page, recording: Option<Recording>) -> Server {
         if let Some((history, recording)) = page.history.as_mut().zip(recording) {
-            history.view.handle = Some(self.recordings.store_forever(recording));
+            history.handle = Some(self.shared.recordings.store_forever(recording));
         }
-        Server { page: Some(page), ..self }
+        self.shared.page = Some(page);
+        self
     }
 
     /// Lets `judge` check the files that a visitor chooses. It returns the arguments of [`Server::showing`].
     #[must_use]
     pub fn judging_uploads(
-        self,
+        mut self,
         judge: impl Fn(&Upload<'_>) -> Result<(Page, Option<Recording>), Problem>
         + Send
         + Sync
         + 'static,
     ) -> Server {
-        Server { uploads: Some(Box::new(judge)), ..self }
-    }
-
-    /// Stores the whole recording that [`Opened::History`] shows, so that the page can request any part of it.
-    /// The page does not receive all operations of a large recording at once.
-    #[must_use]
-    pub fn holding(mut self, recording: Recording) -> Server {
-        let handle = self.recordings.store_forever(recording);
-        if let Opened::History(view) = &mut self.config.opened {
-            view.handle = Some(handle);
-        }
+        self.shared.uploads = Some(Box::new(judge));
         self
     }
 
     /// Lets the check of [`Opened::Protocol`] include liveness in the network with this name.
     #[must_use]
-    pub fn in_network(self, network: Option<String>) -> Server {
-        Server { network, ..self }
-    }
-
-    /// Lets the page open logs of servers. `judge` gets the name and the content of each chosen file, and returns
-    /// `None` if none of them is such a log.
-    #[must_use]
-    pub fn judging_logs(
-        self,
-        judge: impl Fn(&[(String, &[u8])]) -> Result<Option<Trace>, String> + Send + Sync + 'static,
-    ) -> Server {
-        Server { logs: Some(Box::new(judge)), ..self }
+    pub fn in_network(mut self, network: Option<String>) -> Server {
+        self.shared.network = network;
+        self
     }
 
     /// Returns the address on which the server listens.
@@ -204,47 +183,20 @@ impl Server {
     /// # Errors
     /// The operating system refuses the connections or the threads that the server needs.
     pub fn serve(self) -> io::Result<()> {
-        let Server {
-            listener,
-            address,
-            mut config,
-            recordings,
-            stop,
-            network,
-            logs,
-            uploads,
-            mut page,
-        } = self;
-        let port = address.port();
-        let hosts = ["127.0.0.1", "localhost"].map(|name| format!("{name}:{port}"));
-        let runs = Runs::new(config.registry, config.memory);
-        let traces = StoredTraces::default();
-        let opened = match (&mut page, &mut config.opened) {
+        let Server { listener, stop, mut shared, .. } = self;
+        let opened = match (&mut shared.page, &mut shared.config.opened) {
             (Some(page), _) => page.trace.as_mut(),
             (None, Opened::Trace(trace)) => Some(&mut **trace),
             (None, _) => None,
         };
         if let Some(trace) = opened
-            && trace.initial["observed"].is_null()
-            && let Ok(instance) = trace.subject.instance_with(config.registry, trace.property)
+            && trace.initial.observed.is_none()
+            && let Ok(instance) =
+                trace.subject.instance_with(shared.config.registry, trace.property)
         {
-            traces.store(Arc::from(instance), trace);
+            shared.traces.store(Arc::from(instance), trace);
         }
-        let shared = Arc::new(Shared {
-            config,
-            network,
-            runs,
-            logs,
-            uploads,
-            uploads_at_work: UploadsAtWork::default(),
-            games: StoredGames::default(),
-            page,
-            simulation: Default::default(),
-            play_search: Mutex::default(),
-            traces,
-            recordings,
-            hosts: hosts.to_vec(),
-        });
+        let shared = Arc::new(shared);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let served = runtime.block_on(async {
             let listener = tokio::net::TcpListener::from_std(listener)?;

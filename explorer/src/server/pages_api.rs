@@ -10,11 +10,10 @@ use super::Shared;
 use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread};
 use super::recording_api::{UploadOptions, judged};
 use crate::page::PageView;
-use crate::{HistoryPage, Page, Problem, Recording, SCHEMA, Trace};
+use crate::{HistoryPage, Page, Problem, Recording, SCHEMA};
 
 /// The files that a visitor has chosen: histories, logs of servers, or both.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Upload<'a> {
     /// The name and the content of each file. There is at least one.
     pub files: Vec<(String, &'a [u8])>,
@@ -50,10 +49,6 @@ impl Drop for Waiting {
 pub(super) type UploadJudge =
     dyn Fn(&Upload<'_>) -> Result<(Page, Option<Recording>), Problem> + Send + Sync;
 
-/// Judges files, given by name and content. Returns `None` if none is the log of a server.
-pub(super) type LogJudge =
-    dyn Fn(&[(String, &[u8])]) -> Result<Option<Trace>, String> + Send + Sync;
-
 #[derive(Serialize)]
 struct NamedPage<'a> {
     schema: u32,
@@ -67,12 +62,12 @@ struct NamedPage<'a> {
 pub(super) fn answer(page: &Page, is_brief: bool) -> Answer {
     let history = page.history.as_ref();
     let brief = history
-        .filter(|history| is_brief && history.view.omitted > 0 && history.view.handle.is_some())
+        .filter(|history| is_brief && history.omitted > 0 && history.handle.is_some())
         .map(HistoryPage::brief);
     let mut view = page.view();
     view.history = brief.as_ref().or(history);
     let protocol = page.trace.as_ref().map(|trace| trace.subject.protocol.as_str());
-    let name = protocol.or(history.map(|history| history.view.file.as_str()));
+    let name = protocol.or(history.map(|history| history.file.as_str()));
     json(&NamedPage { schema: SCHEMA, name, view })
 }
 
@@ -99,38 +94,15 @@ pub(super) async fn upload(
         let Some(judge) = &all.uploads else { return answer(&own_page(&all, upload)?, true) };
         let (mut page, recording) = judge(&upload)?;
         if let Some((history, recording)) = page.history.as_mut().zip(recording) {
-            history.view.handle = Some(all.recordings.store(recording));
+            history.handle = Some(all.recordings.store(recording));
         }
         answer(&page, true)
     })
     .await
 }
 
-/// Answers with the trace of the uploaded logs, or with null if there are none.
-pub(super) async fn upload_logs(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let (bytes, waiting) = (body_bytes(body)?, Waiting::default());
-    let is_abandoned = Arc::clone(&waiting.0);
-    on_own_thread(move || {
-        let _at_work = all.uploads_at_work.0.read();
-        let upload = Upload { files: files_in(&bytes)?, format: None, object: None, is_abandoned };
-        json(&logs_in(&all, &upload)?)
-    })
-    .await
-}
-
-fn logs_in(all: &Shared, upload: &Upload<'_>) -> Result<Option<Trace>, Problem> {
-    match (&all.logs, &all.uploads) {
-        (Some(judge), _) => judge(&upload.files).map_err(Problem::Malformed),
-        (None, Some(judge)) if !upload.files.is_empty() => Ok(judge(upload)?.0.trace),
-        (None, _) => Ok(None),
-    }
-}
-
 /// Builds a page without an outcome, for a program that does not check uploads itself.
 fn own_page(all: &Shared, upload: Upload<'_>) -> Result<Page, Problem> {
-    if let Some(trace) = logs_in(all, &upload)? {
-        return Ok(Page { trace: Some(trace), ..Page::default() });
-    }
     let Upload { files, format, object, .. } = upload;
     let [(name, bytes)] = &files[..] else {
         return Err(Problem::Malformed("this server opens one history at a time".to_owned()));

@@ -112,9 +112,10 @@ pub(super) fn judged(
     let words = all.config.words;
     decision.explain(object, &history, &options, words.operation);
     decision.judge_weaker(object, &history, &options);
-    let mut page = HistoryPage::new(&history, object, &decision, &words);
+    let mut page =
+        HistoryPage::of_decision(&history, object, &decision, &words, &guarantees::check(&history));
     let recording = Recording::new(history, object, &decision.judgement, words);
-    page.view.handle = Some(all.recordings.store(recording));
+    page.handle = Some(all.recordings.store(recording));
     Ok(page)
 }
 
@@ -143,8 +144,9 @@ fn judged_transactions(
         as_read.why_inconclusive = doubt;
         (history, report) = judge(as_read)?;
     }
-    let mut page = HistoryPage::of_transactions(&history, &report, level, &words);
-    page.view.handle =
+    let mut page =
+        HistoryPage::of_isolation(&history, &report, level, &words, &guarantees::check(&history));
+    page.handle =
         Some(all.recordings.store(Recording::of_transactions(history, &report, level, words)));
     Ok(page)
 }

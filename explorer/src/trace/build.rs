@@ -12,8 +12,8 @@ use registry::{
 use serde_json::Value;
 
 use super::messages::{MessageEffects, Traffic};
-use super::states::{Judged, Votes, advance, state};
-use super::{Bounds, KEYFRAME, Next, SeededBugView, Step, Trace};
+use super::states::{Judged, Votes, advance, kind_of_view, state};
+use super::{Bounds, FinalLoop, Initial, KEYFRAME, Next, SeededBugView, Step, Trace};
 use crate::instance_description::property;
 use crate::view_helpers::is_shown;
 use crate::{Action, Problem, SCHEMA, Subject};
@@ -146,12 +146,10 @@ fn describe_loop(
         statement: goal.statement,
         spans,
     });
-    // Puts the loop into the initial state. `Trace` cannot get a field for it, because programs construct that type.
-    if let Some(repeats) = repeats {
-        trace.initial["loop"] = serde_json::json!(repeats);
-        trace.initial["loop"]["network"] =
-            network_of_event(instance, &trace.steps[repeats.faults_end].action).into();
-    }
+    trace.initial.repeats = repeats.map(|steps| FinalLoop {
+        network: network_of_event(instance, &trace.steps[steps.faults_end].action),
+        steps,
+    });
 }
 
 fn stale(step: usize, prefix_steps: usize, action: &Action, what: &str) -> Problem {
@@ -320,7 +318,7 @@ impl Builder {
         let witness = property.filter(|_| shown.is_some());
         let witness =
             witness.and_then(|property| request.instance.witness(property.name, request.actions));
-        let view = self.initial["view"]["kind"].as_str().unwrap_or("none").to_owned();
+        let view = kind_of_view(&self.initial);
         Trace {
             schema: SCHEMA,
             handle: None,
@@ -341,7 +339,7 @@ impl Builder {
             minimised: false,
             minimal: None,
             lanes: self.traffic.lanes(),
-            initial: self.initial,
+            initial: Initial { state: self.initial, ..Initial::default() },
             fingerprint: self.first_fingerprint,
             steps: self.trace_steps,
             keyframes: self.keyframes,

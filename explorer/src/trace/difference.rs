@@ -60,6 +60,7 @@ pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
             initial: state(stepper, &started),
             lines: Vec::new(),
             is_violation: true,
+            logs: None,
         };
         let network: Vec<_> =
             started.sent.iter().filter_map(|one| stepper.message_view(one)).collect();

@@ -14,7 +14,8 @@ mod states;
 
 use std::collections::BTreeMap;
 
-use registry::{Excerpt, WitnessView};
+use registry::play::Cluster;
+use registry::{Excerpt, LoopView, Scenario, WitnessView};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -25,18 +26,15 @@ pub use difference::difference;
 pub(crate) use game::Played;
 pub(crate) use messages::Traffic;
 pub use messages::{End, Message};
-pub use observed::{ObservedLine, ObservedRun, observed};
+pub use observed::{CheckName, LogFindings, Observed, ObservedLine, ObservedRun, observed};
 pub use states::Judged;
 pub(crate) use states::state as state_json;
-
-// Earlier names of these types, which programs that use this crate may still contain.
-#[doc(hidden)]
-pub use self::{SeededBugView as Flaw, TraceRequest as Asked};
 
 pub use crate::view_helpers::Bounds;
 use crate::{Action, Subject};
 
-/// Number of steps between two whole states in [`Trace::keyframes`].
+/// Number of steps between two whole states in [`Trace::keyframes`]. It weighs the size of a trace against the number of
+/// patches that the page applies for a jump. `FRAME` in `assets/trace/data.js` has to agree.
 pub const KEYFRAME: usize = 64;
 
 /// An executed path, as a page receives it.
@@ -79,8 +77,8 @@ pub struct Trace {
     /// Columns of the space-time diagram: the actors by index, then one for all clients, if there are
     /// any.
     pub lanes: Vec<Lane>,
-    /// The initial state.
-    pub initial: Value,
+    /// The initial state, and what only some kinds of paths have.
+    pub initial: Initial,
     /// Fingerprint of the initial state, in hexadecimal digits.
     pub fingerprint: String,
     /// The steps in their order, including those of the scope's script.
@@ -97,6 +95,48 @@ pub struct Trace {
     /// Possible events of each state, by the state's index; `None` if they were not computed
     /// beforehand.
     pub next: Option<Vec<Vec<Next>>>,
+}
+
+/// The first state of a [`Trace`], with the parts that only a lasso, a lesson or a run of real servers has. In the JSON
+/// they stand beside the fields of the state, as `docs/explorer-api.md` promises.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Initial {
+    /// The state, to which the patch of the first step applies.
+    #[serde(flatten)]
+    pub state: Value,
+    /// The loop in which a path about liveness ends.
+    #[serde(rename = "loop", skip_serializing_if = "Option::is_none")]
+    pub repeats: Option<FinalLoop>,
+    /// The lesson that the path illustrates.
+    #[serde(rename = "scenario", skip_serializing_if = "Option::is_none")]
+    pub lesson: Option<Lesson>,
+    /// Present if the path shows real servers. It then cannot be executed again, minimised or branched.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub observed: Option<Observed>,
+}
+
+/// The loop of a lasso, with the network in which it repeats.
+#[derive(Clone, Debug, Serialize)]
+pub struct FinalLoop {
+    /// The steps that repeat, and the goal that they miss.
+    #[serde(flatten)]
+    pub steps: LoopView,
+    /// Describes the network that lasts after the faults have ended.
+    pub network: String,
+}
+
+/// A scenario of a protocol, as the page teaches it.
+#[derive(Clone, Debug, Serialize)]
+pub struct Lesson {
+    /// The name, the title and the summary.
+    #[serde(flatten)]
+    pub scenario: Scenario,
+    /// A text for each step after the scope's script, which may be empty.
+    pub notes: Vec<String>,
+    /// The scenario with which a reader goes on.
+    pub next: Option<Scenario>,
+    /// What the ring of servers shows in each state; `None` for a protocol without free play.
+    pub cluster: Option<Cluster>,
 }
 
 /// Explains a seeded bug.

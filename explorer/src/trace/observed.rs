@@ -4,11 +4,12 @@
 use std::collections::BTreeMap;
 
 use registry::{EventView, MessageView, SentView, StateView, Vanished};
-use serde_json::json;
+use serde::Serialize;
+use serde_json::Value;
 
 use super::messages::Traffic;
-use super::states::{Votes, advance, state};
-use super::{Bounds, KEYFRAME, Step, Trace};
+use super::states::{Votes, advance, kind_of_view, state};
+use super::{Bounds, Initial, KEYFRAME, Step, Trace};
 use crate::{SCHEMA, Subject};
 
 /// Some lines of the logs of real servers.
@@ -26,6 +27,40 @@ pub struct ObservedRun {
     pub lines: Vec<ObservedLine>,
     /// Whether the verdict is a violation, which the last line shows.
     pub is_violation: bool,
+    /// What trace validation has found; `None` for the steps of `drive`.
+    pub logs: Option<LogFindings>,
+}
+
+/// What a trace of real servers has beyond that of a model.
+#[derive(Clone, Debug, Serialize)]
+pub struct Observed {
+    /// Further sentences about the verdict.
+    pub details: Vec<String>,
+    /// What trace validation has found; `None` for the steps of `drive`.
+    #[serde(flatten)]
+    pub logs: Option<LogFindings>,
+}
+
+/// What trace validation has found in the logs of servers.
+#[derive(Clone, Debug, Serialize)]
+pub struct LogFindings {
+    /// The leaders and elections of each cluster, as the program describes them for `assets/trace/leaders-timeline.js`.
+    pub accounts: Vec<Value>,
+    /// The line and the fields that the model cannot explain, as the program describes them for `assets/trace/verdict.js`.
+    pub refusal: Option<Value>,
+    /// The check of the page's outcome that is about these logs.
+    pub check: CheckName,
+    /// Sentences that say what the servers did during a violation in the history of the clients.
+    pub explanations: Vec<String>,
+}
+
+/// Identifies a [check](crate::CheckView) of an outcome.
+#[derive(Clone, Debug, Serialize)]
+pub struct CheckName {
+    /// Name of the check's class.
+    pub class: String,
+    /// Name of the check within its class.
+    pub name: String,
 }
 
 /// A line of a log.
@@ -68,7 +103,7 @@ pub(super) fn of_steps(
 ) -> Trace {
     let names: Vec<_> = run.initial.actors.iter().map(|actor| actor.name.clone()).collect();
     let (mut traffic, mut votes) = (Traffic::new(names.clone()), Votes::default());
-    let mut initial = state(&run.initial, None, traffic.begin(network));
+    let initial = state(&run.initial, None, traffic.begin(network));
     let (mut current, mut steps, mut keyframes) = (initial.clone(), Vec::new(), BTreeMap::new());
     let mut latest = vec![None; names.len() + 1];
     for (index, ObservedStep { event, sent, vanished, after }) in observed.into_iter().enumerate() {
@@ -95,8 +130,7 @@ pub(super) fn of_steps(
             causes: sending.into_iter().chain(latest[lane].replace(index)).collect(),
         });
     }
-    // Marks the trace for the page. `Trace` cannot get a field for this, because programs construct it.
-    initial["observed"] = json!({ "details": run.details });
+    let observed = Observed { details: run.details, logs: run.logs };
     Trace {
         schema: SCHEMA,
         handle: None,
@@ -117,8 +151,8 @@ pub(super) fn of_steps(
         minimised: false,
         minimal: None,
         lanes: traffic.lanes(),
-        view: initial["view"]["kind"].as_str().unwrap_or("none").to_owned(),
-        initial,
+        view: kind_of_view(&initial),
+        initial: Initial { state: initial, observed: Some(observed), ..Initial::default() },
         fingerprint: String::new(),
         steps,
         keyframes,

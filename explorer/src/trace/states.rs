@@ -136,3 +136,8 @@ fn changed(before: &Value, after: &Value) -> Vec<usize> {
     };
     (0..after.len()).filter(|&index| before.get(index) != after.get(index)).collect()
 }
+
+/// Returns the kind of the picture that a protocol draws of this state, or `none`.
+pub(super) fn kind_of_view(state: &Value) -> String {
+    state["view"]["kind"].as_str().unwrap_or("none").to_owned()
+}

@@ -147,7 +147,7 @@ impl Recording {
 
     pub fn page(&self, for_states: Option<&JudgeOptions<'_>>) -> HistoryPage {
         let mut page = self.judged.page(&self.survey.guarantees, for_states);
-        page.view.warnings.extend(self.notes().chain(self.judged.undone()));
+        page.warnings.extend(self.notes().chain(self.judged.undone()));
         page
     }
 }

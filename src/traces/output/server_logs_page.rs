@@ -1,7 +1,7 @@
 //! Turns the lines around a verdict on the logs of servers into a trace for the explorer.
 
 use conformance::{Excerpt, Refusal, Report, ShownLine, Snapshot, Verdict};
-use explorer::trace::{ObservedLine, ObservedRun};
+use explorer::trace::{CheckName, LogFindings, ObservedLine, ObservedRun};
 use registry::{ActorView, EventView, LogOf, MessageView, Picture, StateView, compact};
 use serde_json::{Value, json};
 
@@ -44,7 +44,9 @@ pub fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         let downs = (is_down(before, &line.server), is_down(&line.after, &line.server));
         observed_line(line, (report.unit, downs), state(&excerpt.servers, &line.after))
     });
-    let mut trace = explorer::trace::observed(ObservedRun {
+    let accounts = logs.by_urgency().into_iter().filter_map(|report| account(logs, report));
+    let [class, name] = logs.class_and_name(report);
+    Some(explorer::trace::observed(ObservedRun {
         protocol: logs.protocol.to_owned(),
         headline: report
             .refusal
@@ -54,19 +56,13 @@ pub fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
         initial: state(&excerpt.servers, &excerpt.initial),
         lines: lines.collect(),
         is_violation: report.refusal.is_some() || !explanations.is_empty(),
-    });
-    trace.initial["observed"]["accounts"] = logs
-        .by_urgency()
-        .into_iter()
-        .filter_map(|report| account(logs, report))
-        .take(MOST_SHOWN)
-        .collect();
-    trace.initial["observed"]["refusal"] =
-        report.refusal.as_ref().map(|refusal| marks(refusal, &excerpt.lines)).into();
-    let [class, name] = logs.class_and_name(report);
-    trace.initial["observed"]["check"] = json!({ "class": class, "name": name });
-    trace.initial["observed"]["explanations"] = explanations.into();
-    Some(trace)
+        logs: Some(LogFindings {
+            accounts: accounts.take(MOST_SHOWN).collect(),
+            refusal: report.refusal.as_ref().map(|refusal| marks(refusal, &excerpt.lines)),
+            check: CheckName { class, name },
+            explanations,
+        }),
+    }))
 }
 
 /// Gives the servers of an excerpt the names that the rest of the page has for them.

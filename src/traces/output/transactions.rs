@@ -167,7 +167,7 @@ impl Judged for Transactions {
         let Transactions { history, report, options, .. } = self;
         let mut page = HistoryPage::of_isolation(history, report, options.level, &WORDS, store);
         for one in &options.assumptions {
-            page.view.warnings.push(format!("assumed: {}: {}", one.name(), one.summary()));
+            page.warnings.push(format!("assumed: {}: {}", one.name(), one.summary()));
         }
         page
     }

@@ -192,8 +192,7 @@ pub fn page(plan: &Plan, validation: &Validation, is_file: bool) -> Page {
         } else {
             let limits = plan.limits(operations, None);
             let options = plan.options(&limits, Duration::ZERO);
-            page.history.insert(recording.page(is_file.then_some(&options))).view.file =
-                plan.title();
+            page.history.insert(recording.page(is_file.then_some(&options))).file = plan.title();
         }
         page.logs_clock = recording.files.logs_clock();
     }

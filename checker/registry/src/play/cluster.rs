@@ -10,7 +10,7 @@ use crate::systems::untyped_system::Playable;
 use crate::view::EventView;
 
 /// The servers and links of a cluster.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Cluster {
     /// All links, as pairs of indices of actors.

@@ -1,245 +1,58 @@
-//! The view of a judged recording: its operations, faults and verdict, as JSON for a page.
-//!
-//! The command line passes in the functions that describe operations and contradictions in words, see
-//! [`Words`]. Page and terminal therefore use equal sentences.
+//! Builds the page of a judged recording.
 
 use std::collections::BTreeSet;
 
-use consistency::judge::{Answer, Judge, Judgement, ShortReason, Unproved, Weaker};
+use consistency::guarantees;
+use consistency::judge::{Answer, Decision, Judge, Unproved, Weaker};
 use formats::JsonLines;
-use history::{FaultPeriod, Format, Function, History, Key, Operation, Outcome, Timeline, Value};
-use linearize::{Core, Level};
-use serde::Serialize;
+use history::{FaultPeriod, Format, Function, History, Key, Outcome, Timeline, Value};
+use linearize::Level;
 
+use super::survey::SurveyView;
+use super::{
+    ClockView, CoreView, Explanation, FaultView, HistoryPage, KeyView, LevelView, OperationView,
+    Process, RecordedView, Words,
+};
 use crate::SCHEMA;
 
-/// Largest number of operations in one [`HistoryView`]. From a larger recording, only the operations
+/// Largest number of operations in one [`HistoryPage`]. From a larger recording, only the operations
 /// around the contradiction are sent.
 const MOST_OPERATIONS: usize = 50_000;
 
-/// Functions that describe a recording in words. The command line provides them, and prints the same texts.
-#[derive(Clone, Copy)]
-pub struct Words {
-    /// Describes an operation in a few words.
-    pub operation: fn(&History, &Operation) -> String,
-    /// Explains in sentences why these operations cannot be ordered.
-    pub argument: fn(&History, &Core) -> Vec<String>,
-    /// Lists suspicious facts about the recording, such as mistakes in how it was made: one line for
-    /// each kind.
-    pub warnings: fn(&History) -> Vec<String>,
-}
-
-/// A judged recording, as a page shows it.
-#[derive(Clone, Debug, Serialize)]
-pub struct HistoryView {
-    /// Version of this JSON: [`SCHEMA`].
-    pub schema: u32,
-    /// Identifier of the whole recording on the server, by which a page requests further operations;
-    /// `None` if no server holds the recording.
-    pub handle: Option<String>,
-    /// Name to display: the names of the recording's files, or another title that the caller has set.
-    pub file: String,
-    /// Name of the format in which the recording was written.
-    pub format: &'static str,
-    /// Name of the object that the history was judged against, for example `register`.
-    pub object: &'static str,
-    /// Verdict on the recording: `linearizable`, `not-linearizable` or `unknown`. If another consistency
-    /// level than linearizability was judged: `kept`, `broken` or `unknown`.
-    pub verdict: &'static str,
-    /// Name of the consistency level that was judged.
-    pub level: &'static str,
-    /// Verdicts for the consistency levels that are weaker than linearizability. For transactions, verdicts for all
-    /// isolation levels.
-    pub weaker: Vec<LevelView>,
-    /// Names of the engines that have found the verdict, joined by `+`.
-    pub engine: String,
-    /// Reason for the verdict `unknown`, for example the limit that was reached.
-    pub reason: Option<String>,
-    /// Keys with their verdicts, in the order of their first use.
-    pub keys: Vec<KeyView>,
-    /// The clients. Operations refer to them by index.
-    pub processes: Vec<Process>,
-    /// Operations in the order of the recording; not all of them, if `omitted` is not 0.
-    pub operations: Vec<OperationView>,
-    /// Number of operations that are missing from `operations`, because the recording is too large.
-    pub omitted: usize,
-    /// Faults that were injected into the system during the recording.
-    pub faults: Vec<FaultView>,
-    /// The few operations that contradict each other. `None` if there is no contradiction, or no small group
-    /// of operations that shows it.
-    pub core: Option<CoreView>,
-    /// Unit and origin of all times in this view.
-    pub clock: ClockView,
-    /// Suspicious facts about the recording, one line for each kind.
-    pub warnings: Vec<String>,
-    /// Header and faults of the recording, as lines of text. The page writes them at the beginning of the
-    /// file when it exports some of the operations.
-    pub recorded: RecordedView,
-}
-
-impl HistoryView {
-    /// Returns a copy that contains only the operations that contradict each other.
-    #[cfg(feature = "server")]
-    pub(crate) fn brief(&self) -> HistoryView {
-        let all = self.operations.len();
-        let operations: Vec<_> = self.operations.iter().filter(|one| one.core).cloned().collect();
-        let omitted = self.omitted + all - operations.len();
-        HistoryView { operations, omitted, ..self.clone() }
+impl HistoryPage {
+    /// Builds the page of a verdict that [`Decision::explain`] has explained.
+    pub fn of_decision(
+        history: &History,
+        object: &dyn Judge,
+        decision: &Decision,
+        words: &Words,
+        guarantees: &guarantees::Report,
+    ) -> HistoryPage {
+        let (judgement, timeline) = (&decision.judgement, &Timeline::of(history));
+        let (verdict, reason) = verdict(history, &judgement.answer);
+        let core_places = contradicting_operations(&judgement.answer);
+        let core = core_view(history, &judgement.answer, words, timeline);
+        let explanation = Explanation::of(history, decision, words);
+        let rows = explanation.iter().flat_map(|explanation| &explanation.rows);
+        let explained = rows.flat_map(|row| row.operations.iter().copied());
+        let judged = Judged {
+            object: object.name(),
+            verdict,
+            level: judgement.level.name(),
+            weaker: judgement.weaker.iter().map(level_view).collect(),
+            engine: judgement.engines.join("+"),
+            reason,
+            core: core.map(|core| core.with_reason(decision.reason.as_ref())),
+            core_places,
+            named: core_places.last().copied().into_iter().chain(explained).collect(),
+            explanation,
+            orders: places_in_order(history, &judgement.answer),
+        };
+        page_of(history, judged, words, timeline, guarantees)
     }
 }
 
-/// Lines of a recording, in the format that `validate` reads.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct RecordedView {
-    /// First line of the file: the schema, the object, and the conventions, such as the meaning of a read
-    /// that returned nil.
-    pub header: String,
-    /// One line for each fault.
-    pub faults: Vec<String>,
-}
-
-/// A consistency level that is weaker than linearizability, with the verdict for it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct LevelView {
-    /// Name of the level, as `validate --level` takes it.
-    pub level: &'static str,
-    /// Whether the history satisfies the level: `kept`, `broken` or `unknown`.
-    pub verdict: &'static str,
-}
-
-/// A client of the system, which calls one operation after the other.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Process {
-    /// Name of the client in the recording.
-    pub name: String,
-}
-
-/// A key of the recorded data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct KeyView {
-    /// Name of the key; `None` stands for all operations without a key.
-    pub key: Option<String>,
-    /// Verdict on the operations of this key. `not-judged` if the judge has stopped earlier, at another key
-    /// whose operations contradict each other.
-    pub verdict: &'static str,
-    /// Number of operations on this key.
-    pub operations: usize,
-}
-
-/// An operation: a call and, unless it is pending, its return.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct OperationView {
-    /// Index of the operation in the recording.
-    pub id: usize,
-    /// Index of the client in [`HistoryView::processes`].
-    pub process: usize,
-    /// Name of the key that the operation uses, if it has one.
-    pub key: Option<String>,
-    /// Describes the call and the result of the operation in a few words.
-    pub label: String,
-    /// Name of the called function, for example `write`.
-    pub function: String,
-    /// Time of the call, relative to [`ClockView::base`].
-    pub call: u64,
-    /// Time of the return, relative to [`ClockView::base`]; `None` while the operation is pending.
-    #[serde(rename = "return")]
-    pub end: Option<u64>,
-    /// Outcome of the operation: `ok`, `failed` or `pending`.
-    pub outcome: &'static str,
-    /// Name of the node that received the call, if it was recorded.
-    pub node: Option<String>,
-    /// Line number of the operation in its file.
-    pub line: u32,
-    /// Position of the operation in the linearization of its key, if one was found.
-    pub order: Option<usize>,
-    /// Whether the operation is one of the few operations that show the contradiction.
-    pub core: bool,
-    /// The operation as a line of a recording, with every recorded field.
-    pub recorded: String,
-}
-
-/// A fault that was injected into the system, or another disturbance.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct FaultView {
-    /// Name of the fault and what it was applied to.
-    pub label: String,
-    /// Time at which the fault began, relative to [`ClockView::base`].
-    pub from: u64,
-    /// Time at which the fault ended; `None` if the recording contains no end of the fault.
-    pub to: Option<u64>,
-}
-
-/// The core: a few operations that contradict each other, whatever the other operations returned.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct CoreView {
-    /// Indices of the operations in the recording. The sentences call them A, B, C in this order.
-    pub operations: Vec<u32>,
-    /// Sentences that explain the contradiction.
-    pub sentences: Vec<String>,
-    /// Whether the contradiction is known to disappear when any one of the operations is left out.
-    pub minimal: bool,
-    /// Time of the first call among these operations.
-    pub from: u64,
-    /// Time of the last return among these operations. A pending operation has no return, so the time of its
-    /// call counts instead.
-    pub to: u64,
-}
-
-impl CoreView {
-    /// Replaces the sentences by the short reason for the violation, if it has one.
-    #[must_use]
-    pub fn with_reason(self, reason: Option<&ShortReason>) -> CoreView {
-        let sentences = reason.map_or(self.sentences, |reason| vec![reason.sentence.clone()]);
-        CoreView { sentences, ..self }
-    }
-}
-
-/// Unit and origin of the times in a [`HistoryView`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct ClockView {
-    /// `ns` for nanoseconds; `index` if the page shows only an order of events and no times.
-    pub unit: &'static str,
-    /// Value that was subtracted from all times, as decimal digits, because it may exceed the integers
-    /// that JavaScript represents exactly.
-    pub base: String,
-}
-
-/// Builds the view of a judged history.
-pub fn history_view(
-    history: &History,
-    object: &dyn Judge,
-    judgement: &Judgement,
-    words: &Words,
-) -> HistoryView {
-    view_around(history, object, judgement, words, &[])
-}
-
-/// Builds the view of a judged history. The view of a large recording has the operations in `named`, and those
-/// around the last of them.
-pub(crate) fn view_around(
-    history: &History,
-    object: &dyn Judge,
-    judgement: &Judgement,
-    words: &Words,
-    named: &[u32],
-) -> HistoryView {
-    let timeline = &Timeline::of(history);
-    let (verdict, reason) = verdict(history, &judgement.answer);
-    let judged = Judged {
-        object: object.name(),
-        verdict,
-        level: judgement.level.name(),
-        weaker: judgement.weaker.iter().map(level_view).collect(),
-        engine: judgement.engines.join("+"),
-        reason,
-        core_places: contradicting_operations(&judgement.answer),
-        core: core_view(history, &judgement.answer, words, timeline),
-        orders: places_in_order(history, &judgement.answer),
-    };
-    view_of(history, judged, words, timeline, named)
-}
-
-/// The parts of a [`HistoryView`] that come from a judge. Most are fields of the view.
+/// The parts of a [`HistoryPage`] that come from a judge. Most are fields of the view.
 pub(crate) struct Judged<'a> {
     pub object: &'static str,
     pub verdict: &'static str,
@@ -250,36 +63,42 @@ pub(crate) struct Judged<'a> {
     pub core: Option<CoreView>,
     /// Indices of the operations that contradict each other.
     pub core_places: &'a [u32],
+    /// Indices of operations that the page of a large recording must have. It also has those around the last one.
+    pub named: Vec<u32>,
+    pub explanation: Option<Explanation>,
     /// Position of each operation in the order that explains the history, if there is one.
     pub orders: Vec<Option<usize>>,
 }
 
-/// Builds the view of a history from the results of any judge; see [`view_around`] for `named`.
-pub(crate) fn view_of(
+/// Builds the page from the results of any judge. A broken guarantee becomes its verdict, unless the level is broken too.
+pub(super) fn page_of(
     history: &History,
     judged: Judged<'_>,
     words: &Words,
     timeline: &Timeline,
-    named: &[u32],
-) -> HistoryView {
+    guarantees: &guarantees::Report,
+) -> HistoryPage {
     let Judged { object, verdict, core_places, orders, .. } = judged;
-    let chosen = operations_for_page(history, core_places, named);
+    let survey = SurveyView::of(history, guarantees);
+    let named: Vec<u32> = survey.operations().chain(judged.named).collect();
+    let chosen = operations_for_page(history, core_places, &named);
+    let broken = survey.broken().filter(|_| !["broken", "not-linearizable"].contains(&verdict));
     let core = core_places.iter().copied().collect();
     let operation = |&id: &usize| operation(history, words, timeline, id, &core, orders[id]);
     let names: Vec<_> = history.files.iter().map(|span| span.name.as_str()).collect();
     let processes = (0..history.names.processes())
         .map(|process| Process { name: name(history, history.names.process(process as u32)) });
-    HistoryView {
+    HistoryPage {
         schema: SCHEMA,
         handle: None,
         file: names.join(", "),
         format: history.format.name(),
         object,
-        verdict,
-        level: judged.level,
+        verdict: broken.map_or(verdict, |_| "broken"),
+        level: broken.unwrap_or(judged.level),
         weaker: judged.weaker,
         engine: judged.engine,
-        reason: judged.reason,
+        reason: judged.reason.filter(|_| broken.is_none()),
         keys: keys(history, verdict, core_places),
         processes: processes.collect(),
         omitted: history.operations.len() - chosen.len(),
@@ -292,6 +111,10 @@ pub(crate) fn view_of(
             header: JsonLines(history).header(object),
             faults: JsonLines(history).faults().collect(),
         },
+        explanation: judged.explanation,
+        states: Vec::new(),
+        survey,
+        items: chosen.iter().filter_map(|&id| Some((id, history.item(id)?))).collect(),
     }
 }
 

@@ -4,22 +4,11 @@ use consistency::guarantees;
 use consistency::isolation::{Dependency, Finding, Level, OBJECT, Report};
 use history::{History, Timeline};
 
-use crate::history::{Judged, LevelView, core_of, key_name, view_of};
-use crate::survey::SurveyView;
-use crate::{Arrow, Explanation, ExplanationRow, HistoryPage, Words};
+use super::build::{Judged, core_of, key_name, page_of};
+use super::{Arrow, Explanation, ExplanationRow, HistoryPage, LevelView, Words};
 
 impl HistoryPage {
     /// Builds the page of a recording of transactions, for the level that the user has asked for.
-    pub fn of_transactions(
-        history: &History,
-        report: &Report,
-        level: Level,
-        words: &Words,
-    ) -> HistoryPage {
-        HistoryPage::of_isolation(history, report, level, words, &guarantees::check(history))
-    }
-
-    /// Like [`HistoryPage::of_transactions`], for a caller that has already checked the guarantees.
     pub fn of_isolation(
         history: &History,
         report: &Report,
@@ -45,13 +34,11 @@ impl HistoryPage {
             core: finding.map(|finding| {
                 core_of(history, core, finding.sentences.clone(), finding.is_minimal, &timeline)
             }),
+            named: Vec::from_iter(core.last().copied()),
+            explanation: finding.map(|finding| explanation(history, finding, level)),
             orders: places_in_order(history, report, level),
         };
-        let explanation = finding.map(|finding| explanation(history, finding, level));
-        let survey = SurveyView::of(history, guarantees);
-        let named: Vec<u32> = survey.operations().chain(core.last().copied()).collect();
-        let view = view_of(history, judged, words, &timeline, &named);
-        HistoryPage::surveyed(history, view, explanation, survey)
+        page_of(history, judged, words, &timeline, guarantees)
     }
 }
 

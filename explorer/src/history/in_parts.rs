@@ -3,22 +3,19 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use consistency::guarantees;
 use consistency::isolation::{Level, Report};
 use consistency::judge::{Answer, Judge, JudgeOptions, Judgement};
 use history::{History, Key, Operation, Outcome, Text, Timeline};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::history::{
+use super::build::{
     contradicting_operations, core_view, key_name, keys_in_order, operation, places_in_order,
     verdict,
 };
-use crate::history_page::places_of_key;
-use crate::survey::SurveyView;
-use crate::{
-    CoreView, Explanation, OperationView, Problem, SCHEMA, StatesView, Words, transactions_page,
-};
+use super::states::places_of_key;
+use super::{CoreView, Explanation, OperationView, StatesView, Words, transactions};
+use crate::{Problem, SCHEMA};
 
 /// A judged recording, with everything that is needed to answer a page's requests.
 pub struct Recording {
@@ -27,8 +24,6 @@ pub struct Recording {
     object: Option<&'static dyn Judge>,
     words: Words,
     timeline: Timeline,
-    /// The reason for the violation in the whole recording, if the caller has provided it.
-    pub(crate) explanation: Option<Explanation>,
     /// Indices of the operations that contradict each other.
     core: BTreeSet<u32>,
     /// Position of each operation in the linearization of its key, if one was found.
@@ -64,15 +59,7 @@ impl Recording {
         let core = contradicting_operations(&judgement.answer).iter().copied().collect();
         let orders = places_in_order(&history, &judgement.answer);
         let timeline = Timeline::of(&history);
-        Recording {
-            history,
-            object: Some(object),
-            words,
-            timeline,
-            explanation: None,
-            core,
-            orders,
-        }
+        Recording { history, object: Some(object), words, timeline, core, orders }
     }
 
     /// Stores a history of transactions that was judged for a level.
@@ -87,24 +74,14 @@ impl Recording {
             .iter()
             .flat_map(|finding| finding.transactions.clone())
             .collect();
-        let orders = transactions_page::places_in_order(&history, report, level);
+        let orders = transactions::places_in_order(&history, report, level);
         let timeline = Timeline::of(&history);
-        Recording { history, object: None, words, timeline, explanation: None, core, orders }
-    }
-
-    pub(crate) fn survey(&self) -> SurveyView {
-        SurveyView::of(&self.history, &guarantees::check(&self.history))
+        Recording { history, object: None, words, timeline, core, orders }
     }
 
     fn object(&self) -> Result<&'static dyn Judge, Problem> {
         let message = "transactions are judged as a whole, and not key by key";
         self.object.ok_or_else(|| Problem::Malformed(message.to_owned()))
-    }
-
-    /// Adds the reason for the violation, which the page shows in its first line.
-    #[must_use]
-    pub fn explained_by(self, explanation: Option<Explanation>) -> Recording {
-        Recording { explanation, ..self }
     }
 
     /// Encodes all operations, in the order of their calls, so compactly that a page can load millions.

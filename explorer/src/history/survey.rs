@@ -5,7 +5,7 @@ use history::revisions::Origin;
 use history::{History, Timeline};
 use serde::Serialize;
 
-use crate::latency::LatencyView;
+use super::latency::LatencyView;
 
 /// Number of responses of a watch that a page gets on each side of one in a finding.
 const NEIGHBOURS: usize = 200;
