@@ -54,8 +54,7 @@ const FIRST: &str = "<meta charset=\"utf-8\">";
 
 fn page(content: &impl Serialize) -> Result<String, Problem> {
     let text = |path: &str| {
-        let found = asset(path).map(|asset| asset.text);
-        found.ok_or_else(|| Problem::Internal(format!("the program has no page file {path}")))
+        asset(path).ok_or_else(|| Problem::Internal(format!("the program has no page file {path}")))
     };
     // A `<` in the data could end the `<script>` element; JSON allows it to be escaped.
     let json = serde_json::to_string(content)

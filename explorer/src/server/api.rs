@@ -23,7 +23,7 @@ use super::catalogue::catalogue;
 use super::guard::guard;
 use super::runs::{CheckRequest, ProgressView, Run};
 use super::{Opened, Shared, pages_api};
-use crate::assets::asset;
+use crate::assets::{asset, content_type};
 use crate::export::file_name as export_name;
 use crate::graph::graph;
 use crate::html_report::{SentReport, report_on};
@@ -84,7 +84,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
 
 fn file(path: &str) -> Response {
     match asset(path) {
-        Some(asset) => ([(header::CONTENT_TYPE, asset.content_type())], asset.text).into_response(),
+        Some(text) => ([(header::CONTENT_TYPE, content_type(path))], text).into_response(),
         None => {
             let message = format!("this server has no file `/{path}`");
             error_answer(StatusCode::NOT_FOUND, "unknown-name", &message, None)

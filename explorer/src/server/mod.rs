@@ -16,8 +16,7 @@ mod play_api;
 mod recording_api;
 mod runs;
 mod simulation_api;
-mod stored_games;
-mod stored_recordings;
+mod store;
 mod stored_traces;
 
 use std::io;
@@ -28,12 +27,18 @@ use consistency::judge::Judge;
 use tokio::sync::Notify;
 
 use self::pages_api::{UploadJudge, UploadsAtWork};
-use self::stored_games::StoredGames;
-use self::stored_recordings::StoredRecordings;
+use self::store::Store;
 use self::stored_traces::StoredTraces;
+use crate::trace::Played;
 use crate::{Page, Problem, Recording, Registry, Subject, Trace, Words};
 pub use pages_api::Upload;
 pub(crate) use runs::Runs;
+
+/// Number of moments of free play that are stored: enough for the moves that a player can undo.
+const MOST_GAMES: usize = 64;
+
+/// Number of recordings that are stored. Each can take hundreds of megabytes.
+const MOST_RECORDINGS: usize = 3;
 
 /// Configuration of a server.
 pub struct Config {
@@ -72,9 +77,11 @@ struct Shared {
     simulation: simulation_api::Latest,
     /// Held during a search of free play, which uses all cores.
     play_search: Mutex<()>,
-    games: StoredGames,
+    /// The latest moments of free play, so that a request need not send and execute its whole path.
+    games: Store<(Subject, Played)>,
     traces: StoredTraces,
-    recordings: StoredRecordings,
+    /// The recording that the command line has opened, and the latest uploads. Pages request parts of them.
+    recordings: Store<Arc<Recording>>,
     /// The values of the header `Host` that the server accepts.
     hosts: Vec<String>,
 }
@@ -128,9 +135,9 @@ impl Server {
             page: None,
             simulation: Default::default(),
             play_search: Mutex::default(),
-            games: StoredGames::default(),
-            traces: StoredTraces::default(),
-            recordings: StoredRecordings::default(),
+            games: Store::new("moment of a game", |all| all.len() > MOST_GAMES),
+            traces: StoredTraces::new(),
+            recordings: Store::new("recording", |all| all.len() > MOST_RECORDINGS),
             hosts: ["127.0.0.1", "localhost"]
                 .map(|name| format!("{name}:{}", address.port()))
                 .to_vec(),
@@ -142,7 +149,7 @@ impl Server {
     #[must_use]
     pub fn showing(mut self, mut page: Page, recording: Option<Recording>) -> Server {
         if let Some((history, recording)) = page.history.as_mut().zip(recording) {
-            history.handle = Some(self.shared.recordings.store_forever(recording));
+            history.handle = Some(self.shared.recordings.store_forever(Arc::new(recording)));
         }
         self.shared.page = Some(page);
         self

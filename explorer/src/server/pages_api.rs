@@ -94,7 +94,7 @@ pub(super) async fn upload(
         let Some(judge) = &all.uploads else { return answer(&own_page(&all, upload)?, true) };
         let (mut page, recording) = judge(&upload)?;
         if let Some((history, recording)) = page.history.as_mut().zip(recording) {
-            history.handle = Some(all.recordings.store(recording));
+            history.handle = Some(all.recordings.store(Arc::new(recording)));
         }
         answer(&page, true)
     })

@@ -116,7 +116,10 @@ async fn play(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
 fn go_on(all: &Shared, Asked { subject, path, options }: &Asked<PlayOptions>) -> Answer {
     let instance = subject.instance(all.config.registry)?;
     let mut played = match &options.after {
-        Some(handle) => all.games.find(handle, subject)?,
+        Some(handle) => match all.games.find(handle)? {
+            (of, played) if of == *subject => played,
+            _ => return Err(all.games.unknown(handle)),
+        },
         None => Played::begin(&*instance),
     };
     let ahead = MOST_AHEAD.min(room_after(played.steps() + path.len())?);
@@ -124,7 +127,7 @@ fn go_on(all: &Shared, Asked { subject, path, options }: &Asked<PlayOptions>) ->
     let mut continuation = played.run_on(&*instance, &options.cut, ahead).map_err(problem)?;
     // A handle depends only on the game, so it cannot name another one after a restart of the server.
     let handle = hex(fingerprint(&serde_json::json!([subject, options.after, path]).to_string()));
-    all.games.store(&handle, subject, played.remembered());
+    all.games.store_as(&handle, (subject.clone(), played.remembered()));
     played.take(&*instance, &std::mem::take(&mut continuation.steps))?;
     let trace = Some(played.into_trace(&*instance, subject));
     json(&Answered { schema: SCHEMA, result: Moment { continuation, handle }, trace })

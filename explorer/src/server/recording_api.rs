@@ -115,7 +115,7 @@ pub(super) fn judged(
     let mut page =
         HistoryPage::of_decision(&history, object, &decision, &words, &guarantees::check(&history));
     let recording = Recording::new(history, object, &decision.judgement, words);
-    page.handle = Some(all.recordings.store(recording));
+    page.handle = Some(all.recordings.store(Arc::new(recording)));
     Ok(page)
 }
 
@@ -146,8 +146,9 @@ fn judged_transactions(
     }
     let mut page =
         HistoryPage::of_isolation(&history, &report, level, &words, &guarantees::check(&history));
-    page.handle =
-        Some(all.recordings.store(Recording::of_transactions(history, &report, level, words)));
+    page.handle = Some(
+        all.recordings.store(Arc::new(Recording::of_transactions(history, &report, level, words))),
+    );
     Ok(page)
 }
 

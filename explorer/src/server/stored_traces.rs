@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use registry::{Instance, Mark, Walk};
 
-use super::handles;
+use super::store::Store;
 use crate::reached_state::{Possibilities, possibilities};
 use crate::trace::{KEYFRAME, catch_panics};
 use crate::{Action, Problem, Trace};
@@ -22,13 +22,7 @@ const MOST_TRACES: usize = 32;
 const MOST_STEPS: usize = 400_000;
 
 /// The latest traces that were sent to pages. A page refers to its trace by a handle.
-#[derive(Default)]
-pub(super) struct StoredTraces(Mutex<TraceList>);
-
-#[derive(Default)]
-struct TraceList {
-    traces: Vec<(String, Arc<StoredPath>)>,
-}
+pub(super) struct StoredTraces(Store<Arc<StoredPath>>);
 
 /// The path of a stored trace, with saved positions from which a walk along the path can continue.
 struct StoredPath {
@@ -41,6 +35,13 @@ struct StoredPath {
 }
 
 impl StoredTraces {
+    pub(super) fn new() -> StoredTraces {
+        StoredTraces(Store::new("stored trace", |all| {
+            let steps: usize = all.iter().map(|path| path.item.actions.len()).sum();
+            all.len() > MOST_TRACES || steps > MOST_STEPS
+        }))
+    }
+
     /// Stores the path of a trace, and sets the trace's handle.
     pub(super) fn store(&self, instance: Arc<dyn Instance>, trace: &mut Trace) {
         let path = StoredPath {
@@ -49,33 +50,13 @@ impl StoredTraces {
             prefix: trace.prefix_steps,
             marks: Mutex::default(),
         };
-        let mut list = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let handle = handles::new();
-        trace.handle = Some(handle.clone());
-        list.traces.push((handle, Arc::new(path)));
-        while list.traces.len() > 1
-            && (list.traces.len() > MOST_TRACES || list.steps() > MOST_STEPS)
-        {
-            list.traces.remove(0);
-        }
+        trace.handle = Some(self.0.store(Arc::new(path)));
     }
 
     /// Lists the events that can happen in a state of a trace. State 0 is the initial one.
     pub(super) fn next_events(&self, handle: &str, state: usize) -> Result<Possibilities, Problem> {
-        let list = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let found = list.traces.iter().find(|(name, _)| name == handle);
-        let path = found.map(|(_, path)| Arc::clone(path)).ok_or_else(|| {
-            let name = handle.to_owned();
-            Problem::Unknown { what: "stored trace", name, nearest: None }
-        })?;
-        drop(list);
+        let path = self.0.find(handle)?;
         catch_panics(|| path.next_events(state))
-    }
-}
-
-impl TraceList {
-    fn steps(&self) -> usize {
-        self.traces.iter().map(|(_, path)| path.actions.len()).sum()
     }
 }
 
