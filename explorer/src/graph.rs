@@ -11,10 +11,11 @@ use serde::Serialize;
 use crate::trace::{catch_panics, hex};
 use crate::{Action, Problem, SCHEMA, Subject};
 
-/// Largest number of states that are drawn. A larger graph shows only the first levels.
+/// Largest number of states that are drawn, so that the page stays legible and quick. A larger graph shows only the
+/// first levels.
 const MOST_STATES: usize = 4_000;
 
-/// Time after which the search ends with the states that it has found.
+/// Time after which the search ends with the states that it has found, because the page waits for the answer.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
 
 /// The states of an instance and the events between them.
@@ -48,6 +49,7 @@ struct Node {
     violates: Vec<&'static str>,
 }
 
+/// A breadth-first search that builds a [`Graph`].
 struct GraphSearch {
     graph: Graph,
     properties: Vec<PropertyInfo>,

@@ -7,6 +7,7 @@ use crate::common::{FOUND, FoundPath, search};
 use checker::Engine;
 use explorer::trace::Trace;
 
+/// So long that minimising always ends by itself, also on a busy machine.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 /// Minimises a path and verifies the result.

@@ -13,6 +13,7 @@ use crate::traces::args::JudgingArgs;
     "Stop a check when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of \
      the available memory]"
 )))]
+/// The arguments of `explore`.
 #[command(mut_arg("format", |arg| arg.help("Print the address as text for people, or as JSON for programs")))]
 #[command(mut_arg("export", |arg| arg.hide(true)))]
 pub(crate) struct ExploreArgs {

@@ -14,7 +14,7 @@ use crate::shared::runtime::error::{Failure, Kind};
 use crate::shared::runtime::interrupt::Watches;
 use crate::shared::runtime::memory;
 
-/// Depth of the first search for an example. Each further search goes half as deep again.
+/// Depth of the first search for an example, which most scopes reach at once. Each further search goes half as deep again.
 const FIRST_DEPTH: u32 = 6;
 
 pub(super) fn scenario(

@@ -238,6 +238,7 @@ fn write_page(path: &Path, page: Arc<Page>, began: Instant) -> Result<(), Failur
 }
 
 fn print_json(report: &impl Serialize, outcome: &Outcome) -> Result<(), Failure> {
+    /// The fields of a report, and then its outcome.
     #[derive(Serialize)]
     struct WithOutcome<T> {
         #[serde(flatten)]

@@ -57,6 +57,7 @@ pub(crate) fn missing() -> Option<&'static str> {
 /// process group, because the driver ends only the script that has started the browser.
 const SUPERVISOR: &str = r#"chromedriver "$@" & exec >&-; read -r _; kill -KILL 0"#;
 
+/// The process that runs [`SUPERVISOR`].
 struct Driver(Child);
 
 impl Drop for Driver {

@@ -19,6 +19,7 @@ const EXPRESSION: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
 /// number of events there that can have influenced the owner of the clock.
 type VectorClock = BTreeMap<usize, u64>;
 
+/// A log in the format of ShiViz while it is written.
 struct Log<'a> {
     trace: &'a Trace,
     text: String,

@@ -15,8 +15,8 @@ use super::{
 };
 use crate::SCHEMA;
 
-/// Largest number of operations in one [`HistoryPage`]. From a larger recording, only the operations
-/// around the contradiction are sent.
+/// Largest number of operations in one [`HistoryPage`], which then has some ten megabytes. From a larger recording,
+/// only the operations around the contradiction are sent.
 const MOST_OPERATIONS: usize = 50_000;
 
 impl HistoryPage {

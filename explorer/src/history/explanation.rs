@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::Words;
 
-/// Largest number of operations that a row of an explanation lists. These are the last ones.
+/// Largest number of operations that a row of an explanation lists. These are the last ones. The page of a large
+/// recording must have all of them.
 const MOST_IN_A_ROW: usize = 1_000;
 
 /// The reason for a violation: one sentence, and the operations that it names.

@@ -45,7 +45,7 @@ pub(crate) struct JudgedKey {
     orders: Option<Vec<Vec<u32>>>,
 }
 
-/// Largest number of operations whose texts are sent in one answer.
+/// Largest number of operations whose texts are sent in one answer: as many as a whole page may have.
 const MOST_DESCRIBED: usize = 50_000;
 
 impl Recording {

@@ -5,16 +5,17 @@ use consistency::survey::{longest_outage, recorded, span};
 use history::{History, Outcome, Timeline};
 use serde::Serialize;
 
-/// Number of columns of dots.
+/// Number of columns of dots: about one for two pixels of the plot. Operations in one cell share a dot, so the plot has
+/// a bounded size.
 const COLUMNS: usize = 480;
 
-/// Number of rows of dots for each factor of ten.
+/// Number of rows of dots for each factor of ten, so that neighbouring rows differ by 15 %.
 const ROWS_PER_DECADE: usize = 16;
 
 /// Number of rows: enough for any latency, and a last one for operations that have no end.
 const ROWS: usize = 20 * ROWS_PER_DECADE;
 
-/// Largest number of intervals with quantiles and a throughput.
+/// Largest number of intervals with quantiles and a throughput: one for five columns of dots.
 const MOST_INTERVALS: usize = 96;
 
 /// Lists by outcome have the order ok, failed, pending. Times are in nanoseconds.
@@ -29,6 +30,7 @@ pub(crate) struct LatencyView {
     outage: (u64, u64),
 }
 
+/// The throughput and the latency in one period of the recording.
 #[derive(Clone, Debug, Default, Serialize)]
 struct Interval {
     /// By outcome, the number of operations that have ended.

@@ -10,10 +10,11 @@ use serde::Serialize;
 use super::build::{key_name, keys_in_order};
 use super::{Explanation, HistoryPage};
 
-/// Largest number of keys whose states a file contains.
+/// Largest number of keys whose states a file contains. Each needs a search of its own, and makes the file larger.
 const MOST_KEYS_WITH_STATES: usize = 20;
 
-/// Time for finding the states that a file contains.
+/// Time for finding the states that a file contains. It is short, because they delay the end of a command that already
+/// has its verdict.
 const STATES_TIME: Duration = Duration::from_secs(2);
 
 impl HistoryPage {

@@ -7,9 +7,11 @@ use serde::Serialize;
 
 use super::latency::LatencyView;
 
-/// Number of responses of a watch that a page gets on each side of one in a finding.
+/// Number of responses of a watch that a page gets on each side of one in a finding. A watch can have millions, and the
+/// page draws only the period around the finding.
 const NEIGHBOURS: usize = 200;
 
+/// The broken and the unchecked guarantees of the store, and the plot of latency.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct SurveyView {
     findings: Vec<FindingView>,
@@ -17,6 +19,7 @@ pub(crate) struct SurveyView {
     latency: Option<LatencyView>,
 }
 
+/// A broken guarantee, with the evidence for it.
 #[derive(Clone, Debug, Serialize)]
 struct FindingView {
     guarantee: &'static str,
@@ -24,6 +27,7 @@ struct FindingView {
     rows: Vec<RowView>,
 }
 
+/// An operation, or a response of a watch, that a finding names.
 #[derive(Clone, Debug, Serialize)]
 struct RowView {
     text: String,

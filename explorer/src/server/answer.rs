@@ -31,12 +31,14 @@ pub(super) type RequestBody = Result<Bytes, BytesRejection>;
 /// Result of a handler.
 pub(super) type Answer = Result<Response, Problem>;
 
+/// The body of an answer to a request that has failed.
 #[derive(Serialize)]
-struct Failed<'a> {
+struct ErrorAnswer<'a> {
     schema: u32,
     error: Error<'a>,
 }
 
+/// An error, with the fields that the command line gives it in JSON.
 #[derive(Serialize)]
 struct Error<'a> {
     kind: &'a str,
@@ -55,7 +57,7 @@ pub(super) fn error_answer(
     hint: Option<String>,
 ) -> Response {
     let error = Error { kind, message, hint, step: None };
-    json_response(status, &Failed { schema: SCHEMA, error })
+    json_response(status, &ErrorAnswer { schema: SCHEMA, error })
 }
 
 impl IntoResponse for Problem {
@@ -69,7 +71,7 @@ impl IntoResponse for Problem {
         };
         let (message, hint, step) = (self.to_string(), self.hint(), self.step());
         let error = Error { kind: self.kind(), message: &message, hint, step };
-        json_response(status, &Failed { schema: SCHEMA, error })
+        json_response(status, &ErrorAnswer { schema: SCHEMA, error })
     }
 }
 

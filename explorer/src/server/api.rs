@@ -34,12 +34,15 @@ use crate::{
     Subject, Trace, explore, export, minimised, report_on_page, trace,
 };
 
-/// Time limit for minimising a path, which removes the steps that its property does not need.
+/// Time limit for minimising a path, which removes the steps that its property does not need. It is short because the
+/// page waits for the answer.
 const MINIMISING_TIME_LIMIT: Duration = Duration::from_secs(10);
 
-/// Interval at which an event stream checks whether the counters of a check have changed.
+/// Interval at which an event stream checks whether the counters of a check have changed. Nobody can read more than
+/// five numbers in a second.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
+/// The data of the server, as axum passes it to a handler.
 type SharedState = State<Arc<Shared>>;
 
 pub(super) fn router(shared: Arc<Shared>) -> Router {
@@ -94,6 +97,7 @@ fn file(path: &str) -> Response {
 
 // ---- Checks that users start from the page -----------------------------------------------------
 
+/// The answer to `GET /runs`.
 #[derive(Serialize)]
 struct AllRuns<T> {
     schema: u32,
@@ -170,6 +174,7 @@ async fn alive() -> Response {
 
 // ---- Traces: paths that the server executes for the page ---------------------------------------
 
+/// The query of a request for a trace. If `minimised` is not 0, the steps that the property does not need are removed.
 #[derive(Deserialize)]
 struct TraceOptions {
     #[serde(default)]
@@ -294,6 +299,7 @@ impl PathRequest {
     }
 }
 
+/// The query of `POST /traces/follow`. If `as_far` is not 0, an impossible step ends the path and is no error.
 #[derive(Deserialize)]
 struct FollowOptions {
     #[serde(default)]
@@ -401,6 +407,7 @@ async fn exported(State(all): SharedState, Path(form): Path<String>, body: Reque
 
 // ---- The content that the command line has opened ---------------------------------------------
 
+/// The answer to `GET /opened`, if the command line has opened no [`Page`].
 #[derive(Serialize)]
 struct OpenedView<'a> {
     schema: u32,
@@ -415,6 +422,7 @@ struct OpenedView<'a> {
     trace: Option<&'a Trace>,
 }
 
+/// The query of `GET /opened`.
 #[derive(Deserialize)]
 struct OpenedOptions {
     /// If this number is not 0, the answer contains only the operations that contradict each other, provided

@@ -17,6 +17,7 @@ pub(crate) struct Catalogue {
     engines: Vec<&'static str>,
 }
 
+/// A protocol with everything that a visitor can choose in it.
 #[derive(Serialize)]
 struct ProtocolView {
     name: &'static str,
@@ -33,6 +34,7 @@ struct ProtocolView {
     free_play: bool,
 }
 
+/// A bound with the range of its values.
 #[derive(Serialize)]
 struct BoundView {
     name: &'static str,
@@ -44,12 +46,14 @@ struct BoundView {
     values: Vec<NamedView>,
 }
 
+/// A value of a bound that has a name.
 #[derive(Serialize)]
 struct NamedView {
     name: &'static str,
     summary: &'static str,
 }
 
+/// A scope with the values of its bounds.
 #[derive(Serialize)]
 struct ScopeView {
     name: &'static str,
@@ -60,6 +64,7 @@ struct ScopeView {
     main: bool,
 }
 
+/// A property with its kind and its statement.
 #[derive(Serialize)]
 struct PropertyView {
     name: &'static str,
@@ -67,6 +72,7 @@ struct PropertyView {
     statement: &'static str,
 }
 
+/// A seeded bug, with the property that it breaks. A bug that breaks only liveness names a network that shows it.
 #[derive(Serialize)]
 struct BugView {
     name: &'static str,
@@ -78,6 +84,7 @@ struct BugView {
     network: Option<&'static str>,
 }
 
+/// A network in which the liveness of the protocol can be checked.
 #[derive(Serialize)]
 struct NetworkView {
     name: String,

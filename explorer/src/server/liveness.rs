@@ -46,6 +46,7 @@ pub(super) fn overall(safety: Verdict, goals: &[GoalView]) -> Verdict {
     [Verdict::Violated, Verdict::Inconclusive].into_iter().find(is_given).unwrap_or(safety)
 }
 
+/// The verdicts of a check on liveness in one network.
 #[derive(Serialize)]
 pub(super) struct LivenessView {
     /// `None` if liveness was not checked.
@@ -54,6 +55,7 @@ pub(super) struct LivenessView {
     properties: Vec<PropertyView>,
 }
 
+/// The verdict on one goal. `trace` says whether there is a lasso to show.
 #[derive(Serialize)]
 struct PropertyView {
     name: &'static str,

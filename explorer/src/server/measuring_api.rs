@@ -21,7 +21,7 @@ use crate::{MeasuredView, Problem};
 /// Longest duration of a measurement, which is short because the page waits for the answer.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
 
-/// Number of runs, if the request names none.
+/// Number of runs, if the request names none: the same as in the command `measure`.
 const DEFAULT_RUNS: u32 = 1_000;
 
 pub(super) fn router() -> Router<Arc<Shared>> {

@@ -74,7 +74,7 @@ struct Shared {
     uploads_at_work: UploadsAtWork,
     /// Shown in place of [`Config::opened`].
     page: Option<Page>,
-    simulation: simulation_api::Latest,
+    simulation: simulation_api::LatestSimulation,
     /// Held during a search of free play, which uses all cores.
     play_search: Mutex<()>,
     /// The latest moments of free play, so that a request need not send and execute its whole path.

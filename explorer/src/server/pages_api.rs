@@ -49,6 +49,7 @@ impl Drop for Waiting {
 pub(super) type UploadJudge =
     dyn Fn(&Upload<'_>) -> Result<(Page, Option<Recording>), Problem> + Send + Sync;
 
+/// A page as the server sends it, with a name for the title of the window.
 #[derive(Serialize)]
 struct NamedPage<'a> {
     schema: u32,

@@ -22,10 +22,10 @@ use crate::{Action, Problem, SCHEMA, Subject, Trace};
 /// Largest number of steps in a game, whose URL has all of them.
 const MOST_STEPS: usize = 2_000;
 
-/// Largest number of steps by which one answer continues a game.
+/// Largest number of steps by which one answer continues a game. A cluster with heartbeats may never become quiescent.
 const MOST_AHEAD: usize = 200;
 
-/// Longest search that a request can ask for.
+/// Longest search that a request can ask for. It uses all cores, and keeps other searches waiting.
 const MOST_SEARCH_SECONDS: u64 = 60;
 
 pub(super) fn router() -> Router<Arc<Shared>> {
@@ -36,8 +36,9 @@ pub(super) fn router() -> Router<Arc<Shared>> {
         .route("/raise", post(raise))
 }
 
+/// A request about a game: its instance, its steps so far, and the options of this kind of request.
 #[derive(Deserialize)]
-struct Asked<T> {
+struct GameRequest<T> {
     #[serde(flatten)]
     subject: Subject,
     #[serde(default)]
@@ -46,6 +47,7 @@ struct Asked<T> {
     options: T,
 }
 
+/// The options of `POST /play`. `cut` has the links that the player has cut, as pairs of indices of actors.
 #[derive(Deserialize)]
 struct PlayOptions {
     #[serde(default)]
@@ -54,6 +56,7 @@ struct PlayOptions {
     after: Option<String>,
 }
 
+/// The steps that the cluster takes by itself after the path of a request.
 #[derive(Serialize)]
 struct Moment {
     #[serde(flatten)]
@@ -62,6 +65,7 @@ struct Moment {
     handle: String,
 }
 
+/// The seed and the limits of `POST /play/search`.
 #[derive(Deserialize)]
 struct SearchOptions {
     seed: Option<u64>,
@@ -70,8 +74,9 @@ struct SearchOptions {
     time_limit_seconds: Option<u64>,
 }
 
+/// The answer to a [`GameRequest`].
 #[derive(Serialize)]
-struct Answered<T> {
+struct GameAnswer<T> {
     schema: u32,
     #[serde(flatten)]
     result: T,
@@ -79,9 +84,9 @@ struct Answered<T> {
     trace: Option<Trace>,
 }
 
-impl<T> Asked<T> {
+impl<T> GameRequest<T> {
     /// Chooses the scope of free play, unless the request names one.
-    fn into_game(mut self) -> Result<Asked<T>, Problem> {
+    fn into_game(mut self) -> Result<GameRequest<T>, Problem> {
         room_after(self.path.len())?;
         self.subject.scope.get_or_insert_with(|| PLAY_SCOPE.to_owned());
         Ok(self)
@@ -109,11 +114,14 @@ async fn menus(State(all): State<Arc<Shared>>) -> Answer {
 }
 
 async fn play(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let asked = parse_json::<Asked<PlayOptions>>(body)?.into_game()?;
+    let asked = parse_json::<GameRequest<PlayOptions>>(body)?.into_game()?;
     on_own_thread(move || catch_panics(|| go_on(&all, &asked))).await
 }
 
-fn go_on(all: &Shared, Asked { subject, path, options }: &Asked<PlayOptions>) -> Answer {
+fn go_on(
+    all: &Shared,
+    GameRequest { subject, path, options }: &GameRequest<PlayOptions>,
+) -> Answer {
     let instance = subject.instance(all.config.registry)?;
     let mut played = match &options.after {
         Some(handle) => match all.games.find(handle)? {
@@ -130,7 +138,7 @@ fn go_on(all: &Shared, Asked { subject, path, options }: &Asked<PlayOptions>) ->
     all.games.store_as(&handle, (subject.clone(), played.remembered()));
     played.take(&*instance, &std::mem::take(&mut continuation.steps))?;
     let trace = Some(played.into_trace(&*instance, subject));
-    json(&Answered { schema: SCHEMA, result: Moment { continuation, handle }, trace })
+    json(&GameAnswer { schema: SCHEMA, result: Moment { continuation, handle }, trace })
 }
 
 async fn game_of_scenario(
@@ -142,13 +150,14 @@ async fn game_of_scenario(
         let (scenario, _) = find_scenario(protocol, &name)?;
         let result =
             catch_panics(|| Adopted::from_scenario(protocol, &scenario, steps).map_err(problem))?;
-        json(&Answered { schema: SCHEMA, result, trace: None })
+        json(&GameAnswer { schema: SCHEMA, result, trace: None })
     })
     .await
 }
 
 async fn search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let Asked { subject, path, options } = parse_json::<Asked<SearchOptions>>(body)?.into_game()?;
+    let GameRequest { subject, path, options } =
+        parse_json::<GameRequest<SearchOptions>>(body)?.into_game()?;
     let mut effort = Effort::default();
     effort.seed = options.seed.unwrap_or(effort.seed);
     effort.runs = options.runs.unwrap_or(effort.runs);
@@ -170,13 +179,13 @@ async fn search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
             (result.violated, result.from_beginning) =
                 catch_panics(|| Adopted::from_bug(protocol, bug, time).map_err(problem))?.unzip();
         }
-        json(&Answered { schema: SCHEMA, result, trace: None })
+        json(&GameAnswer { schema: SCHEMA, result, trace: None })
     })
     .await
 }
 
 async fn raise(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let Asked { subject, path, options: () } = parse_json(body)?;
+    let GameRequest { subject, path, options: () } = parse_json(body)?;
     on_own_thread(move || {
         // Refuses wrong names and impossible steps, which would otherwise look as if no bound were in the way.
         let instance = subject.instance(all.config.registry)?;

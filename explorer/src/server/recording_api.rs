@@ -18,12 +18,14 @@ use super::Shared;
 use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread, parse_json};
 use crate::{HistoryPage, OperationView, Problem, Recording, SCHEMA, StatesView};
 
-/// Time limit for judging an uploaded recording, or a single key.
+/// Time limit for judging an uploaded recording, or a single key: about as long as a visitor waits for a page.
 const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
 
-/// Time limit for finding the few operations that show a contradiction.
+/// Time limit for finding the few operations that show a contradiction. It is short, because the verdict is known by
+/// then.
 const CORE_TIME: Duration = Duration::from_secs(5);
 
+/// The data of the server, as axum passes it to a handler.
 type SharedState = State<Arc<Shared>>;
 
 pub(super) fn router(for_files: DefaultBodyLimit) -> Router<Arc<Shared>> {
@@ -36,6 +38,7 @@ pub(super) fn router(for_files: DefaultBodyLimit) -> Router<Arc<Shared>> {
         .route("/histories/{handle}/states", post(states))
 }
 
+/// The query of an upload: the format, the object and the name of the file, as far as the visitor has chosen them.
 #[derive(Deserialize)]
 pub(super) struct UploadOptions {
     pub(super) format: Option<String>,
@@ -173,11 +176,13 @@ async fn columns(State(all): SharedState, Path(handle): Path<String>) -> Answer 
     on_own_thread(move || Ok((kind, recording.columns()).into_response())).await
 }
 
+/// The operations that a page wants described, by their indices in the recording.
 #[derive(Deserialize)]
 struct OperationIds {
     ids: Vec<usize>,
 }
 
+/// The answer to [`OperationIds`].
 #[derive(Serialize)]
 struct DescribedOperations {
     schema: u32,
@@ -200,11 +205,13 @@ async fn operations(
     .await
 }
 
+/// The text that a visitor looks for in the descriptions of operations.
 #[derive(Deserialize)]
 struct SearchOptions {
     text: String,
 }
 
+/// The indices of the operations whose descriptions have that text.
 #[derive(Serialize)]
 struct FoundOperations {
     schema: u32,
@@ -223,6 +230,7 @@ async fn find(
     .await
 }
 
+/// The key that a request is about; `None` stands for all operations without a key.
 #[derive(Deserialize)]
 struct KeyToJudge {
     key: Option<String>,
@@ -242,6 +250,7 @@ async fn judge_key(
     .await
 }
 
+/// The answer to a request for the states of one key.
 #[derive(Serialize)]
 struct FoundStates {
     schema: u32,

@@ -17,10 +17,11 @@ use crate::instance_description::property;
 use crate::view_helpers::Bounds;
 use crate::{Action, Problem, Registry, SCHEMA, Subject};
 
-/// Largest number of checks that run at the same time.
+/// Largest number of checks that run at the same time. They share the cores and the limit on memory.
 const MOST_RUNNING: usize = 4;
 
-/// Largest number of checks that are stored. If there are more, the oldest finished check is removed.
+/// Largest number of checks that are stored, each with its paths. If there are more, the oldest finished check is
+/// removed.
 const MOST_KEPT: usize = 64;
 
 /// Largest number of threads of one check. Machines have fewer cores, so more threads would only use up the

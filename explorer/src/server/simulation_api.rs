@@ -23,9 +23,10 @@ pub(super) fn router() -> Router<Arc<Shared>> {
         .route("/simulation/stop", post(stop))
 }
 
+/// The body of `POST /simulation`.
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-struct Asked {
+struct SimulationRequest {
     protocol: String,
     #[serde(default)]
     set: BTreeMap<String, SavedBound>,
@@ -36,18 +37,20 @@ struct Asked {
     time_limit_seconds: Option<u32>,
 }
 
-struct Started {
-    asked: Asked,
+/// A simulation that runs on its own thread, or has ended with a report or an error.
+struct StartedSimulation {
+    asked: SimulationRequest,
     watch: Watch,
     began: Instant,
     ended: OnceLock<Result<(Report, Option<SavedCounterexample>), String>>,
 }
 
+/// The one simulation of a server, if any was started.
 #[derive(Default)]
-pub(super) struct Latest(Mutex<Option<Arc<Started>>>);
+pub(super) struct LatestSimulation(Mutex<Option<Arc<StartedSimulation>>>);
 
-impl Latest {
-    fn lock(&self) -> MutexGuard<'_, Option<Arc<Started>>> {
+impl LatestSimulation {
+    fn lock(&self) -> MutexGuard<'_, Option<Arc<StartedSimulation>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -56,11 +59,12 @@ impl Latest {
     }
 }
 
+/// The answer to `GET /simulation`: the progress, and at the end the result.
 #[derive(Default, Serialize)]
-struct View<'a> {
+struct SimulationView<'a> {
     schema: u32,
     status: &'static str,
-    request: Option<&'a Asked>,
+    request: Option<&'a SimulationRequest>,
     runs: u64,
     steps: u64,
     seconds: f64,
@@ -69,19 +73,21 @@ struct View<'a> {
     error: Option<&'a str>,
 }
 
-fn view(started: Option<&Started>) -> View<'_> {
-    let none = View { schema: SCHEMA, status: "none", ..View::default() };
-    let Some(Started { asked, watch, began, ended }) = started else { return none };
-    let view = View {
+fn view(started: Option<&StartedSimulation>) -> SimulationView<'_> {
+    let none = SimulationView { schema: SCHEMA, status: "none", ..SimulationView::default() };
+    let Some(StartedSimulation { asked, watch, began, ended }) = started else { return none };
+    let view = SimulationView {
         request: Some(asked),
         runs: watch.progress().distinct,
         steps: watch.progress().generated,
         ..none
     };
     match ended.get() {
-        None => View { status: "running", seconds: began.elapsed().as_secs_f64(), ..view },
-        Some(Err(error)) => View { status: "failed", error: Some(error), ..view },
-        Some(Ok((report, saved))) => View {
+        None => {
+            SimulationView { status: "running", seconds: began.elapsed().as_secs_f64(), ..view }
+        }
+        Some(Err(error)) => SimulationView { status: "failed", error: Some(error), ..view },
+        Some(Ok((report, saved))) => SimulationView {
             status: "finished",
             seconds: report.seconds,
             report: Some(report),
@@ -101,11 +107,11 @@ async fn stop(all: State<Arc<Shared>>) -> Answer {
 }
 
 async fn start(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
-    let asked: Asked = parse_json(body)?;
+    let asked: SimulationRequest = parse_json(body)?;
     on_own_thread(move || created(&view(Some(&*begin(&all, asked)?)))).await
 }
 
-fn begin(all: &Shared, asked: Asked) -> Result<Arc<Started>, Problem> {
+fn begin(all: &Shared, asked: SimulationRequest) -> Result<Arc<StartedSimulation>, Problem> {
     let set = asked.set.iter().map(|(name, value)| (name.clone(), value.to_string()));
     let request = Request { scope: None, set: set.collect(), bug: asked.bug.clone() };
     let simulation = Simulation::new(find(all.config.registry, &asked.protocol)?, &request)?;
@@ -120,7 +126,7 @@ fn begin(all: &Shared, asked: Asked) -> Result<Arc<Started>, Problem> {
     if latest.as_ref().is_some_and(|started| started.ended.get().is_none()) {
         return Err(Problem::TooMuch("a simulation runs already; stop it first".to_owned()));
     }
-    let started = Arc::new(Started {
+    let started = Arc::new(StartedSimulation {
         asked,
         watch: Watch::new(),
         began: Instant::now(),

@@ -15,10 +15,11 @@ use crate::reached_state::{Possibilities, possibilities};
 use crate::trace::{KEYFRAME, catch_panics};
 use crate::{Action, Problem, Trace};
 
-/// Largest number of traces that are stored. The oldest are removed first.
+/// Largest number of traces that are stored: enough for the branches of several open pages.
 const MOST_TRACES: usize = 32;
 
-/// Largest number of steps in all stored traces together. A single trace is stored even if it is longer.
+/// Largest number of steps in all stored traces together, which bounds their memory: eight of the longest traces that
+/// the page is tested with. A single trace is stored even if it is longer.
 const MOST_STEPS: usize = 400_000;
 
 /// The latest traces that were sent to pages. A page refers to its trace by a handle.

@@ -157,6 +157,7 @@ fn stale(step: usize, prefix_steps: usize, action: &Action, what: &str) -> Probl
     Problem::Stale { step, message: format!("step {number} ({}) {what}", action.label) }
 }
 
+/// Collects the steps, messages and verdicts of a [`Trace`] while its path is executed.
 #[derive(Clone)]
 pub(super) struct Builder {
     properties: Vec<PropertyInfo>,

@@ -11,7 +11,7 @@ use super::observed::{ObservedRun, ObservedStep, of_steps};
 use super::{Bounds, Trace, catch_panics};
 use crate::{Problem, Registry, Subject};
 
-/// Number of differences that the head of the page lists.
+/// Number of differences that the head of the page lists, so that the diagram stays in sight.
 const MOST_SHOWN: usize = 5;
 
 /// The fields that a page needs of a file of `drive --save`.
@@ -25,6 +25,7 @@ struct Saved {
     differences: Vec<Difference>,
 }
 
+/// A field or a message in which the servers differed from the model.
 #[derive(Deserialize)]
 struct Difference {
     sentence: String,

@@ -179,7 +179,7 @@ pub struct Step {
     pub sends: Vec<usize>,
     /// Id of the message in flight that the event delivers, loses or copies.
     pub consumes: Option<usize>,
-    /// Fate of the message in `consumes`: `delivered`, `lost`, or `copied` (delivered while a copy
+    /// What happens to the message in `consumes`: `delivered`, `lost`, or `copied` (delivered while a copy
     /// stays in flight).
     pub how: Option<&'static str>,
     /// Indices of the steps that directly precede this one causally: the previous step of each actor

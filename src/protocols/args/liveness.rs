@@ -3,6 +3,7 @@
 use checker::search::liveness::MAX_DISTANCE;
 use clap::{Args, ValueEnum};
 
+/// The network in which liveness is checked, and the states in which the faults end.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct LivenessArgs {
     /// Also check liveness: does the protocol recover if the faults end, and this network lasts? If not, the

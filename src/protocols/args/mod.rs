@@ -25,6 +25,7 @@ pub(crate) use simulate::SimulateArgs;
     "The scope to explore, which is a finite instance of the protocol. `all` explores every scope, each for at \
      most a minute unless --time-limit is given [default: the scope of the bug, or `default`]"
 )))]
+/// The arguments of `check`.
 pub(crate) struct CheckArgs {
     /// A protocol from `list`, or a design such as lock.py. For your own code, name an adapter behind `--` instead
     #[arg(required_unless_present = "command")]
@@ -94,6 +95,7 @@ pub(crate) struct CheckArgs {
 #[command(mut_arg("time_limit", |arg| arg.help(
     "Stop exploring a scope after this time, for example 60s or 5min [default: a minute]"
 )))]
+/// The arguments of `compare`.
 pub(crate) struct CompareArgs {
     /// The protocol to check; `list` shows all protocols
     pub(crate) protocol: String,
@@ -117,6 +119,7 @@ pub(crate) struct CompareArgs {
 #[command(mut_arg("time_limit", |arg| arg.help(
     "Stop after this time, for example 60s or 5min [default: a minute]"
 )))]
+/// The arguments of `measure`.
 pub(crate) struct MeasureArgs {
     /// The protocol to simulate; `list` shows all protocols
     pub(crate) protocol: String,
@@ -144,6 +147,7 @@ pub(crate) struct MeasureArgs {
     pub(crate) output: OutputArg,
 }
 
+/// The arguments of `replay`.
 #[derive(Debug, Args)]
 pub(crate) struct ReplayArgs {
     /// A file that `check --save` or `drive --save` wrote, or the JSON report of one of these commands; `-` for

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+/// The checkpoint, the disk and the processes of a large search.
 #[derive(Clone, Debug, Args)]
 #[command(group = clap::ArgGroup::new("saved").multiple(true))]
 pub(crate) struct ScaleArgs {

@@ -13,6 +13,7 @@ use crate::shared::args::{
 #[command(mut_arg("time_limit", |arg| arg.help(
     "Stop after this time, for example 60s or 8h [default: 30s, or none with --runs or --run]"
 )))]
+/// The arguments of `simulate`.
 pub(crate) struct SimulateArgs {
     /// A protocol from `list`, or a design such as lock.py. For your own code, name an adapter behind `--` instead
     #[arg(required_unless_present = "command", conflicts_with_all = ["command", "skip", "export", "transcript"])]

@@ -13,15 +13,16 @@ use crate::shared::output::{self, next_steps};
 use crate::shared::progress;
 use crate::shared::runtime::memory;
 
-/// Time before the first forecast, and between two of them.
+/// Time before the first forecast, and between two of them. Most searches have ended by then.
 const INTERVAL: Duration = Duration::from_secs(5);
 /// A search that ends within this time needs no advice.
 const SOON: Duration = Duration::from_secs(300);
 /// Time within which a search with smaller bounds has to end, on one thread beside the real search.
 const TRIAL: Duration = Duration::from_secs(6);
-/// Number of trials that may run out of time.
+/// Number of trials that may run out of time. Each takes a core from the real search.
 const MOST_FAILURES: u32 = 2;
-/// Number of levels from whose growth that of the next ones is estimated.
+/// Number of levels from whose growth that of the next ones is estimated. A single level is too erratic, and early ones
+/// grow faster than late ones.
 const LEVELS: usize = 5;
 
 /// Runs the search that reports to `watch`, and gives advice meanwhile if it will take long.

@@ -168,6 +168,7 @@ fn lock(directory: &Path) -> Result<Lock, Failure> {
     Err(Failure::new(Kind::File, message).hint("wait for its end, or choose another directory"))
 }
 
+/// Other systems lock no directory.
 #[cfg(not(unix))]
 type Lock = ();
 

@@ -7,7 +7,8 @@ use simulation::stages::{Need, Stages};
 use super::plan::Plan;
 use crate::shared::progress;
 
-/// Budget for unbounded faults in each scope but the default one.
+/// Budget of set-states for unbounded faults in each scope but the default one. The user has not asked for this search,
+/// so it must add little to the time of `--scope all`.
 const SET_STATES: u64 = 30_000;
 
 /// Adds that stage, if the first has passed and leaves something to it.

@@ -33,6 +33,7 @@ pub(crate) fn is_saved(path: &Path) -> bool {
 
 /// Whether the beginning of a file has operations in the format of a recording.
 pub(crate) fn is_recording(path: &Path) -> bool {
+    /// Bytes that are read at most. A recording has operations long before that, and may have gigabytes.
     const MOST_READ: usize = 1 << 20;
     let read = Arc::new(AtomicUsize::new(0));
     let counter = Arc::clone(&read);

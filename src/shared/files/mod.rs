@@ -85,6 +85,7 @@ fn check_replaceable(path: &Path, kind: ResultFile) -> Result<(), Failure> {
 
 /// Returns the path of the file that is written for `path`, behind all symbolic links. The file need not exist.
 fn target(path: &Path) -> PathBuf {
+    /// The limit of Linux, which ends a cycle of links.
     const MOST_LINKS: usize = 40;
     let follow = |link: &PathBuf| Some(link.parent()?.join(link.read_link().ok()?));
     let last =
@@ -342,9 +343,11 @@ fn parse(text: &str) -> Result<Saved, Failure> {
             return Err(Failure::new(Kind::File, message));
         }
         (Some(_), _) => {
-            from_str(text).map(|report: Report| Saved::Counterexample(report.counterexample))
+            from_str(text).map(|report: PrintedCheck| Saved::Counterexample(report.counterexample))
         }
-        (_, Some(_)) => from_str(text).map(|report: DriveReport| Saved::Difference(report.failure)),
+        (_, Some(_)) => {
+            from_str(text).map(|report: PrintedDrive| Saved::Difference(report.failure))
+        }
         _ if outline.driven.is_some() => from_str(text).map(Saved::Difference),
         _ => from_str(text).map(Saved::Counterexample),
     };
@@ -353,13 +356,13 @@ fn parse(text: &str) -> Result<Saved, Failure> {
 
 /// A report of `check`, of which only the counterexample is read.
 #[derive(Deserialize)]
-struct Report {
+struct PrintedCheck {
     counterexample: SavedCounterexample,
 }
 
 /// A report of `drive`, of which only the steps to the difference are read.
 #[derive(Deserialize)]
-struct DriveReport {
+struct PrintedDrive {
     failure: SavedFailure,
 }
 

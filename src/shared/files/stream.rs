@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use crate::shared::runtime::waiting;
 
+/// A file or a pipe that is open for writing.
 pub(crate) struct Stream {
     file: File,
     /// Beginning of the present wait for the reader.

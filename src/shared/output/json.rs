@@ -22,14 +22,23 @@ pub fn text(value: &impl Serialize) -> Result<String, Failure> {
         .map_err(|error| Failure::new(Kind::Internal, format!("the report is not JSON: {error}")))
 }
 
-/// Returns the reason why there is no result.
-pub(crate) fn error(failure: &Failure) -> Value {
-    let mut error =
-        json!({ "kind": failure.kind.name(), "message": failure.message, "hint": failure.hint });
-    failure.cause.into_iter().for_each(|cause| error["cause"] = json!(cause));
-    error
+/// The reason why there is no result.
+#[derive(Serialize)]
+struct ErrorJson<'a> {
+    kind: &'static str,
+    message: &'a str,
+    hint: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cause: Option<adapter::Cause>,
 }
 
+/// Returns the field `error` of a report.
+pub(crate) fn error(failure: &Failure) -> Value {
+    let Failure { kind, message, hint, cause } = failure;
+    json!(ErrorJson { kind: kind.name(), message, hint: hint.as_deref(), cause: *cause })
+}
+
+/// Returns the report of a command that has ended without a verdict.
 pub(crate) fn failure(failure: &Failure) -> Value {
     json!({ "schema": SCHEMA, "error": error(failure) })
 }

@@ -12,6 +12,7 @@ use crate::{open_trace, save_counterexample};
 const RECORDING: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/../../traces/data/zookeeper-paused-leader.jsonl.gz");
 
+/// Largest size of a screenshot, because the repository keeps every version of it.
 const MOST_BYTES: usize = 300_000;
 
 #[test]

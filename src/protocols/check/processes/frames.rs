@@ -20,6 +20,7 @@ pub(super) const RECEIPT: u64 = 1;
 /// The sender needs no further message. The frame's number is the peak of its memory.
 pub(super) const GOODBYE: u64 = 2;
 
+/// A unit that one process sends to another: a part of a message, a receipt or a goodbye.
 pub(super) struct Frame {
     pub(super) kind: u64,
     pub(super) from: usize,

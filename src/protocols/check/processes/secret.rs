@@ -11,6 +11,7 @@ use crate::shared::runtime::waiting;
 /// Name of the environment variable with the secret.
 pub(super) const VARIABLE: &str = "QUORATE_SECRET";
 
+/// The text that all processes of one search know, and from which each proves that it belongs to them.
 #[derive(Clone, Default)]
 pub(super) struct Secret(pub(super) String);
 

@@ -49,6 +49,7 @@ struct State {
     failure: Option<String>,
 }
 
+/// The state that the threads of all connections share, and the signal that it has changed.
 #[derive(Default)]
 struct Shared {
     state: Mutex<State>,
