@@ -2,6 +2,7 @@
 //! supported API.
 
 pub mod answers;
+pub mod fields;
 pub mod limits;
 #[cfg(feature = "process")]
 pub mod line_process;

@@ -28,6 +28,22 @@ impl<T> SharedSort<T> for [T] {
     }
 }
 
+/// Returns each key with its items, in the order of the keys. The items of a key keep their order. A `BTreeMap` does the
+/// same, but each type of it costs as much machine code as a sort.
+pub fn grouped<K: Ord, T>(items: impl IntoIterator<Item = (K, T)>) -> Vec<(K, Vec<T>)> {
+    let mut items = Vec::from_iter(items);
+    let sources = order(items.len(), &|one, other| items[one].0.cmp(&items[other].0));
+    permute(&mut items, sources);
+    let mut groups: Vec<(K, Vec<T>)> = Vec::new();
+    for (key, item) in items {
+        match groups.last_mut() {
+            Some((last, group)) if *last == key => group.push(item),
+            _ => groups.push((key, vec![item])),
+        }
+    }
+    groups
+}
+
 fn order_of_numbers(length: usize, number: &dyn Fn(usize) -> u64) -> Vec<usize> {
     let mut pairs: Vec<_> = (0..length).map(|index| (number(index), index)).collect();
     pairs.sort_by_key(|(number, _)| *number);
@@ -57,7 +73,13 @@ fn permute<T>(items: &mut [T], mut sources: Vec<usize>) {
 
 #[cfg(test)]
 mod tests {
-    use super::SharedSort;
+    use super::{SharedSort, grouped};
+
+    #[test]
+    fn groups_are_in_the_order_of_their_keys_and_keep_that_of_their_items() {
+        let groups = grouped([(2, 'c'), (1, 'z'), (2, 'a'), (1, 'b')]);
+        assert_eq!(groups, [(1, vec!['z', 'b']), (2, vec!['c', 'a'])]);
+    }
 
     #[test]
     fn both_sorts_give_the_order_of_the_standard_library() {

@@ -33,9 +33,16 @@ fn view(text: &str) -> HistoryPage {
         attention: &Attention::default(),
     };
     let decided = decide_as(consistency::OBJECTS, None, &mut history, &options);
-    let Ok((judge, mut decision)) = decided else { panic!("no object fits") };
-    decision.explain(judge, &history, &options, WORDS.operation);
-    HistoryPage::of_decision(&history, judge, &decision, &WORDS, &guarantees::check(&history))
+    let Ok((judge, mut judgement)) = decided else { panic!("no object fits") };
+    let reason = explanations::explain(&mut judgement, judge, &history, &options, WORDS.operation);
+    HistoryPage::of_judgement(
+        &history,
+        judge,
+        &judgement,
+        reason.as_ref(),
+        &WORDS,
+        &guarantees::check(&history),
+    )
 }
 
 #[test]

@@ -22,7 +22,6 @@
 
 #[doc(inline)]
 pub use consistency::isolation::{
-    Anomaly, Assumption, Dependency, DependencyKind, Finding, Isolation, Level,
-    Options as IsolationOptions, Report as IsolationReport, Timing, Undecided,
-    Verdict as IsolationVerdict, judge as check,
+    Anomaly, Assumption, Dependency, DependencyKind, Finding, Isolation, IsolationReport, Level,
+    Options as IsolationOptions, Timing, Undecided, Verdict as IsolationVerdict, judge as check,
 };

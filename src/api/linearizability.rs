@@ -30,7 +30,7 @@ pub use consistency::judge::{
 #[doc(inline)]
 pub use consistency::{OBJECTS, objects};
 #[doc(inline)]
-pub use linearize::{Attention, Core, Level, Limits, Object, Reason};
+pub use linearize::{Attention, Contradiction, Core, Level, Limits, Object, Reason};
 
 /// Time for shrinking a violation, and again for the weaker levels.
 const EXPLAIN_TIME: Duration = Duration::from_millis(500);
@@ -49,9 +49,6 @@ pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusa
         weaker_time: EXPLAIN_TIME,
         attention: &Attention::default(),
     };
-    let judge = |history: &mut History| {
-        judge_as(OBJECTS, None, history, &options)
-            .map(|(object, judgement)| (object, judgement.into()))
-    };
-    Ok(consistency::judge::firmly(OBJECTS, None, history, &options, judge)?.1.judgement)
+    let judge = |history: &mut History| judge_as(OBJECTS, None, history, &options);
+    Ok(consistency::judge::firmly(OBJECTS, None, history, &options, judge)?.1)
 }

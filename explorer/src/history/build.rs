@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use consistency::guarantees;
-use consistency::judge::{Answer, Decision, Judge, Unproved, Weaker};
+use consistency::judge::{Answer, Judge, Judgement, Unproved, Weaker};
+use explanations::ShortReason;
 use formats::JsonLines;
 use history::{FaultPeriod, Format, Function, History, Key, Outcome, Timeline, Value};
 use linearize::Level;
@@ -20,19 +21,20 @@ use crate::SCHEMA;
 const MOST_OPERATIONS: usize = 50_000;
 
 impl HistoryPage {
-    /// Builds the page of a verdict that [`Decision::explain`] has explained.
-    pub fn of_decision(
+    /// Builds the page of a verdict that [`explanations::explain`] has explained, perhaps with a `short` reason.
+    pub fn of_judgement(
         history: &History,
         object: &dyn Judge,
-        decision: &Decision,
+        judgement: &Judgement,
+        short: Option<&ShortReason>,
         words: &Words,
-        guarantees: &guarantees::Report,
+        guarantees: &guarantees::GuaranteeReport,
     ) -> HistoryPage {
-        let (judgement, timeline) = (&decision.judgement, &Timeline::of(history));
+        let timeline = &Timeline::of(history);
         let (verdict, reason) = verdict(history, &judgement.answer);
         let core_places = contradicting_operations(&judgement.answer);
         let core = core_view(history, &judgement.answer, words, timeline);
-        let explanation = Explanation::of(history, decision, words);
+        let explanation = Explanation::of(history, judgement, short, words);
         let rows = explanation.iter().flat_map(|explanation| &explanation.rows);
         let explained = rows.flat_map(|row| row.operations.iter().copied());
         let judged = Judged {
@@ -42,7 +44,7 @@ impl HistoryPage {
             weaker: judgement.weaker.iter().map(level_view).collect(),
             engine: judgement.engines.join("+"),
             reason,
-            core: core.map(|core| core.with_reason(decision.reason.as_ref())),
+            core: core.map(|core| core.with_reason(short)),
             core_places,
             named: core_places.last().copied().into_iter().chain(explained).collect(),
             explanation,
@@ -76,7 +78,7 @@ pub(super) fn page_of(
     judged: Judged<'_>,
     words: &Words,
     timeline: &Timeline,
-    guarantees: &guarantees::Report,
+    guarantees: &guarantees::GuaranteeReport,
 ) -> HistoryPage {
     let Judged { object, verdict, core_places, orders, .. } = judged;
     let survey = SurveyView::of(history, guarantees);

@@ -1,6 +1,7 @@
 //! The reason for a violation in a recording: one sentence, and the operations that it names.
 
-use consistency::judge::{Answer, Decision};
+use consistency::judge::{Answer, Judgement};
+use explanations::ShortReason;
 use history::History;
 use serde::Serialize;
 
@@ -48,18 +49,25 @@ pub struct ExplanationRow {
 }
 
 impl Explanation {
-    pub(crate) fn of(history: &History, decision: &Decision, words: &Words) -> Option<Explanation> {
-        let reason = decision.summary(history, words.operation)?;
-        let row = |row: consistency::judge::Row| ExplanationRow {
+    pub(crate) fn of(
+        history: &History,
+        judgement: &Judgement,
+        short: Option<&ShortReason>,
+        words: &Words,
+    ) -> Option<Explanation> {
+        let reason = short
+            .cloned()
+            .or_else(|| explanations::summary(judgement, history, words.operation))?;
+        let row = |row: explanations::Row| ExplanationRow {
             operations: row.operations[row.operations.len().saturating_sub(MOST_IN_A_ROW)..]
                 .to_vec(),
             summary: row.summary,
             name: row.name,
         };
-        let is_core = matches!(decision.judgement.answer, Answer::NotLinearizable(_));
+        let is_core = matches!(judgement.answer, Answer::NotLinearizable(_));
         Some(Explanation {
             sentence: reason.sentence,
-            is_folded: is_core && decision.reason.is_some(),
+            is_folded: is_core && short.is_some(),
             rows: reason.rows.into_iter().map(row).collect(),
             cycle: Vec::new(),
         })

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use consistency::isolation::{Level, Report};
+use consistency::isolation::{IsolationReport, Level};
 use consistency::judge::{Answer, Judge, JudgeOptions, Judgement};
 use history::{History, Key, Operation, Outcome, Text, Timeline};
 use serde::Serialize;
@@ -65,7 +65,7 @@ impl Recording {
     /// Stores a history of transactions that was judged for a level.
     pub fn of_transactions(
         history: History,
-        report: &Report,
+        report: &IsolationReport,
         level: Level,
         words: Words,
     ) -> Recording {
@@ -200,10 +200,15 @@ impl Recording {
         let places = places_of_key(&self.history, self.key_named(key)?);
         let part = self.history.part(&places);
         let decided = self.object()?.decide(&part, options);
-        let mut decision = decided.map_err(|misuse| Problem::Malformed(misuse.problem))?;
-        decision.explain(self.object()?, &part, options, self.words.operation);
-        let mut explanation = Explanation::of(&part, &decision, &self.words);
-        let judgement = decision.judgement;
+        let mut judgement = decided.map_err(|misuse| Problem::Malformed(misuse.problem))?;
+        let short = explanations::explain(
+            &mut judgement,
+            self.object()?,
+            &part,
+            options,
+            self.words.operation,
+        );
+        let mut explanation = Explanation::of(&part, &judgement, short.as_ref(), &self.words);
         let (verdict, reason) = verdict(&part, &judgement.answer);
         // The judge saw only the operations of this key, and numbered them from 0. Its indices are translated
         // to indices in the whole recording.
@@ -217,7 +222,7 @@ impl Recording {
         let named = named.into_iter().chain(rows.map(|row| &mut row.operations));
         named.flatten().for_each(|id| *id = places[*id as usize]);
         let core = core_view(&self.history, &answer, &self.words, &self.timeline);
-        let core = core.map(|core| core.with_reason(decision.reason.as_ref()));
+        let core = core.map(|core| core.with_reason(short.as_ref()));
         let orders = match answer {
             Answer::Linearizable(orders) => Some(orders),
             _ => None,

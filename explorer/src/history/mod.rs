@@ -16,7 +16,7 @@ mod transactions;
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
-use consistency::judge::ShortReason;
+use explanations::ShortReason;
 use history::{History, Operation};
 use linearize::Core;
 use serde::Serialize;

@@ -54,7 +54,7 @@ struct WatchView {
 }
 
 impl SurveyView {
-    pub(crate) fn of(history: &History, guarantees: &guarantees::Report) -> SurveyView {
+    pub(crate) fn of(history: &History, guarantees: &guarantees::GuaranteeReport) -> SurveyView {
         let timeline = Timeline::of(history);
         let finding = |finding: &Finding| FindingView {
             guarantee: finding.guarantee.name(),

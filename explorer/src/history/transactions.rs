@@ -1,7 +1,7 @@
 //! The page of a recording of transactions: the verdicts for the isolation levels, and the cycle of an anomaly.
 
 use consistency::guarantees;
-use consistency::isolation::{Dependency, Finding, Level, OBJECT, Report};
+use consistency::isolation::{Dependency, Finding, IsolationReport, Level, OBJECT};
 use history::{History, Timeline};
 
 use super::build::{Judged, core_of, key_name, page_of};
@@ -11,10 +11,10 @@ impl HistoryPage {
     /// Builds the page of a recording of transactions, for the level that the user has asked for.
     pub fn of_isolation(
         history: &History,
-        report: &Report,
+        report: &IsolationReport,
         level: Level,
         words: &Words,
-        guarantees: &guarantees::Report,
+        guarantees: &guarantees::GuaranteeReport,
     ) -> HistoryPage {
         let (finding, verdict) = (report.main_finding(level), report.verdict(level));
         let core = finding.map_or(&[][..], |finding| &finding.transactions);
@@ -46,7 +46,7 @@ impl HistoryPage {
 /// it within the transaction's bar.
 pub(crate) fn places_in_order(
     history: &History,
-    report: &Report,
+    report: &IsolationReport,
     level: Level,
 ) -> Vec<Option<usize>> {
     let mut places = vec![None; history.operations.len()];

@@ -98,7 +98,7 @@ pub(super) fn judged(
     guarantees::question(&mut history, &retrial, &|| false);
     let decide = |history: &mut _| decide_as(objects, named, history, &options);
     let judged = firmly(objects, named, &mut history, &options, decide);
-    let (object, mut decision) = judged.map_err(|refusal| match refusal {
+    let (object, mut judgement) = judged.map_err(|refusal| match refusal {
         Refusal::Unknown(name) => {
             Problem::unknown("object", &name, objects.iter().map(|object| object.name()))
         }
@@ -113,11 +113,17 @@ pub(super) fn judged(
         }
     })?;
     let words = all.config.words;
-    decision.explain(object, &history, &options, words.operation);
-    decision.judge_weaker(object, &history, &options);
-    let mut page =
-        HistoryPage::of_decision(&history, object, &decision, &words, &guarantees::check(&history));
-    let recording = Recording::new(history, object, &decision.judgement, words);
+    let reason = explanations::explain(&mut judgement, object, &history, &options, words.operation);
+    judgement.judge_weaker(object, &history, &options);
+    let mut page = HistoryPage::of_judgement(
+        &history,
+        object,
+        &judgement,
+        reason.as_ref(),
+        &words,
+        &guarantees::check(&history),
+    );
+    let recording = Recording::new(history, object, &judgement, words);
     page.handle = Some(all.recordings.store(Arc::new(recording)));
     Ok(page)
 }

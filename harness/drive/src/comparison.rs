@@ -2,8 +2,8 @@
 
 use std::cmp::Reverse;
 
+use base::fields::{self, Comparison};
 use base::line_process::excerpt;
-use conformance::fields::{self, Comparison};
 use registry::{MessageView, compact};
 use rustc_hash::FxHashMap;
 use serde::Serialize;

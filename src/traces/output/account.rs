@@ -1,6 +1,7 @@
 //! The account of leaders and elections, for the terminal.
 
-use conformance::{Account, Clue, Moment, Pattern, Quote};
+use conformance::Quote;
+use diagnosis::{Account, Clue, Moment, Pattern};
 
 use crate::shared::output::formatting::{BOLD, paragraph, width};
 

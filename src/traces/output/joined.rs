@@ -1,8 +1,8 @@
 //! Explains a history that is not linearizable by what the servers did. The versions that clients saw tie each
 //! operation to an entry of the servers' logs, so that no common clock is needed.
 
-use conformance::Commit;
-use consistency::judge::{Answer, Decision};
+use consistency::judge::{Answer, Judgement};
+use diagnosis::Commit;
 use history::{Function, History, Operation, Outcome};
 
 use super::contradiction_explanation::describe;
@@ -28,8 +28,8 @@ struct Tied {
 
 impl Joined {
     /// Returns the operations of a violation, unless the history is linearizable or has no versions.
-    pub(crate) fn of(history: &History, decision: &Decision) -> Option<Joined> {
-        let Answer::NotLinearizable(core) = &decision.judgement.answer else { return None };
+    pub(crate) fn of(history: &History, judgement: &Judgement) -> Option<Joined> {
+        let Answer::NotLinearizable(core) = &judgement.answer else { return None };
         let version = |operation: &Operation| operation.version.map_or(0, u64::from);
         let tied = |operation: &Operation| {
             let earlier = history

@@ -1,6 +1,7 @@
 //! The fields in JSON that only a report on single operations has, and the file of `--witness`.
 
-use consistency::judge::{Answer, Row, ShortReason, Weaker};
+use consistency::judge::{Answer, Weaker};
+use explanations::{Row, ShortReason};
 use history::{History, Outcome, Value};
 use linearize::Core;
 use registry::SCHEMA;
@@ -28,11 +29,10 @@ pub(super) fn value(history: &History, value: Value) -> serde_json::Value {
 }
 
 pub(super) fn report(judged: &Operations) -> serde_json::Value {
-    let Operations { history, decision, remarks, .. } = judged;
-    let judgement = &decision.judgement;
+    let Operations { history, judgement, remarks, .. } = judged;
     let (core, broken_by) = match &judgement.answer {
         Answer::NotLinearizable(core) => {
-            (Some(core_json(history, core, decision.reason.as_ref())), None)
+            (Some(core_json(history, core, judged.reason.as_ref())), None)
         }
         Answer::Broken(operations) => (None, Some(operations_json(history, operations))),
         _ => (None, None),

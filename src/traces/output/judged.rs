@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use consistency::guarantees;
-use consistency::judge::{Decision, JudgeOptions};
+use consistency::judge::{JudgeOptions, Judgement};
 use explorer::{HistoryPage, Words};
 use history::History;
 
@@ -33,7 +33,7 @@ pub(crate) trait Judged {
     fn undone(&self) -> Option<String> {
         None
     }
-    fn decision(&self) -> Option<&Decision> {
+    fn judgement(&self) -> Option<&Judgement> {
         None
     }
     /// Returns the end of the report, which shows a violation.
@@ -45,7 +45,7 @@ pub(crate) trait Judged {
     /// With `for_states`, the page also gets the states of the object, because it has no server to ask.
     fn page(
         &self,
-        store: &guarantees::Report,
+        store: &guarantees::GuaranteeReport,
         for_states: Option<&JudgeOptions<'_>>,
     ) -> HistoryPage;
     #[cfg(feature = "explore")]

@@ -1,6 +1,7 @@
 //! Single operations that were judged against a consistency level.
 
-use consistency::judge::{Decision, Judge};
+use consistency::judge::{Judge, Judgement};
+use explanations::ShortReason;
 use history::History;
 
 use super::remarks::Remarks;
@@ -11,6 +12,8 @@ pub(crate) struct Operations {
     /// Number of recorded operations.
     pub(crate) recorded: usize,
     pub(crate) object: &'static dyn Judge,
-    pub(crate) decision: Decision,
+    pub(crate) judgement: Judgement,
+    /// The reason for a violation in one sentence, if its core is too large to be read.
+    pub(crate) reason: Option<ShortReason>,
     pub(crate) remarks: Remarks,
 }

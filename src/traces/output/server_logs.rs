@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use conformance::{Coverage, Quote, Refusal, Report, Suspect, UncheckedFields, Verdict};
+use conformance::{Quote, UncheckedFields};
+use diagnosis::{ClusterReport, Coverage, Refusal, Suspect, Verdict};
 use linearize::Reason;
 use registry::{SCHEMA, compact};
 use serde_json::{Value, json};
@@ -40,7 +41,7 @@ pub(crate) struct ServerLogs {
     /// The files and directories that the user named.
     pub(crate) paths: Vec<PathBuf>,
     /// One report for each format; empty if reading was stopped.
-    pub(crate) reports: Vec<Report>,
+    pub(crate) reports: Vec<ClusterReport>,
     /// The violation in the history of the clients, if there is one.
     pub(crate) joined: Option<Joined>,
     /// The reason why the work has ended early.
@@ -54,8 +55,8 @@ impl ServerLogs {
     }
 
     /// Returns the reports with refusals and alarms first. Of too many, those with the most elections come next.
-    pub(super) fn by_urgency(&self) -> Vec<&Report> {
-        let unrest = |report: &Report| {
+    pub(super) fn by_urgency(&self) -> Vec<&ClusterReport> {
+        let unrest = |report: &ClusterReport| {
             let elections = report.account.iter().flat_map(|account| &account.elections);
             (!report.errors.is_empty(), elections.map(|one| one.count).sum::<u64>())
         };
@@ -77,7 +78,7 @@ impl ServerLogs {
         // not. But a limit may have kept a format from showing a violation.
         let mut formats = self.reports.chunk_by(|one, next| one.format == next.format);
         let suffices = formats.any(|all| all.iter().all(|one| one.verdict == Verdict::Conforms));
-        let outcome = |(rank, report): (usize, &Report)| {
+        let outcome = |(rank, report): (usize, &ClusterReport)| {
             let verdict = match report.verdict {
                 Verdict::Conforms => Some(Exit::Holds),
                 Verdict::Refused => Some(Exit::Violated),
@@ -113,7 +114,7 @@ impl ServerLogs {
     }
 
     /// Identifies the check of a report in the outcome.
-    pub(super) fn class_and_name(&self, report: &Report) -> [String; 2] {
+    pub(super) fn class_and_name(&self, report: &ClusterReport) -> [String; 2] {
         let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
         [format!("{}.{}", self.protocol, report.format), self.name() + &cluster.unwrap_or_default()]
     }
@@ -173,7 +174,7 @@ impl ServerLogs {
     }
 
     /// Returns the verdict on the logs in one format, as a line without colours.
-    pub(crate) fn headline(&self, report: &Report) -> String {
+    pub(crate) fn headline(&self, report: &ClusterReport) -> String {
         let has_formats = [self.reports.first(), self.reports.last()]
             .iter()
             .flatten()
@@ -204,7 +205,7 @@ impl ServerLogs {
     }
 
     /// Returns the alarms of the logs in one format, and the line that was refused.
-    fn evidence(&self, report: &Report) -> String {
+    fn evidence(&self, report: &ClusterReport) -> String {
         let mut text = account::quotes("Alarms", &Vec::from_iter(&report.alarms));
         let Some(refusal) = &report.refusal else { return text };
         text += &refused(refusal, report.unit, &|sentence| self.labelled(sentence));
@@ -215,7 +216,7 @@ impl ServerLogs {
     }
 
     /// Returns the rest of the report on the logs in one format.
-    fn details(&self, report: &Report) -> String {
+    fn details(&self, report: &ClusterReport) -> String {
         let servers = report.servers.iter().filter(|server| server.lines > 0);
         let servers = servers.map(|server| match self.labelled(&server.name) {
             label if label == server.name => label,
@@ -348,7 +349,7 @@ fn refused(refusal: &Refusal, unit: &str, labelled: &dyn Fn(&str) -> String) -> 
 }
 
 /// Returns the sentences about the seeded bugs that explain a refused line.
-pub(super) fn diagnosis(report: &Report) -> Vec<String> {
+pub(super) fn diagnosis(report: &ClusterReport) -> Vec<String> {
     let unit = report.unit;
     if report.diagnosis_stopped {
         return vec![format!(

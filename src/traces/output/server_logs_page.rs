@@ -1,6 +1,6 @@
 //! Turns the lines around a verdict on the logs of servers into a trace for the explorer.
 
-use conformance::{Excerpt, Refusal, Report, ShownLine, Snapshot, Verdict};
+use diagnosis::{ClusterReport, Excerpt, Refusal, ShownLine, Snapshot, Verdict};
 use explorer::trace::{CheckName, LogFindings, ObservedLine, ObservedRun};
 use registry::{ActorView, EventView, LogOf, MessageView, Picture, StateView, compact};
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ use crate::shared::output::formatting::{counted, thousands};
 
 /// Returns the trace for the logs that say most about a violation.
 pub fn page(logs: &ServerLogs) -> Option<explorer::Trace> {
-    let merit = |report: &&Report| {
+    let merit = |report: &&ClusterReport| {
         (
             report.verdict == Verdict::Refused,
             report.commits.len(),
@@ -87,7 +87,7 @@ fn labelled(logs: &ServerLogs, mut excerpt: Excerpt) -> Excerpt {
 }
 
 /// Returns the sentences on alarms and on a refusal.
-fn verdict(logs: &ServerLogs, report: &Report) -> Vec<String> {
+fn verdict(logs: &ServerLogs, report: &ClusterReport) -> Vec<String> {
     let alarms = || logs.reports.iter().flat_map(|report| &report.alarms).take(MOST_SHOWN);
     let mut details =
         Vec::from_iter(alarms().map(|alarm| format!("Alarm: {} ({}).", alarm.sentence, alarm.at)));
@@ -119,7 +119,7 @@ fn marks(refusal: &Refusal, lines: &[ShownLine]) -> Value {
     })
 }
 
-fn account(logs: &ServerLogs, report: &Report) -> Option<Value> {
+fn account(logs: &ServerLogs, report: &ClusterReport) -> Option<Value> {
     let (account, check) =
         (report.account.as_ref()?, format!("{} check {}", logs.program, logs.protocol));
     let advice: Vec<_> = account

@@ -20,7 +20,7 @@ use crate::shared::output::formatting::{
 use crate::shared::output::style::one_line;
 
 pub(crate) struct Survey {
-    pub(super) guarantees: guarantees::Report,
+    pub(super) guarantees: guarantees::GuaranteeReport,
     /// Why the guarantees have no verdict.
     stopped: Option<Reason>,
     timeline: Timeline,

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use consistency::guarantees;
-use consistency::judge::{Answer, Decision, JudgeOptions, Judgement, Unproved, Weaker};
+use consistency::judge::{Answer, JudgeOptions, Judgement, Unproved, Weaker};
 use explorer::HistoryPage;
 use history::{FailedCas, History, NilRead};
 
@@ -25,12 +25,12 @@ impl Judged for Operations {
     }
 
     fn verdict(&self) -> Verdict {
-        let level = self.decision.judgement.level.name();
-        let because = |operations: &[u32]| match &self.decision.reason {
+        let level = self.judgement.level.name();
+        let because = |operations: &[u32]| match &self.reason {
             Some(reason) => format!(". {}", reason.sentence),
             None => violation::in_one_line(&self.history, operations),
         };
-        match &self.decision.judgement.answer {
+        match &self.judgement.answer {
             Answer::Linearizable(_) => Verdict { level, ..Verdict::kept("linearizable") },
             Answer::Kept(_) => Verdict::kept(level),
             Answer::NotLinearizable(core) => Verdict::broken(level, because(&core.operations)),
@@ -49,7 +49,7 @@ impl Judged for Operations {
     }
 
     fn facts(&self) -> String {
-        let Operations { history, recorded, decision: Decision { judgement, .. }, .. } = self;
+        let Operations { history, recorded, judgement, .. } = self;
         let initial = history.names.show(history.conventions.initial);
         let object = format!("{}, initial value {initial}", self.object.name());
         let format = format!(
@@ -78,7 +78,7 @@ impl Judged for Operations {
     }
 
     fn work(&self) -> (String, Duration, String) {
-        let judgement = &self.decision.judgement;
+        let judgement = &self.judgement;
         let engines = match (&judgement.engines[..], &judgement.answer) {
             ([], Answer::Unknown(_)) => "no engine, because a limit was reached first,".to_owned(),
             ([], _) if self.history.why_inconclusive.is_some() => {
@@ -91,7 +91,7 @@ impl Judged for Operations {
     }
 
     fn notes(&self) -> Vec<String> {
-        let Judgement { answer, level, .. } = &self.decision.judgement;
+        let Judgement { answer, level, .. } = &self.judgement;
         self.remarks.notes(*level, matches!(answer, Answer::Linearizable(_) | Answer::Kept(_)))
     }
 
@@ -105,20 +105,20 @@ impl Judged for Operations {
         self.remarks.undone()
     }
 
-    fn decision(&self) -> Option<&Decision> {
-        Some(&self.decision)
+    fn judgement(&self) -> Option<&Judgement> {
+        Some(&self.judgement)
     }
 
     fn evidence(&self) -> String {
-        let Operations { history, decision, remarks, .. } = self;
+        let Operations { history, judgement, remarks, .. } = self;
         let mut text = String::new();
-        if decision.reason.is_none() {
-            let summary = decision.summary(history, describe);
+        if self.reason.is_none() {
+            let summary = explanations::summary(judgement, history, describe);
             text.extend(summary.as_ref().map(violation::sentence));
         }
-        match &decision.judgement.answer {
+        match &judgement.answer {
             Answer::NotLinearizable(core) => {
-                text += &match &decision.reason {
+                text += &match &self.reason {
                     Some(reason) => violation::short_reason(history, reason),
                     None => violation::contradiction(history, core),
                 };
@@ -148,7 +148,7 @@ impl Judged for Operations {
     }
 
     fn witness(&self) -> Result<Vec<Vec<u32>>, &'static str> {
-        let mut orders = match &self.decision.judgement.answer {
+        let mut orders = match &self.judgement.answer {
             Answer::Linearizable(orders) => orders.clone(),
             Answer::Kept(Some(order)) => vec![order.clone()],
             Answer::Kept(None) => {
@@ -166,11 +166,18 @@ impl Judged for Operations {
 
     fn page(
         &self,
-        store: &guarantees::Report,
+        store: &guarantees::GuaranteeReport,
         for_states: Option<&JudgeOptions<'_>>,
     ) -> HistoryPage {
-        let Operations { history, object, decision, .. } = self;
-        let mut page = HistoryPage::of_decision(history, *object, decision, &WORDS, store);
+        let Operations { history, object, judgement, .. } = self;
+        let mut page = HistoryPage::of_judgement(
+            history,
+            *object,
+            judgement,
+            self.reason.as_ref(),
+            &WORDS,
+            store,
+        );
         if let Some(options) = for_states {
             page.add_states(history, *object, options);
         }
@@ -179,7 +186,7 @@ impl Judged for Operations {
 
     #[cfg(feature = "explore")]
     fn for_server(self: Box<Self>) -> explorer::Recording {
-        explorer::Recording::new(self.history, self.object, &self.decision.judgement, WORDS)
+        explorer::Recording::new(self.history, self.object, &self.judgement, WORDS)
     }
 }
 

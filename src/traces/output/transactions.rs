@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use consistency::guarantees;
 use consistency::isolation::{
-    Anomaly, Finding, Isolation, Level, OBJECT, Options, Report, Timing, Undecided, Verdict,
+    Anomaly, Finding, Isolation, IsolationReport, Level, OBJECT, Options, Timing, Undecided,
+    Verdict,
 };
 use consistency::judge::JudgeOptions;
 use explorer::HistoryPage;
@@ -28,7 +29,7 @@ const MOST_DRAWN: usize = 30;
 pub(crate) struct Transactions {
     pub(crate) history: History,
     pub(crate) options: Options,
-    pub(crate) report: Report,
+    pub(crate) report: IsolationReport,
     /// Options with which the level would be kept.
     pub(crate) depends_on: Vec<&'static str>,
 }
@@ -163,7 +164,11 @@ impl Judged for Transactions {
         }
     }
 
-    fn page(&self, store: &guarantees::Report, _: Option<&JudgeOptions<'_>>) -> HistoryPage {
+    fn page(
+        &self,
+        store: &guarantees::GuaranteeReport,
+        _: Option<&JudgeOptions<'_>>,
+    ) -> HistoryPage {
         let Transactions { history, report, options, .. } = self;
         let mut page = HistoryPage::of_isolation(history, report, options.level, &WORDS, store);
         for one in &options.assumptions {

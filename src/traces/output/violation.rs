@@ -1,6 +1,7 @@
 //! Shows a violation as text: the operations with bars for their times, and the reason.
 
-use consistency::judge::{KeyStates, Row, ShortReason};
+use consistency::judge::KeyStates;
+use explanations::{Row, ShortReason};
 use history::{History, Operation};
 use linearize::Core;
 

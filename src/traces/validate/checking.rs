@@ -51,7 +51,7 @@ pub(super) fn check(
             (survey, judged)
         }
         View::Operations(mut judged) => {
-            if let Answer::Contradictory(mistake) = &judged.decision.judgement.answer {
+            if let Answer::Contradictory(mistake) = &judged.judgement.answer {
                 return Err(wrong_order(mistake));
             }
             let took = began.elapsed();
@@ -94,7 +94,7 @@ impl View {
     /// Whether the history is free of violations, if that was decided. It need not prove anything.
     fn is_explained(&self) -> Option<bool> {
         match self {
-            View::Operations(single) => single.decision.judgement.answer.is_explained(),
+            View::Operations(single) => single.judgement.answer.is_explained(),
             View::Transactions(whole) => whole.result().is_explained(),
         }
     }
@@ -102,9 +102,7 @@ impl View {
     /// Whether the verdict is a pass or a violation. `None` if it is unknown.
     fn holds(&self) -> Option<bool> {
         self.is_explained().filter(|_| match self {
-            View::Operations(single) => {
-                !matches!(single.decision.judgement.answer, Answer::Weakened)
-            }
+            View::Operations(single) => !matches!(single.judgement.answer, Answer::Weakened),
             View::Transactions(whole) => !matches!(whole.result(), Verdict::Unknown(_)),
         })
     }
@@ -193,7 +191,7 @@ fn operations_first(plan: &Plan, history: History) -> Result<View, Failure> {
         // Without a read of what another transaction has changed, nothing ties the keys together.
         let agrees =
             matches!(whole.result(), Verdict::Kept | Verdict::Unknown(Undecided::NothingInferred));
-        if !agrees || matches!(single.decision.judgement.answer, Answer::Weakened) {
+        if !agrees || matches!(single.judgement.answer, Answer::Weakened) {
             return Ok(View::Transactions(Box::new(whole)));
         }
     }
@@ -215,7 +213,7 @@ fn transactions_first(plan: &Plan, history: History) -> Result<View, Failure> {
 }
 
 fn is_explained(single: &Operations) -> bool {
-    matches!(single.decision.judgement.answer, Answer::Linearizable(_) | Answer::Weakened)
+    matches!(single.judgement.answer, Answer::Linearizable(_) | Answer::Weakened)
 }
 
 /// Whether single operations may say what a key was not, for which transactions have no step.

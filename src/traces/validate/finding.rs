@@ -32,7 +32,8 @@ pub(super) fn find(plan: &Plan) -> Result<(Found, Option<Logs>), Failure> {
     // Ends the thread that is left behind at a limit, which would go on reading in a server.
     let is_over = Arc::new(AtomicBool::new(false));
     let stop = Arc::clone(&is_over);
-    let search = move || protocol.find_until(&paths, &|| stop.load(Ordering::Relaxed));
+    let search =
+        move || conformance::Found::among(protocol, &paths, &|| stop.load(Ordering::Relaxed));
     let found = waiting::until(|| plan.stops_reading(began), search);
     is_over.store(true, Ordering::Relaxed);
     let mut logs = match found {
@@ -156,7 +157,8 @@ fn no_logs(protocol: &dyn Listed, paths: &[PathBuf]) -> Failure {
     let names: Vec<_> = paths.iter().map(|path| path.display().to_string()).collect();
     let message =
         format!("{}: found no log of {} in a known format", names.join(", "), protocol.name());
-    let formats = format!("the formats are {}", protocol.formats().join(", "));
+    let formats = Vec::from_iter(protocol.formats().iter().map(|format| format.name));
+    let formats = format!("the formats are {}", formats.join(", "));
     Failure::new(Kind::File, message).hint(advice(paths).unwrap_or(formats))
 }
 
@@ -169,7 +171,8 @@ pub(super) fn protocols_with_logs(
     let paths = paths.iter().filter(|path| path.is_file() || path.join("run.json").is_file());
     let paths = Vec::from_iter(paths.cloned());
     let has_logs = |protocol: &&&dyn Listed| {
-        protocol.find_until(&paths, stop).is_ok_and(|found| found.logs().next().is_some())
+        conformance::Found::among(**protocol, &paths, stop)
+            .is_ok_and(|found| found.logs().next().is_some())
     };
     conformance::PROTOCOLS.iter().filter(has_logs).map(|protocol| protocol.name()).collect()
 }

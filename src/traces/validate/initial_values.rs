@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use consistency::judge::{Answer, Decision, FirstValues};
+use consistency::judge::{Answer, FirstValues, Judgement};
 use history::{Function, History, Key, Operation, Value};
 
 use super::other_conventions::Retrial;
@@ -39,16 +39,16 @@ pub(super) fn assume(history: &mut History) -> Result<FirstValues, Failure> {
     Ok(FirstValues::assume(history))
 }
 
-/// Finds an option with which the violation `decision` would disappear, because the option allows another initial
+/// Finds an option with which the violation `judgement` would disappear, because the option allows another initial
 /// value. Tries an empty text as the initial value if the recording has reads of such a text, and then
 /// `--any-initial`. Returns `Some(None)` if neither option helps, and `None` if the time was too short.
 pub(super) fn better_initial(
     retrial: &Retrial<'_>,
     history: &History,
-    decision: &Decision,
+    judgement: &Judgement,
 ) -> Option<Option<&'static str>> {
     // Tries the violated key alone first, which is much faster in a large recording, and usually does not help.
-    if let Some(key) = only_key(history, decision).filter(|_| history.names.keys() > 1) {
+    if let Some(key) = only_key(history, judgement).filter(|_| history.names.keys() > 1) {
         let places = history.operations.iter().zip(0..).filter(|(one, _)| one.key == key);
         let part = history.part(&places.map(|(_, place)| place).collect::<Vec<u32>>());
         if helpful_option(retrial, &part)?.is_none() {
@@ -74,39 +74,46 @@ fn helpful_option(retrial: &Retrial<'_>, history: &History) -> Option<Option<&'s
     let mut other = history.clone();
     let Ok(mut values) = assume(&mut other) else { return Some(None) };
     loop {
-        let decision = retrial.decide(&mut other)?;
-        match decision.judgement.answer {
+        let judgement = retrial.decide(&mut other)?;
+        match judgement.answer {
             Answer::Linearizable(_) | Answer::Weakened => return Some(Some("--any-initial")),
-            Answer::NotLinearizable(_) if change(retrial, &mut other, &mut values, &decision)? => {}
+            Answer::NotLinearizable(_) if change(retrial, &mut other, &mut values, &judgement)? => {
+            }
             Answer::NotLinearizable(_) => return Some(None),
             _ => return None,
         }
     }
 }
 
-/// Assumes another initial value for the key of the violation `decision`. Returns `Some(true)` if the key is
+/// Assumes another initial value for the key of the violation `judgement`. Returns `Some(true)` if the key is
 /// explained now, `Some(false)` if no initial value explains it, and `None` if that could not be decided.
 pub(super) fn change(
     retrial: &Retrial<'_>,
     history: &mut History,
     values: &mut FirstValues,
-    decision: &Decision,
+    judgement: &Judgement,
 ) -> Option<bool> {
     // If keys were not judged separately, the operations that contradict each other can be on several keys.
     // Then nobody knows which of these keys has the wrong initial value.
-    let key = only_key(history, decision).or_else(|| {
-        let (mut decision, limits) =
-            (decision.clone(), retrial.plan.limits(history.operations.len(), None));
+    let key = only_key(history, judgement).or_else(|| {
+        let (mut judgement, limits) =
+            (judgement.clone(), retrial.plan.limits(history.operations.len(), None));
         let time = retrial.left().map_or(CORE_TIME, |left| left.min(CORE_TIME));
-        decision.explain(retrial.object, history, &retrial.plan.options(&limits, time), describe);
-        only_key(history, &decision)
+        explanations::explain(
+            &mut judgement,
+            retrial.object,
+            history,
+            &retrial.plan.options(&limits, time),
+            describe,
+        );
+        only_key(history, &judgement)
     })?;
     values.change(history, key, |own| retrial.holds(own))
 }
 
 /// Returns the key of a violation, unless its core has several.
-fn only_key(history: &History, decision: &Decision) -> Option<Option<Key>> {
-    let Answer::NotLinearizable(core) = &decision.judgement.answer else { return None };
+fn only_key(history: &History, judgement: &Judgement) -> Option<Option<Key>> {
+    let Answer::NotLinearizable(core) = &judgement.answer else { return None };
     let mut keys = core.operations.iter().map(|&place| history.operations[place as usize].key);
     let key = keys.next()?;
     keys.all(|other| other == key).then_some(key)

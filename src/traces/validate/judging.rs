@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use consistency::judge::{
-    Answer, Decision, FirstValues, Judge, Misuse, Refusal, decide_as, fitting,
+    Answer, FirstValues, Judge, Judgement, Misuse, Refusal, decide_as, fitting,
 };
 use history::History;
 use linearize::Reason;
@@ -20,14 +20,14 @@ pub(super) fn judge(plan: &Plan, mut history: History) -> Result<Operations, Fai
     let recorded = history.operations.len();
     let mut values =
         plan.args.any_initial.then(|| initial_values::assume(&mut history)).transpose()?;
-    let (object, mut decision) = by_object(plan, &mut history, plan.time_limit)?;
+    let (object, mut judgement) = by_object(plan, &mut history, plan.time_limit)?;
     if let Some(values) = &mut values {
         let retrial = Retrial { plan, object, began, time: plan.time_limit };
-        decision = with_other_initial_values(&retrial, &mut history, values, decision)?;
+        judgement = with_other_initial_values(&retrial, &mut history, values, judgement)?;
     }
     let first_values = values.map_or(0, |values| values.count());
     let remarks = Remarks { first_values, ..Remarks::default() };
-    Ok(Operations { history, recorded, object, decision, remarks })
+    Ok(Operations { history, recorded, object, judgement, reason: None, remarks })
 }
 
 /// Assumes other initial values for keys whose operations cannot be explained, and judges again after each
@@ -37,19 +37,19 @@ fn with_other_initial_values(
     retrial: &Retrial<'_>,
     history: &mut History,
     values: &mut FirstValues,
-    mut decision: Decision,
-) -> Result<Decision, Failure> {
-    while let Answer::NotLinearizable(_) = decision.judgement.answer {
-        match initial_values::change(retrial, history, values, &decision) {
-            Some(true) => decision = by_object(retrial.plan, history, retrial.left())?.1,
+    mut judgement: Judgement,
+) -> Result<Judgement, Failure> {
+    while let Answer::NotLinearizable(_) = judgement.answer {
+        match initial_values::change(retrial, history, values, &judgement) {
+            Some(true) => judgement = by_object(retrial.plan, history, retrial.left())?.1,
             Some(false) => break,
             None => {
                 let answer = Answer::Unknown(retrial.interruption().unwrap_or(Reason::Time));
-                return Ok(consistency::judge::Judgement { answer, ..decision.judgement }.into());
+                return Ok(judgement.withdrawn(answer));
             }
         }
     }
-    Ok(decision)
+    Ok(judgement)
 }
 
 /// Judges the recording within `time`, by the object that the options or the recording name, or else by the first
@@ -58,7 +58,7 @@ fn by_object(
     plan: &Plan,
     history: &mut History,
     time: Option<Duration>,
-) -> Result<(&'static dyn Judge, Decision), Failure> {
+) -> Result<(&'static dyn Judge, Judgement), Failure> {
     let (context, objects) = (&plan.context, plan.context.objects);
     let limits = plan.limits(history.operations.len(), time);
     // Judges that cannot stop at the verdict use the time for the explanation here.

@@ -4,7 +4,7 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use consistency::judge::{Answer, Decision, Judge, decide_as, has_failed, has_result};
+use consistency::judge::{Answer, Judge, Judgement, decide_as, has_failed, has_result};
 use history::{Conventions, FailedCas, Function, History, NilRead, Operation, Value};
 use linearize::Reason;
 
@@ -33,7 +33,7 @@ impl Retrial<'_> {
     }
 
     /// Judges a variant. Returns `None` if no time is left.
-    pub fn decide(&self, history: &mut History) -> Option<Decision> {
+    pub fn decide(&self, history: &mut History) -> Option<Judgement> {
         if self.left() == Some(Duration::ZERO) {
             return None;
         }
@@ -45,7 +45,7 @@ impl Retrial<'_> {
 
     /// Whether a variant keeps the level of the plan. `None` if this was not decided in time.
     pub fn holds(&self, history: &mut History) -> Option<bool> {
-        self.decide(history)?.judgement.answer.is_explained()
+        self.decide(history)?.answer.is_explained()
     }
 }
 

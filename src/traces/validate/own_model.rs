@@ -26,19 +26,26 @@ pub(super) fn judge(
     let limits = plan.limits(recorded, plan.since(began).time_limit);
     let options = plan.options(&limits, Duration::ZERO);
     let decide = || decide_as(&[judge], Some(judge.name()), &mut history, &options);
-    let (object, decision) = progress::judging(&name, &plan.attention, decide)
+    let (object, judgement) = progress::judging(&name, &plan.attention, decide)
         .map_err(|refusal| Failure::new(Kind::Internal, refusal.to_string()))?;
     model.check()?;
-    if decision.judgement.answer.is_explained() == Some(false) && history.pending() > 0 {
+    if judgement.answer.is_explained() == Some(false) && history.pending() > 0 {
         judge.warn_of_refusals(&mut history);
     }
-    Ok(Operations { history, recorded, object, decision, remarks: Remarks::default() })
+    Ok(Operations {
+        history,
+        recorded,
+        object,
+        judgement,
+        reason: None,
+        remarks: Remarks::default(),
+    })
 }
 
 /// Finds the states before a violation, and then its core. The verdict `took` this long.
 pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration) {
-    let Operations { history, object, decision, remarks, .. } = judged;
-    let Answer::NotLinearizable(core) = &decision.judgement.answer else { return };
+    let Operations { history, object, judgement, reason, remarks, .. } = judged;
+    let Answer::NotLinearizable(core) = &judgement.answer else { return };
     // Finding the first operation that does not fit takes several searches like that of the verdict.
     let usual = plan.explain_time(took);
     let has_limit = plan.explain_time.or(plan.time_limit).is_some();
@@ -52,7 +59,7 @@ pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration) {
     let left =
         if has_limit { time.saturating_sub(began.elapsed()) } else { usual + began.elapsed() };
     let options = plan.options(&limits, left);
-    decision.explain(*object, history, &options, describe);
+    *reason = explanations::explain(judgement, *object, history, &options, describe);
 }
 
 /// Refuses the options that say what operations mean, which would have no effect.

@@ -12,16 +12,19 @@ use crate::traces::output::{Joined, ServerLogs, Validation};
 pub(super) fn check(plan: &Plan, (protocol, found): Logs, all: &mut Validation) {
     let judged =
         all.last.as_ref().filter(|_| all.histories.len() == 1).map(|recording| &recording.judged);
-    let joined = judged.and_then(|judged| Joined::of(judged.history(), judged.decision()?));
+    let joined = judged.and_then(|judged| Joined::of(judged.history(), judged.judgement()?));
     let (began, reason, stopped) = (Instant::now(), plan.stop(), OnceLock::new());
     let stop = || reason().inspect(|reason| _ = stopped.set(*reason)).is_some();
-    let mut options = conformance::Options::default();
-    options.versions = joined.iter().flat_map(Joined::versions).collect();
-    options.is_complete = plan.args.complete;
-    options.has_virtual_times = all.last.iter().any(|one| one.files.logs_clock() == Some(0.0));
-    options.stop = &stop;
-    options.wants_excerpt = plan.is_served || plan.args.reports.report.is_some();
-    let judge = |found| progress::during("checking the logs", || protocol.judge(found, &options));
+    let options = diagnosis::Options {
+        stop: &stop,
+        versions: joined.iter().flat_map(Joined::versions).collect(),
+        wants_excerpt: plan.is_served || plan.args.reports.report.is_some(),
+        is_complete: plan.args.complete,
+        has_virtual_times: all.last.iter().any(|one| one.files.logs_clock() == Some(0.0)),
+    };
+    let judge = |found| {
+        progress::during("checking the logs", || diagnosis::check(protocol, found, &options))
+    };
     let reports = match found.as_ref().map(judge) {
         Ok(Ok(reports)) => reports,
         Err(_) | Ok(Err(conformance::Error::Stopped)) => Vec::new(),

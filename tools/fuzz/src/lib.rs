@@ -77,10 +77,10 @@ pub fn server_logs(bytes: &[u8]) {
     let file = tempfile::NamedTempFile::new().expect("a temporary file");
     std::fs::write(&file, bytes).expect("room for the file");
     for protocol in conformance::PROTOCOLS {
-        let Ok(found) = protocol.find(&[file.path().to_owned()]) else { continue };
-        for report in protocol.judge(&found, &conformance::Options::default()).unwrap_or_default() {
+        let Ok(found) = conformance::Found::among(*protocol, &[file.path().to_owned()], &|| false) else { continue };
+        for report in diagnosis::check(*protocol, &found, &diagnosis::Options::default()).unwrap_or_default() {
             let is_explained = report.explained == report.lines;
-            assert!(is_explained || report.verdict != conformance::Verdict::Conforms);
+            assert!(is_explained || report.verdict != diagnosis::Verdict::Conforms);
         }
     }
 }

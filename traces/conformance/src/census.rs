@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use serde::Serialize;
+
 use crate::cluster::servers::{Server, Servers};
-use crate::report::UncheckedFields;
 
 /// Number of unknown names that are kept, because a log may use values as keys.
 const MOST_UNKNOWN: usize = 100;
@@ -11,6 +12,18 @@ const MOST_UNKNOWN: usize = 100;
 /// Name of the group that has the variables of a server.
 pub(crate) const STATE: &str = "state";
 
+/// Names of fields that were not checked, such as `state.voted_for` or `VoteReply.granted`.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct UncheckedFields {
+    /// Fields and kinds of messages that the lines have, and the format does not.
+    pub unknown: Vec<String>,
+    /// Fields of the format that no line has.
+    pub left_out: Vec<String>,
+    /// Fields that some restarts, or some messages of their kind, lack.
+    pub incomplete: Vec<String>,
+}
+
+/// The fields that the lines so far have shown or lacked.
 #[derive(Default)]
 pub(crate) struct Census {
     /// For the state and each kind of message, its fields.

@@ -2,7 +2,6 @@
 
 /// A problem with a file, which prevents a verdict.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     /// A file cannot be read or understood.
     #[error("{file}{}: {problem}", if *line == 0 { String::new() } else { format!(":{line}") })]

@@ -51,37 +51,43 @@
 //! **Invariant:** no missing, repeated or rearranged lines or files get healthy stock servers refused. Tested by
 //! `incomplete_logs.rs` and `incomplete_disks.rs`.
 
-mod account;
 mod census;
 mod cluster;
 mod error;
 mod event_lines;
-pub mod fields;
+mod found;
 mod input;
 mod lines;
 mod logs;
 mod protocols;
-mod registry;
-mod report;
 mod text_logs;
 mod validation;
 
-pub use account::{
-    Account, Cause, Clue, Election, Lane, Moment, Outcome, Pattern, Period, RoleChange,
-};
+pub use census::UncheckedFields;
 pub use cluster::servers::{Names, Server, Servers, subject};
 pub use error::Error;
+pub use found::{Found, Reading};
+pub use input::copies::MIXED as MIXED_RUNS;
 pub use input::files::File;
+pub use lines::evidence::{Contradiction, Cuts, Gaps};
 pub use lines::location::Location;
+pub use lines::quote::Quote;
 pub use lines::spool::Place;
-pub use logs::Stop;
-pub use logs::{Format, Logs, Mistake, Versions};
+pub use logs::{Format, Logs, ServerLog, Stop, Versions};
 pub use protocols::{PROTOCOLS, alarm_in};
-pub use registry::{Found, Listed, Options};
-pub use report::{
-    Action, Commit, Coverage, Excerpt, Exposed, Knowledge, NearStep, Quote, Refusal, Report,
-    ServerReport, ShownLine, ShownMessage, Snapshot, Suspect, UncheckedFields, Verdict,
-};
 pub use text_logs::crash_in;
-pub use validation::protocol::{Mismatch, Passage, Protocol, Run, Setup, Stage, Usage};
+pub use validation::case::{Case, Listed};
+pub use validation::protocol::{Action, Mismatch, NearStep, Passage, Setup, Usage};
+pub use validation::schedule::{Blocked, Order, Pass};
 pub use validation::search::Flaws;
+
+/// What servers say about elections and troubles, in the same terms for all protocols and products.
+pub mod observed {
+    pub use crate::cluster::log_tree::{Index, Term};
+    pub use crate::event_lines::virtual_times::add_virtual_times;
+    pub use crate::input::timestamps::{SECOND, Slack, Time, text as time_as_text};
+    pub use crate::lines::glossary::{Glossary, Id};
+    pub use crate::lines::observation::{Answer, End, Kind, Observation, Role};
+    pub use crate::lines::observed_cluster::{Cluster, Labels, Setting};
+    pub use crate::lines::trouble::{Owner, Problem, Trouble, Troubles, Weight};
+}

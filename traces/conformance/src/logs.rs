@@ -2,9 +2,8 @@
 
 use base::pace::STEPS_BETWEEN_STOPS;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 
-use crate::census::Census;
+use crate::census::{Census, UncheckedFields};
 use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
 use crate::input::files::File;
@@ -12,8 +11,8 @@ use crate::input::rotation;
 use crate::lines::evidence::{Contradiction, Cuts, Gaps};
 use crate::lines::location::Location;
 use crate::lines::observed_cluster::Cluster;
+use crate::lines::quote::Quote;
 use crate::lines::spool::{Place, Spool};
-use crate::report::Quote;
 
 /// Tells long work whether to stop.
 pub type Stop<'a> = &'a (dyn Fn() -> bool + Sync);
@@ -24,71 +23,81 @@ pub(crate) const GREATEST_NUMBER: u64 = 1 << 56;
 /// Finds the index of the entry that made each version of the replicated data. Returns them by version.
 pub type Versions = fn(&[&File]) -> Result<Vec<u64>, Error>;
 
-/// A format of logs, whose reader makes lines of the type `L`.
-pub struct Format<L> {
+/// A format of logs, whose reader makes the lines of one protocol.
+pub struct Format {
     /// Name of the format in reports.
     pub name: &'static str,
     /// Word for one part of a file: `line` or `record`.
     pub unit: &'static str,
     /// Recognises a file by its first bytes, and by its beginning as text.
-    pub recognises: fn(&[u8], &str) -> bool,
+    pub(crate) recognises: fn(&[u8], &str) -> bool,
     /// Reads all files of this format.
-    pub read: fn(&[&File], &mut Logs<'_, L>) -> Result<(), Error>,
+    pub(crate) read: fn(&[&File], &mut Logs<'_>) -> Result<(), Error>,
     /// Translates the versions that clients see. `None` if they are indices of entries.
     pub versions: Option<Versions>,
 }
 
 /// The log of one server.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ServerLog {
-    pub(crate) lines: u64,
+pub struct ServerLog {
+    /// Number of its lines.
+    pub lines: u64,
     /// Numbers of the files that contain the lines.
-    pub(crate) files: Vec<u32>,
+    pub files: Vec<u32>,
 }
 
 /// The lines of all servers, and facts about their files.
-pub struct Logs<'a, L> {
+pub struct Logs<'a> {
     /// Names of the servers, including those that have no log.
     pub names: Names,
-    pub(crate) spool: Spool<L>,
-    pub(crate) files: Vec<String>,
-    pub(crate) servers: Vec<ServerLog>,
+    pub(crate) spool: Spool,
+    /// Names of the files, by the numbers that a [`Place`] has.
+    pub files: Vec<String>,
+    /// The log of each server, up to the last server that has one.
+    pub servers: Vec<ServerLog>,
     /// Number of lines that say nothing about the protocol.
-    pub(crate) skipped: u64,
+    pub skipped: u64,
     /// Remarks of the reader for the user.
-    pub(crate) notes: Vec<String>,
+    pub notes: Vec<String>,
     /// Evidence that the files lack.
-    pub(crate) missing: Vec<String>,
-    pub(crate) alarms: Vec<Quote>,
-    pub(crate) errors: Vec<Quote>,
-    pub(crate) cuts: Cuts,
+    pub missing: Vec<String>,
+    /// The first line of each kind in which a server doubts the replicated data.
+    pub alarms: Vec<Quote>,
+    /// The first line of each of the gravest kinds of errors.
+    pub errors: Vec<Quote>,
+    /// What is lost because compressed files are cut off.
+    pub cuts: Cuts,
     pub(crate) census: Census,
     /// The reason why the lines get no verdict even if the model explains them all.
-    pub(crate) doubt: Option<String>,
+    pub doubt: Option<String>,
     /// Something that the model lacks, and that therefore also explains a line without a step.
-    pub(crate) obstacle: Option<String>,
-    pub(crate) gaps: Gaps,
+    pub obstacle: Option<String>,
+    /// What logs in this format may lack.
+    pub gaps: Gaps,
     /// Whether the user vouches that nothing is missing.
-    pub(crate) is_complete: bool,
-    pub(crate) contradiction: Option<Contradiction>,
+    pub is_complete: bool,
+    /// The first line that breaks an invariant, whatever the model says.
+    pub contradiction: Option<Contradiction>,
     /// Whether the reader has compared several servers, which suffices for a verdict on a quiet cluster.
-    pub(crate) is_compared: bool,
-    /// The sentences of text logs, and the number of those that have lines.
-    pub(crate) observed: Option<Cluster>,
+    pub is_compared: bool,
+    /// The sentences of text logs.
+    pub observed: Option<Cluster>,
+    /// Number of those sentences that have lines.
     pub(crate) places: u64,
     /// Tells the cluster from the others in the same files.
-    pub(crate) label: Option<String>,
+    pub label: Option<String>,
     /// The clusters that were read before this one.
-    pub(crate) earlier: Vec<Logs<'a, L>>,
+    pub(crate) earlier: Vec<Logs<'a>>,
     /// Number of lines whose server is not that of the line before.
     switches: u64,
     latest: Option<Server>,
     calls: u64,
-    pub(crate) stop: Stop<'a>,
+    /// Ends all work on these logs early.
+    pub stop: Stop<'a>,
 }
 
-impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
-    pub(crate) fn new(stop: Stop<'a>) -> Logs<'a, L> {
+impl<'a> Logs<'a> {
+    pub(crate) fn new(stop: Stop<'a>) -> Logs<'a> {
         Logs {
             names: Names::default(),
             spool: Spool::new(),
@@ -137,7 +146,13 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
         self.label = Some(label);
     }
 
-    pub(crate) fn location(&self, place: Place) -> Location {
+    /// Returns the names of the fields that the verdict does not cover.
+    pub fn unchecked_fields(&self) -> UncheckedFields {
+        self.census.unchecked()
+    }
+
+    /// Returns a place with the name of its file.
+    pub fn location(&self, place: Place) -> Location {
         Location::of(place, &self.files)
     }
 
@@ -150,7 +165,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     }
 
     /// Begins to read a file, and returns the place before its first line.
-    pub fn begin(&mut self, file: &File) -> Place {
+    pub(crate) fn begin(&mut self, file: &File) -> Place {
         self.files.push(file.name.clone());
         Place { file: self.files.len() as u32 - 1, line: 0 }
     }
@@ -159,7 +174,12 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     ///
     /// # Errors
     /// The temporary file cannot be written, or the caller has asked to stop.
-    pub fn push(&mut self, server: Server, place: Place, line: &L) -> Result<(), Error> {
+    pub(crate) fn push<L: Serialize>(
+        &mut self,
+        server: Server,
+        place: Place,
+        line: &L,
+    ) -> Result<(), Error> {
         if self.servers.len() <= usize::from(server) {
             self.servers.resize(usize::from(server) + 1, ServerLog::default());
         }
@@ -177,13 +197,13 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     ///
     /// # Errors
     /// The caller has asked to stop.
-    pub fn skip(&mut self) -> Result<(), Error> {
+    pub(crate) fn skip(&mut self) -> Result<(), Error> {
         self.skipped += 1;
         self.check_stop()
     }
 
     /// Adds a remark for the user.
-    pub fn note(&mut self, note: String) {
+    pub(crate) fn note(&mut self, note: String) {
         self.notes.push(note);
     }
 
@@ -207,7 +227,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     ///
     /// # Errors
     /// The file cannot be read, or `read` has found a mistake.
-    pub fn each_line(
+    pub(crate) fn each_line(
         &mut self,
         file: &File,
         mut read: impl FnMut(&mut Self, Place, &str) -> Result<bool, Mistake>,
@@ -244,7 +264,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     }
 
     /// Returns whether the names of each server's files show their order, and that none is missing between them.
-    pub(crate) fn has_all_files(&self) -> bool {
+    pub fn has_all_files(&self) -> bool {
         let name = |file: u32| &*self.files[file as usize];
         // Readers that separate clusters also check the order themselves.
         self.label.is_some()
@@ -256,7 +276,7 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
     }
 
     /// Returns the servers that have at least one line.
-    pub(crate) fn logged(&self) -> Servers {
+    pub fn logged(&self) -> Servers {
         (0..)
             .zip(&self.servers)
             .filter(|(_, log)| log.lines > 0)
@@ -266,15 +286,14 @@ impl<'a, L: Serialize + DeserializeOwned> Logs<'a, L> {
 
     /// Returns whether all lines are in one file, in which the servers take turns. The logs then end together unless
     /// it is cut, and the order of the lines shows which of several refused lines came first.
-    pub(crate) fn is_one_sequence(&self) -> bool {
+    pub fn is_one_sequence(&self) -> bool {
         self.files.len() == 1 && self.switches >= self.logged().len() as u64
     }
 }
 
 /// The reason why a reader refuses a line.
 #[derive(Debug)]
-#[non_exhaustive]
-pub enum Mistake {
+pub(crate) enum Mistake {
     /// The line is wrong, as the text describes.
     InLine(String),
     /// The line ends too early, as the text describes.

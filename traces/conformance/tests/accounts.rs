@@ -1,7 +1,7 @@
 //! The account of leaders and elections, against what was done to the clusters in `traces/conformance/data/README.md`.
 
-use conformance::Cause::{Deposed, LeaderDown, LostQuorum, Removed, Timeout, Transfer};
-use conformance::{Account, Outcome};
+use diagnosis::Cause::{Deposed, LeaderDown, LostQuorum, Removed, Timeout, Transfer};
+use diagnosis::{Account, ElectionOutcome};
 
 use crate::judging::{data, judge, judge_named, judge_path, protocol, sample, texts, try_judge};
 
@@ -215,7 +215,7 @@ fn a_winner_is_not_among_its_voters() {
 
 #[test]
 fn a_newer_term_ends_a_pre_vote() {
-    assert_eq!(excerpt("06-newer-term.log").elections[0].outcome, Outcome::Outdated);
+    assert_eq!(excerpt("06-newer-term.log").elections[0].outcome, ElectionOutcome::Outdated);
 }
 
 #[test]
@@ -229,7 +229,7 @@ fn a_winner_that_cannot_bind_its_port_never_leads() {
             election.winner.as_deref(),
             election.evidence[0].problem
         ),
-        (3, Outcome::Elected, Some("2"), Some("cannot-bind"))
+        (3, ElectionOutcome::Elected, Some("2"), Some("cannot-bind"))
     );
     assert_eq!(reigns(&account), [""; 0]);
     assert_eq!(reigns(&excerpt("06-zookeeper-port/z1.log")), [""; 0]);

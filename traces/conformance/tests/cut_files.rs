@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 
-use conformance::{Options, PROTOCOLS, Verdict};
+use conformance::PROTOCOLS;
+use diagnosis::{Options, Verdict};
 use fastrand::Rng;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -56,8 +57,7 @@ pub fn assert_no_cut_accuses(name: &str, files: &Files, seed: u64) -> Vec<&'stat
         name.push_str(".gz");
         cut.push(name.clone());
     }
-    let mut options = Options::default();
-    options.is_complete = random.bool();
+    let options = Options { is_complete: random.bool(), ..Options::default() };
     let reports = judge_with(protocol(name), &files, &options)
         .unwrap_or_else(|error| panic!("{name} {seed}: {error}"));
     let missing: Vec<_> = reports.iter().flat_map(|report| &report.missing).collect();
@@ -99,7 +99,11 @@ fn a_cut_in_any_format_is_named_and_accuses_nobody() {
     let formats = cases.par_iter().flat_map_iter(|(name, files)| {
         seeds(name, 200, 20).flat_map(|seed| assert_no_cut_accuses(name, files, seed))
     });
-    let all: BTreeSet<_> = PROTOCOLS.iter().flat_map(|protocol| protocol.formats()).collect();
+    let all: BTreeSet<_> = PROTOCOLS
+        .iter()
+        .flat_map(|protocol| protocol.formats())
+        .map(|format| format.name)
+        .collect();
     assert_eq!(formats.collect::<BTreeSet<_>>(), all);
 }
 

@@ -2,7 +2,8 @@
 
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
-use conformance::{Options, PROTOCOLS, Report, Verdict};
+use conformance::PROTOCOLS;
+use diagnosis::{ClusterReport, Options, Verdict};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use testing::slow_test_sample::seeds;
@@ -144,7 +145,7 @@ fn epochs_that_vanish_in_a_log_without_zeros_leave_the_verdict_open() {
 #[test]
 fn a_loss_is_covered_only_if_the_lines_show_its_variable() {
     let covers =
-        |report: &Report, bug| report.coverage.bugs_exposed.iter().any(|one| one.bug == bug);
+        |report: &ClusterReport, bug| report.coverage.bugs_exposed.iter().any(|one| one.bug == bug);
     let restart = r#"{"event":"start","node":"b","state":{"term":1,"vote":"a","lastIndex":1}}"#;
     let whole = judge("raft", &[format!("{RUN}{restart}")]);
     for (field, bug) in [("vote", "vote-not-persisted"), ("lastIndex", "log-not-persisted")] {
@@ -183,12 +184,16 @@ fn a_diagnosis_that_is_stopped_says_so() {
     let idle = "{\"event\":\"state\",\"node\":\"c\"}\n".repeat(5000);
     let lost = r#"{"event":"start","node":"b","state":{"term":1,"vote":null}}"#;
     std::fs::write(&file, format!("{RUN}{idle}{lost}")).unwrap();
-    let found = PROTOCOLS[0].find(&[file.path().to_owned()]).unwrap();
+    let found =
+        conformance::Found::among(PROTOCOLS[0], &[file.path().to_owned()], &|| false).unwrap();
     let stopped_at = |most| {
         let calls = AtomicU32::new(0);
-        let (stop, mut options) = (|| calls.fetch_add(1, Relaxed) >= most, Options::default());
-        options.stop = &stop;
-        PROTOCOLS[0].judge(&found, &options).ok()?.pop().filter(|report| report.refusal.is_some())
+        let stop = || calls.fetch_add(1, Relaxed) >= most;
+        let options = Options { stop: &stop, ..Options::default() };
+        diagnosis::check(PROTOCOLS[0], &found, &options)
+            .ok()?
+            .pop()
+            .filter(|report| report.refusal.is_some())
     };
     let reports = [(0..100).find_map(stopped_at), stopped_at(u32::MAX)].map(Option::unwrap);
     assert_eq!(

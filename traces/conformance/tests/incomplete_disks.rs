@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use conformance::Verdict;
+use diagnosis::Verdict;
 use formats::directory::Unpacked;
 use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
@@ -68,8 +68,7 @@ fn a_transaction_that_one_server_lacks_is_refused_also_at_the_end_of_an_epoch() 
         log.drain(16 + 68 * record..16 + 68 * (record + 1));
         // A snapshot that was deleted could explain the gap.
         assert_eq!(judge_named("zab", &files).unwrap()[0].verdict, Verdict::Unknown);
-        let mut options = conformance::Options::default();
-        options.is_complete = true;
+        let options = diagnosis::Options { is_complete: true, ..diagnosis::Options::default() };
         let refusal = judge_with("zab", &files, &options).unwrap().remove(0).refusal.unwrap();
         assert_eq!(refusal.invariant, Some(invariant));
     }

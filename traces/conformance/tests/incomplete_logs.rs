@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use conformance::{Report, Verdict};
+use diagnosis::{ClusterReport, Verdict};
 use fastrand::Rng;
 use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
@@ -30,7 +30,7 @@ pub const HEALTHY: [&str; 15] = [
     "tikv",
 ];
 
-fn worst(reports: &[Report]) -> Option<Verdict> {
+fn worst(reports: &[ClusterReport]) -> Option<Verdict> {
     reports.iter().map(|report| report.verdict).max()
 }
 
@@ -110,7 +110,7 @@ fn disturbed(texts: &[String], seed: u64, loses: bool) -> Vec<(String, String)> 
 fn failures(
     count: u64,
     loses: bool,
-    is_right: impl Fn(&[Report], &[Report]) -> bool + Sync,
+    is_right: impl Fn(&[ClusterReport], &[ClusterReport]) -> bool + Sync,
 ) -> Vec<String> {
     let samples = HEALTHY.map(|name| {
         let path = data("operations").join(name);
@@ -141,12 +141,12 @@ fn no_disturbance_gets_healthy_logs_refused() {
 
 #[test]
 fn rotated_reversed_and_copied_logs_conform_with_the_same_leaders() {
-    let leaders = |reports: &[Report]| -> Vec<_> {
+    let leaders = |reports: &[ClusterReport]| -> Vec<_> {
         let periods =
             reports.iter().flat_map(|report| &report.account).flat_map(|account| &account.leaders);
         periods.filter_map(|period| Some((period.server.clone()?, period.term))).collect()
     };
-    let is_right = |whole: &[Report], reports: &[Report]| {
+    let is_right = |whole: &[ClusterReport], reports: &[ClusterReport]| {
         worst(reports) == Some(Verdict::Conforms) && leaders(reports) == leaders(whole)
     };
     assert_eq!(failures(1000, false, is_right), [""; 0]);

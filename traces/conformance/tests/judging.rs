@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use conformance::{Error, Options, PROTOCOLS, Report};
+use conformance::{Error, PROTOCOLS};
+use diagnosis::{ClusterReport, Options};
 
 /// Returns the path of a sample.
 pub fn data(name: &str) -> PathBuf {
@@ -44,18 +45,25 @@ pub fn sample(name: &str) -> Vec<(String, Vec<u8>)> {
     files(&data(name)).map(named).collect()
 }
 
-pub fn judge_path(protocol: &str, path: &Path, is_complete: bool) -> Result<Vec<Report>, Error> {
+pub fn judge_path(
+    protocol: &str,
+    path: &Path,
+    is_complete: bool,
+) -> Result<Vec<ClusterReport>, Error> {
     let protocol = PROTOCOLS.iter().find(|known| known.name() == protocol).expect("a protocol");
-    let mut options = Options::default();
-    options.is_complete = is_complete;
-    protocol.judge(&protocol.find(&[path.to_owned()])?, &options)
+    let options = Options { is_complete, ..Options::default() };
+    diagnosis::check(
+        *protocol,
+        &conformance::Found::among(*protocol, &[path.to_owned()], &|| false)?,
+        &options,
+    )
 }
 
 /// Judges files with these names and contents, and returns the report on each format and cluster.
 pub fn judge_named(
     protocol: &str,
     files: &[(impl AsRef<Path>, impl AsRef<[u8]>)],
-) -> Result<Vec<Report>, Error> {
+) -> Result<Vec<ClusterReport>, Error> {
     judge_with(protocol, files, &Options::default())
 }
 
@@ -63,7 +71,7 @@ pub fn judge_with(
     protocol: &str,
     files: &[(impl AsRef<Path>, impl AsRef<[u8]>)],
     options: &Options<'_>,
-) -> Result<Vec<Report>, Error> {
+) -> Result<Vec<ClusterReport>, Error> {
     let folder = tempfile::tempdir().expect("a folder");
     for (name, content) in files {
         let path = folder.path().join(name);
@@ -71,35 +79,35 @@ pub fn judge_with(
         std::fs::write(path, content).expect("a file");
     }
     let protocol = PROTOCOLS.iter().find(|known| known.name() == protocol).expect("a protocol");
-    let mut found = protocol.find(&[folder.path().to_owned()])?;
+    let mut found = conformance::Found::among(*protocol, &[folder.path().to_owned()], &|| false)?;
     found.strip_prefix(folder.path());
-    protocol.judge(&found, options)
+    diagnosis::check(*protocol, &found, options)
 }
 
 /// Judges files with these contents.
-pub fn try_judge(protocol: &str, files: &[impl AsRef<[u8]>]) -> Result<Vec<Report>, Error> {
+pub fn try_judge(protocol: &str, files: &[impl AsRef<[u8]>]) -> Result<Vec<ClusterReport>, Error> {
     judge_named(protocol, &Vec::from_iter((0..).map(|number| format!("log{number}")).zip(files)))
 }
 
 /// Judges files of one format.
-pub fn judge(protocol: &str, files: &[impl AsRef<[u8]>]) -> Report {
+pub fn judge(protocol: &str, files: &[impl AsRef<[u8]>]) -> ClusterReport {
     let reports = try_judge(protocol, files).unwrap_or_else(|error| panic!("{error}"));
     let [report] = reports.try_into().expect("logs in one format");
     report
 }
 
 /// Returns the line that a report refuses.
-pub fn refused_line(report: &Report) -> Option<u32> {
+pub fn refused_line(report: &ClusterReport) -> Option<u32> {
     report.refusal.as_ref().map(|refusal| refusal.at.line)
 }
 
 /// Returns the seeded bugs that share the first rank.
-pub fn best_suspects(report: &Report) -> Vec<&'static str> {
+pub fn best_suspects(report: &ClusterReport) -> Vec<&'static str> {
     report.suspects.iter().filter(|suspect| suspect.rank == 1).map(|suspect| suspect.bug).collect()
 }
 
 /// Writes a log into Cargo's folder for tests, and describes its report, for the message of a failed test.
-pub fn kept(name: &str, log: &str, report: &Report) -> String {
+pub fn kept(name: &str, log: &str, report: &ClusterReport) -> String {
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"))
         .join(format!("{}.jsonl", name.replace(' ', "-")));
     std::fs::write(&path, log).expect("a file");

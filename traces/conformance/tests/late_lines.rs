@@ -1,6 +1,6 @@
 //! A last line about a term that is over. No reader may drop it as a repeat if it names a second leader.
 
-use conformance::Verdict::{self, Conforms, Refused, Unknown};
+use diagnosis::Verdict::{self, Conforms, Refused, Unknown};
 
 use crate::judging::try_judge;
 

@@ -2,7 +2,8 @@
 //! each counterexample to a seeded bug must be refused, with the name of this bug.
 
 use checker::{Options, Watch};
-use conformance::{PROTOCOLS, Verdict};
+use conformance::PROTOCOLS;
+use diagnosis::Verdict;
 use rayon::prelude::*;
 use registry::{EventView, Instance, MessageView, Request, SentView, StateView, find};
 use serde_json::{Value, json};

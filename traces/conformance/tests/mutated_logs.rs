@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use conformance::Verdict;
+use diagnosis::Verdict;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use testing::slow_test_sample::seeds;

@@ -1,6 +1,6 @@
 //! Short logs that are written by hand, each for one rule of a format.
 
-use conformance::{Report, Verdict};
+use diagnosis::{ClusterReport, Verdict};
 
 use crate::judging::{best_suspects, judge, refused_line, try_judge};
 
@@ -35,7 +35,7 @@ pub const ZAB_RUN: &str = r#"{"event":"start","node":1,"state":{"current_epoch":
 {"event":"state","node":2,"state":{"delivered_zxid":4294967297}}
 "#;
 
-fn changed(old: &str, new: &str) -> Report {
+fn changed(old: &str, new: &str) -> ClusterReport {
     assert!(RUN.contains(old), "{old}");
     judge("raft", &[RUN.replace(old, new)])
 }

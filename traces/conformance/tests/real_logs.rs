@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use conformance::{PROTOCOLS, Report, Verdict};
+use conformance::PROTOCOLS;
+use diagnosis::{ClusterReport, Verdict};
 use testing::slow_test_sample::seeds;
 
 use crate::judging::{best_suspects, data, judge, judge_path, refused_line, try_judge, unpacked};
 
-fn reports(protocol: &str, path: PathBuf) -> Vec<Report> {
+fn reports(protocol: &str, path: PathBuf) -> Vec<ClusterReport> {
     judge_path(protocol, &path, false).expect("logs")
 }
 
@@ -42,6 +43,7 @@ fn every_sample_has_its_verdict_and_every_format_has_a_sample() {
         PROTOCOLS
             .iter()
             .flat_map(|protocol| protocol.formats())
+            .map(|format| format.name)
             .all(|format| formats.contains(&format))
     );
 }

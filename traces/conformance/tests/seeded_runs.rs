@@ -1,7 +1,7 @@
 //! Logs of clusters on TiKV's `raft`: good ones conform however little they show, and injected mistakes are refused at
 //! the first line that shows them, and named.
 
-use conformance::Verdict;
+use diagnosis::Verdict;
 use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
 

@@ -2,20 +2,20 @@
 
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
-use conformance::{Error, Options, Report};
+use conformance::Error;
+use diagnosis::{ClusterReport, Options};
 use rayon::prelude::*;
 
 use crate::judging::{judge_with, protocol, sample};
 
 /// Judges once for each call of `stop`, which says yes only at this call, and then once to the end.
-fn at_each_stop(names: &[&str]) -> Vec<Vec<Report>> {
+fn at_each_stop(names: &[&str]) -> Vec<Vec<ClusterReport>> {
     let files: Vec<_> = names.iter().flat_map(|name| sample(name)).collect();
     let mut all = Vec::new();
     for moment in 0.. {
         let calls = AtomicU32::new(0);
         let stop = || calls.fetch_add(1, Relaxed) == moment;
-        let mut options = Options::default();
-        options.stop = &stop;
+        let options = Options { stop: &stop, ..Options::default() };
         all.push(match judge_with(protocol(names[0]), &files, &options) {
             Err(Error::Stopped) => Vec::new(),
             reports => reports.unwrap(),
@@ -52,7 +52,8 @@ fn no_stop_accuses_a_healthy_cluster_or_leaves_half_an_account() {
 fn a_refusal_outlasts_each_later_stop() {
     let healthy = "operations/hashicorp-text";
     for wrong in ["made-up/09-two-leaders-control", "raft-rs-vote-not-persisted.ndjson.gz"] {
-        let is_refused = |reports: &Vec<Report>| reports.iter().any(|one| one.refusal.is_some());
+        let is_refused =
+            |reports: &Vec<ClusterReport>| reports.iter().any(|one| one.refusal.is_some());
         let all = at_each_stop(&[wrong, healthy]);
         assert!(all.is_sorted_by_key(is_refused), "{wrong}");
         let first = all.iter().find(|reports| is_refused(reports)).unwrap();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use conformance::{Account, Cause, Election, Moment, Outcome, Period, Report};
+use diagnosis::{Account, Cause, ClusterReport, Election, ElectionOutcome, Moment, Period};
 use fastrand::Rng;
 use rayon::prelude::*;
 use testing::slow_test_sample::seeds;
@@ -38,7 +38,7 @@ impl Subset {
 struct Whole {
     name: String,
     files: Files,
-    reports: Vec<Report>,
+    reports: Vec<ClusterReport>,
     /// The number of the node behind each name of a server.
     nodes: BTreeMap<String, char>,
     /// Seconds by which the times of one event may differ.
@@ -50,7 +50,7 @@ fn seconds(moment: &Moment) -> f64 {
     clock.split(':').fold(0.0, |sum, part| 60.0 * sum + part.parse::<f64>().unwrap())
 }
 
-fn region(report: &Report) -> Option<&str> {
+fn region(report: &ClusterReport) -> Option<&str> {
     report.cluster.as_deref().filter(|label| label.starts_with("region"))
 }
 
@@ -104,7 +104,7 @@ impl Whole {
         files
     }
 
-    fn falsehoods(&self, kind: Subset, report: &Report) -> Vec<String> {
+    fn falsehoods(&self, kind: Subset, report: &ClusterReport) -> Vec<String> {
         let mut found = Vec::from_iter(
             report.notes.iter().filter(|note| note.contains("the clock of")).cloned(),
         );
@@ -233,25 +233,29 @@ impl Truth<'_> {
         if !named.all(|name| self.whole.nodes.contains_key(name)) {
             return Some("server");
         }
-        if let (Some(winner), Outcome::Won | Outcome::Lost) = (&election.winner, election.outcome)
+        if let (Some(winner), ElectionOutcome::Won | ElectionOutcome::Lost) =
+            (&election.winner, election.outcome)
             && self.reigns_of(winner, election.term).next().is_none()
         {
             return Some("winner");
         }
-        let won = || all().filter(|real| real.outcome == Outcome::Won);
+        let won = || all().filter(|real| real.outcome == ElectionOutcome::Won);
         let has_voted = |voter: &String| {
             let mut real =
                 won().filter(|real| election.term.is_none() || real.term == election.term);
             real.any(|real| real.voters.iter().any(|known| self.is_same(known, voter)))
                 || self.has_logged_vote(voter, election)
         };
-        if election.outcome == Outcome::Won && !election.voters.iter().all(has_voted) {
+        if election.outcome == ElectionOutcome::Won && !election.voters.iter().all(has_voted) {
             return Some("vote");
         }
         let real = all().find(|real| real.from.at == election.from.at && !self.kind.has_holes())?;
-        let has_failed =
-            !matches!(election.outcome, Outcome::Won | Outcome::Elected | Outcome::Unknown);
-        let has_won = real.outcome == Outcome::Won && real.winner.as_ref() == Some(&real.candidate);
+        let has_failed = !matches!(
+            election.outcome,
+            ElectionOutcome::Won | ElectionOutcome::Elected | ElectionOutcome::Unknown
+        );
+        let has_won =
+            real.outcome == ElectionOutcome::Won && real.winner.as_ref() == Some(&real.candidate);
         // A joint election that the logs end in has only failed so far. Its transfer begins with a lost connection.
         let is_joint = protocol(&self.whole.name) == "zab";
         if has_failed && has_won && !is_joint {

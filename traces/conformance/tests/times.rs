@@ -1,6 +1,6 @@
 //! The times of lines: those that collectors add, those with whole seconds, and missing ones.
 
-use conformance::{Report, Verdict};
+use diagnosis::{ClusterReport, Verdict};
 
 use crate::judging::{data, judge, protocol, texts, try_judge};
 
@@ -20,7 +20,7 @@ fn quoted(line: &str) -> String {
     format!("\"{}\"", line.replace('"', "\"\""))
 }
 
-fn summary(report: Report) -> String {
+fn summary(report: ClusterReport) -> String {
     report.account.unwrap().summary
 }
 
@@ -30,7 +30,7 @@ fn excerpt(name: &str) -> Vec<String> {
 
 #[test]
 fn a_collector_changes_neither_the_verdict_nor_the_times() {
-    let told = |report: Report| {
+    let told = |report: ClusterReport| {
         let periods = report.account.into_iter().flat_map(|account| account.leaders);
         let times = Vec::from_iter(periods.map(|one| (one.term, one.from.time, one.seconds)));
         (report.verdict, report.lines, report.alarms.len(), times)

@@ -1,24 +1,24 @@
 //! The alarms of servers, and the errors that explain a change of the leader.
 
-use conformance::Cause::{LeaderDown, LostQuorum, Storage};
-use conformance::{Period, Report, Verdict};
+use diagnosis::Cause::{LeaderDown, LostQuorum, Storage};
+use diagnosis::{ClusterReport, Period, Verdict};
 
 use crate::judging::{data, judge, judge_path, protocol, texts, try_judge};
 
-fn report(name: &str) -> Report {
+fn report(name: &str) -> ClusterReport {
     judge_path(protocol(name), &data(name), false).unwrap().remove(0)
 }
 
-fn alarms(report: &Report) -> Vec<&'static str> {
+fn alarms(report: &ClusterReport) -> Vec<&'static str> {
     report.alarms.iter().filter_map(|alarm| alarm.problem).collect()
 }
 
-fn first_reign(report: Report) -> Period {
+fn first_reign(report: ClusterReport) -> Period {
     report.account.unwrap().leaders.into_iter().find(|period| period.server.is_some()).unwrap()
 }
 
 /// Returns the report on two members of etcd, whose first leader ends with these lines.
-fn with_last_words(lines: &str) -> Report {
+fn with_last_words(lines: &str) -> ClusterReport {
     let mut logs = texts(&data("excerpts/06-etcd-disk"));
     logs[0] = format!("{}\n{lines}\n", logs[0].trim_end().rsplit_once('\n').unwrap().0);
     judge("raft", &logs)

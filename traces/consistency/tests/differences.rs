@@ -29,10 +29,14 @@ fn reason(object: &str, calls: &[Call]) -> String {
         weaker_time: Duration::ZERO,
         attention: &Attention::default(),
     };
-    let (object, mut decision) =
+    let (object, mut judgement) =
         decide_as(OBJECTS, Some(object), &mut history, &options).expect("it fits");
-    decision.explain(object, &history, &options, |_, _| String::new());
-    decision.summary(&history, |_, _| String::new()).expect("a violation").sentence
+    let reason =
+        explanations::explain(&mut judgement, object, &history, &options, |_, _| String::new());
+    reason
+        .or_else(|| explanations::summary(&judgement, &history, |_, _| String::new()))
+        .expect("a violation")
+        .sentence
 }
 
 fn change(function: &'static str, value: impl std::fmt::Debug) -> Call {

@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use consistency::OBJECTS;
-use consistency::judge::{Answer, Decision, JudgeOptions, decide_as};
+use consistency::judge::{Answer, JudgeOptions, Judgement, decide_as};
+use explanations::ShortReason;
 use formats::{Options, Source};
 use history::{History, Operation};
 use linearize::{Attention, Level, Limits};
@@ -14,7 +15,7 @@ fn describe(history: &History, operation: &Operation) -> String {
 }
 
 /// Judges lines of EDN, and explains a violation within `time`.
-fn judged(lines: &[String], time: Duration) -> (History, Decision) {
+fn judged(lines: &[String], time: Duration) -> (History, Judgement, Option<ShortReason>) {
     let source = Source::bytes("f", lines.join("\n"));
     let mut history = formats::read([source], &Options::default()).expect("it can be read");
     let options = JudgeOptions {
@@ -24,13 +25,14 @@ fn judged(lines: &[String], time: Duration) -> (History, Decision) {
         weaker_time: Duration::ZERO,
         attention: &Attention::default(),
     };
-    let (object, mut decision) = decide_as(OBJECTS, None, &mut history, &options).expect("it fits");
-    decision.explain(object, &history, &options, describe);
-    (history, decision)
+    let (object, mut judgement) =
+        decide_as(OBJECTS, None, &mut history, &options).expect("it fits");
+    let reason = explanations::explain(&mut judgement, object, &history, &options, describe);
+    (history, judgement, reason)
 }
 
 fn is_violated(lines: &[String]) -> bool {
-    matches!(judged(lines, Duration::ZERO).1.judgement.answer, Answer::NotLinearizable(_))
+    matches!(judged(lines, Duration::ZERO).1.answer, Answer::NotLinearizable(_))
 }
 
 fn line(process: usize, kind: &str, function: &str, value: &str) -> String {
@@ -71,8 +73,8 @@ fn the_named_line_is_the_first_one_without_an_order() {
     let (mut of_reads, mut of_failures) = (0, 0);
     for seed in 0..150 {
         let lines = recording(&mut fastrand::Rng::with_seed(seed));
-        let (history, decision) = judged(&lines, Duration::from_secs(60));
-        let Some(reason) = decision.reason else { continue };
+        let (history, _, reason) = judged(&lines, Duration::from_secs(60));
+        let Some(reason) = reason else { continue };
         let first = reason.first_unexplained.expect("there was enough time");
         let line = history.return_line(first as usize).expect("it returned") as usize;
         assert!(is_violated(&lines[..line]) && !is_violated(&lines[..line - 1]), "seed {seed}");
@@ -98,8 +100,8 @@ fn stale_read() -> Vec<String> {
 
 #[test]
 fn earlier_writes_of_a_value_are_counted_in_one_row() {
-    let (_, decision) = judged(&stale_read(), Duration::from_secs(60));
-    let reason = decision.reason.expect("the core is large");
+    let (_, judgement, reason) = judged(&stale_read(), Duration::from_secs(60));
+    let reason = reason.expect("the core is large");
     assert_eq!(
         reason.sentence,
         "Stale read: process 0 saw 0 after 9 was acknowledged. \
@@ -109,13 +111,13 @@ fn earlier_writes_of_a_value_are_counted_in_one_row() {
     );
     let rows: Vec<_> = reason.rows.iter().map(|row| row.operations.len()).collect();
     assert_eq!(rows, [60, 1, 1]);
-    let Answer::NotLinearizable(core) = decision.judgement.answer else { panic!("it is violated") };
+    let Answer::NotLinearizable(core) = judgement.answer else { panic!("it is violated") };
     assert_eq!((core.operations.len(), core.is_minimal), (62, true));
 }
 
 #[test]
 fn without_time_the_reason_claims_no_order() {
-    let reason = judged(&stale_read(), Duration::ZERO).1.reason.expect("the core is large");
+    let reason = judged(&stale_read(), Duration::ZERO).2.expect("the core is large");
     assert!(
         reason.first_unexplained.is_none() && reason.sentence.starts_with("There is no order: ")
     );

@@ -5,7 +5,8 @@ use std::sync::atomic::AtomicBool;
 
 use consistency::isolation::generate::{Planted, Recipe};
 use consistency::isolation::{
-    Assumption, Finding, Isolation, Level, Options, Report, Timing, Undecided, Verdict, judge,
+    Assumption, Finding, Isolation, IsolationReport, Level, Options, Timing, Undecided, Verdict,
+    judge,
 };
 use consistency::judge::{Answer, JudgeOptions, decide_as};
 use fastrand::Rng;
@@ -22,11 +23,11 @@ pub fn read(text: &str) -> History {
     formats::read([Source::bytes("h", text)], &formats::Options::default()).expect("a history")
 }
 
-pub fn judged(history: &History) -> Report {
+pub fn judged(history: &History) -> IsolationReport {
     judged_with(history, |_| {})
 }
 
-pub fn judged_with(history: &History, change: impl FnOnce(&mut Options)) -> Report {
+pub fn judged_with(history: &History, change: impl FnOnce(&mut Options)) -> IsolationReport {
     let mut options = Options::default();
     change(&mut options);
     judge(history, &options, &AtomicBool::new(false))
@@ -36,7 +37,7 @@ fn level(name: &str) -> Level {
     Level::named(name).expect("a level")
 }
 
-fn names(report: &Report) -> Vec<String> {
+fn names(report: &IsolationReport) -> Vec<String> {
     report.findings.iter().map(Finding::name).collect()
 }
 
@@ -127,7 +128,7 @@ fn agrees_with_the_oracle(
 
 /// Checks that each cycle is closed. In histories without other anomalies, also checks that its transactions break its
 /// level, and that none of them can be left out.
-fn is_minimal(sample: &Sample, report: &Report) {
+fn is_minimal(sample: &Sample, report: &IsolationReport) {
     let has_only_cycles = report.findings.iter().all(|finding| finding.count.is_none());
     for finding in report.findings.iter().filter(|finding| finding.count.is_none()) {
         let (cycle, text) = (&finding.cycle, plain(sample));
@@ -510,12 +511,12 @@ fn conditions_have_the_verdicts_of_the_judge_of_registers() {
             weaker_time,
             attention: &attention,
         };
-        let Ok((_, decision)) =
+        let Ok((_, judgement)) =
             decide_as(consistency::OBJECTS, Some("cas-register"), &mut history, &options)
         else {
             panic!("{text}")
         };
-        let is_linearizable = !matches!(decision.judgement.answer, Answer::NotLinearizable(_));
+        let is_linearizable = !matches!(judgement.answer, Answer::NotLinearizable(_));
         let verdict = judged(&history.into_transactions().expect("transactions"))
             .verdict(Level::STRICT_SERIALIZABLE);
         let keeps = matches!(verdict, Verdict::Kept | Verdict::Unknown(Undecided::NothingInferred));

@@ -22,22 +22,17 @@ fn an_interrupt_after_the_verdict_leaves_the_violation_and_begins_nothing() {
             weaker_time: time,
             attention: &Attention::default(),
         };
-        let (object, mut decision) =
+        let (object, mut judgement) =
             decide_as(OBJECTS, None, &mut history, &options).expect("it fits");
         options.attention.interrupt.store(true, Relaxed);
-        decision.explain(object, &history, &options, |_, _| String::new());
-        decision.judge_weaker(object, &history, &options);
-        assert!(
-            matches!(decision.judgement.answer, Answer::NotLinearizable(core) if !core.is_minimal)
-        );
-        assert_eq!(
-            decision.judgement.weaker,
-            [(Level::Sequential, Weaker::Unknown(Reason::Interrupt))]
-        );
+        explanations::explain(&mut judgement, object, &history, &options, |_, _| String::new());
+        judgement.judge_weaker(object, &history, &options);
+        assert!(matches!(judgement.answer, Answer::NotLinearizable(core) if !core.is_minimal));
+        assert_eq!(judgement.weaker, [(Level::Sequential, Weaker::Unknown(Reason::Interrupt))]);
         for level in Level::ALL {
-            let decision =
+            let judgement =
                 object.decide(&history, &JudgeOptions { level, ..options }).expect("it fits");
-            assert!(matches!(decision.judgement.answer, Answer::Unknown(Reason::Interrupt)));
+            assert!(matches!(judgement.answer, Answer::Unknown(Reason::Interrupt)));
         }
     }
 }

@@ -138,7 +138,7 @@ fn compare<T: Recorded>(functions: &Value) -> &'static str {
         if T::IS_ABSENT_AT_FIRST {
             history.conventions.initial = history::Value::Nil;
         }
-        let expected = Of::<T>::new().decide(&history, &options).unwrap().judgement.answer;
+        let expected = Of::<T>::new().decide(&history, &options).unwrap().answer;
         match (by_model::<T>(&history, &options), expected) {
             (Answer::Linearizable(_), Answer::Linearizable(_))
             | (Answer::Kept(_), Answer::Kept(_)) => passes += 1,

@@ -6,7 +6,8 @@ mod counter;
 mod reads_from_faulty_nodes;
 mod two_register_values;
 
-use consistency::judge::{ShortReason, found_by, written_by};
+use consistency::judge::{found_by, written_by};
+use explanations::ShortReason;
 use history::{FailedCas, Function, History, Key, Operation, Outcome, Value, WarningKind};
 use linearize::Core;
 

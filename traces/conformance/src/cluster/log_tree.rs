@@ -8,10 +8,10 @@ use rustc_hash::FxHashMap;
 use crate::cluster::servers::Server;
 
 /// Position of an entry in a log, from 1; 0 stands for the position before the first entry.
-pub(crate) type Index = u64;
+pub type Index = u64;
 
 /// A term or an epoch.
-pub(crate) type Term = u64;
+pub type Term = u64;
 
 /// A log: the path from the root of the tree to an entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

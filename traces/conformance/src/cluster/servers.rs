@@ -1,5 +1,6 @@
 //! The servers of a cluster: their numbers, their names in the logs, and sets of them.
 
+use base::sort::SharedSort;
 use serde::{Deserialize, Serialize};
 
 /// A server, by its number from 0, in the order in which the logs name the servers.
@@ -127,7 +128,7 @@ impl Names {
     /// Returns the names of some servers, in alphabetical order.
     pub fn sorted(&self, servers: Servers) -> Vec<&str> {
         let mut names: Vec<_> = servers.iter().map(|server| self.of(server)).collect();
-        names.sort_unstable();
+        names.sort_cold_by_key(|name| *name);
         names
     }
 

@@ -3,8 +3,7 @@
 //! A server logs before it acts, so such a line has had no effect. It is left out only if its server writes nothing
 //! more before a restart. Otherwise the file is damaged, and a missing event could accuse a correct server.
 
-use serde::Serialize;
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::de::IgnoredAny;
 
 use super::syntax::{EventLine, value_of};
 use crate::error::Error;
@@ -26,10 +25,10 @@ struct Torn {
 const MOST_TORN: usize = 64;
 
 /// Calls `read` for each complete line, like [`Logs::each_line`].
-pub(crate) fn each_event<'a, L: Serialize + DeserializeOwned>(
+pub(crate) fn each_event<'a>(
     file: &File,
-    logs: &mut Logs<'a, L>,
-    mut read: impl FnMut(&mut Logs<'a, L>, Place, &str) -> Result<bool, Mistake>,
+    logs: &mut Logs<'a>,
+    mut read: impl FnMut(&mut Logs<'a>, Place, &str) -> Result<bool, Mistake>,
 ) -> Result<(), Error> {
     let (mut lines, start) = (file.text()?, logs.begin(file));
     let (mut torn, mut left_out) = (Vec::<Torn>::new(), Vec::new());

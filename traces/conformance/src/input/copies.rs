@@ -1,7 +1,8 @@
 //! Tells from their directories which logs belong to one run, if several logs claim to be of the same server.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+
+use base::sort::grouped;
 
 /// Says whether the logs with two numbers cannot be of one run.
 type Rivalry<'a> = &'a dyn Fn(usize, usize) -> bool;
@@ -11,10 +12,8 @@ pub(crate) fn runs(paths: &[&Path], are_rivals: Rivalry<'_>) -> Vec<Option<Strin
     let mut runs = vec![None; paths.len()];
     let mut open = vec![(Vec::from_iter(0..paths.len()), 1)];
     while let Some((logs, depth)) = open.pop() {
-        let mut children = BTreeMap::<PathBuf, Vec<usize>>::new();
-        for &log in &logs {
-            children.entry(paths[log].components().take(depth).collect()).or_default().push(log);
-        }
+        let child = |log: usize| PathBuf::from_iter(paths[log].components().take(depth));
+        let children = grouped(logs.iter().map(|&log| (child(log), log)));
         if logs.iter().all(|log| paths[*log].components().count() <= depth) {
             continue;
         }
@@ -27,7 +26,7 @@ pub(crate) fn runs(paths: &[&Path], are_rivals: Rivalry<'_>) -> Vec<Option<Strin
         };
         if children.len() == 1 {
             open.push((logs, depth + 1));
-        } else if children.values().filter(|own| has_rivals(own)).nth(1).is_some() {
+        } else if children.iter().filter(|(_, own)| has_rivals(own)).nth(1).is_some() {
             for (child, own) in children {
                 own.iter().for_each(|log| runs[*log] = Some(child.display().to_string()));
                 open.push((own, depth + 1));
@@ -46,12 +45,8 @@ pub(crate) fn separate<T>(
 ) -> Vec<(String, bool, Vec<T>)> {
     let paths: Vec<_> = folders.iter().map(path).collect();
     let runs = runs(&paths, &|one, other| are_rivals(&folders[one], &folders[other]));
-    let mut groups = BTreeMap::<_, Vec<_>>::new();
-    runs.into_iter()
-        .zip(folders)
-        .for_each(|(run, folder)| groups.entry(run).or_default().push(folder));
     let mut separated = Vec::new();
-    for (run, folders) in groups {
+    for (run, folders) in grouped(runs.into_iter().zip(folders)) {
         let mut layers: Vec<Vec<T>> = Vec::new();
         for folder in folders {
             match layers
@@ -72,5 +67,5 @@ pub(crate) fn separate<T>(
 }
 
 /// The reason for the verdict *unknown* if the members of a run are not certain.
-pub(crate) const MIXED: &str =
+pub const MIXED: &str =
     "a server has several data directories; give one for each server, all of the same run";

@@ -2,10 +2,11 @@
 
 use chrono::{DateTime, Datelike, NaiveDate};
 
-/// Microseconds since 1970. Times without a date lie in 1970, and dates without a year in [`NO_YEAR`].
-pub(crate) type Time = i64;
+/// Microseconds since 1970. Times without a date lie in 1970, and dates without a year in 1976.
+pub type Time = i64;
 
-pub(crate) const SECOND: Time = 1_000_000;
+/// One second as a [`Time`].
+pub const SECOND: Time = 1_000_000;
 const DAY: Time = 86_400 * SECOND;
 
 /// A leap year, so that every day exists.
@@ -27,15 +28,17 @@ pub(crate) struct Stamp {
 
 /// How much later than its time a line may have been written.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Slack(u32);
+pub struct Slack(u32);
 
 impl Slack {
-    pub(crate) const NONE: Slack = Slack(0);
+    /// For a line whose time is exact.
+    pub const NONE: Slack = Slack(0);
     /// For a line that has only the time of an earlier one.
     pub(crate) const UNKNOWN: Slack = Slack(u32::MAX);
     const WHOLE_SECOND: Slack = Slack(SECOND as u32);
 
-    pub(crate) fn known(self) -> Option<Time> {
+    /// Returns the slack, unless the line has only the time of an earlier one.
+    pub fn known(self) -> Option<Time> {
         (self != Slack::UNKNOWN).then_some(self.0.into())
     }
 
@@ -172,7 +175,7 @@ pub(crate) fn near(time: Time, other: Time) -> Time {
 }
 
 /// Writes a time without the parts that its line lacks.
-pub(crate) fn text(time: Time) -> String {
+pub fn text(time: Time) -> String {
     let moment = DateTime::from_timestamp_micros(time).unwrap_or_default().naive_utc();
     let (date, millis) = (moment.date().to_string(), time.rem_euclid(DAY) / 1000);
     let (seconds, millis) = (millis / 1000, millis % 1000);

@@ -8,13 +8,18 @@ pub(crate) const ENTRIES_ARE_KEPT: &str = "acknowledged entries are kept";
 
 /// A line that no missing, repeated or rearranged lines could explain.
 #[derive(Clone, Debug)]
-pub(crate) struct Contradiction {
+pub struct Contradiction {
+    /// The place of the line.
     pub place: Place,
     /// The line that it contradicts.
     pub earlier: Option<Place>,
+    /// Name of the line's server.
     pub server: String,
+    /// The invariant that the line breaks.
     pub invariant: &'static str,
+    /// The line in a few words.
     pub label: String,
+    /// The reason as a sentence.
     pub reason: String,
 }
 
@@ -27,7 +32,8 @@ pub(crate) struct Suspicion {
 
 /// What logs may lack, so that the model finds no step although the servers are correct.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Gaps {
+pub enum Gaps {
+    /// Nothing: each server has logged all its steps.
     None,
     /// What the text says, without which no quorum can be counted. A broken invariant still counts.
     Quorums(&'static str),
@@ -39,7 +45,8 @@ pub(crate) enum Gaps {
 
 /// What the cuts in compressed files have taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Cuts {
+pub enum Cuts {
+    /// Nothing: no file is cut off.
     None,
     /// The end of the one file in which all servers take turns.
     CommonEnd,

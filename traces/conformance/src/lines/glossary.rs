@@ -1,13 +1,14 @@
 //! Numbers for the names in logs, so that a line has a fixed size.
 
+use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
 /// A name, or a set of names, by its number in the [`Glossary`].
-pub(crate) type Id = u32;
+pub type Id = u32;
 
 /// The names, and the sets of names, in all files.
 #[derive(Default)]
-pub(crate) struct Glossary {
+pub struct Glossary {
     names: Vec<String>,
     ids: FxHashMap<String, Id>,
     sets: Vec<Vec<Id>>,
@@ -15,9 +16,9 @@ pub(crate) struct Glossary {
     /// Second names of servers, each with the usual one.
     pub(crate) aliases: FxHashMap<Id, Id>,
     /// The names of files that stand for servers which no line names.
-    pub(crate) files: Vec<Id>,
+    pub files: Vec<Id>,
     /// Whether some time names its zone, and was converted to UTC.
-    pub(crate) has_zones: bool,
+    pub has_zones: bool,
 }
 
 impl Glossary {
@@ -29,7 +30,8 @@ impl Glossary {
         })
     }
 
-    pub(crate) fn name(&self, id: Id) -> &str {
+    /// Returns the name with this number.
+    pub fn name(&self, id: Id) -> &str {
         &self.names[id as usize]
     }
 
@@ -40,7 +42,7 @@ impl Glossary {
 
     /// Returns `None` for the empty set.
     pub(crate) fn set(&mut self, mut members: Vec<Id>) -> Option<Id> {
-        members.sort_unstable();
+        members.sort_by_number(|member| u64::from(*member));
         members.dedup();
         members.first()?;
         Some(*self.set_ids.entry(members).or_insert_with_key(|members| {
@@ -49,7 +51,8 @@ impl Glossary {
         }))
     }
 
-    pub(crate) fn members(&self, set: Option<Id>) -> &[Id] {
+    /// Returns the members of a set, in the order of their numbers. `None` is the empty set.
+    pub fn members(&self, set: Option<Id>) -> &[Id] {
         set.map_or(&[], |set| &self.sets[set as usize])
     }
 }

@@ -8,7 +8,6 @@ use crate::lines::spool::Place;
 
 /// A line or record of a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Location {
     /// Name of the file.
     pub file: String,
@@ -17,7 +16,8 @@ pub struct Location {
 }
 
 impl Location {
-    pub(crate) fn of(place: Place, files: &[String]) -> Location {
+    /// Names a place. `files` are the names of the files, by their numbers.
+    pub fn of(place: Place, files: &[String]) -> Location {
         Location { file: files[place.file as usize].clone(), line: place.line }
     }
 }

@@ -5,5 +5,6 @@ pub(crate) mod glossary;
 pub(crate) mod location;
 pub(crate) mod observation;
 pub(crate) mod observed_cluster;
+pub(crate) mod quote;
 pub(crate) mod spool;
 pub(crate) mod trouble;

@@ -1,41 +1,44 @@
 //! What all servers of one cluster say.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use base::pace::Pace;
+use rustc_hash::FxHashMap;
 
 use crate::cluster::servers::{Names, Server};
 use crate::error::Error;
 use crate::input::timestamps::Time;
 use crate::lines::glossary::{Glossary, Id};
-use crate::lines::observation::{Kind, Observation};
+use crate::lines::observation::{Kind, NOBODY, Observation};
 use crate::lines::spool::Place;
 use crate::lines::trouble::{Owner, Trouble, Troubles};
 
 /// The lines of one cluster, during one succession of terms.
 #[derive(Default)]
-pub(crate) struct Cluster {
+pub struct Cluster {
     /// Tells the cluster from the others in the same files.
     pub(crate) label: Vec<String>,
     /// The lines of each server, in the order in which it wrote them. No list is empty.
-    pub(crate) logs: BTreeMap<Id, Vec<Observation>>,
-    pub(crate) glossary: Arc<Glossary>,
+    pub logs: BTreeMap<Id, Vec<Observation>>,
+    /// The names behind the numbers in the lines.
+    pub glossary: Arc<Glossary>,
     /// Whether nothing shows that the servers belong together, or some files seem to be of another cluster.
     pub(crate) is_doubtful: bool,
-    pub(crate) setting: Arc<Setting>,
+    /// What the logs tell besides these lines.
+    pub setting: Arc<Setting>,
     /// What was added to the times of servers whose clocks differ.
-    pub(crate) shifts: BTreeMap<Id, Time>,
+    pub(crate) shifts: FxHashMap<Id, Time>,
 }
 
 /// What text logs tell of a cluster besides its sentences. All its runs share this.
 #[derive(Default)]
-pub(crate) struct Setting {
+pub struct Setting {
     /// The system's word for a term; `None` for logs that are not text.
-    pub(crate) unit: Option<&'static str>,
+    pub unit: Option<&'static str>,
     pub(crate) group: Option<Id>,
     /// The troubles in the logs to which each server has written.
-    pub(crate) hosts: BTreeMap<Id, Vec<Troubles>>,
+    pub(crate) hosts: FxHashMap<Id, Vec<Troubles>>,
 }
 
 impl Cluster {
@@ -67,18 +70,19 @@ impl Cluster {
         }
     }
 
-    pub(crate) fn lines(&self) -> impl Iterator<Item = &Observation> {
+    /// Iterates over the lines of one server after another.
+    pub fn lines(&self) -> impl Iterator<Item = &Observation> {
         self.logs.values().flatten()
     }
 
-    /// Returns some lines of all servers, by time.
-    pub(crate) fn merged(
+    /// Returns some lines of all servers, by time. Fails after a stop.
+    pub fn merged(
         &self,
         pace: &Pace<'_>,
-        is_wanted: impl Fn(&Observation) -> bool,
+        is_wanted: &dyn Fn(&Observation) -> bool,
     ) -> Result<Vec<&Observation>, Error> {
         let mut lines = pace.collect(pace.over(self.lines()).filter(|line| is_wanted(line)))?;
-        lines.sort_by_key(|line| line.time);
+        sort_by_time(&mut lines);
         pace.check()?;
         Ok(lines)
     }
@@ -95,7 +99,8 @@ impl Cluster {
         }
     }
 
-    pub(crate) fn log(&self, server: Id) -> &[Observation] {
+    /// Returns the lines of a server, which may have none.
+    pub fn log(&self, server: Id) -> &[Observation] {
         self.logs.get(&server).map_or(&[], Vec::as_slice)
     }
 
@@ -108,7 +113,7 @@ impl Cluster {
     }
 
     /// Iterates over the troubles of a server in a period, each with its time on the common clock.
-    pub(crate) fn troubles(
+    pub fn troubles(
         &self,
         server: Id,
         from: Time,
@@ -126,24 +131,27 @@ impl Cluster {
         within.filter(is_own).map(move |one| (one.time + shift, one))
     }
 
-    pub(crate) fn labels(&self) -> Labels<'_> {
-        let nickname = |line: &Observation| match line.kind {
-            Kind::Named(name) if !line.is_guessed => Some((line.author, name)),
-            _ => None,
-        };
-        let all = BTreeSet::from_iter(self.lines().filter_map(nickname));
-        // After a restore, another node may have the same ID.
-        let is_only =
-            |(server, _): &(Id, Id)| all.range((*server, 0)..=(*server, Id::MAX)).count() == 1;
-        Labels { cluster: self, nicknames: all.iter().copied().filter(is_only).collect() }
+    /// Returns the names by which sentences call the servers.
+    pub fn labels(&self) -> Labels<'_> {
+        let mut names = FxHashMap::default();
+        for line in self.lines().filter(|line| !line.is_guessed) {
+            if let Kind::Named(name) = line.kind {
+                // After a restore, another node may have the same ID. Then neither name counts.
+                let known = names.entry(line.author).or_insert(name);
+                *known = if *known == name { name } else { NOBODY };
+            }
+        }
+        names.retain(|_, name| *name != NOBODY);
+        Labels { cluster: self, nicknames: names }
     }
 
     /// Returns whether the lines are of text logs, which may be excerpts.
-    pub(crate) fn is_text(&self) -> bool {
+    pub fn is_text(&self) -> bool {
         self.setting.unit.is_some()
     }
 
-    pub(crate) fn has_times(&self) -> bool {
+    /// Returns whether every line has a time.
+    pub fn has_times(&self) -> bool {
         self.lines().all(|line| line.time != 0)
     }
 
@@ -152,14 +160,21 @@ impl Cluster {
     }
 }
 
+/// Sorts lines by time, and keeps the order of those with equal times. Needs half as much memory as the slice.
+pub(crate) fn sort_by_time(lines: &mut [&Observation]) {
+    lines.sort_by_key(|line| line.time);
+}
+
 /// The names by which sentences call the servers.
-pub(crate) struct Labels<'a> {
+pub struct Labels<'a> {
     cluster: &'a Cluster,
-    nicknames: BTreeMap<Id, Id>,
+    /// The name that operators have given to a server, if it has only one.
+    nicknames: FxHashMap<Id, Id>,
 }
 
 impl Labels<'_> {
-    pub(crate) fn of(&self, server: Id) -> String {
+    /// Returns the name of a server for a sentence.
+    pub fn of(&self, server: Id) -> String {
         let glossary = &self.cluster.glossary;
         match self.nicknames.get(&server) {
             Some(name) if self.nicknames.values().filter(|other| *other == name).count() == 1 => {

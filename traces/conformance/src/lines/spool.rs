@@ -2,7 +2,6 @@
 //! can then be visited in any order of the servers, and many times, with little memory and without parsing them again.
 
 use std::io::{self, Read, Seek, SeekFrom, Write};
-use std::marker::PhantomData;
 use std::sync::{Mutex, PoisonError};
 
 use serde::de::DeserializeOwned;
@@ -26,12 +25,11 @@ pub struct Place {
     pub line: u32,
 }
 
-/// The lines of all servers.
-pub(crate) struct Spool<L> {
+/// The lines of all servers. They must be read with the type with which they were written: the `Line` of the protocol.
+pub(crate) struct Spool {
     file: Mutex<SpooledTempFile>,
     length: u64,
     servers: Vec<Blocks>,
-    line: PhantomData<fn(L) -> L>,
 }
 
 /// The lines of one server.
@@ -43,13 +41,18 @@ struct Blocks {
     open: Vec<u8>,
 }
 
-impl<L: Serialize + DeserializeOwned> Spool<L> {
-    pub(crate) fn new() -> Spool<L> {
+impl Spool {
+    pub(crate) fn new() -> Spool {
         let file = Mutex::new(SpooledTempFile::new(IN_MEMORY));
-        Spool { file, length: 0, servers: Vec::new(), line: PhantomData }
+        Spool { file, length: 0, servers: Vec::new() }
     }
 
-    pub(crate) fn push(&mut self, server: Server, place: Place, line: &L) -> io::Result<()> {
+    pub(crate) fn push<L: Serialize>(
+        &mut self,
+        server: Server,
+        place: Place,
+        line: &L,
+    ) -> io::Result<()> {
         let server = usize::from(server);
         if self.servers.len() <= server {
             self.servers.resize_with(server + 1, Blocks::default);
@@ -67,22 +70,22 @@ impl<L: Serialize + DeserializeOwned> Spool<L> {
     }
 
     /// Returns a reader of the lines of a server, from the first one.
-    pub(crate) fn cursor(&self, server: Server) -> Cursor<'_, L> {
+    pub(crate) fn cursor(&self, server: Server) -> Cursor<'_> {
         Cursor { spool: self, server: server.into(), next_block: 0, block: Vec::new(), position: 0 }
     }
 }
 
 /// A position in the lines of one server.
-pub(crate) struct Cursor<'a, L> {
-    spool: &'a Spool<L>,
+pub(crate) struct Cursor<'a> {
+    spool: &'a Spool,
     server: usize,
     next_block: usize,
     block: Vec<u8>,
     position: usize,
 }
 
-impl<L: DeserializeOwned> Cursor<'_, L> {
-    pub(crate) fn next(&mut self) -> io::Result<Option<(Place, L)>> {
+impl Cursor<'_> {
+    pub(crate) fn next<L: DeserializeOwned>(&mut self) -> io::Result<Option<(Place, L)>> {
         if self.position == self.block.len() && !self.load()? {
             return Ok(None);
         }

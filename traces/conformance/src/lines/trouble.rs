@@ -7,12 +7,14 @@ use crate::lines::glossary::Id;
 use crate::lines::spool::Place;
 
 /// The troubles in the log of one host, by time. All consensus groups on the host share them.
-pub(crate) type Troubles = Arc<[Trouble]>;
+pub type Troubles = Arc<[Trouble]>;
 
 /// A line that says that something is wrong.
 #[derive(Clone, Debug)]
-pub(crate) struct Trouble {
+pub struct Trouble {
+    /// The kind of trouble, if Quorate knows it.
     pub problem: Option<&'static Problem>,
+    /// How much the line explains.
     pub weight: Weight,
     /// Whether the process ends, as it also does at some alarms.
     pub is_fatal: bool,
@@ -20,16 +22,22 @@ pub(crate) struct Trouble {
     pub text: String,
     /// Equal for messages that differ only in numbers and IDs.
     pub fingerprint: u64,
+    /// Who has written the line.
     pub owner: Owner,
+    /// The consensus group that the line names.
     pub group: Option<Id>,
+    /// Where the line stands.
     pub place: Place,
+    /// The time on the clock of its host.
     pub time: Time,
+    /// How much later than `time` the line may have been written.
     pub slack: Slack,
 }
 
 /// The writer of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Owner {
+pub enum Owner {
+    /// The server with this name.
     Server(Id),
     /// The one server that each consensus group has in this log.
     Host,
@@ -39,10 +47,12 @@ pub(crate) enum Owner {
 
 /// How much a line explains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Weight {
+pub enum Weight {
     /// Follows from any outage, as a closed connection does.
     Symptom,
+    /// A warning that no table knows.
     Warning,
+    /// An error that no table knows.
     Error,
     /// A well-known cause of outages.
     Cause,
@@ -54,11 +64,12 @@ pub(crate) enum Weight {
 
 /// A kind of trouble that has a name.
 #[derive(Debug, PartialEq)]
-pub(crate) struct Problem {
+pub struct Problem {
     /// The name in JSON.
     pub name: &'static str,
     /// What follows "the server reports".
     pub words: &'static str,
+    /// How much a line with this problem explains.
     pub weight: Weight,
     /// What to do about an alarm.
     pub advice: Option<&'static str>,
@@ -84,9 +95,11 @@ impl Problem {
 
     pub(crate) const CONNECTION: &Problem =
         &Problem { weight: Weight::Warning, ..cause("connection", "a failed connection") };
-    pub(crate) const EXIT: &Problem =
+    /// The process ends for a reason that has no name.
+    pub const EXIT: &Problem =
         &Problem { weight: Weight::Fatal, ..cause("fatal", "a fatal error") };
-    pub(crate) const SIGNAL: &Problem =
+    /// The process was told to end.
+    pub const SIGNAL: &Problem =
         &Problem { weight: Weight::Fatal, ..cause("signal", "a signal to stop") };
 
     pub(crate) const LOST_ENTRIES: &Problem = &Problem::alarm(
@@ -111,22 +124,23 @@ const fn cause(name: &'static str, words: &'static str) -> Problem {
 
 impl Trouble {
     /// Returns false if the time is that of another line, as for a panic.
-    pub(crate) fn has_own_time(&self) -> bool {
+    pub fn has_own_time(&self) -> bool {
         self.slack != Slack::UNKNOWN
     }
 
     /// Returns whether a running server ends here. A taken port may only have ended a second process.
-    pub(crate) fn ends_server(&self) -> bool {
+    pub fn ends_server(&self) -> bool {
         self.is_fatal && self.problem != Some(Problem::TAKEN_PORT)
     }
 
     /// Returns whether one of the two lines would tell the reader nothing new.
-    pub(crate) fn repeats(&self, other: &Trouble) -> bool {
+    pub fn repeats(&self, other: &Trouble) -> bool {
         let is_named = self.problem.is_some_and(|problem| problem != Problem::EXIT);
         self.problem == other.problem && (is_named || self.fingerprint == other.fingerprint)
     }
 
-    pub(crate) fn sentence(&self, subject: &str) -> String {
+    /// Quotes the line in a sentence, which calls its writer `subject`.
+    pub fn sentence(&self, subject: &str) -> String {
         match self.problem {
             Some(problem) => format!("{subject} reports {}: “{}”", problem.words, self.text),
             None => format!("{subject} says “{}”", self.text),

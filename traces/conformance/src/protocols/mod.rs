@@ -3,14 +3,13 @@
 mod raft;
 mod zab;
 
-use crate::registry::Listed;
+use crate::validation::case::Listed;
 
 /// The protocols that come with Quorate and whose logs can be judged.
 // The entries generate most of the code of this crate, and no unit test uses them.
 pub static PROTOCOLS: &[&dyn Listed] = if cfg!(test) { &[] } else { &[&raft::Raft, &zab::Zab] };
 
 /// Returns the name and the meaning of the alarm in a line of any known system's log.
-#[doc(hidden)]
 #[must_use]
 pub fn alarm_in(line: &str) -> Option<(&'static str, &'static str)> {
     let mut dialects = raft::formats::DIALECTS.iter().chain(&zab::formats::DIALECTS);

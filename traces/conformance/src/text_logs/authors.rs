@@ -1,8 +1,9 @@
 //! Finds out which server wrote each line of a log.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use base::pace::Pace;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::error::Error;
 use crate::input::timestamps::SECOND;
@@ -46,7 +47,7 @@ fn is_shared(address: Id, lines: &[Observation], glossary: &Glossary) -> bool {
 /// Returns the only author that some files name, or else the only voter that they never speak of.
 pub(super) fn usual_author(sources: &[Vec<Observation>], glossary: &Glossary) -> Option<Id> {
     let lines = || sources.iter().flatten();
-    let mut authors = BTreeSet::new();
+    let mut authors = FxHashSet::default();
     authors.extend(lines().map(|line| line.author).filter(|author| *author != NOBODY));
     // Only a server that campaigns or leads is sure to be among the voters.
     if authors.is_empty() && lines().any(|line| line.is_candidacy() || line.is_claim()) {
@@ -55,7 +56,7 @@ pub(super) fn usual_author(sources: &[Vec<Observation>], glossary: &Glossary) ->
             .filter(|line| !matches!(line.kind, Kind::Hears { .. } | Kind::Follows | Kind::Led));
         peers.filter_map(|line| line.peer).for_each(|peer| _ = authors.remove(&peer));
     }
-    authors.first().copied().filter(|_| authors.len() == 1)
+    authors.iter().next().copied().filter(|_| authors.len() == 1)
 }
 
 pub(super) fn turns(lines: &[Observation]) -> Vec<Id> {
@@ -66,8 +67,8 @@ pub(super) fn turns(lines: &[Observation]) -> Vec<Id> {
 }
 
 pub(super) fn is_interleaved(turns: &[Id]) -> bool {
-    let mut known = BTreeSet::new();
-    turns.iter().any(|author| !known.insert(author))
+    let mut known = FxHashSet::default();
+    turns.iter().any(|author| !known.insert(*author))
 }
 
 /// Splits the lines of a source. A line without an author belongs to that of the lines around it, or to `usual`.
@@ -89,7 +90,7 @@ pub(super) fn by_author(
         next
     });
     let following = pace.collect(following)?;
-    let mut counts = BTreeMap::new();
+    let mut counts = FxHashMap::default();
     let mut latest = (turns[0], 0);
     for (line, next) in pace.over(&mut lines).zip(following.into_iter().rev()) {
         if line.author == NOBODY {
@@ -113,7 +114,7 @@ pub(super) fn by_author(
 /// Moves each line to the list of its author. Begins at the end, so that the lines are never in memory twice.
 fn deal(
     mut lines: Vec<Observation>,
-    counts: &BTreeMap<Id, usize>,
+    counts: &FxHashMap<Id, usize>,
     pace: &Pace<'_>,
 ) -> Result<Vec<Vec<Observation>>, Error> {
     // An allocator may copy a list to shrink it, so the number of pieces is fixed.

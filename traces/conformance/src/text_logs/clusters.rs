@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use base::pace::Pace;
-use base::sort::SharedSort;
+use base::sort::{SharedSort, grouped};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::hosts::Stream;
 use super::{Dialect, contradictions, eras, ordering};
@@ -26,9 +27,8 @@ pub(super) fn separate(
     files: &[String],
     pace: &Pace<'_>,
 ) -> Result<Vec<Cluster>, Error> {
-    let (glossary, mut groups) = (Arc::new(glossary), BTreeMap::<_, Vec<_>>::new());
-    streams.into_iter().for_each(|stream| groups.entry(stream.group).or_default().push(stream));
-    let mut groups = Vec::from_iter(groups);
+    let glossary = Arc::new(glossary);
+    let mut groups = grouped(streams.into_iter().map(|stream| (stream.group, stream)));
     // The length puts numbers in their order.
     groups.sort_cold_by_key(|(group, _)| {
         group.map(|id| (glossary.name(id).len(), glossary.name(id)))
@@ -36,20 +36,19 @@ pub(super) fn separate(
     let mut clusters = Vec::new();
     for (group, streams) in groups {
         for (folder, streams) in by_folder(streams, files, pace) {
-            let mut servers = BTreeMap::<_, Vec<_>>::new();
             let setting = Arc::new(setting(dialect, &streams));
-            for Stream { lines, .. } in streams {
-                servers.entry(lines[0].author).or_default().push(lines);
-            }
+            let servers =
+                grouped(streams.into_iter().map(|Stream { lines, .. }| (lines[0].author, lines)));
             let is_doubtful = has_rivals(&servers, files, pace)?;
             let mut logs = BTreeMap::new();
             for (server, streams) in servers {
                 let mut lines = ordering::merge(streams, pace)?;
                 (dialect.complete)(&mut lines, pace);
                 pace.check()?;
-                logs.insert(server, lines);
+                if !lines.is_empty() {
+                    logs.insert(server, lines);
+                }
             }
-            logs.retain(|_, lines| !lines.is_empty());
             let label = group
                 .map(|group| glossary.name(group).to_owned())
                 .into_iter()
@@ -61,7 +60,7 @@ pub(super) fn separate(
                 is_doubtful,
                 glossary: Arc::clone(&glossary),
                 setting,
-                shifts: BTreeMap::new(),
+                shifts: FxHashMap::default(),
             };
             let parts =
                 if dialect.names_peers { by_acquaintance(whole, pace) } else { vec![whole] };
@@ -124,12 +123,12 @@ fn rivalry(one: &Lines, other: &Lines, pace: &Pace<'_>) -> Option<bool> {
 
 /// Returns whether files of one server differ about the same time. Fails if gaps in copies cannot be the reason.
 fn has_rivals(
-    servers: &BTreeMap<Id, Vec<Lines>>,
+    servers: &[(Id, Vec<Lines>)],
     files: &[String],
     pace: &Pace<'_>,
 ) -> Result<bool, Error> {
     let (mut has_rivals, mut strangers) = (false, Vec::new());
-    for streams in servers.values() {
+    for (_, streams) in servers {
         let mut pairs = streams
             .iter()
             .enumerate()
@@ -150,17 +149,21 @@ fn by_folder(
     streams: Vec<Stream>,
     files: &[String],
     pace: &Pace<'_>,
-) -> BTreeMap<Option<String>, Vec<Stream>> {
+) -> Vec<(Option<String>, Vec<Stream>)> {
     let paths: Vec<_> =
         streams.iter().map(|one| Path::new(&files[one.lines[0].place.file as usize])).collect();
     let are_rivals = |one: usize, other: usize| {
         rivalry(&streams[one].lines, &streams[other].lines, pace).is_some()
     };
-    let mut folders = BTreeMap::<_, Vec<_>>::new();
-    for (folder, lines) in copies::runs(&paths, &are_rivals).into_iter().zip(streams) {
-        folders.entry(folder).or_default().push(lines);
-    }
-    folders
+    grouped(copies::runs(&paths, &are_rivals).into_iter().zip(streams))
+}
+
+/// Servers that know of each other.
+#[derive(Default)]
+struct Circle {
+    /// The servers that have a log, and those of which they speak.
+    names: FxHashSet<Id>,
+    logs: BTreeMap<Id, Lines>,
 }
 
 /// Separates servers that neither speak of each other, nor of a common peer.
@@ -169,33 +172,32 @@ fn by_acquaintance(mut whole: Cluster, pace: &Pace<'_>) -> Vec<Cluster> {
     let Cluster { label, glossary, .. } = &whole;
     let is_doubtful = whole.is_doubtful
         || logs.values().flatten().any(|line| line.is_guessed && line.voters().is_some());
-    let mut circles: Vec<(BTreeSet<Id>, BTreeMap<Id, Lines>)> = Vec::new();
+    let mut circles: Vec<Circle> = Vec::new();
     for (server, lines) in logs {
-        let mut known = BTreeSet::from([server]);
+        let mut circle = Circle::default();
+        circle.names.insert(server);
         for line in
             pace.over(&lines).filter(|line| !(line.is_guessed && line.kind == Kind::LosesPeer))
         {
-            known.extend(glossary.members(line.voters()).iter().chain(&line.peer));
+            circle.names.extend(glossary.members(line.voters()).iter().chain(&line.peer));
         }
-        let (joined, mut logs) = (known.clone(), BTreeMap::from([(server, lines)]));
-        for (mut names, mut others) in
-            circles.extract_if(.., |(names, _)| !names.is_disjoint(&joined))
-        {
-            known.append(&mut names);
-            logs.append(&mut others);
+        circle.logs.insert(server, lines);
+        let own = circle.names.clone();
+        for other in circles.extract_if(.., |other| !other.names.is_disjoint(&own)) {
+            circle.names.extend(other.names);
+            circle.logs.extend(other.logs);
         }
-        circles.push((known, logs));
+        circles.push(circle);
     }
     // Servers that name nobody, as after `grep`, may or may not belong together.
-    let loners: BTreeMap<_, _> = circles
-        .extract_if(.., |(names, logs)| {
-            names.len() == 1 && logs.values().flatten().all(|line| line.peer.is_none())
-        })
-        .flat_map(|(_, logs)| logs)
-        .collect();
-    circles.extend((!loners.is_empty()).then_some((BTreeSet::new(), loners)));
+    let is_loner = |one: &mut Circle| {
+        one.names.len() == 1 && one.logs.values().flatten().all(|line| line.peer.is_none())
+    };
+    let mut loners = Circle::default();
+    circles.extract_if(.., is_loner).for_each(|one| loners.logs.extend(one.logs));
+    circles.extend((!loners.logs.is_empty()).then_some(loners));
     let are_several = circles.len() > 1;
-    let cluster = |(names, logs): (BTreeSet<Id>, BTreeMap<Id, Lines>)| {
+    let cluster = |Circle { names, logs }| {
         let first = logs.keys().map(|server| glossary.name(*server)).min().filter(|_| are_several);
         let label =
             label.iter().cloned().chain(first.map(|name| format!("cluster of {name}"))).collect();

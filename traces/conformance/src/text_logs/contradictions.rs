@@ -60,7 +60,7 @@ pub(super) fn first(
         falls: cluster.logs.values().flat_map(|lines| eras::falls(lines)).collect(),
         received: pace.over(cluster.lines()).filter_map(received_vote).collect(),
         reached,
-        resets: cluster.merged(pace, |line| {
+        resets: cluster.merged(pace, &|line| {
             line.kind == Kind::Forced || line.is_fresh() || line.is_start() && line.term.is_none()
         })?,
     };
@@ -239,7 +239,7 @@ impl Inquiry<'_> {
             (FxHashMap::<_, Vec<&Observation>>::default(), BTreeSet::new());
         let lines = self
             .cluster
-            .merged(self.pace, |line| line.leader().is_some() && line.term.is_some())
+            .merged(self.pace, &|line| line.leader().is_some() && line.term.is_some())
             .ok()?;
         for line in self.pace.over(lines) {
             let (term, leader) = (line.term?, line.leader()?);
@@ -280,7 +280,7 @@ impl Inquiry<'_> {
         let vote = |line: &Observation| given(line).or_else(|| received_vote(line));
         let mut kept = FxHashMap::<_, (Id, &Observation)>::default();
         let lines =
-            self.cluster.merged(self.pace, |line| line.is_signed && vote(line).is_some()).ok()?;
+            self.cluster.merged(self.pace, &|line| line.is_signed && vote(line).is_some()).ok()?;
         for line in self.pace.over(lines) {
             let (voter, term, candidate) = vote(line)?;
             let has_arrived = self.received.contains(&(voter, term, candidate));

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::sync::OnceLock;
 
 use base::pace::Pace;
+use base::sort::SharedSort;
 
 use super::troubles::{self, Complaint};
 use super::{Marks, Sentence, wrappers};
@@ -48,7 +49,7 @@ impl Dialect {
     /// Iterates over the marks of the rules, and then over those of the complaints.
     pub(crate) fn marks(&self) -> impl Iterator<Item = &'static str> {
         let mut complaints = Vec::from_iter(self.complaints.iter().map(|(words, _)| words[0]));
-        complaints.sort_unstable();
+        complaints.sort_cold_by_key(|words| *words);
         complaints.dedup();
         complaints.retain(|words| self.rules.iter().all(|(mark, _)| mark != words));
         self.rules.iter().map(|(mark, _)| *mark).chain(complaints)

@@ -22,7 +22,6 @@ mod wrappers;
 
 use base::pace::Pace;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 use crate::cluster::servers::{Names, Server, Servers};
 use crate::error::Error;
@@ -40,11 +39,11 @@ pub use troubles::crash_in;
 
 impl Dialect {
     /// Reads files, and calls `translate` to make the lines of the protocol for each cluster in them.
-    pub(crate) fn read<L: Serialize + DeserializeOwned + Default>(
+    pub(crate) fn read(
         &self,
         files: &[&File],
-        logs: &mut Logs<'_, L>,
-        translate: fn(&Cluster, &mut Logs<'_, L>) -> Result<(), Error>,
+        logs: &mut Logs<'_>,
+        translate: fn(&Cluster, &mut Logs<'_>) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let pace = &Pace::new(logs.stop);
         let mut read = sources::read(self, files, logs.stop)?;
@@ -87,7 +86,7 @@ impl Dialect {
     }
 }
 
-impl<L: Serialize + DeserializeOwned + Default> Logs<'_, L> {
+impl Logs<'_> {
     fn suspect(&mut self, Suspicion { found, needs_gap }: Suspicion) {
         if self.obstacle.is_some() || self.contradiction.is_some() {
             return;
@@ -109,7 +108,7 @@ impl<L: Serialize + DeserializeOwned + Default> Logs<'_, L> {
     }
 
     /// Adds the lines that stand for an observation. A contradiction gets at least one, at which the page can end.
-    pub(crate) fn push_observed(
+    pub(crate) fn push_observed<L: Serialize + Default>(
         &mut self,
         cluster: &Cluster,
         seen: &Observation,

@@ -9,7 +9,10 @@ use base::sort::SharedSort;
 use crate::error::Error;
 use crate::input::timestamps::{SECOND, Time};
 use crate::lines::observation::{Answer, Kind, Observation};
-use crate::lines::observed_cluster::Cluster;
+use crate::lines::observed_cluster::{Cluster, sort_by_time};
+
+/// Number of elections by which clocks are compared. A few would do, but the logs may begin at different times.
+const MOST_COMPARED: usize = 1000;
 
 /// Merges the lines that one server has in several files.
 pub(super) fn merge(
@@ -47,7 +50,7 @@ pub(super) fn merge(
         coarse.for_each(|line| line.follow(end));
     }
     let mut by_time = pace.collect(stretches.iter().flatten())?;
-    by_time.sort_by_key(|line| line.time);
+    sort_by_time(&mut by_time);
     pace.check()?;
     // If a clock was set back, the terms still show the order.
     let mut by_term = Vec::from_iter(&stretches);
@@ -105,7 +108,7 @@ fn remove_copies(stretches: &mut Vec<Vec<Observation>>, pace: &Pace<'_>) {
     let [starts, ends] = [<[Observation]>::first, <[Observation]>::last].map(|pick| {
         let mut seconds: Vec<_> =
             stretches.iter().filter_map(|lines| Some(pick(lines)?.time / SECOND)).collect();
-        seconds.sort_unstable();
+        seconds.sort_cold_by_key(|second| *second);
         seconds
     });
     let mut owners = BTreeMap::new();
@@ -128,18 +131,20 @@ fn remove_copies(stretches: &mut Vec<Vec<Observation>>, pace: &Pace<'_>) {
 pub(super) fn align_clocks(cluster: &mut Cluster) -> Vec<String> {
     const ZONE: Time = 30 * 60 * SECOND;
     let (mut known, mut notes) = (BTreeMap::<_, (Time, bool)>::new(), Vec::new());
-    let mut logs = Vec::from_iter(&mut cluster.logs);
-    logs.sort_by_cached_key(|(_, lines)| {
-        Reverse(elections(lines).values().filter(|(_, asks)| *asks).count())
-    });
-    for (server, lines) in logs {
+    let requests =
+        |lines: &[Observation]| elections(lines).values().filter(|(_, asks)| *asks).count();
+    let mut logs = Vec::from_iter(
+        cluster.logs.iter_mut().map(|(server, lines)| (requests(lines), server, lines)),
+    );
+    logs.sort_cold_by_key(|(requests, ..)| Reverse(*requests));
+    for (_, server, lines) in logs {
         let (mut offsets, mut is_impossible) = (Vec::new(), false);
         for (election, (time, asks)) in elections(lines) {
             let Some(&(theirs, is_asked)) = known.get(&election) else { continue };
             offsets.push(theirs - time);
             is_impossible |= asks && time - theirs > SECOND || is_asked && theirs - time > SECOND;
         }
-        offsets.sort_unstable();
+        offsets.sort_cold_by_key(|offset| *offset);
         let median = offsets.get(offsets.len() / 2).copied().unwrap_or(0);
         let zones = (median + ZONE / 2).div_euclid(ZONE) * ZONE;
         let is_zone =
@@ -176,7 +181,9 @@ fn elections(lines: &[Observation]) -> BTreeMap<(u64, u64), (Time, bool)> {
         Kind::Looking(last) if ends_epoch(&lines[index + 1..]) => Some((last?, (line.time, false))),
         _ => None,
     };
-    lines.iter().enumerate().filter_map(election).take(1000).collect()
+    let mut first = BTreeMap::new();
+    first.extend(lines.iter().enumerate().filter_map(election).take(MOST_COMPARED));
+    first
 }
 
 /// Returns whether the lines after the beginning of a joint election show that it made a new leader. Servers that only

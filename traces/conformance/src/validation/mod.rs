@@ -1,9 +1,7 @@
 //! Trace validation: merges the lines of all servers, and finds the steps of a model that explain them.
 
-pub(crate) mod judge;
-pub(crate) mod observers;
+pub(crate) mod case;
 pub(crate) mod protocol;
-pub(crate) mod refused_state;
 pub(crate) mod schedule;
 pub(crate) mod search;
 #[cfg(test)]

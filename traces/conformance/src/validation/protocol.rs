@@ -5,15 +5,14 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::cluster::servers::{Names, Server, Servers};
-use crate::fields::Difference;
 use crate::lines::observation::Observation;
 use crate::lines::spool::Place;
 use crate::logs::Format;
-use crate::report::{Action, NearStep};
 use crate::validation::search::Flaws;
+use base::fields::Difference;
 
-/// A protocol against whose model logs can be held.
-pub trait Protocol: Sync + 'static {
+/// A protocol against whose model logs can be checked.
+pub(crate) trait Protocol: Sync + 'static {
     /// A line of a log, whatever its format was. Anything but its server may be missing.
     type Line: Serialize + DeserializeOwned + 'static;
     /// Facts about all lines that are needed before the first line is judged, such as which kinds of lines exist.
@@ -24,7 +23,7 @@ pub trait Protocol: Sync + 'static {
     /// Name of the model.
     const NAME: &'static str;
     /// The formats of logs. A file has the first format that recognises it.
-    const FORMATS: &'static [Format<Self::Line>];
+    const FORMATS: &'static [Format];
 
     /// The protocol's word for a term.
     const TERM: &'static str = "term";
@@ -40,7 +39,6 @@ pub trait Protocol: Sync + 'static {
     }
 
     /// Returns the role and the vote that a line shows, for the account.
-    #[doc(hidden)]
     fn observe(_line: &Self::Line) -> [Option<Observation>; 2] {
         [None; 2]
     }
@@ -59,7 +57,6 @@ pub trait Protocol: Sync + 'static {
     fn conclude(survey: &mut Self::Survey, format: &str, names: &Names) -> Result<usize, String>;
 
     /// Says what the lines leave out, if the search may then miss the steps that explain one of them.
-    #[doc(hidden)]
     fn hidden(_survey: &Self::Survey) -> Option<&'static str> {
         None
     }
@@ -70,7 +67,6 @@ pub trait Protocol: Sync + 'static {
 
 /// The assumptions of one pass over the logs.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Setup {
     /// The variant of the model, from 0.
     pub variant: usize,
@@ -84,7 +80,7 @@ pub struct Setup {
 
 /// The position of a line in the succession of leaders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Stage {
+pub(crate) struct Stage {
     /// The term or epoch of the server after the line.
     pub term: u64,
     /// Whether the server leaves its term with this line, or crashes. Such a line waits until all other lines of
@@ -93,7 +89,7 @@ pub struct Stage {
 }
 
 /// One pass over the logs.
-pub trait Run<L> {
+pub(crate) trait Run<L> {
     /// Returns the stage of the next line of a server, or of its present state if its log has ended.
     fn stage(&self, server: Server, line: Option<&L>) -> Stage;
 
@@ -168,6 +164,15 @@ pub struct Mismatch {
     pub term: u64,
 }
 
+/// A step of the model that does not explain a line.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct NearStep {
+    /// The step in a few words.
+    pub step: String,
+    /// The reason why the step is impossible, or why it does not lead to the line.
+    pub fault: String,
+}
+
 /// The parts of the model that a pass has used.
 #[derive(Clone, Debug, Default)]
 pub struct Usage {
@@ -183,4 +188,13 @@ pub struct Usage {
     pub notes: Vec<String>,
     /// The reason why logs whose lines are all explained still get no verdict.
     pub doubt: Option<String>,
+}
+
+/// A kind of step of the model.
+#[derive(Clone, Debug, Serialize)]
+pub struct Action {
+    /// Name of the kind.
+    pub name: &'static str,
+    /// Number of such steps that explain lines.
+    pub steps: u64,
 }

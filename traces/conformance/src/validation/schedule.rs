@@ -5,36 +5,84 @@
 use std::io;
 
 use base::pace::STEPS_BETWEEN_STOPS;
-use serde::Serialize;
+use base::sort::SharedSort;
+use registry::Picture;
 use serde::de::DeserializeOwned;
 
 use crate::cluster::servers::{Server, Servers};
 use crate::lines::evidence::Cuts;
 use crate::lines::spool::{Cursor, Place};
 use crate::logs::{Logs, Stop};
-use crate::validation::protocol::{Mismatch, Run};
+use crate::validation::protocol::{Mismatch, Passage, Run, Usage};
+use crate::validation::search::Flaws;
+
+/// One pass over the logs, without the types of its protocol.
+pub trait Pass {
+    /// Explains as many lines as possible. `observer` sees each line after it was explained, while it still counts
+    /// as the next line of its server.
+    ///
+    /// # Errors
+    /// The temporary file with the lines cannot be read.
+    fn explain(&mut self, observer: &mut dyn FnMut(&dyn Pass, Server, Place)) -> io::Result<()>;
+
+    /// Returns the line that has ended the pass; `None` if all lines are explained.
+    fn blocked(&mut self) -> Option<Blocked>;
+
+    /// Returns the number of explained lines of each server.
+    fn explained(&self) -> &[u64];
+
+    /// Returns whether the caller has ended the pass early.
+    fn is_stopped(&self) -> bool;
+
+    /// Returns the flawed steps that the lines so far have needed.
+    fn flaws(&self) -> Flaws;
+
+    /// Returns how much of the model the lines so far have used.
+    fn usage(&self) -> Usage;
+
+    /// Returns the place of a server's next line; `None` after its last one.
+    fn place(&self, server: Server) -> Option<Place>;
+
+    /// Describes a server's next line in a few words; empty after its last one.
+    fn label(&self, server: Server) -> String;
+
+    /// Returns the message that a server's next line sends or receives.
+    fn passage(&self, server: Server) -> Option<Passage>;
+
+    /// Returns the term or epoch of a server.
+    fn term(&self, server: Server) -> u64;
+
+    /// Returns the index up to which a server knows that entries are committed.
+    fn committed(&self, server: Server) -> u64;
+
+    /// Returns the variables of a server as pairs of name and value; `None` while the server is down.
+    fn fields(&self, server: Server) -> Option<Vec<(String, String)>>;
+
+    /// Returns a picture of these servers for the explorer.
+    fn picture(&self, servers: &[Server]) -> Picture;
+}
 
 /// Sees each line after it was explained.
-pub(crate) type Observer<'a, R, L> = &'a mut dyn FnMut(&R, Server, Place, &L);
+type Observer<'a, S> = &'a mut dyn FnMut(&S, Server, Place);
 
 /// The order in which servers go on, where several can.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Order {
+pub enum Order {
     /// Each server goes as far as it can, which is fastest.
     Greedy,
     /// The servers take turns, which is nearer to what happened. Logs that are one sequence end at this place.
     Turns(Option<Place>),
 }
 
-/// One pass over the logs.
-pub(crate) struct Pass<'a, R, L> {
+/// The state of a [`Pass`] of one protocol: the model `R`, and the next line `L` of each server.
+pub(crate) struct Schedule<'a, R, L> {
     pub(crate) run: R,
     /// The next line of each server; `None` after its last one.
-    pub(crate) next: Vec<Option<(Place, L)>>,
+    next: Vec<Option<(Place, L)>>,
     /// Number of explained lines of each server.
-    pub(crate) explained: Vec<u64>,
-    pub(crate) is_stopped: bool,
-    cursors: Vec<Cursor<'a, L>>,
+    explained: Vec<u64>,
+    is_stopped: bool,
+    cursors: Vec<Cursor<'a>>,
     logged: Servers,
     is_one_sequence: bool,
     end_together: bool,
@@ -44,47 +92,49 @@ pub(crate) struct Pass<'a, R, L> {
 }
 
 /// A line at which a server cannot go on.
-pub(crate) struct Blocked {
-    pub(crate) server: Server,
-    pub(crate) place: Place,
-    pub(crate) mismatch: Mismatch,
-    pub(crate) invariant: Option<&'static str>,
+pub struct Blocked {
+    /// The server of the line.
+    pub server: Server,
+    /// The place of the line.
+    pub place: Place,
+    /// The reason why no step explains the line.
+    pub mismatch: Mismatch,
+    /// The invariant that the line breaks; `None` if the model only has no such step.
+    pub invariant: Option<&'static str>,
     /// Servers whose logs are missing or have ended, and whose messages might explain the line.
-    pub(crate) lacks: Servers,
+    pub lacks: Servers,
 }
 
-impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
-    /// Explains as many lines as possible.
-    pub(crate) fn over(
-        logs: &'a Logs<'_, L>,
-        run: R,
-        (order, stop): (Order, Stop<'a>),
-        observer: Observer<'_, R, L>,
-    ) -> io::Result<Self> {
+impl<'a, R: Run<L>, L: DeserializeOwned> Schedule<'a, R, L> {
+    /// Returns a pass before its first line.
+    pub(crate) fn new(logs: &'a Logs<'a>, run: R, order: Order) -> io::Result<Self> {
         let mut cursors: Vec<_> =
             logs.names.all().iter().map(|server| logs.spool.cursor(server)).collect();
         let next = cursors.iter_mut().map(Cursor::next).collect::<Result<Vec<_>, _>>()?;
-        let (explained, logged) = (vec![0; next.len()], logs.logged());
         let is_one_sequence = logs.is_one_sequence();
-        let mut pass = Pass {
+        Ok(Schedule {
             run,
+            explained: vec![0; next.len()],
             next,
-            explained,
             is_stopped: false,
             cursors,
-            logged,
+            logged: logs.logged(),
             is_one_sequence,
             end_together: is_one_sequence && logs.cuts == Cuts::None,
             order,
             attempts: 0,
-            stop,
-        };
-        while !pass.is_stopped && (pass.within_terms(observer)? || pass.one_further(observer)?) {}
-        Ok(pass)
+            stop: logs.stop,
+        })
+    }
+
+    /// Explains as many lines as possible.
+    pub(crate) fn finish(&mut self, observer: Observer<'_, Self>) -> io::Result<()> {
+        while !self.is_stopped && (self.within_terms(observer)? || self.one_further(observer)?) {}
+        Ok(())
     }
 
     /// Lets each server go on until it is blocked or would leave its term. Returns whether a line was explained.
-    fn within_terms(&mut self, observer: Observer<'_, R, L>) -> io::Result<bool> {
+    fn within_terms(&mut self, observer: Observer<'_, Self>) -> io::Result<bool> {
         if self.order != Order::Greedy {
             return self.next_turn(observer);
         }
@@ -101,7 +151,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
     }
 
     /// Explains the earliest line that is possible within a term. Returns whether there was one.
-    fn next_turn(&mut self, observer: Observer<'_, R, L>) -> io::Result<bool> {
+    fn next_turn(&mut self, observer: Observer<'_, Self>) -> io::Result<bool> {
         let staying = self
             .waiting()
             .filter(|(server, _, line)| !self.run.stage(*server, Some(line)).is_leaving);
@@ -117,7 +167,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
 
     /// Makes the least progress that is possible while all servers wait: in the earliest term, and with guessed or
     /// flawed steps only if nothing else helps. Returns whether there was any progress.
-    fn one_further(&mut self, observer: Observer<'_, R, L>) -> io::Result<bool> {
+    fn one_further(&mut self, observer: Observer<'_, Self>) -> io::Result<bool> {
         let mut waiting: Vec<_> = self
             .waiting()
             .map(|(server, place, line)| (self.run.stage(server, Some(line)), place, server))
@@ -134,7 +184,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
             }
         }
         if self.is_one_sequence {
-            waiting.sort_by_key(|(_, place, _)| *place);
+            waiting.sort_cold_by_key(|(_, place, _)| *place);
         }
         for (.., server) in waiting {
             if self.attempt(server, true, observer)? {
@@ -149,7 +199,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
         &mut self,
         server: Server,
         is_last_resort: bool,
-        observer: Observer<'_, R, L>,
+        observer: Observer<'_, Self>,
     ) -> io::Result<bool> {
         self.attempts += 1;
         self.is_stopped |= self.attempts.is_multiple_of(STEPS_BETWEEN_STOPS) && (self.stop)();
@@ -162,7 +212,7 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
         if is_beyond || !self.run.explain(server, *place, line, is_last_resort) {
             return Ok(false);
         }
-        observer(&self.run, server, *place, line);
+        observer(self, server, *place);
         self.explained[index] += 1;
         self.next[index] = self.cursors[index].next()?;
         Ok(true)
@@ -174,9 +224,18 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
             .filter_map(|(server, next)| next.as_ref().map(|(place, line)| (server, *place, line)))
     }
 
-    /// Returns the line that has ended the pass; `None` if all lines are explained. Prefers lines that no missing
-    /// part of a log can explain, and among them the cause of the others.
-    pub(crate) fn blocked(&mut self) -> Option<Blocked> {
+    fn line(&self, server: Server) -> Option<&L> {
+        self.next[usize::from(server)].as_ref().map(|(_, line)| line)
+    }
+}
+
+impl<R: Run<L>, L: DeserializeOwned> Pass for Schedule<'_, R, L> {
+    fn explain(&mut self, observer: &mut dyn FnMut(&dyn Pass, Server, Place)) -> io::Result<()> {
+        self.finish(&mut |pass, server, place| observer(pass, server, place))
+    }
+
+    /// Prefers lines that no missing part of a log can explain, and among them the cause of the others.
+    fn blocked(&mut self) -> Option<Blocked> {
         let mut blocked = Vec::new();
         for (server, next) in (0..).zip(&self.next) {
             let Some((place, line)) = next else { continue };
@@ -210,5 +269,49 @@ impl<'a, R: Run<L>, L: Serialize + DeserializeOwned> Pass<'a, R, L> {
             (!one.lacks.is_empty(), direct.is_empty(), order, one.place)
         });
         ranked.map(|((_, one), _)| one)
+    }
+
+    fn explained(&self) -> &[u64] {
+        &self.explained
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.is_stopped
+    }
+
+    fn flaws(&self) -> Flaws {
+        self.run.flaws()
+    }
+
+    fn usage(&self) -> Usage {
+        self.run.usage()
+    }
+
+    fn place(&self, server: Server) -> Option<Place> {
+        self.next[usize::from(server)].as_ref().map(|(place, _)| *place)
+    }
+
+    fn label(&self, server: Server) -> String {
+        self.line(server).map(|line| self.run.label(line)).unwrap_or_default()
+    }
+
+    fn passage(&self, server: Server) -> Option<Passage> {
+        self.run.passage(self.line(server)?)
+    }
+
+    fn term(&self, server: Server) -> u64 {
+        self.run.stage(server, None).term
+    }
+
+    fn committed(&self, server: Server) -> u64 {
+        self.run.committed(server)
+    }
+
+    fn fields(&self, server: Server) -> Option<Vec<(String, String)>> {
+        self.run.fields(server)
+    }
+
+    fn picture(&self, servers: &[Server]) -> Picture {
+        self.run.picture(servers)
     }
 }

@@ -23,7 +23,7 @@ use revisions::Changes;
 /// The verdicts on the guarantees.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
-pub struct Report {
+pub struct GuaranteeReport {
     /// The guarantees that the recording has put to a test, and that it keeps.
     pub kept: Vec<Guarantee>,
     /// An example for each guarantee that is broken. Later ones can be consequences of earlier ones.
@@ -34,17 +34,17 @@ pub struct Report {
 
 /// Checks all guarantees. The report is empty if the recording has neither revisions nor watches.
 #[must_use]
-pub fn check(history: &History) -> Report {
+pub fn check(history: &History) -> GuaranteeReport {
     check_until(history, &|| false).unwrap_or_default()
 }
 
 /// Like [`check`], but asks `stop` about once in a millisecond, and returns `None` as soon as it says so.
 #[must_use]
-pub fn check_until(history: &History, stop: &dyn Fn() -> bool) -> Option<Report> {
+pub fn check_until(history: &History, stop: &dyn Fn() -> bool) -> Option<GuaranteeReport> {
     let mut untested = applicable(history);
     if history.has_no_clock {
         untested.iter_mut().for_each(|(_, reason)| *reason = "the recording has no clock");
-        return Some(Report { untested, ..Report::default() });
+        return Some(GuaranteeReport { untested, ..GuaranteeReport::default() });
     }
     let (recorded, mut findings) = (&*history.revisions, Findings::new(history));
     let pace = Pace::new(stop);
@@ -55,12 +55,11 @@ pub fn check_until(history: &History, stop: &dyn Fn() -> bool) -> Option<Report>
     watches::check(history, &changes, &pace, &mut findings);
     untested.retain(|(guarantee, _)| !findings.is_tested(*guarantee));
     let (kept, findings) = findings.finish();
-    (!pace.is_stopped()).then_some(Report { kept, findings, untested })
+    (!pace.is_stopped()).then_some(GuaranteeReport { kept, findings, untested })
 }
 
 /// Puts a history in doubt, and takes its revisions away, if it breaks a guarantee only as it was read. Another reading
 /// counts if it keeps the guarantees and passes `check`.
-#[doc(hidden)]
 pub fn question(history: &mut History, check: Check<'_>, stop: &dyn Fn() -> bool) {
     if applicable(history).is_empty() {
         return;

@@ -16,7 +16,7 @@ use super::finding::{Anomaly, Finding};
 use super::inference::Chosen;
 use super::level::{Isolation, Level, Timing};
 use super::options::Options;
-use super::report::{Report, Undecided, Verdict};
+use super::report::{IsolationReport, Undecided, Verdict};
 use super::verdicts::{Attempt, STEPS_WITHOUT_TIME_LIMIT, judge_from};
 use super::words::Words;
 use linearize::common::budget::Budget;
@@ -36,11 +36,15 @@ struct Search<'a> {
     /// Time after `began` at which further attempts have to end.
     until: Option<Duration>,
     first: Attempt,
-    further: Vec<(Chosen, Report)>,
+    further: Vec<(Chosen, IsolationReport)>,
     first_writers: OnceCell<FirstWriters<'a>>,
 }
 
-pub(super) fn judge(history: &History, options: &Options, interrupt: &AtomicBool) -> Report {
+pub(super) fn judge(
+    history: &History,
+    options: &Options,
+    interrupt: &AtomicBool,
+) -> IsolationReport {
     let began = Instant::now();
     let first = judge_from(history, options, &Chosen::new(), interrupt);
     let mut search = Search {
@@ -96,7 +100,7 @@ pub(super) fn judge(history: &History, options: &Options, interrupt: &AtomicBool
     {
         (report.order, report.proved_by_reads) = (keeping.order.clone(), keeping.proved_by_reads);
     }
-    Report { findings: search.findings(&report), elapsed: began.elapsed(), ..report }
+    IsolationReport { findings: search.findings(&report), elapsed: began.elapsed(), ..report }
 }
 
 /// For each key, the committed writer that returned first: of one process, or of all.
@@ -118,7 +122,7 @@ fn first_writers(history: &History) -> FirstWriters<'_> {
 }
 
 impl Search<'_> {
-    fn reports(&self) -> impl Iterator<Item = &Report> {
+    fn reports(&self) -> impl Iterator<Item = &IsolationReport> {
         [&self.first.report].into_iter().chain(self.further.iter().map(|(_, report)| report))
     }
 
@@ -149,7 +153,7 @@ impl Search<'_> {
         Ok(report.verdict(level))
     }
 
-    fn attempt(&mut self, chosen: &Chosen, budget: &Budget<'_>) -> Result<Report, Reason> {
+    fn attempt(&mut self, chosen: &Chosen, budget: &Budget<'_>) -> Result<IsolationReport, Reason> {
         if let Some((_, report)) = self.further.iter().find(|(other, _)| other == chosen) {
             return Ok(report.clone());
         }
@@ -263,7 +267,7 @@ impl Search<'_> {
     }
 
     /// Returns the examples of the first attempt, for the levels that are broken with all initial values.
-    fn findings(&self, settled: &Report) -> Vec<Finding> {
+    fn findings(&self, settled: &IsolationReport) -> Vec<Finding> {
         let (all, mut findings) = (self.first.report.findings.iter(), Vec::<Finding>::new());
         for level in Level::distinct().filter(|level| settled.verdict(*level) == Verdict::Broken) {
             let mut examples: Vec<_> = all.clone().filter(|one| one.level == level).collect();

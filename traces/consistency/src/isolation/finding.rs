@@ -164,7 +164,6 @@ impl Finding {
     }
 
     /// Returns all names, as in `read skew (G-single; Elle: G-single-item)`.
-    #[doc(hidden)]
     pub fn title(&self) -> String {
         let (name, words) = (self.name(), self.common_name.unwrap_or(self.anomaly.words().1));
         let elle =
@@ -173,7 +172,6 @@ impl Finding {
     }
 
     /// Describes the transaction with this index in the history. A long one keeps the steps that the argument uses.
-    #[doc(hidden)]
     pub fn describe(&self, history: &History, place: u32) -> String {
         describe_briefly(history, &history.operations[place as usize], &self.keys)
     }
@@ -195,11 +193,23 @@ impl Tally {
     /// Counts an example. `sentence` is called only if the example is kept.
     pub fn add(
         &mut self,
-        (anomaly, isolation, common_name): Kind,
+        kind: Kind,
         key: Key,
         transactions: &[u32],
         sentence: impl FnOnce() -> String,
     ) {
+        if let Some(kept) = self.count(kind, key, transactions) {
+            kept.sentences.push(sentence());
+        }
+    }
+
+    /// Counts an example without its sentence. Returns it if it is now the example of its kind.
+    fn count(
+        &mut self,
+        (anomaly, isolation, common_name): Kind,
+        key: Key,
+        transactions: &[u32],
+    ) -> Option<&mut Finding> {
         let level = Level { timing: Timing::Any, isolation };
         let example = Finding {
             anomaly,
@@ -213,9 +223,7 @@ impl Tally {
             keys: vec![key],
             timing: Timing::Any,
         };
-        if let Some(kept) = self.merge(example) {
-            kept.sentences.push(sentence());
-        }
+        self.merge(example)
     }
 
     /// Adds the count of a finding. Returns the finding if it is now the example of its kind.

@@ -26,14 +26,18 @@ use std::sync::atomic::AtomicBool;
 pub use finding::{Anomaly, Dependency, DependencyKind, Finding};
 pub use level::{Isolation, Level, Timing};
 pub use options::{Assumption, Options};
-pub use report::{Report, Undecided, Verdict};
+pub use report::{IsolationReport, Undecided, Verdict};
 pub use words::describe;
 
 /// Name of the object in the headers of recordings and in reports.
 pub const OBJECT: &str = "transactions";
 
 /// Judges a history of transactions against all levels. Setting `interrupt` ends the work.
-pub fn judge(history: &history::History, options: &Options, interrupt: &AtomicBool) -> Report {
+pub fn judge(
+    history: &history::History,
+    options: &Options,
+    interrupt: &AtomicBool,
+) -> IsolationReport {
     match options.any_initial {
         true => any_initial::judge(history, options, interrupt),
         false => {

@@ -23,7 +23,6 @@ pub enum Verdict {
 
 impl Verdict {
     /// Whether the history is free of violations, if that was decided. It need not prove anything.
-    #[doc(hidden)]
     pub fn is_explained(self) -> Option<bool> {
         match self {
             Verdict::Kept | Verdict::Unknown(Undecided::NothingInferred | Undecided::Weakened) => {
@@ -123,7 +122,7 @@ pub enum Undecided {
 /// The verdicts on a history of transactions.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Report {
+pub struct IsolationReport {
     /// The verdict for each level, in the order of [`Level::all`].
     pub verdicts: Vec<(Level, Verdict)>,
     /// An example of each anomaly that was found, sorted by the weakest level that it breaks. Each broken level has at
@@ -139,13 +138,12 @@ pub struct Report {
     /// Number of transactions of unknown outcome that must have committed, because a read has seen their effect.
     pub proved_by_reads: usize,
     /// Values of registers that were read and never written, including the initial one. At most two.
-    #[doc(hidden)]
     pub unwritten: Vec<Value>,
     /// Time of the judging.
     pub elapsed: Duration,
 }
 
-impl Report {
+impl IsolationReport {
     /// Returns the verdict for one level.
     pub fn verdict(&self, level: Level) -> Verdict {
         let found = self.verdicts.iter().find(|(other, _)| *other == level);

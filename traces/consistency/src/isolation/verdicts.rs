@@ -16,7 +16,7 @@ use super::level::Level;
 use super::observed::{NONE, Observed};
 use super::options::Options;
 use super::replay::{Moment, explains};
-use super::report::{Report, Undecided, Verdict};
+use super::report::{IsolationReport, Undecided, Verdict};
 use super::search::{Decision, are_times_misleading, decide};
 use super::words::Words;
 use linearize::common::budget::Budget;
@@ -49,7 +49,7 @@ const LARGE: usize = 500_000;
 
 /// The verdicts for one choice of initial values.
 pub(super) struct Attempt {
-    pub report: Report,
+    pub report: IsolationReport,
     /// For each key, its initial value.
     pub initial: Vec<Value>,
     /// For each key, whether another initial value might explain the history.
@@ -118,7 +118,7 @@ pub(super) fn judge_from(
 
     let [registers, lists] = inferred.kinds_of_keys;
     let steps = work.steps + work.naming_steps + 50 * accesses as u64;
-    let report = Report {
+    let report = IsolationReport {
         verdicts,
         findings: without_repeats(work.findings),
         unwritten: inferred.unwritten.clone(),

@@ -6,8 +6,8 @@ use rustc_hash::FxHashMap;
 
 use super::vacuous_verdicts::finds_only_nothing;
 use super::{
-    Answer, Decision, Evidence, Judge, JudgeOptions, Judgement, Misuse, found_by, has_failed,
-    has_result, holds, written_by,
+    Answer, Evidence, Judge, JudgeOptions, Judgement, Misuse, found_by, has_failed, has_result,
+    holds, written_by,
 };
 
 /// The reason why a recording cannot be judged.
@@ -40,10 +40,7 @@ pub fn judge_as(
     history: &mut History,
     options: &JudgeOptions<'_>,
 ) -> Result<(&'static dyn Judge, Judgement), Refusal> {
-    let judge =
-        |object: &dyn Judge, history: &History| object.judge(history, options).map(Decision::from);
-    let (object, decision) = by_first_fitting(objects, name, history, judge)?;
-    Ok((object, decision.judgement))
+    by_first_fitting(objects, name, history, &|object, history| object.judge(history, options))
 }
 
 /// Like [`judge_as`], but returns as soon as the verdict is known; see [`Judge::decide`].
@@ -55,8 +52,8 @@ pub fn decide_as(
     name: Option<&str>,
     history: &mut History,
     options: &JudgeOptions<'_>,
-) -> Result<(&'static dyn Judge, Decision), Refusal> {
-    by_first_fitting(objects, name, history, |object, history| object.decide(history, options))
+) -> Result<(&'static dyn Judge, Judgement), Refusal> {
+    by_first_fitting(objects, name, history, &|object, history| object.decide(history, options))
 }
 
 /// Calls `judge` with the object called `name`, or else with each fitting object until one allows the recording.
@@ -64,8 +61,8 @@ fn by_first_fitting(
     objects: &[&'static dyn Judge],
     name: Option<&str>,
     history: &mut History,
-    judge: impl Fn(&dyn Judge, &History) -> Result<Decision, Misuse>,
-) -> Result<(&'static dyn Judge, Decision), Refusal> {
+    judge: &dyn Fn(&dyn Judge, &History) -> Result<Judgement, Misuse>,
+) -> Result<(&'static dyn Judge, Judgement), Refusal> {
     let name = name.or(history.header.object.as_deref());
     let candidates: Vec<&'static dyn Judge> = match name {
         Some(name) => {
@@ -92,11 +89,10 @@ fn by_first_fitting(
         let is_absent = is_seen_absent || (is_assumed && object.is_absent_at_first());
         history.conventions.initial = if is_absent { Value::Nil } else { usual };
         match judge(object, history) {
-            Ok(decision) if proves_nothing(history, &decision.judgement) => {
-                let (answer, weaker) = (Answer::Weakened, Vec::new());
-                return Ok((object, Judgement { answer, weaker, ..decision.judgement }.into()));
+            Ok(judgement) if proves_nothing(history, &judgement) => {
+                return Ok((object, judgement.withdrawn(Answer::Weakened)));
             }
-            Ok(decision) => return Ok((object, decision)),
+            Ok(judgement) => return Ok((object, judgement)),
             // If no object allows all recorded operations, reports the error of the first object that was
             // tried. The recording is most probably of this object.
             Err(misuse) if matches!(refusal, Refusal::Unfit) => {
@@ -112,7 +108,6 @@ fn by_first_fitting(
 ///
 /// # Errors
 /// An operation cannot be a step of a transaction.
-#[doc(hidden)]
 pub fn as_transactions(mut history: History) -> Result<History, history::TransactionError> {
     if history.has_transactions() {
         return Ok(history);

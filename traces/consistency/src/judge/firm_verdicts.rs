@@ -3,7 +3,7 @@
 use history::History;
 use history::guesses::{Guesses, Judged};
 
-use super::{Answer, Decision, Judge, JudgeOptions, Judgement, Refusal, decide_as};
+use super::{Answer, Judge, JudgeOptions, Judgement, Refusal, decide_as};
 
 /// Takes the verdict of `decide`, which uses `objects` and `name`. If a guess can have decided it, the answer becomes
 /// [`Answer::Weakened`], and the history gets the doubt.
@@ -15,24 +15,23 @@ pub fn firmly(
     name: Option<&str>,
     history: &mut History,
     options: &JudgeOptions<'_>,
-    decide: impl FnOnce(&mut History) -> Result<(&'static dyn Judge, Decision), Refusal>,
-) -> Result<(&'static dyn Judge, Decision), Refusal> {
+    decide: impl FnOnce(&mut History) -> Result<(&'static dyn Judge, Judgement), Refusal>,
+) -> Result<(&'static dyn Judge, Judgement), Refusal> {
     let conventions = history.conventions;
-    let (object, decision) = decide(history)?;
-    let holds = match decision.judgement.answer {
+    let (object, judgement) = decide(history)?;
+    let holds = match judgement.answer {
         Answer::Linearizable(_) => true,
         Answer::NotLinearizable(_) => false,
-        _ => return Ok((object, decision)),
+        _ => return Ok((object, judgement)),
     };
     let retrial = |other| is_explained(objects, name, other, options);
     let mut judged = Judged::new(history, conventions, Some(object.name()), holds);
     judged.is_object_named |= name.is_some();
     let Some(doubt) = Guesses::of(judged).why_inconclusive(&retrial) else {
-        return Ok((object, decision));
+        return Ok((object, judgement));
     };
     history.why_inconclusive = Some(doubt);
-    let unknown = Judgement { answer: Answer::Weakened, weaker: Vec::new(), ..decision.judgement };
-    Ok((object, unknown.into()))
+    Ok((object, judgement.withdrawn(Answer::Weakened)))
 }
 
 /// Checks another reading of a history. One that the object does not allow explains nothing.
@@ -43,5 +42,5 @@ pub fn is_explained(
     options: &JudgeOptions<'_>,
 ) -> Option<bool> {
     decide_as(objects, name, &mut history, options)
-        .map_or(Some(false), |(_, decision)| decision.judgement.answer.is_explained())
+        .map_or(Some(false), |(_, judgement)| judgement.answer.is_explained())
 }

@@ -6,6 +6,7 @@
 
 use std::time::{Duration, Instant};
 
+use base::sort::SharedSort;
 use history::{History, Operation, Outcome, Value};
 use rustc_hash::FxHashSet;
 
@@ -14,7 +15,7 @@ use linearize::{Contradiction, Level, Limits};
 
 /// Returns the index of the first operation whose return leaves no order, among the operations on the keys of
 /// `contradiction`. Returns `None` if `time` was too short to find it.
-pub(super) fn find(
+pub fn first_violation(
     object: &dyn Judge,
     history: &History,
     contradiction: &Contradiction,
@@ -31,7 +32,8 @@ pub(super) fn find(
     let places: Vec<u32> = all.filter(|&place| keys.contains(&of(place).key)).collect();
     let mut returns: Vec<(u64, u32)> = places.iter().map(|&p| (of(p).end(), p)).collect();
     returns.retain(|&(_, place)| of(place).outcome != Outcome::Pending);
-    returns.sort_unstable();
+    // The places are in their order already, and the sort keeps it among equal times.
+    returns.sort_by_number(|(time, _)| *time);
     let mut cut = history.part(&[]);
     let mut is_violated = |last: (u64, u32)| {
         let limits =
@@ -39,7 +41,7 @@ pub(super) fn find(
         cut.operations.clear();
         cut.operations.extend(cut_after(history, &places, last).map(|(_, operation)| operation));
         let options = JudgeOptions { level: Level::Linearizable, limits: &limits, ..*options };
-        match object.decide(&cut, &options).ok()?.judgement.answer {
+        match object.decide(&cut, &options).ok()?.answer {
             Answer::NotLinearizable(_) => Some(true),
             Answer::Linearizable(_) | Answer::Weakened => Some(false),
             _ => None,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use base::sort::SharedSort;
 use history::{FailedCas, Function, History, Key, NilRead, Operation, Outcome, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -141,7 +142,7 @@ impl KeyFacts {
     ///   `(unknown)` represents the first value then, because no compare-and-set expects this text.
     /// - If this operation appended to a text, `extend_by_beginnings` adds the text that was there before.
     fn values(mut self, history: &mut History) -> Vec<Option<Value>> {
-        self.told.sort_unstable_by_key(|&(_, end, _)| end);
+        self.told.sort_by_number(|&(_, end, _)| end);
         let is_early = |&&(_, end, value): &&(u64, u64, Value)| {
             self.written.get(&value).is_none_or(|&written| written > end)
         };

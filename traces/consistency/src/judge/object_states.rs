@@ -7,9 +7,9 @@ use base::sort::SharedSort;
 use history::{History, Outcome, Value};
 use rustc_hash::FxHashMap;
 
-use super::first_violation::{self, cut_after};
-use super::translate::{Numbers, Translated};
-use super::{Answer, Judge, JudgeOptions, Recorded};
+use super::first_violation::{cut_after, first_violation};
+use super::translate::Numbers;
+use super::{Answer, Judge, JudgeOptions};
 use linearize::{Level, Limits};
 
 /// The states of the object of one key, along an order of its operations.
@@ -53,10 +53,10 @@ pub fn states_of_key(
         object.decide(part, &options).ok()
     };
     let (mut part, mut places, mut unexplained) = (history.part(places), places.to_vec(), None);
-    let mut decision = decide(&part)?;
-    if let Some(contradiction) = &decision.contradiction {
+    let mut judgement = decide(&part)?;
+    if let Some(contradiction) = &judgement.contradiction {
         let time = left().unwrap_or(options.core_time);
-        let first = first_violation::find(object, &part, contradiction, time, options)?;
+        let first = first_violation(object, &part, contradiction, time, options)?;
         let all: Vec<u32> = (0..places.len() as u32).collect();
         let at = part.operations[first as usize].end();
         let cut = cut_after(&part, &all, (at, first)).map(|(place, mut operation)| {
@@ -69,23 +69,26 @@ pub fn states_of_key(
         unexplained = Some(places[first as usize]);
         let (kept, operations) = cut.unzip();
         (places, part.operations) = (kept, operations);
-        decision = decide(&part)?;
+        judgement = decide(&part)?;
     }
-    let Answer::Linearizable(orders) = &decision.judgement.answer else { return None };
+    let Answer::Linearizable(orders) = &judgement.answer else { return None };
     let mut found = object.states(&part, orders)?;
     found.changes.iter_mut().for_each(|one| one.operation = places[one.operation as usize]);
     Some(KeyStates { unexplained, ..found })
 }
 
-/// Implements [`Judge::states`] for the object `T`.
-pub(super) fn execute<T: Recorded>(history: &History, orders: &[Vec<u32>]) -> Option<KeyStates> {
-    let mut numbers = Numbers::default();
-    let Translated { object, entries, places } = T::translate_with(history, &mut numbers).ok()?;
-    let words =
-        StateWords { history, values: numbers.all().map(|(value, at)| (at, value)).collect() };
-    let mut state = object.initial();
-    let mut found =
-        KeyStates { states: vec![T::describe_state(&state, &words)?], ..KeyStates::default() };
+/// Takes one of an operation's entries that are still unused, and describes the state after it.
+type Execute<'a> = &'a mut dyn FnMut(&mut Vec<usize>) -> Option<String>;
+
+/// Implements [`Judge::states`]. `places` has the operation of each entry, and `initial` describes the first state.
+pub(super) fn along(
+    history: &History,
+    orders: &[Vec<u32>],
+    places: &[u32],
+    initial: String,
+    execute: Execute<'_>,
+) -> Option<KeyStates> {
+    let mut found = KeyStates { states: vec![initial], ..KeyStates::default() };
     // An operation such as a drain has several entries, and is in an order once for each of them.
     let mut unused: FxHashMap<u32, Vec<usize>> = FxHashMap::default();
     places
@@ -93,12 +96,8 @@ pub(super) fn execute<T: Recorded>(history: &History, orders: &[Vec<u32>]) -> Op
         .enumerate()
         .for_each(|(entry, place)| unused.entry(*place).or_default().push(entry));
     for operation in merged(history, orders) {
-        let own = unused.get_mut(&operation)?;
-        let fits = |entry: &usize| object.step(&state, &entries[*entry].operation).is_some();
-        let next = if own.len() == 1 { 0 } else { own.iter().position(fits)? };
-        object.apply(&mut state, &entries[own.remove(next)].operation).then_some(())?;
+        let text = execute(unused.get_mut(&operation)?)?;
         let before = found.states.len() as u32 - 1;
-        let text = T::describe_state(&state, &words)?;
         if found.states.last() != Some(&text) {
             found.states.push(text);
         }
@@ -126,7 +125,7 @@ fn merged(history: &History, orders: &[Vec<u32>]) -> Vec<u32> {
     timed.into_iter().map(|(_, place)| place).collect()
 }
 
-/// Names the values in the states of an object, for [`Recorded::describe_state`].
+/// Names the values in the states of an object, for [`Recorded::describe_state`](super::Recorded::describe_state).
 pub struct StateWords<'a> {
     history: &'a History,
     /// The value for each number.
@@ -139,7 +138,11 @@ const ELEMENTS_AT_ENDS: usize = 5;
 /// Number of characters that are shown at each end of a long value.
 const CHARACTERS_AT_ENDS: usize = 40;
 
-impl StateWords<'_> {
+impl<'a> StateWords<'a> {
+    pub(super) fn new(history: &'a History, numbers: &Numbers) -> StateWords<'a> {
+        StateWords { history, values: numbers.all().map(|(value, at)| (at, value)).collect() }
+    }
+
     /// Formats the value with this number; see [`Numbers`].
     pub fn value(&self, number: u32) -> String {
         let shown = self.values.get(&number).map(|value| self.history.names.show(*value));

@@ -5,26 +5,27 @@ use history::{Function, History, NilRead, Operation, Value};
 use super::translate::{found_by, has_failed, has_result, written_by};
 
 /// The operations on a register that decide whether one of them, the reader, can have found its value.
-pub(super) struct Sources {
-    pub(super) value: Value,
+pub struct Sources {
+    /// The value that the reader has found.
+    pub value: Value,
     /// The operation with the latest call that left another value, and returned before the reader was called.
-    pub(super) other: u32,
+    pub other: u32,
     /// Writes of the value that returned before `other` was called, and are therefore too early.
-    pub(super) early: Vec<u32>,
+    pub early: Vec<u32>,
     /// All other writes of the value that were called before the reader returned.
-    pub(super) late: Vec<u32>,
+    pub late: Vec<u32>,
     /// Operations that replaced the value, and did not return before `other` was called.
-    pub(super) rivals: Vec<u32>,
+    pub rivals: Vec<u32>,
 }
 
 impl Sources {
     /// Returns `None` if the operation `reader` has found no value of a register, or nothing came before it.
-    pub(super) fn of(history: &History, reader: u32) -> Option<Sources> {
+    pub fn of(history: &History, reader: u32) -> Option<Sources> {
         Sources::among(history, reader, |_| true)
     }
 
     /// Like [`Sources::of`], but `other` and the rivals are operations that `may_name` allows.
-    pub(super) fn among(
+    pub fn among(
         history: &History,
         reader: u32,
         may_name: impl Fn(u32) -> bool,
@@ -63,19 +64,19 @@ impl Sources {
     }
 
     /// Returns the operation that shows that the reader's value had been replaced, if nothing can have brought it back.
-    pub(super) fn overwriter(&self, history: &History) -> Option<u32> {
+    pub fn overwriter(&self, history: &History) -> Option<u32> {
         let was_there = !self.early.is_empty() || self.value == history.conventions.initial;
         (was_there && self.late.is_empty()).then_some(self.other)
     }
 
     /// Returns the operations that contradict the reader, if all writes of its value are too early.
-    pub(super) fn contradicting(&self) -> Option<Vec<u32>> {
+    pub fn contradicting(&self) -> Option<Vec<u32>> {
         self.late.is_empty().then(|| [&self.early[..], &[self.other]].concat())
     }
 }
 
 /// Whether an operation reads or replaces a whole value.
-pub(super) fn is_of_register(operation: &Operation) -> bool {
+pub fn is_of_register(operation: &Operation) -> bool {
     matches!(
         operation.function,
         Function::Read | Function::Write | Function::Cas | Function::Delete

@@ -2,13 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use linearize::{
-    Attention, Level, LevelVerdict, Limits, Reason, RequiredOrder, has_guarantees, level_untyped,
-    verify_sequential_untyped,
-};
+use linearize::{Level, Limits, Reason, has_guarantees};
 
-use super::restore_ignored_operations::with_silent_operations;
-use super::{Answer, JudgeOptions, Numbered, verification};
+use super::{Answer, JudgeOptions, Numbered};
 
 /// The verdict on a weaker level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,42 +15,6 @@ pub enum Weaker {
     Broken,
     /// A limit was reached before there was a verdict.
     Unknown(Reason),
-}
-
-/// Judges a recording by one level. Returns `None` if the level is not defined for its object.
-pub(super) fn answer(
-    level: Level,
-    recorded: &Numbered<'_>,
-    limits: &Limits,
-    attention: &Attention,
-) -> Option<Answer> {
-    let Numbered { object, entries, processes, .. } = recorded;
-    let began = Instant::now();
-    Some(match level_untyped(level, *object, entries, processes, limits, attention) {
-        LevelVerdict::Yes(Some(order)) => {
-            let objection =
-                verification::objection((limits, began.elapsed()), attention, |goes_on| {
-                    verify_sequential_untyped(*object, entries, processes, &order, goes_on)
-                });
-            match objection {
-                None => {
-                    let order = with_silent_operations(
-                        *object,
-                        entries,
-                        processes,
-                        vec![order],
-                        RequiredOrder::Sessions,
-                    );
-                    Answer::Kept(order.first().map(|order| recorded.in_history(order)))
-                }
-                Some(answer) => answer,
-            }
-        }
-        LevelVerdict::Yes(None) => Answer::Kept(None),
-        LevelVerdict::No(operations) => Answer::Broken(recorded.in_history(&operations)),
-        LevelVerdict::Unknown(reason) => Answer::Unknown(reason),
-        LevelVerdict::Undefined => return None,
-    })
 }
 
 /// Judges a recording by every level below linearizability that is defined for its object. `time` is for all
@@ -89,7 +49,7 @@ pub(super) fn weaker(
             continue;
         }
         let limits = Limits { time: Some(time), ..limits.clone() };
-        let weaker = match answer(level, recorded, &limits, attention) {
+        let weaker = match recorded.answer(level, &limits, attention) {
             None => continue,
             Some(Answer::Kept(_)) => Weaker::Kept,
             Some(Answer::Unknown(reason)) => Weaker::Unknown(reason),

@@ -9,8 +9,7 @@ use super::line::{Kinds, Message};
 use super::survey::{Shows, Sight, Survey};
 use crate::cluster::log_tree::Term;
 use crate::cluster::servers::Server;
-use crate::report::Action;
-use crate::validation::protocol::Usage;
+use crate::validation::protocol::{Action, Usage};
 use crate::validation::search::Outbox;
 
 use crate::lines::spool::Place;

@@ -11,12 +11,11 @@ use super::proposals::{wanted_commit, wanted_entry};
 use super::run::{Path, Run, Stuck};
 use super::survey::Shows;
 use crate::cluster::servers::{Server, Servers};
-use crate::fields::{Difference, differences};
 use crate::lines::evidence::{ENTRIES_ARE_KEPT, ONE_VOTE, TERM_NEVER_DECREASES};
 use crate::lines::spool::Place;
-use crate::report::NearStep;
-use crate::validation::protocol::Mismatch;
+use crate::validation::protocol::{Mismatch, NearStep};
 use crate::validation::search::{Outbox, Steps};
+use base::fields::{Difference, differences};
 
 /// Greatest number of near steps in a report.
 const NEAREST: usize = 3;

@@ -45,7 +45,7 @@ impl Protocol for Raft {
     type Run<'a> = Run<'a>;
 
     const NAME: &'static str = models::protocols::raft::Raft::NAME;
-    const FORMATS: &'static [Format<Line>] = formats::FORMATS;
+    const FORMATS: &'static [Format] = formats::FORMATS;
 
     fn bugs() -> Vec<(&'static Bug, bool)> {
         let is_in_steps = |bug: &Bug| bug_named(bug.name).is_some_and(kernel::is_in_steps);

@@ -16,7 +16,7 @@ pub(super) fn forced(member: &str, place: &str) -> String {
 }
 
 /// Makes the lines of a text log that shows terms and votes.
-pub(super) fn with_votes(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn with_votes(cluster: &Cluster, logs: &mut Logs<'_>) -> Result<(), Error> {
     for (author, lines) in &cluster.logs {
         let (mut names_voters, mut voters) = (false, None);
         for (index, seen) in lines.iter().enumerate() {
@@ -68,7 +68,7 @@ fn voters_of(
 }
 
 /// Makes the lines about leaders, for a system whose votes are not logged or follow other rules than the model's.
-pub(super) fn without_votes(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn without_votes(cluster: &Cluster, logs: &mut Logs<'_>) -> Result<(), Error> {
     for seen in cluster.lines() {
         let (role, term) = match seen.kind {
             Kind::Leader { .. } if seen.term.is_some() && !seen.is_guessed => {

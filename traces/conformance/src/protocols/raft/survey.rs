@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use rustc_hash::FxHashMap;
+
 use super::kernel::{Belief, Promises};
 use super::line::{Change, Detail, Envelope, Event, Kinds, Line, Members, Message, Role};
 use super::refusals::Refusals;
@@ -32,7 +34,7 @@ pub(crate) struct Survey {
     /// The voters that snapshots name, by the term and the index of their last entry.
     snapshots: BTreeMap<(Term, Index), Servers>,
     /// For each server, the last term in which it gives or gets a vote.
-    last_votes: BTreeMap<Server, Term>,
+    last_votes: FxHashMap<Server, Term>,
     /// The entries that change the members, by their terms and indices.
     pub(super) changes: BTreeMap<(Term, Index), Change>,
     /// All promises that some server has received.

@@ -9,11 +9,10 @@ use super::line::{Event, Line, Message, Seen, Standing};
 use super::run::{Path, Run, Stuck};
 use super::state::{Role, State, last_zxid};
 use crate::cluster::servers::{Names, Server, Servers};
-use crate::fields::differences;
 use crate::lines::spool::Place;
-use crate::report::NearStep;
-use crate::validation::protocol::{Mismatch, Passage};
+use crate::validation::protocol::{Mismatch, NearStep, Passage};
 use crate::validation::search::Steps;
+use base::fields::differences;
 
 /// Number of transactions at the end of each history that a picture shows.
 const SHOWN_TRANSACTIONS: u64 = 8;

@@ -42,7 +42,7 @@ impl Protocol for Zab {
 
     const NAME: &'static str = models::protocols::zab::Zab::NAME;
     const TERM: &'static str = "epoch";
-    const FORMATS: &'static [Format<Line>] = formats::FORMATS;
+    const FORMATS: &'static [Format] = formats::FORMATS;
 
     fn bugs() -> Vec<(&'static Bug, bool)> {
         let is_in_steps = |bug: &Bug| bug_named(bug.name).is_some_and(kernel::is_in_steps);

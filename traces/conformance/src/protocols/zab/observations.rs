@@ -11,7 +11,7 @@ pub(super) const STANDALONE: &str =
     "the server runs standalone, and so takes no step of the protocol";
 
 /// Makes the lines of the voters in text logs.
-pub(super) fn translate(cluster: &Cluster, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn translate(cluster: &Cluster, logs: &mut Logs<'_>) -> Result<(), Error> {
     let is_observer = |lines: &[Observation]| {
         lines.iter().any(|line| matches!(line.kind, Kind::Looking(None) | Kind::Observer))
             && !lines

@@ -12,8 +12,7 @@ use super::survey::Survey;
 use crate::cluster::digests::Digests;
 use crate::cluster::servers::{Names, Server, Servers};
 use crate::lines::spool::Place;
-use crate::report::Action;
-use crate::validation::protocol::{Setup, Stage, Usage};
+use crate::validation::protocol::{Action, Setup, Stage, Usage};
 use crate::validation::search::{self, Flaws};
 
 /// The kinds of steps that the report counts.

@@ -2,6 +2,7 @@
 
 use std::hash::{BuildHasher, Hasher};
 
+use base::sort::SharedSort;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHasher};
 
 /// Lines of one kind may be of several hosts, whose names differ only in a digit.
@@ -52,7 +53,7 @@ impl Floods {
     pub(crate) fn take(&mut self) -> Vec<Flood> {
         let floods = std::mem::take(&mut self.by_kind).into_values();
         let mut aside = Vec::from_iter(floods.filter(|flood| flood.count > READ_AT_ONCE));
-        aside.sort_by_key(|flood| flood.number);
+        aside.sort_cold_by_key(|flood| flood.number);
         aside
     }
 }

@@ -69,7 +69,6 @@ pub(super) fn parse(complaints: &[Complaint], line: &str) -> Option<Trouble> {
 }
 
 /// Returns the message of a line with a fatal error, a panic of Go or an exception of Java.
-#[doc(hidden)]
 #[must_use]
 pub fn crash_in(line: &str) -> Option<String> {
     matches!(levels::of(line), Level::Fatal | Level::Exception).then(|| quoting::message(line))

@@ -1,16 +1,17 @@
 //! Chooses the alarms and the gravest errors for the report on each cluster.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use base::pace::Pace;
+use base::sort::SharedSort;
+use rustc_hash::FxHashMap;
 
 use crate::input::timestamps::{self, Time};
 use crate::lines::glossary::Id;
 use crate::lines::location::Location;
 use crate::lines::observed_cluster::Cluster;
+use crate::lines::quote::Quote;
 use crate::lines::trouble::{Owner, Trouble, Troubles, Weight};
-use crate::report::Quote;
 
 const MOST_ERRORS: usize = 4;
 
@@ -34,7 +35,7 @@ pub(crate) fn by_cluster<'a>(
     clusters: &[Cluster],
     pace: &Pace<'_>,
 ) -> Vec<Reported<'a>> {
-    let mut writers = BTreeMap::<_, Vec<Writer>>::new();
+    let mut writers = FxHashMap::<_, Vec<Writer>>::default();
     for (index, cluster) in clusters.iter().enumerate() {
         for (&server, lines) in &cluster.logs {
             for host in cluster.hosts(server) {
@@ -78,7 +79,7 @@ impl<'a> Reported<'a> {
             Some(_) => return,
             None => list.push((server, new)),
         }
-        list.sort_by_key(|(_, one)| rank(one));
+        list.sort_cold_by_key(|(_, one)| rank(one));
         // Warnings only fill in for errors.
         let has_error =
             self.errors.first().is_some_and(|(_, first)| first.weight > Weight::Warning);

@@ -38,7 +38,7 @@ pub(super) struct Collector<'a> {
     pub transactions: &'a [Transaction],
     /// The keys, without the transactions.
     pub observed: Observed,
-    /// See `Report::unwritten`.
+    /// See `IsolationReport::unwritten`.
     pub unwritten: Vec<Value>,
     pub tally: Tally,
 }

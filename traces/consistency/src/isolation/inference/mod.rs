@@ -38,7 +38,7 @@ pub(super) struct Inferred {
     pub initial: Vec<Value>,
     /// For each key, whether another initial value might explain the history.
     pub is_open: Vec<bool>,
-    /// See `Report::unwritten`.
+    /// See `IsolationReport::unwritten`.
     pub unwritten: Vec<Value>,
     /// A list that is left out, because one value was appended to it twice.
     pub ambiguous_list: Option<Key>,

@@ -18,7 +18,7 @@ use self::model::Declaration;
 use self::object::Object;
 use self::steps::Steps;
 use super::{
-    Answer, Decision, Judge, JudgeOptions, Judgement, KeyStates, Misuse, Numbered, StateChange,
+    Answer, Judge, JudgeOptions, Judgement, KeyStates, Misuse, Numbered, StateChange, Weaker,
     has_failed, unjudged,
 };
 use linearize::common::budget::Budget;
@@ -136,21 +136,23 @@ impl Judge for ModelJudge {
     }
 
     fn judge(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Judgement, Misuse> {
-        let Decision { mut judgement, contradiction, .. } = self.decide(history, options)?;
-        if let Some(core) = contradiction.and_then(|found| self.core(history, &found, options)) {
+        let mut judgement = self.decide(history, options)?;
+        if let Some(core) =
+            judgement.contradiction.as_ref().and_then(|found| self.core(history, found, options))
+        {
             judgement.answer = Answer::NotLinearizable(core);
         }
         Ok(judgement)
     }
 
-    fn decide(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Decision, Misuse> {
+    fn decide(&self, history: &History, options: &JudgeOptions<'_>) -> Result<Judgement, Misuse> {
         let object = self.object(history, model::budget(options));
-        let decision = self.numbered(&object, options.level, |all| all.decide(options))?;
-        if let Answer::Unknown(_) = decision.judgement.answer {
-            return Ok(decision);
+        let judgement = self.numbered(&object, options.level, |all| all.decide(options))?;
+        if let Answer::Unknown(_) = judgement.answer {
+            return Ok(judgement);
         }
         Ok(match object.stopped.get().copied().or_else(|| object.repeat().err()) {
-            None => decision,
+            None => judgement,
             Some(reason) => {
                 unjudged(Answer::Unknown(reason), history, history.operations.len(), options.level)
             }
@@ -168,6 +170,10 @@ impl Judge for ModelJudge {
         let find = |all: &Numbered<'_>| all.core(contradiction, options.core_time, options);
         Some(self.numbered(&object, Level::Linearizable, find))
             .filter(|_| object.stopped.get().is_none())
+    }
+
+    fn weaker(&self, _: &History, _: &JudgeOptions<'_>) -> Vec<(Level, Weaker)> {
+        Vec::new()
     }
 
     fn states(&self, history: &History, orders: &[Vec<u32>]) -> Option<KeyStates> {

@@ -1,7 +1,7 @@
 //! Works out which entries of etcd change the voters. etcd refuses some requests only when it applies them, and a
 //! member with a purged log does not show why, so the requests of all members are taken together.
 
-use std::collections::{BTreeMap, BTreeSet};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::super::line::Change;
 use super::protobuf::Fields;
@@ -43,10 +43,10 @@ pub(super) fn subject(data: &[u8]) -> u64 {
 #[derive(Default)]
 pub(super) struct Membership {
     /// Members that certainly have joined: they have a log, or a further entry is about them.
-    pub confirmed: BTreeSet<u64>,
-    pub learners: BTreeSet<u64>,
-    urls: BTreeMap<u64, Vec<serde_json::Value>>,
-    removed: BTreeSet<u64>,
+    pub confirmed: FxHashSet<u64>,
+    pub learners: FxHashSet<u64>,
+    urls: FxHashMap<u64, Vec<serde_json::Value>>,
+    removed: FxHashSet<u64>,
 }
 
 impl Membership {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use base::pace::STEPS_BETWEEN_STOPS;
+use base::sort::{SharedSort, grouped};
 
 use super::super::line::Change;
 use super::etcd_folders::Member;
@@ -164,34 +165,35 @@ pub(super) fn changes(
     last: Index,
     names: &mut Names,
 ) -> Result<BTreeMap<(Term, Index), Change>, String> {
-    let requests: BTreeMap<_, _> =
-        all.iter().flat_map(|outline| &outline.requests).filter(|(key, _)| key.1 <= last).collect();
-    let (mut membership, mut seen) = (Membership::default(), std::collections::BTreeSet::new());
-    let again = requests
-        .values()
-        .map(|request| members::subject(&request.data))
+    let requests =
+        all.iter().flat_map(|outline| &outline.requests).filter(|(key, _)| key.1 <= last);
+    let requests = grouped(requests);
+    // Members have equal requests in the same entry.
+    let requests = || requests.iter().map(|(key, copies)| (**key, copies[copies.len() - 1]));
+    let (mut membership, mut seen) = (Membership::default(), rustc_hash::FxHashSet::default());
+    let again = requests()
+        .map(|(_, request)| members::subject(&request.data))
         .filter(|id| !seen.insert(*id));
     membership.confirmed.extend(again.chain(all.iter().map(|outline| outline.id)));
-    let change = |(&(term, index), request): (&(Term, Index), &Request)| {
+    let mut changes = BTreeMap::new();
+    for ((term, index), request) in requests() {
         let is_replaced =
             all.iter().filter_map(|outline| outline.committed(index)).any(|run| run.term != term);
-        Ok((
-            (term, index),
-            if is_replaced {
-                NO_CHANGE
-            } else {
-                membership.apply(request.kind, &request.data, names)?
-            },
-        ))
-    };
-    requests.into_iter().map(change).collect()
+        let change = if is_replaced {
+            NO_CHANGE
+        } else {
+            membership.apply(request.kind, &request.data, names)?
+        };
+        changes.insert((term, index), change);
+    }
+    Ok(changes)
 }
 
 /// Returns whether the logs show who votes: from the first entry on, or by a snapshot if nothing changes.
 pub(super) fn show_voters(all: &[Outline]) -> bool {
     let mut runs: Vec<_> =
         all.iter().flat_map(|outline| &outline.runs).map(|run| (run.first, run.last)).collect();
-    runs.sort_unstable();
+    runs.sort_cold_by_key(|run| *run);
     runs.into_iter()
         .try_fold(0, |end, (first, last)| (first <= end + 1).then_some(end.max(last)))
         .is_some()

@@ -109,7 +109,7 @@ fn raw<'a>(text: &'a str, census: &mut Census) -> Result<Raw<'a>, serde_json::Er
     Ok(raw.fields)
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
     let mut held: Vec<Held> = Vec::new();
     for file in files {
         logs.each_line(file, |logs, place, text| {
@@ -142,7 +142,7 @@ impl Held {
     /// Adds a line with the event `name`. Returns whether the line says something about the protocol.
     fn add(
         &mut self,
-        logs: &mut Logs<'_, Line>,
+        logs: &mut Logs<'_>,
         server: Server,
         name: &str,
         (place, mut line): (Place, Line),
@@ -197,12 +197,7 @@ impl Held {
     }
 
     /// Passes the first `count` lines on, which include the `Ready`.
-    fn flush(
-        &mut self,
-        logs: &mut Logs<'_, Line>,
-        server: Server,
-        count: usize,
-    ) -> Result<(), Error> {
+    fn flush(&mut self, logs: &mut Logs<'_>, server: Server, count: usize) -> Result<(), Error> {
         self.ready = None;
         self.lines.drain(..count).try_for_each(|(place, line)| logs.push(server, place, &line))
     }

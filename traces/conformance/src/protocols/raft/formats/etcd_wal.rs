@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use base::pace::Pace;
+use base::sort::grouped;
 
 use super::super::line::{Change, Entry, Event, Line, Seen};
 use super::super::observations::forced;
@@ -22,11 +23,9 @@ use crate::logs::Logs;
 
 type Changes = BTreeMap<(Term, Index), Change>;
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
-    let mut clusters = BTreeMap::<_, Vec<_>>::new();
-    by_member(files, &Pace::new(logs.stop))?
-        .into_iter()
-        .for_each(|member| clusters.entry(member.cluster).or_default().push(member));
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
+    let members = by_member(files, &Pace::new(logs.stop))?;
+    let clusters = grouped(members.into_iter().map(|member| (member.cluster, member)));
     let are_several = clusters.len() > 1;
     for (id, members) in clusters {
         for (run, is_certain, members) in
@@ -45,7 +44,7 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
     Ok(())
 }
 
-fn cluster(members: &[Member<'_>], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+fn cluster(members: &[Member<'_>], logs: &mut Logs<'_>) -> Result<(), Error> {
     let (mut outlines, mut first_files) = (Vec::new(), Vec::new());
     for member in members {
         first_files.push(logs.files.len() as u32);
@@ -95,7 +94,7 @@ impl Reader<'_> {
         &mut self,
         member: &Member<'_>,
         (first, end): (u32, Option<Place>),
-        logs: &mut Logs<'_, Line>,
+        logs: &mut Logs<'_>,
     ) -> Result<(), Error> {
         let server = named(member.id, &mut logs.names).map_err(Error::Logs)?;
         let (mut batch, mut has_begun) = (Batch::default(), false);

@@ -18,14 +18,13 @@ mod protobuf;
 mod tikv_log;
 mod tikv_trace;
 
-use super::line::Line;
 use super::observations::{with_votes, without_votes};
 use super::survey::Shows;
 use crate::event_lines;
 use crate::logs::Format;
 use crate::text_logs::Dialect;
 
-pub(super) const FORMATS: &[Format<Line>] = &[
+pub(super) const FORMATS: &[Format] = &[
     Format {
         name: ETCD_WAL,
         unit: "record",

@@ -35,7 +35,7 @@ pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
         && !event_lines::mentions(text, &["acceptedepoch\"", "currentepoch\"", "zxid\""])
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
     let evidence = read_with(&Habits::default(), files, logs)?;
     let zero = logs.names.find("0").filter(|zero| !logs.logged().contains(*zero));
     let (habits, unclear) = evidence.conclude(zero);
@@ -51,11 +51,7 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
     Ok(())
 }
 
-fn read_with(
-    habits: &Habits,
-    files: &[&File],
-    logs: &mut Logs<'_, Line>,
-) -> Result<Evidence, Error> {
+fn read_with(habits: &Habits, files: &[&File], logs: &mut Logs<'_>) -> Result<Evidence, Error> {
     let mut evidence = Evidence::default();
     for file in files {
         event_lines::each_event(file, logs, |logs, place, text| {

@@ -55,7 +55,7 @@ pub(super) fn recognises(_: &[u8], text: &str) -> bool {
         .any(|line| line.contains("\"nid\"") && serde_json::from_str::<Raw<'_>>(line).is_ok())
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
     files.iter().try_for_each(|file| {
         logs.each_line(file, |logs, place, text| {
             if !text.starts_with('{') && !text.contains("\"nid\"") {

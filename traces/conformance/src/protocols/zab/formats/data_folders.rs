@@ -1,11 +1,10 @@
 //! Finds the ID and the snapshots that belong to a directory of transaction logs. With `dataLogDir`, they are in
 //! another directory.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use base::pace::Pace;
-use base::sort::SharedSort;
+use base::sort::{SharedSort, grouped};
 
 use super::super::line::Zxid;
 use crate::input::files::{File, are_equal};
@@ -34,10 +33,7 @@ fn named(folder: &Path, kind: &str) -> Vec<Zxid> {
 }
 
 pub(super) fn find<'a>(files: &[&'a File], pace: &Pace<'_>) -> Vec<Folder<'a>> {
-    let mut folders = BTreeMap::<_, Vec<&File>>::new();
-    files
-        .iter()
-        .for_each(|file| folders.entry(Path::new(&file.name).parent()).or_default().push(file));
+    let folders = grouped(files.iter().map(|file| (Path::new(&file.name).parent(), *file)));
     let folder = |(name, mut files): (Option<&Path>, Vec<&'a File>)| {
         let own = std::path::absolute(files[0].path.with_file_name(".")).unwrap_or_default();
         let data = if named(&own, "snapshot.").is_empty() {
@@ -49,7 +45,7 @@ pub(super) fn find<'a>(files: &[&'a File], pace: &Pace<'_>) -> Vec<Folder<'a>> {
             .ok()
             .and_then(|id| id.trim().parse::<u64>().ok());
         let mut snapshots = named(&data, "snapshot.");
-        snapshots.sort_unstable();
+        snapshots.sort_cold_by_key(|zxid| *zxid);
         files.sort_cold_by_key(|file| zxid_in_name(&file.path, "log."));
         let id =
             id.map_or_else(|| name.unwrap_or(&data).display().to_string(), |id| id.to_string());

@@ -6,7 +6,6 @@ mod transaction_checks;
 mod transaction_log;
 mod zookeeper_log;
 
-use super::line::Line;
 use crate::event_lines;
 use crate::logs::{Format, Versions};
 use crate::text_logs::Dialect;
@@ -14,7 +13,7 @@ use crate::text_logs::Dialect;
 /// Ties no version to an entry, because ZooKeeper's clients see the versions of single nodes.
 const NO_VERSIONS: Option<Versions> = Some(|_| Ok(Vec::new()));
 
-pub(super) const FORMATS: &[Format<Line>] = &[
+pub(super) const FORMATS: &[Format] = &[
     Format {
         name: "zookeeper-transactions",
         unit: "record",

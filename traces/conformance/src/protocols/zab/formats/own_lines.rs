@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use base::spelling::{Fields, Spelled, field, resolve, whole_number};
+use rustc_hash::FxHashMap;
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -123,7 +124,7 @@ pub(super) fn recognises(bytes: &[u8], text: &str) -> bool {
         )
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
     let (mut omissions, mut follows, mut acknowledges) = (Omissions::default(), false, false);
     files.iter().try_for_each(|file| {
         event_lines::each_event(file, logs, |logs, place, text| {
@@ -159,7 +160,7 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
 #[derive(Default)]
 struct Omissions {
     shows_zero: bool,
-    latest: BTreeMap<Server, Seen>,
+    latest: FxHashMap<Server, Seen>,
     gaps: BTreeMap<(Server, &'static str), Place>,
 }
 

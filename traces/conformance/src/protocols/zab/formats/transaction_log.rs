@@ -39,7 +39,7 @@ pub(super) fn recognises(bytes: &[u8], _: &str) -> bool {
     bytes.starts_with(b"ZKLG")
 }
 
-pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
     let pace = &Pace::new(logs.stop);
     let ensembles = copies::separate(
         data_folders::find(files, pace),
@@ -55,7 +55,7 @@ pub(super) fn read(files: &[&File], logs: &mut Logs<'_, Line>) -> Result<(), Err
     Ok(())
 }
 
-fn ensemble(folders: &[Folder<'_>], logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+fn ensemble(folders: &[Folder<'_>], logs: &mut Logs<'_>) -> Result<(), Error> {
     let (mut checks, mut epoch) = (Checks::default(), 0);
     for folder in folders {
         let server = logs.names.server(&folder.id).map_err(Error::Logs)?;
@@ -114,7 +114,7 @@ struct History<'a, 'b> {
 }
 
 impl History<'_, '_> {
-    fn read(&mut self, file: &File, logs: &mut Logs<'_, Line>) -> Result<(), Error> {
+    fn read(&mut self, file: &File, logs: &mut Logs<'_>) -> Result<(), Error> {
         let (mut reader, mut place, mut bytes) = (file.bytes()?, logs.begin(file), Vec::new());
         let mut fill = |bytes: &mut Vec<u8>, length: usize| {
             bytes.clear();
@@ -162,7 +162,7 @@ impl History<'_, '_> {
         &mut self,
         zxid: Zxid,
         bytes: &[u8],
-        (logs, place): (&mut Logs<'_, Line>, Place),
+        (logs, place): (&mut Logs<'_>, Place),
     ) -> Result<(), Error> {
         let (mut before, digest) = (self.last.replace(zxid), digest(content(bytes)));
         // ZooKeeper may log a transaction again that it gets again from a new leader.
