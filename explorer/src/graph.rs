@@ -81,7 +81,7 @@ fn explored(instance: &dyn Instance, subject: &Subject) -> Result<Graph, Problem
     let (places, labels) = (HashMap::new(), HashMap::new());
     let mut search =
         GraphSearch { graph, properties: instance.properties(), places, labels, marks: Vec::new() };
-    search.add_state(&*walk, walk.fingerprint(), &walk.satisfied(), None);
+    search.add_state(&walk, walk.fingerprint(), &walk.satisfied(), None);
     let until = Instant::now() + TIME_LIMIT;
     for place in 0.. {
         if place == search.marks.len() {
@@ -91,7 +91,7 @@ fn explored(instance: &dyn Instance, subject: &Subject) -> Result<Graph, Problem
             search.graph.complete = false;
             break;
         }
-        search.expand(&mut *walk, place)?;
+        search.expand(&mut walk, place)?;
     }
     Ok(search.graph)
 }
@@ -100,7 +100,7 @@ impl GraphSearch {
     /// Adds the current state of the walk to the graph and returns its index.
     fn add_state(
         &mut self,
-        walk: &dyn Walk,
+        walk: &Walk<'_>,
         fingerprint: Fingerprint,
         satisfied: &[bool],
         from: Option<(usize, Action)>,
@@ -121,7 +121,7 @@ impl GraphSearch {
         place
     }
 
-    fn expand(&mut self, walk: &mut dyn Walk, from: usize) -> Result<(), Problem> {
+    fn expand(&mut self, walk: &mut Walk<'_>, from: usize) -> Result<(), Problem> {
         walk.resume(&self.marks[from]);
         for Possible { action, fingerprint, satisfied } in walk.possible() {
             let to = match self.places.get(&fingerprint) {

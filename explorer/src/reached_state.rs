@@ -72,7 +72,7 @@ pub struct Possibilities {
 
 /// Lists the events that can happen in the current state of `walk`.
 #[cfg(feature = "server")]
-pub(crate) fn possibilities(instance: &dyn Instance, walk: &dyn registry::Walk) -> Possibilities {
+pub(crate) fn possibilities(instance: &dyn Instance, walk: &registry::Walk<'_>) -> Possibilities {
     let next = describe_events(&instance.properties(), &walk.satisfied(), walk.possible());
     let fingerprint = hex(walk.fingerprint());
     Possibilities { schema: SCHEMA, step: walk.steps(), fingerprint, next }

@@ -1,7 +1,6 @@
 //! Tests of the protocols, compiled into one program. `cargo test --test models contract` runs only the tests
 //! of `contract.rs`. The tests of `long.rs` run only on request, as described there.
 
-mod added_bounds;
 mod at_scale;
 mod basic_paxos;
 mod changed_bounds;
@@ -22,6 +21,7 @@ mod random_bounds;
 mod random_choices_in_saved_counterexamples;
 mod reductions;
 mod refinement;
+mod runtime_bounds;
 mod specifications;
 mod tla_mirrors;
 mod unbounded_faults;

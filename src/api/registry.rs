@@ -19,9 +19,9 @@
 pub use models::PROTOCOLS;
 #[doc(inline)]
 pub use registry::{
-    AddedBounds, BoundSet, BoundSetting, BoundSpec, Bug, CheckReport, Describe, EventView,
-    Instance, Listed, LivenessBug, Picture, Request, RequestError, SavedCounterexample, Scope,
-    StateView, Table, Variant, find,
+    BoundSet, BoundSetting, BoundSpec, Bug, CheckReport, Describe, EventView, Instance, Listed,
+    LivenessBug, Picture, Request, RequestError, SavedCounterexample, Scope, StateView, Table,
+    Variant, find,
 };
 #[doc(inline)]
 pub use registry::{bounds, seeded_bugs};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{env, fs, io};
 
-use adapter::design::Design;
+use designs::Design;
 use registry::SavedCounterexample;
 use tempfile::TempDir;
 

@@ -36,9 +36,13 @@ impl<'a> RealCode<'a> {
         request: &Request,
         watch: Arc<Watch>,
     ) -> Result<RealCode<'a>, Failure> {
-        let (mut settings, unwritten) = (Settings::default(), Arc::default());
-        (settings.answer_time, settings.skipped) = (args.answer_time, skipped.to_vec());
-        settings.is_kit = kit.is_some();
+        let unwritten = Arc::default();
+        let mut settings = Settings {
+            answer_time: args.answer_time,
+            skipped: skipped.to_vec(),
+            transcript: None,
+            is_kit: kit.is_some(),
+        };
         if let Some(path) = &args.transcript {
             let file = Stream::create(path).map_err(|error| files::unwritable(path, error))?;
             settings.transcript =

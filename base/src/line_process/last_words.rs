@@ -10,8 +10,10 @@ use super::{CHUNK, excerpt};
 use crate::answers::error_text;
 use crate::terminal::escaped;
 
+/// Number of lines that are quoted: a cause and its place, which still fit into one message.
 const QUOTED_LINES: usize = 3;
 
+/// The end of a process's standard error, which another thread keeps reading.
 pub(super) struct LastWords {
     tail: Arc<Mutex<Vec<u8>>>,
     /// Disconnects at the end of the stream.

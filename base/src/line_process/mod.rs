@@ -297,6 +297,7 @@ impl Drop for LineProcess {
 
 /// Returns the beginning of a line for an error message, without control characters.
 pub fn excerpt(line: &str) -> String {
+    /// Number of characters that are kept: about two lines of a terminal.
     const MOST: usize = 200;
     let mut characters = line.trim().chars().map(|c| if c.is_control() { '?' } else { c });
     let beginning: String = characters.by_ref().take(MOST).collect();

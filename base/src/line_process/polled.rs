@@ -9,6 +9,7 @@ use std::time::Duration;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
+/// The standard input and output of a process, and the bytes that did not fit into its input yet.
 pub(super) struct Pipes {
     input: Option<ChildStdin>,
     output: ChildStdout,

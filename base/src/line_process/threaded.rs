@@ -5,6 +5,7 @@ use std::process::{ChildStdin, ChildStdout};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel, sync_channel};
 use std::time::Duration;
 
+/// Channels to the threads that write the standard input of a process, and read its output.
 pub(super) struct Pipes {
     input: Option<Sender<Vec<u8>>>,
     output: Receiver<Vec<u8>>,

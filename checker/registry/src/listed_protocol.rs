@@ -7,19 +7,19 @@ use checker::search::guarded;
 use checker::search::liveness::GoalInfo;
 use checker::system::{Protocol, System};
 
-use super::bounds::BoundSpec;
-use super::bounds::added_bounds::AllBounds;
+use super::bounds::runtime_bounds::RuntimeBounds;
+use super::bounds::{BoundSet, BoundSpec};
 use super::instance::{AnyInstance, Instance};
 use super::measure::{Experiment, WrongSetting};
 use super::protocol_description::free_play::PlayMenu;
 use super::protocol_description::naming::Naming;
 use super::protocol_description::scenarios::{self, Scenario};
 use super::protocol_description::simulation_hints::SimulationHints;
-use super::protocol_description::{Bug, Describe, LivenessBug, PropertyInfo, ScopeInfo, Variant};
-use super::request::{
-    FullScope, Request, RequestError, play_menu, protocol, resolve, scope_named, scopes, unknown,
+use super::protocol_description::{
+    Bug, Describe, LivenessBug, PropertyInfo, Scope, ScopeInfo, Variant,
 };
-use crate::bounds::bounds_behind_limits::{BoundsBehindLimits, limits};
+use super::request::{Choices, Request, RequestError, play_menu, resolve, unknown};
+use crate::bounds::bounds_behind_limits::{BoundsBehindLimits, Limits, limits};
 use crate::paths::saved_counterexample::SavedCounterexample;
 use crate::request::system_from_request::build;
 use crate::systems::typed_system::TypedSystem;
@@ -146,6 +146,18 @@ fn by_rank(naming: Naming) -> impl Fn(&ScopeInfo) -> usize {
     move |scope| naming.rank(scope.name)
 }
 
+/// Returns each property once, those of the scope `default` first. Each is given with the name of a scope that has it.
+fn distinct_properties(mut all: Vec<(&str, PropertyInfo)>) -> Vec<PropertyInfo> {
+    all.sort_by_key(|(scope, _)| *scope != "default");
+    let mut distinct: Vec<PropertyInfo> = Vec::new();
+    for (_, property) in all {
+        if distinct.iter().all(|known| known.name != property.name) {
+            distinct.push(property);
+        }
+    }
+    distinct
+}
+
 impl<D: Describe> Listed for D {
     fn name(&self) -> &'static str {
         D::NAME
@@ -160,34 +172,29 @@ impl<D: Describe> Listed for D {
     }
 
     fn bounds(&self) -> &'static [BoundSpec] {
-        AllBounds::new(D::Bounds::default(), self.added_bounds("default")).specs()
+        match D::Bounds::SPECS {
+            [] => Describe::scopes(self).first().map_or(&[], |scope| scope.bounds.specs()),
+            specs => specs,
+        }
     }
 
     fn scopes(&self) -> Vec<ScopeInfo> {
-        let info = |scope: FullScope<D>| ScopeInfo {
-            name: scope.name,
-            summary: scope.summary,
-            part: self.part(&scope.bounds.released),
-            bounds: scope.bounds.named_settings(),
-            prefix_steps: scope.script.len(),
-        };
-        scopes(self).into_iter().map(info).collect()
+        let mut all = Vec::new();
+        for Scope { name, summary, bounds, script } in Describe::scopes(self) {
+            let (part, bounds) = (self.part(&bounds), RuntimeBounds::of(&bounds).settings());
+            all.push(ScopeInfo { name, summary, part, bounds, prefix_steps: script.len() });
+        }
+        all
     }
 
     fn properties(&self) -> Vec<PropertyInfo> {
-        let mut scopes = scopes(self);
-        scopes.sort_by_key(|scope| scope.name != "default");
-        let mut properties: Vec<PropertyInfo> = Vec::new();
-        for scope in scopes {
-            for property in
-                protocol(self, &scope.bounds, None).map_or(Vec::new(), |one| one.properties())
-            {
-                if properties.iter().all(|known| known.name != property.name) {
-                    properties.push(PropertyInfo::of(&property));
-                }
+        let mut all = Vec::new();
+        for scope in Describe::scopes(self) {
+            for property in self.protocol(&scope.bounds, None).properties() {
+                all.push((scope.name, PropertyInfo::of(&property)));
             }
         }
-        properties
+        distinct_properties(all)
     }
 
     fn bugs(&self) -> &'static [Bug] {
@@ -227,76 +234,76 @@ impl<D: Describe> Listed for D {
     }
 
     fn instance(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
-        let (scope, bug) = resolve(self, request)?;
-        let system = build(self, &scope, bug)?;
-        Ok(Box::new(any_instance(self, &scope, bug, system)))
+        let (scope, choices) = resolve(self, request)?;
+        let system = build(self, &scope, &choices)?;
+        Ok(Box::new(any_instance(self, scope, choices, system)))
     }
 
     fn questioned(&'static self, request: &Request) -> Result<Box<dyn Instance>, RequestError> {
-        let (scope, bug) = resolve(self, request)?;
-        let system = build(self, &scope, bug)?;
+        let (scope, choices) = resolve(self, request)?;
+        let system = build(self, &scope, &choices)?;
         let questions = system.protocol().questions().iter().map(|asked| asked.name).collect();
         let system = system.with_questions();
         let system = system.map_err(|e| RequestError::Impossible { reason: e.to_string() })?;
-        Ok(Box::new(AnyInstance { questions, ..any_instance(self, &scope, bug, system) }))
+        Ok(Box::new(AnyInstance { questions, ..any_instance(self, scope, choices, system) }))
     }
 }
 
 fn any_instance<D: Describe>(
     description: &'static D,
-    scope: &FullScope<D>,
-    bug: Option<Bug>,
+    scope: Scope<D::Bounds>,
+    choices: Choices,
     system: System<D::Protocol>,
 ) -> AnyInstance {
-    let bounds = scope.bounds.named_settings();
-    let defined = scope_named(description, scope.name);
-    let defined = defined.map_or_else(Vec::new, |defined| defined.bounds.named_settings());
-    let same = scope.clone();
-    let without_bug = move || {
-        let system = bug.and_then(|_| build(description, &same, None).ok())?;
-        Some(Box::new(TypedSystem::new(description, system)) as Box<dyn UntypedSystem>)
+    let (bounds, bug, commands) =
+        (scope.bounds.clone(), choices.bug, system.environment().commands);
+    let limits_with = move |change: Option<(usize, u8)>| {
+        let mut bounds = bounds.clone();
+        if let Some((index, value)) = change {
+            bounds.set(index, value);
+        }
+        description.validate(&bounds).ok()?;
+        Some(limits(&description.protocol(&bounds, bug.map(|bug| bug.name)), commands))
     };
-    let (own, commands) = (scope.bounds.clone(), system.environment().commands);
     AnyInstance {
-        behind_limits: LazyLock::new(Box::new(move || {
-            bounds_behind_limits(description, &own, bug, commands)
-        })),
-        without_bug: Box::new(without_bug),
         protocol: D::NAME,
         scope: scope.name,
-        changed_bounds: defined.into_iter().filter(|bound| !bounds.contains(bound)).collect(),
-        bounds,
+        bounds: choices.settings(),
+        changed_bounds: choices.changed(),
         bug,
         sources: description.sources(),
-        known_violation: description.known_violation(&scope.bounds.released),
+        known_violation: description.known_violation(&scope.bounds),
         questions: Vec::new(),
         system: Box::new(TypedSystem::new(description, system)),
+        behind_limits: lazily_behind_limits(&choices, Box::new(limits_with)),
+        without_bug: Box::new(move || {
+            bug?;
+            let mut choices = choices.clone();
+            choices.bug = None;
+            let system = build(description, &scope, &choices).ok()?;
+            Some(Box::new(TypedSystem::new(description, system)) as Box<dyn UntypedSystem>)
+        }),
     }
 }
 
-/// Finds out which bounds set each limit of the environment, for the protocol with these bounds and this bug.
-/// `commands` is its limit on commands.
-fn bounds_behind_limits<D: Describe>(
-    description: &D,
-    bounds: &AllBounds<D::Bounds>,
-    bug: Option<Bug>,
-    commands: u8,
-) -> BoundsBehindLimits {
-    // Catches panics, because a protocol need not work with values that nobody has asked for.
-    let limits_of = |bounds: &AllBounds<D::Bounds>| {
-        let create = |()| protocol(description, bounds, bug);
-        guarded(|| {
-            Some(limits(&description.validate(&bounds.released).and_then(create).ok()?, commands))
+/// Returns the limits of a protocol, perhaps after the bound with an index has got another value; `None` if the
+/// protocol refuses that value.
+type LimitsWith = Box<dyn Fn(Option<(usize, u8)>) -> Option<Limits> + Send>;
+
+/// Finds out which bounds set each limit of the environment, once somebody asks.
+fn lazily_behind_limits(
+    choices: &Choices,
+    limits_with: LimitsWith,
+) -> LazyLock<BoundsBehindLimits, Box<dyn FnOnce() -> BoundsBehindLimits + Send>> {
+    let (specs, settings) = (choices.bounds.specs(), choices.settings());
+    LazyLock::new(Box::new(move || {
+        // Catches panics, because a protocol need not work with values that nobody has asked for.
+        let limits = |change| guarded(|| limits_with(change)).ok()?;
+        let own = limits(None).unwrap_or_default();
+        BoundsBehindLimits::find((specs, &settings), &own, &|index, value| {
+            limits(Some((index, value)))
         })
-        .ok()?
-    };
-    let limits_with = |index, value| {
-        let mut changed = bounds.clone();
-        changed.set(index, value);
-        limits_of(&changed)
-    };
-    let own = limits_of(bounds).unwrap_or_default();
-    BoundsBehindLimits::find((bounds.specs(), &bounds.named_settings()), &own, &limits_with)
+    }))
 }
 
 /// Finds a protocol by name.

@@ -20,7 +20,6 @@ const SCOPES: [&str; 4] = ["network-3", "any-leader-5", "network-5", "default"];
 
 /// A network that lasts for ever, among the actors of an instance.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Network {
     /// The name or the pairs, as the user wrote them.
     pub name: String,
@@ -34,7 +33,6 @@ pub struct Network {
 
 /// Reason why liveness cannot be judged in a network.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum NetworkError {
     /// A name does not exist, or the bounds are impossible.
     #[error(transparent)]

@@ -19,7 +19,7 @@ impl Scenario {
     /// No possible event has the label of a step.
     pub fn events(&self, instance: &dyn Instance) -> Result<Vec<EventView>, WalkError> {
         // A walk would execute and judge every possible event, which takes seconds with seven servers.
-        let system = instance.simulated().expect("a protocol with scenarios has a system").0;
+        let system = instance.simulated().0;
         let script = system.script();
         let (mut state, mut path) = (script.last().clone(), Vec::new());
         for (index, step) in self.steps.iter().enumerate() {

@@ -7,12 +7,14 @@ use checker::system::Kind;
 use stateright::Expectation;
 
 use crate::instance::{CheckReport, Instance};
-use crate::systems::untyped_system::{AnyPath, view};
+use crate::paths::walk::follow;
 use crate::view::{EventView, StateView};
 
 /// Shrinks the paths of an engine that does not find shortest ones, the counterexamples first.
 pub fn shrink_paths(instance: &dyn Instance, checked: &mut CheckReport, limit: Option<Duration>) {
+    /// Longest time for all paths together, so that a user does not wait for a report whose verdict is known.
     const PATIENCE: Duration = Duration::from_secs(10);
+    /// Least time, even after the time limit. It is too short to be noticed.
     const GRACE: Duration = Duration::from_millis(300);
 
     let report = &mut checked.report;
@@ -53,15 +55,10 @@ pub(crate) fn execute(
     property: &str,
     steps: &[(EventView, StateView)],
 ) -> Option<Path<StateView, EventView>> {
-    let system = instance.simulated()?.0;
-    let mut path = AnyPath { initial: system.script().last().clone(), steps: Vec::new() };
-    for (wanted, _) in steps {
-        let event = system.find(path.last(), wanted)?;
-        let next = system.next(path.last(), &event)?;
-        path.steps.push((event, next));
-    }
+    let system = instance.simulated().0;
+    let path = follow(system, steps.iter().map(|(event, _)| event)).ok()?;
     let (index, found) =
         system.properties().into_iter().enumerate().find(|(_, one)| one.name == property)?;
     (system.satisfies(path.last(), index) == (found.kind == Kind::Sometimes))
-        .then(|| view(system, &path))
+        .then(|| system.view(&path))
 }

@@ -3,7 +3,7 @@
 use checker::search::{Path, guarded};
 use checker::system::Environment;
 
-use crate::bounds::added_bounds::{PURGE, UNBOUNDED_FAULTS};
+use crate::bounds::{PURGE, UNBOUNDED_FAULTS};
 use crate::instance::Instance;
 use crate::listed_protocol::{Listed, instance_with_property};
 use crate::request::Request;
@@ -14,7 +14,6 @@ use crate::view::{EventView, StateView};
 const WITHOUT_REDUCTIONS: [(&str, u8); 3] = [(PURGE, 0), ("stale", 1), ("downtime", 1)];
 
 /// A path, and an instance with bounded faults that allows it.
-#[non_exhaustive]
 pub struct WithinBounds {
     /// The instance.
     pub instance: Box<dyn Instance>,
@@ -56,7 +55,7 @@ pub fn within_bounds(
     {
         requests.extend(requests.clone().into_iter().map(|request| request.with(bound, off)));
     }
-    let steps = &path.steps[unbounded.simulated()?.0.script().len()..];
+    let steps = &path.steps[unbounded.simulated().0.script().len()..];
     requests.iter().find_map(|request| {
         let instance = instance_with_property(protocol, request, Some(property)).ok()?;
         let path = guarded(|| execute(&*instance, property, steps)).ok()??;

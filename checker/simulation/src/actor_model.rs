@@ -23,7 +23,9 @@ use crate::shrinking::replay::events_of;
 use crate::shrinking::{Case, Goal};
 use crate::summary::Summary;
 
+/// An event of one of stateright's actor models.
 type ActionOf<A> = ActorModelAction<<A as Actor>::Msg, <A as Actor>::Timer, <A as Actor>::Random>;
+/// The name of a violated invariant, and the path to the violation.
 type Counterexample<A, H> = (&'static str, Path<ActorModelState<A, H>, ActionOf<A>>);
 
 /// Result of [`simulate_actors`]. Its `Display` text has the verdict and the counterexample.
@@ -92,6 +94,7 @@ impl<A: Actor, H> fmt::Display for ActorOutcome<A, H> {
     }
 }
 
+/// One of stateright's actor models, in the form that random runs can step.
 struct Actors<'m, A: SharedActor, C, H: Clone + Debug + Hash> {
     model: &'m ActorModel<A, C, H>,
     initial: ActorModelState<A, H>,
@@ -139,6 +142,7 @@ impl<A: SharedActor + 'static, C, H: Clone + Debug + Hash> Steppable for Actors<
     }
 }
 
+/// A run of [`Actors`] in its current state.
 struct ActorRun<'m, A: SharedActor, C, H: Clone + Debug + Hash> {
     model: &'m ActorModel<A, C, H>,
     state: Rc<ActorModelState<A, H>>,

@@ -4,9 +4,7 @@
 use checker::search::guarded;
 use checker::search::stepping::{Steppable, TypedEvent};
 use fastrand::Rng;
-use registry::{
-    BoundSpec, Covered, Instance, Listed, Request, RequestError, Simulated, SimulationHints,
-};
+use registry::{BoundSpec, Covered, Instance, Listed, Request, RequestError, SimulationHints};
 
 use crate::family::{Bounds, Family, Member};
 
@@ -19,6 +17,7 @@ const GENEROUS: u8 = 24;
 /// Number of switches in a focused draw, or fewer.
 const FOCUS: usize = 6;
 
+/// What a bound does to the model, which decides how its values are drawn.
 #[derive(Clone, Copy, PartialEq)]
 enum Role {
     Pinned,
@@ -59,10 +58,7 @@ impl Ranges {
         let scope = hints.scope.or(plainest.map(|scope| scope.name)).map(str::to_owned);
         let request = Request { scope, ..Request::default() };
         let plain = protocol.instance(&request)?;
-        let unsupported = || RequestError::Impossible {
-            reason: "the protocol has no actors to simulate".to_owned(),
-        };
-        let actors = plain.simulated().ok_or_else(unsupported)?.model().actors();
+        let actors = plain.simulated().model().actors();
         let defaults: Bounds = plain.bounds().iter().map(|(_, value)| value.number).collect();
         let (roles, fallback) = (Vec::new(), Vec::new());
         let mut ranges = Ranges {
@@ -313,16 +309,12 @@ impl Family for Ranges {
     }
 }
 
-pub(crate) fn simulated(instance: &dyn Instance) -> Simulated<'_> {
-    instance.simulated().expect("`Ranges::new` refuses other protocols")
-}
-
 impl Member for Box<dyn Instance> {
     fn model(&self) -> &dyn Steppable {
-        simulated(&**self).model()
+        self.simulated().model()
     }
 
     fn coverage(&self, fired: Vec<(TypedEvent, u64)>) -> Vec<Covered> {
-        simulated(&**self).coverage(fired)
+        self.simulated().coverage(fired)
     }
 }

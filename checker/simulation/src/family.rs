@@ -7,6 +7,7 @@ use registry::{Covered, SimulationHints};
 /// A value for each bound of a family.
 pub(crate) type Bounds = Vec<u8>;
 
+/// The models among which a simulation draws, one for each combination of bounds.
 pub(crate) trait Family: Sync {
     fn hints(&self) -> &SimulationHints;
     /// Whether some runs end with their faults healed.
@@ -27,6 +28,7 @@ pub(crate) trait Family: Sync {
     }
 }
 
+/// The model of a [`Family`] with one combination of bounds.
 pub(crate) trait Member {
     fn model(&self) -> &dyn Steppable;
     /// Lists the possible kinds of events, given examples of those that fired, each with its count.

@@ -1,13 +1,31 @@
 //! Finds violations by random runs, where no search can be exhaustive and nobody has written a scope.
 //!
-//! `bounds.rs` draws the bounds of a batch of runs, `rota.rs` its strategies, `runs/` chooses their events,
-//! `search.rs` spreads the batches over threads, and `shrinking/` makes a finding readable. These know a model only as a
-//! `Family`: a protocol (`protocol.rs`), or the single model of `actor_model.rs` or `free_play.rs`. `stages.rs` puts
-//! random runs and searches in a row, as every `check` does.
+//! The crate knows neither a protocol's name nor its types. It chooses among the events that a
+//! [`Run`](checker::search::stepping::Run) offers, by their kinds and hashes. New ways to choose random events belong
+//! here.
 //!
-//! Only counters and a bounded set of behaviours outlive a batch. The shrinker counts its effort in steps, so its
-//! result does not depend on the machine. In real code, a server's state is identified by the events that led to it, so
-//! a step costs one request to the adapter.
+//! # Reading order
+//!
+//! - `protocol.rs`, `actor_model.rs` and `free_play.rs`: the entry points for a protocol of the registry, for one of
+//!   stateright's actor models, and for a game in the explorer. The other files know each of them only as a `Family` of
+//!   models (`family.rs`).
+//! - `bounds.rs` draws the bounds of a batch of runs, and `rota.rs` its strategies.
+//! - `runs/` chooses the events of each run.
+//! - `search.rs` spreads the batches over threads. Only counters and a bounded set of behaviours outlive a batch.
+//! - `shrinking/` makes a finding readable. It counts its effort in steps, so its result does not depend on the
+//!   machine.
+//! - `summary.rs` and `report.rs` say what the runs have covered.
+//! - `stages.rs` puts random runs and searches in a row, as every `check` does, and has the rule for their verdict.
+//!
+//! In real code, a server's state is identified by the events that led to it, so a step costs one request to the
+//! adapter.
+//!
+//! # Invariants
+//!
+//! - A seed and the number of a run determine it, and its bounds do not depend on the seeded bug. A path is reported
+//!   only after the model with whole states has executed it. Tested in `checker/simulation/tests`.
+//! - Only a bound, a seed, a number of runs, a weaker level or `--skip` turns a violation into a pass; no other option,
+//!   delay or limit does. Tested by `tests/implementations/verdict_rule.rs` and `tests/broken_protocols.rs`.
 
 mod actor_model;
 mod bounds;
@@ -20,15 +38,12 @@ mod runs;
 mod search;
 mod settings;
 mod shrinking;
-#[doc(hidden)]
 pub mod stages;
 mod summary;
 
 pub use actor_model::{ActorOutcome, simulate_actors};
-#[doc(hidden)]
 pub use free_play::search_from;
 pub use protocol::{Finding, Outcome, Simulation, Symptom};
-#[doc(hidden)]
-pub use report::Report;
+pub use report::SimulationReport;
 pub use settings::{Settings, Strategy};
 pub use summary::{PropertyCount, Recoveries, Summary};

@@ -13,7 +13,7 @@ use registry::{
 };
 use stateright::Expectation;
 
-use crate::bounds::{Ranges, simulated};
+use crate::bounds::Ranges;
 use crate::family::Family;
 use crate::search::{Found, GRACE, Search};
 use crate::settings::{Settings, Strategy};
@@ -196,7 +196,7 @@ impl Simulation {
     fn execute(&self, found: &Found) -> Option<Finding> {
         let &Found { run, strategy, original_steps, is_shrunk, ref case } = found;
         let instance = self.ranges.instance(&case.bounds)?;
-        let system = simulated(&*instance);
+        let system = instance.simulated();
         let claims = system.model().claims();
         let invariants = || {
             claims.iter().enumerate().filter(|(_, claim)| claim.expectation == Expectation::Always)
@@ -246,7 +246,7 @@ impl Simulation {
     fn stalled(&self, found: &Found, events: &[TypedEvent], stall: Stall) -> Option<Finding> {
         let Stall { property, suspicion, endings } = stall;
         let instance = self.ranges.healed(&found.case.bounds)?;
-        let system = simulated(&*instance);
+        let system = instance.simulated();
         let claims = system.model().claims();
         let index = claims.iter().position(|claim| claim.name == property)?;
         let mut path = endings

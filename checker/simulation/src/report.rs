@@ -11,11 +11,10 @@ use crate::protocol::{Finding, Outcome, Simulation, Symptom};
 use crate::settings::Settings;
 use crate::summary::Recoveries;
 
-/// `docs/json.md` describes the fields.
+/// The result of a simulation as JSON. `docs/json.md` describes the fields.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 #[allow(missing_docs)]
-pub struct Report {
+pub struct SimulationReport {
     pub schema: u32,
     pub protocol: &'static str,
     pub bug: Option<String>,
@@ -42,6 +41,7 @@ pub struct Report {
     finding: Option<FindingView>,
 }
 
+/// A [`Finding`] as JSON shows it.
 #[derive(Clone, Debug, Serialize)]
 struct FindingView {
     run: u64,
@@ -60,7 +60,7 @@ struct FindingView {
 impl Simulation {
     /// Describes the outcome of [`Simulation::run`] with these settings.
     #[doc(hidden)]
-    pub fn report(&self, settings: &Settings, outcome: &Outcome) -> Report {
+    pub fn report(&self, settings: &Settings, outcome: &Outcome) -> SimulationReport {
         let summary = &outcome.summary;
         let drawn =
             self.protocol.bounds().iter().zip(&summary.drawn).map(|(spec, &(lowest, highest))| {
@@ -73,7 +73,7 @@ impl Simulation {
         let invariants =
             summary.properties.iter().filter(|one| one.expectation == Expectation::Always);
         let declared = self.protocol.properties().into_iter().map(|one| one.name);
-        Report {
+        SimulationReport {
             schema: SCHEMA,
             protocol: self.protocol.name(),
             bug: self.ranges.request(&[]).bug,

@@ -17,6 +17,7 @@ use crate::summary::{Summary, Tally};
 
 /// Number of runs in a batch. Slow models get fewer, because they would otherwise see few bounds.
 const BATCH: u64 = 64;
+/// [`BATCH`] for a model whose steps are requests to another process.
 const SLOW_BATCH: u64 = 8;
 
 /// One in this many runs ends with its faults healed, and at least one in each batch.
@@ -40,6 +41,7 @@ pub(crate) struct Found {
     pub(crate) is_shrunk: bool,
 }
 
+/// The batches of one simulation, which threads take in the order of their numbers.
 pub(crate) struct Search<'a> {
     family: &'a dyn Family,
     settings: &'a Settings,

@@ -10,7 +10,7 @@ use checker::{Engine, Limits, Options, SearchError, Verdict, Watch};
 use registry::{CheckReport, Instance, Request};
 
 use crate::protocol::{Outcome, Simulation};
-use crate::report::Report;
+use crate::report::SimulationReport;
 use crate::settings::Settings;
 
 /// Whether a pass needs a stage to end.
@@ -40,7 +40,7 @@ pub enum End {
 /// What a stage has done.
 pub enum Evidence {
     /// Random runs with the bounds of the request pinned.
-    Sampled(Request, Box<Outcome>, Box<Report>),
+    Sampled(Request, Box<Outcome>, Box<SimulationReport>),
     /// A search.
     Searched(Box<Searched>),
     /// Nothing, of the work with this name.

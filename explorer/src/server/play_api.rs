@@ -158,13 +158,14 @@ async fn game_of_scenario(
 async fn search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
     let GameRequest { subject, path, options } =
         parse_json::<GameRequest<SearchOptions>>(body)?.into_game()?;
-    let mut effort = Effort::default();
-    effort.seed = options.seed.unwrap_or(effort.seed);
-    effort.runs = options.runs.unwrap_or(effort.runs);
-    effort.states = options.max_states.unwrap_or(effort.states).min(effort.states);
-    if let Some(seconds) = options.time_limit_seconds {
-        effort.time = Duration::from_secs(seconds.min(MOST_SEARCH_SECONDS));
-    }
+    let usual = Effort::default();
+    let seconds = options.time_limit_seconds.map(|seconds| seconds.min(MOST_SEARCH_SECONDS));
+    let effort = Effort {
+        time: seconds.map_or(usual.time, Duration::from_secs),
+        states: options.max_states.unwrap_or(usual.states).min(usual.states),
+        runs: options.runs.unwrap_or(usual.runs),
+        seed: options.seed.unwrap_or(usual.seed),
+    };
     on_own_thread(move || {
         let turn = all.play_search.try_lock();
         if matches!(turn, Err(TryLockError::WouldBlock)) {

@@ -11,7 +11,7 @@ use checker::Watch;
 use checker::search::guarded;
 use registry::{Request, SavedBound, SavedCounterexample, find};
 use serde::{Deserialize, Serialize};
-use simulation::{Finding, Report, Settings, Simulation};
+use simulation::{Finding, Settings, Simulation, SimulationReport};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, created, json, on_own_thread, parse_json};
@@ -42,7 +42,7 @@ struct StartedSimulation {
     asked: SimulationRequest,
     watch: Watch,
     began: Instant,
-    ended: OnceLock<Result<(Report, Option<SavedCounterexample>), String>>,
+    ended: OnceLock<Result<(SimulationReport, Option<SavedCounterexample>), String>>,
 }
 
 /// The one simulation of a server, if any was started.
@@ -68,7 +68,7 @@ struct SimulationView<'a> {
     runs: u64,
     steps: u64,
     seconds: f64,
-    report: Option<&'a Report>,
+    report: Option<&'a SimulationReport>,
     counterexample: Option<&'a SavedCounterexample>,
     error: Option<&'a str>,
 }

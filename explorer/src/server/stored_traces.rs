@@ -80,12 +80,12 @@ impl StoredPath {
         while walk.steps() < self.prefix && walk.script().is_some() {}
         while walk.steps() < state {
             walk.take(&self.actions[walk.steps() - self.prefix])?;
-            self.mark(&*walk);
+            self.mark(&walk);
         }
-        Ok(possibilities(&*self.instance, &*walk))
+        Ok(possibilities(&*self.instance, &walk))
     }
 
-    fn mark(&self, walk: &dyn Walk) {
+    fn mark(&self, walk: &Walk<'_>) {
         if walk.steps().is_multiple_of(KEYFRAME) {
             let mut marks = self.marks.lock().unwrap_or_else(PoisonError::into_inner);
             marks.entry(walk.steps()).or_insert_with(|| walk.mark());

@@ -97,9 +97,9 @@ fn execute(request: &TraceRequest<'_>) -> Result<Trace, Problem> {
         .map(|name| property(instance, name))
         .transpose()?;
     let mut walk = instance.begin();
-    let mut builder = Builder::new(instance, &*walk, request.with_next);
+    let mut builder = Builder::new(instance, &walk, request.with_next);
     while let Some((action, sent)) = walk.script() {
-        builder.step(action, &sent, &*walk);
+        builder.step(action, &sent, &walk);
     }
     let prefix_steps = walk.steps();
     for (index, action) in request.actions.iter().enumerate() {
@@ -116,7 +116,7 @@ fn execute(request: &TraceRequest<'_>) -> Result<Trace, Problem> {
                 "leads to another state than when the path was saved",
             ));
         }
-        builder.step(action, &sent, &*walk);
+        builder.step(action, &sent, &walk);
     }
     let mut trace = builder.finish(request, property, prefix_steps);
     if let Some(goal) = goal {
@@ -184,7 +184,7 @@ pub(super) struct Builder {
 }
 
 impl Builder {
-    pub(super) fn new(instance: &dyn Instance, walk: &dyn Walk, with_next: bool) -> Builder {
+    pub(super) fn new(instance: &dyn Instance, walk: &Walk<'_>, with_next: bool) -> Builder {
         let view = walk.state();
         let actors: Vec<_> = view.actors.iter().map(|actor| actor.name.clone()).collect();
         let mut traffic = Traffic::new(actors.clone());
@@ -224,7 +224,7 @@ impl Builder {
         copy
     }
 
-    fn judge(&mut self, walk: &dyn Walk) {
+    fn judge(&mut self, walk: &Walk<'_>) {
         let satisfied = walk.satisfied();
         let index = self.satisfied.len();
         for ((judged, property), is) in self.judged.iter_mut().zip(&self.properties).zip(&satisfied)
@@ -237,7 +237,7 @@ impl Builder {
         self.satisfied.push(satisfied.into());
     }
 
-    pub(super) fn step(&mut self, action: Action, sent: &[SentView], walk: &dyn Walk) {
+    pub(super) fn step(&mut self, action: Action, sent: &[SentView], walk: &Walk<'_>) {
         let index = self.path.len();
         self.path.push(Arc::new(action.clone()));
         let view: StateView = walk.state();

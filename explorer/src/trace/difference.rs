@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use registry::{EventView, SavedBound, StateView, Stepped, Stepper, Vanished};
+use registry::{EventView, Handlers, SavedBound, StateView, Stepped, Vanished};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -41,8 +41,7 @@ pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
             .map_err(|error| Problem::Malformed(format!("this is no saved difference: {error}")))?;
     let subject = Subject { protocol, scope: Some(scope), set: bounds, bug: None };
     let instance = subject.instance(registry)?;
-    let no_actors = || Problem::Malformed("the protocol has no actors".to_owned());
-    let stepper = instance.stepper().ok_or_else(no_actors)?;
+    let handlers = instance.handlers();
     let sentences = differences.iter().take(MOST_SHOWN).map(|one| format!("{}.", one.sentence));
     let more = match differences.len().saturating_sub(MOST_SHOWN) {
         0 => String::new(),
@@ -50,7 +49,7 @@ pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
     };
     let last = format!("{more}The page shows the states and messages of the model.");
     catch_panics(|| {
-        let started = stepper.start();
+        let started = handlers.start();
         let run = ObservedRun {
             protocol: subject.protocol,
             headline: match steps.len() {
@@ -58,14 +57,14 @@ pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
                 step => format!("The servers differ from the model in step {step}."),
             },
             details: sentences.chain([last]).collect(),
-            initial: state(stepper, &started),
+            initial: state(handlers, &started),
             lines: Vec::new(),
             is_violation: true,
             logs: None,
         };
         let network: Vec<_> =
-            started.sent.iter().filter_map(|one| stepper.message_view(one)).collect();
-        let trace = of_steps(run, &network, execute(stepper, started, &steps)?);
+            started.sent.iter().filter_map(|one| handlers.message_view(one)).collect();
+        let trace = of_steps(run, &network, execute(handlers, started, &steps)?);
         Ok(Trace {
             subject: Subject::of(registry, &*instance),
             bounds: Bounds(instance.bounds()),
@@ -75,18 +74,18 @@ pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
 }
 
 fn execute(
-    stepper: &dyn Stepper,
+    handlers: Handlers<'_>,
     mut now: Stepped,
     wanted: &[EventView],
 ) -> Result<Vec<ObservedStep>, Problem> {
     let sent_by = |stepped: &Stepped| -> Vec<_> {
-        stepped.sent.iter().filter_map(|one| one.message.zip(stepper.message_view(one))).collect()
+        stepped.sent.iter().filter_map(|one| one.message.zip(handlers.message_view(one))).collect()
     };
     let (mut known, mut steps) = (HashMap::<_, _>::from_iter(sent_by(&now)), Vec::new());
     for (step, view) in wanted.iter().enumerate() {
-        let mut events = stepper.single_events(&now.state).into_iter();
-        let event = events.find(|event| stepper.event_view(event).is_same(view));
-        now = event.and_then(|event| stepper.step(&now.state, &event)).ok_or_else(|| {
+        let mut events = handlers.single_events(&now.state).into_iter();
+        let event = events.find(|event| handlers.event_view(event).is_same(view));
+        now = event.and_then(|event| handlers.step(&now.state, &event)).ok_or_else(|| {
             let message = format!("step {} ({}) is impossible in the model", step + 1, view.label);
             Problem::Stale { step, message }
         })?;
@@ -97,14 +96,15 @@ fn execute(
             event: view.clone(),
             sent: sent.into_iter().map(|(_, message)| message).collect(),
             vanished: Vanished { lost, ..Vanished::default() },
-            after: state(stepper, &now),
+            after: state(handlers, &now),
         });
     }
     Ok(steps)
 }
 
-fn state(stepper: &dyn Stepper, stepped: &Stepped) -> StateView {
-    let actors = (0..stepper.names().len()).map(|actor| stepper.actor_view(&stepped.state, actor));
+fn state(handlers: Handlers<'_>, stepped: &Stepped) -> StateView {
+    let actors =
+        (0..handlers.names().len()).map(|actor| handlers.actor_view(&stepped.state, actor));
     let (history, spent) = (Value::Null, Value::Null);
     StateView { actors: actors.collect(), network: Vec::new(), history, spent, view: None }
 }

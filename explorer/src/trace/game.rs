@@ -1,7 +1,7 @@
 //! The path of a game of free play, which is continued without executing its earlier steps again.
 
 use registry::play::{Continuation, PlayError, REMEMBERED_STATES, run_on_from};
-use registry::{Instance, Mark, Walk};
+use registry::{Instance, Mark};
 
 use super::build::Builder;
 use super::{Trace, TraceRequest};
@@ -18,7 +18,7 @@ pub(crate) struct Played {
 impl Played {
     pub(crate) fn begin(instance: &dyn Instance) -> Played {
         let walk = instance.begin();
-        Played { builder: Builder::new(instance, &*walk, false), recent: vec![walk.mark()] }
+        Played { builder: Builder::new(instance, &walk, false), recent: vec![walk.mark()] }
     }
 
     pub(crate) fn steps(&self) -> usize {
@@ -27,11 +27,11 @@ impl Played {
 
     /// Takes further steps.
     pub(crate) fn take(&mut self, instance: &dyn Instance, path: &[Action]) -> Result<(), Problem> {
-        let mut walk: Box<dyn Walk> = instance.begin();
+        let mut walk = instance.begin();
         self.recent.last().map(|mark| walk.resume(mark));
         for action in path {
             let (action, sent) = walk.take(action)?;
-            self.builder.step(action, &sent, &*walk);
+            self.builder.step(action, &sent, &walk);
             self.recent.push(walk.mark());
         }
         self.recent.drain(..self.recent.len().saturating_sub(REMEMBERED_STATES + 1));

@@ -9,15 +9,18 @@ use crate::servers::LargestField;
 use crate::stages::Stage;
 
 /// The result of all stages.
-#[doc(hidden)]
 pub struct Checked {
+    /// The random runs and the searches, in their order.
     pub stages: Vec<simulation::stages::Stage>,
     /// Index of the stage that `instance` and `report` describe.
     pub subject: usize,
+    /// The code with the bounds of that stage.
     pub instance: Box<dyn Instance>,
+    /// What that stage has found.
     pub report: CheckReport,
     /// The judgement on that report, but with the verdict of all stages.
     pub judgement: Judgement,
+    /// What the report says about the adapter.
     pub facts: Facts,
 }
 

@@ -9,10 +9,10 @@ use std::time::Duration;
 use checker::{SearchError, Watch};
 use registry::{CheckReport, Instance, Listed, Request, SavedCounterexample};
 
-use crate::adapter::connection::{self, Launch};
 use crate::adapter::input;
 use crate::adapter::shown::Field;
 use crate::checked::Facts;
+use crate::client::{self, Launch};
 use crate::error::{Cause, Error};
 use crate::instance::Code;
 use crate::model::bounds::{Bounds, DEFAULT_SERVERS, SERVERS};
@@ -22,11 +22,11 @@ use crate::model::time_scale::TimeScale;
 use crate::model::timers::{CountedTimer, Timers};
 use crate::servers::node::Step;
 use crate::servers::session::Launcher;
-use crate::servers::{NoOutcome, Servers, lock};
+use crate::servers::{NoOutcome, Servers};
 use crate::steps::steps_of;
+use crate::threads::lock;
 
 /// The choices of a user that concern the adapter.
-#[non_exhaustive]
 pub struct Settings {
     /// Time for each answer. A step that takes longer hangs.
     pub answer_time: Duration,
@@ -35,7 +35,6 @@ pub struct Settings {
     /// Receives all questions and answers.
     pub transcript: Option<Box<dyn Write + Send>>,
     /// Whether the adapter is a test with a kit, which answers on file descriptor 3.
-    #[doc(hidden)]
     pub is_kit: bool,
 }
 
@@ -68,8 +67,8 @@ impl Implementation {
     ) -> Result<Implementation, Error> {
         let words = command.iter().map(|word| word.to_string_lossy().into_owned()).collect();
         let launch = match settings.is_kit {
-            true => connection::test_runner(command),
-            false => connection::command(command.to_vec()),
+            true => client::test_runner(command),
+            false => client::command(command.to_vec()),
         };
         Implementation::launch((launch, words), request, settings, watch)
     }
@@ -143,7 +142,6 @@ impl Implementation {
     }
 
     /// Returns the requests that take a new adapter through a counterexample.
-    #[doc(hidden)]
     pub fn requests(
         &self,
         instance: &dyn Instance,

@@ -3,6 +3,8 @@
 use checker::SearchError;
 use registry::RequestError;
 
+use crate::client::Fault;
+
 /// Reason why a check of real code has no verdict. No such error says anything about the invariants.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
@@ -37,6 +39,12 @@ pub enum Cause {
     NotDeterministic,
     /// The same steps have ended with and without an error or a violation.
     SporadicFailure,
+}
+
+impl From<Fault> for Error {
+    fn from(fault: Fault) -> Error {
+        Error::adapter(fault.to_string(), fault.hint().unwrap_or_default())
+    }
 }
 
 impl Error {

@@ -1,40 +1,46 @@
 //! An instance whose code runs in another process. A guard reviews its verdicts, and all else is as for a model.
 
-use std::time::Duration;
-
 use checker::search::{Path, guarded};
 use checker::system::{Environment, UnboundedFaults};
 use checker::{Options, SearchError, Watch};
 use registry::{
-    BoundSetting, Bug, CheckReport, EventView, Instance, Judgement, Minimised, PropertyInfo,
-    ReplayError, Replayed, SavedCounterexample, Simulated, StateView, Walk, WalkError, WitnessView,
+    BoundSetting, Bug, CheckReport, EventView, Instance, Judgement, PropertyInfo, ReplayError,
+    Replayed, SavedCounterexample, Simulated, StateView, WitnessView,
 };
 
 use crate::marks::marks;
 
-pub(crate) struct Guarded<G> {
-    pub(crate) guard: G,
-    pub(crate) name: &'static str,
-    pub(crate) inner: Box<dyn Instance>,
+/// An [`Instance`] whose verdicts a [`Guard`] reviews.
+pub struct Guarded<G> {
+    /// Knows the process behind the instance.
+    pub guard: G,
+    /// Name of the protocol in reports.
+    pub name: &'static str,
+    /// The instance, which trusts its handlers as if they were those of a model.
+    pub inner: Box<dyn Instance>,
 }
 
 /// Replaces the methods of [`Instance`] with the same names.
-pub(crate) trait Guard: Sized + Send + Sync {
+pub trait Guard: Sized + Send + Sync {
+    /// See [`Instance::check`].
     fn check(
         instance: &Guarded<Self>,
         options: &Options,
         watch: &Watch,
     ) -> Result<CheckReport, SearchError>;
 
+    /// See [`Instance::judge`].
     fn judge(instance: &Guarded<Self>, checked: &CheckReport) -> Judgement {
         instance.inner.judge(checked)
     }
 
+    /// See [`Instance::confirm_live`].
     fn confirm_live(
         instance: &Guarded<Self>,
         path: &Path<StateView, EventView>,
     ) -> Result<(), SearchError>;
 
+    /// See [`Instance::python_test`].
     fn python_test(
         instance: &Guarded<Self>,
         property: &str,
@@ -68,7 +74,7 @@ impl<G: Guard> Instance for Guarded<G> {
         self.inner.questions()
     }
 
-    fn simulated(&self) -> Option<Simulated<'_>> {
+    fn simulated(&self) -> Simulated<'_> {
         self.inner.simulated()
     }
 
@@ -120,19 +126,6 @@ impl<G: Guard> Instance for Guarded<G> {
         self.inner.replay(saved)
     }
 
-    fn begin(&self) -> Box<dyn Walk + '_> {
-        self.inner.begin()
-    }
-
-    fn minimise(
-        &self,
-        property: &str,
-        actions: &[EventView],
-        patience: Duration,
-    ) -> Result<Minimised, WalkError> {
-        self.inner.minimise(property, actions, patience)
-    }
-
     fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
         let mut witness = self.inner.witness(property, actions)?;
         witness.hint = self.guard.hint(property, actions, &witness).map(str::to_owned);
@@ -141,9 +134,5 @@ impl<G: Guard> Instance for Guarded<G> {
             witness.marks = guarded(|| marks(&*self.inner, property, actions)).unwrap_or_default();
         }
         Some(witness)
-    }
-
-    fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {
-        self.inner.oracle(most)
     }
 }

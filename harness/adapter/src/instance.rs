@@ -27,9 +27,11 @@ use crate::model::invariants::HARMS;
 use crate::model::protocol::{IMPOSSIBLE, UNANSWERED};
 use crate::saved_steps::upgraded;
 use crate::servers::node::Step;
-use crate::servers::{NoOutcome, Servers, lock};
+use crate::servers::{NoOutcome, Servers};
 use crate::steps::steps_of;
+use crate::threads::lock;
 
+/// Real code as an entry of the registry, with a description for each of its scopes.
 pub(crate) struct Code {
     pub(crate) description: Description,
     /// The same code in the scope of simulations, which is not listed, because no search of it would end.

@@ -22,6 +22,7 @@ pub(crate) struct Json {
     text: Arc<Text>,
 }
 
+/// The text of a JSON value, and the name of its variant.
 struct Text {
     whole: Box<str>,
     kind: String,
@@ -97,6 +98,7 @@ pub(crate) struct Parser {
 }
 
 impl Parser {
+    /// Size at which the cache is emptied, so that long runs with ever new values use bounded memory.
     const MOST_BYTES: usize = 1 << 20;
 
     pub(crate) fn parse(&mut self, text: &str) -> Result<Json, String> {

@@ -1,9 +1,19 @@
 //! Model-checks real code, with no model to write.
 //!
 //! A search calls a handler only once for each pair of local state and input, so the handler can be a question to an
-//! *adapter*, behind which the real servers run. `adapter/` has the lines of this conversation, `servers/` makes a pure
-//! function of it, and `model/` a protocol like those that are built in. `instance.rs` adds the tests without which no
-//! verdict is given.
+//! *adapter*, behind which the real servers run. This crate knows no protocol and no language of a server, and prints
+//! nothing.
+//!
+//! # Reading order
+//!
+//! - `client.rs` starts an adapter and exchanges lines with it. The crate `drive` uses the same client.
+//! - `adapter/` reads and writes these lines, and `servers/` makes a pure function of them.
+//! - `model/` makes a protocol of that function, like those that are built in. `model/progress/` heals the faults of a
+//!   run, and proves or suspects a livelock.
+//! - `instance.rs` adds the tests without which no verdict is given, by the guard of `guarded.rs`.
+//! - `staging/` chooses the stages of a check and their budgets.
+//! - `marks/` chooses the steps of a counterexample that most likely matter.
+//! - `connect.rs` is the interface for the program, and `check.rs` that for tests in Rust.
 //!
 //! # Steps
 //!
@@ -23,9 +33,6 @@
 //!   answers compared. After a complete search, each state gets a path through all steps that seem to leave it
 //!   unchanged, and a sample of other second ways is followed by known steps (`servers/sample.rs`).
 //!
-//! `staging/` chooses the stages of a check, and `model/progress/` judges the runs whose faults are healed.
-//! `design/` makes a protocol of a design in Python, which needs none of these steps.
-//!
 //! **`stale=0` is a bound, not a reduction.** To verify that a message is obsolete, the engine would deliver it in
 //! every later state of its receiver, which takes as many calls as keeping it.
 //!
@@ -33,7 +40,10 @@
 //! is kept beside it. If a limit ends a wait, the step leads to a state beyond the bounds, and the search is
 //! incomplete.
 //!
-//! # Tests
+//! # Invariants and tests
+//!
+//! A counterexample is reported only after it has run on live servers in a new process, or in a new thread for tests in
+//! Rust. "Holds" is reported only after a sample of equal dumps has behaved alike.
 //!
 //! - `harness/adapter/tests/oracle.rs` puts the actors of built-in protocols behind an adapter. They have the counts of
 //!   a plain search of the same actors, and the verdicts of their model.
@@ -56,9 +66,8 @@ mod adapter;
 mod advice;
 mod check;
 mod checked;
+pub mod client;
 mod connect;
-#[doc(hidden)]
-pub mod design;
 mod error;
 mod exported_test;
 mod guarded;
@@ -72,6 +81,7 @@ mod servers;
 mod stages;
 mod staging;
 mod steps;
+pub mod threads;
 
 pub use adapter::server::{Event, Outbox, Server};
 pub use check::{Check, Outcome};
@@ -79,10 +89,12 @@ pub use checked::{Checked, Facts};
 pub use connect::{Implementation, Settings};
 pub use error::{Cause, Error};
 pub use exported_test::EXPORTED;
+pub use guarded::{Guard, Guarded};
 pub use model::description::NAME;
-pub use model::invariants::{PROMPT_PROGRESS, Unchecked};
+pub use model::invariants::{NO_ERROR, PROMPT_PROGRESS, Unchecked};
+pub use model::protocol::IMPOSSIBLE;
 pub use model::timers::CountedTimer;
-pub use saved_steps::Rerun;
+pub use saved_steps::{Rerun, follow};
 pub use servers::LargestField;
 pub use stages::Stage;
 

@@ -13,7 +13,6 @@ use crate::model::bounds::{ELECTIONS, HEARTBEATS, TERMS};
 
 /// Result of running a saved counterexample again.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Rerun {
     /// The steps that were taken, with the property of the file, or with another violated invariant in its place.
     pub replayed: Replayed,
@@ -47,15 +46,16 @@ pub(crate) fn upgraded(
     (skipped(&wider)? < skipped(saved)?).then_some(wider)
 }
 
-pub(crate) fn follow(
-    instance: &dyn Instance,
-    saved: &SavedCounterexample,
-) -> Result<Rerun, ReplayError> {
+/// Takes the steps of a saved counterexample. Replaces or skips those that changed code no longer has.
+///
+/// # Errors
+/// The property is unknown, or no step but crashes and restarts is possible.
+pub fn follow(instance: &dyn Instance, saved: &SavedCounterexample) -> Result<Rerun, ReplayError> {
     let properties = instance.properties();
     let index = |name: &str| properties.iter().position(|property| property.name == name);
     let wanted = index(&saved.property)
         .ok_or_else(|| ReplayError::UnknownProperty(saved.property.clone()))?;
-    let shown = |walk: &dyn Walk| {
+    let shown = |walk: &Walk<'_>| {
         let satisfied = walk.satisfied();
         let is_shown =
             |index: &usize| satisfied[*index] == (properties[*index].kind == Kind::Sometimes);
@@ -68,18 +68,18 @@ pub(crate) fn follow(
     let mut path = Path { initial: walk.state(), steps: Vec::new() };
     let (mut changed_steps, mut skipped_steps) = (Vec::new(), Vec::new());
     for (number, step) in (1..).zip(&saved.steps) {
-        if shown(&*walk) == Some(wanted) {
+        if shown(&walk) == Some(wanted) {
             break;
         }
         let mut taken = walk.take(&step.action).ok();
         let is_involved = |server: &String| {
             *server == step.action.actor || Some(server) == step.action.from.as_ref()
         };
-        while taken.is_none() && finish_sync(&mut *walk, &mut path, is_involved) {
+        while taken.is_none() && finish_sync(&mut walk, &mut path, is_involved) {
             taken = walk.take(&step.action).ok();
         }
         let taken = taken.or_else(|| {
-            let taken = walk.take(&most_similar(&*walk, &step.action)?).ok()?;
+            let taken = walk.take(&most_similar(&walk, &step.action)?).ok()?;
             changed_steps.push(number);
             Some(taken)
         });
@@ -88,12 +88,12 @@ pub(crate) fn follow(
             None => skipped_steps.push(number),
         }
     }
-    while shown(&*walk).is_none() && finish_sync(&mut *walk, &mut path, |_| true) {}
+    while shown(&walk).is_none() && finish_sync(&mut walk, &mut path, |_| true) {}
     // Any server can crash, so such steps do not show that this is the right adapter.
     let is_fault = |event: &EventView| ["crash", "restart"].contains(&&*event.kind);
     if let Some((step, first)) = (1..).zip(&saved.steps).find(|(_, step)| !is_fault(&step.action))
         && path.steps.iter().all(|(event, _)| is_fault(event))
-        && shown(&*walk).is_none()
+        && shown(&walk).is_none()
     {
         let possible = walk.possible().into_iter().map(|possible| possible.action);
         let possible =
@@ -104,7 +104,7 @@ pub(crate) fn follow(
             possible: possible.collect(),
         });
     }
-    let shown = shown(&*walk);
+    let shown = shown(&walk);
     let replayed =
         Replayed { property: properties[shown.unwrap_or(wanted)], prefix_steps: 0, path };
     Ok(Rerun { replayed, is_shown: shown.is_some(), changed_steps, skipped_steps })
@@ -113,7 +113,7 @@ pub(crate) fn follow(
 /// Completes a sync for which one of these servers waits, and returns whether there was one. Otherwise a new sync in a
 /// step would make any counterexample pass.
 fn finish_sync(
-    walk: &mut dyn Walk,
+    walk: &mut Walk<'_>,
     path: &mut Path<StateView, EventView>,
     is_wanted: impl Fn(&String) -> bool,
 ) -> bool {
@@ -131,7 +131,7 @@ fn finish_sync(
 
 /// Finds the delivery that replaces one whose message was not sent: on the same link, if possible of the same kind,
 /// and with the most words in common. Otherwise a new field in a message would make any counterexample pass.
-fn most_similar(walk: &dyn Walk, wanted: &EventView) -> Option<EventView> {
+fn most_similar(walk: &Walk<'_>, wanted: &EventView) -> Option<EventView> {
     let message = wanted.message.as_ref().filter(|_| wanted.from.is_some())?;
     let kind = |message: &Value| {
         let inner = message.pointer("/quorate-call/request").or(message.get("quorate-reply"));

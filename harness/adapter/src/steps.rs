@@ -14,6 +14,7 @@ use crate::model::transition::Trigger;
 use crate::servers::NoOutcome;
 use crate::servers::node::{Node, Step};
 
+/// The states of all servers, while the events of a path are executed again.
 struct Retraced<'a> {
     actor: &'a RealServer,
     states: Vec<ServerState>,

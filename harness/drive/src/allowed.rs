@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// Kind of a difference, and of the rules that allow it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Topic {
     /// The model sends a message, and the server does not.
     Missing,
@@ -59,6 +58,7 @@ pub(crate) struct Cause {
     "`{0}` is no rule; expected `missing KIND`, `extra KIND`, `order KIND`, `ignore FIELD`, \
      `stop FIELD` or `error EVENT`, perhaps followed by `after EVENT` or `after stale KIND`"
 )]
+/// Reason why a line is no rule.
 pub struct RuleError(String);
 
 impl Rule {

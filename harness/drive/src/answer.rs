@@ -1,12 +1,11 @@
 //! The lines that go to and from an adapter: builds questions, and reads answers.
 
+use adapter::client::{Defect, Fault};
 use base::answers::{error_text, is_log_line};
 use base::line_process::excerpt;
 use base::spelling;
 use registry::{EventView, Instance};
 use serde_json::{Map, Value, json};
-
-use crate::adapter::Fault;
 
 /// Returns the question that starts all servers.
 pub(crate) fn begin(instance: &dyn Instance, servers: &[String]) -> Value {
@@ -81,7 +80,10 @@ pub(crate) struct Shown<'a> {
 impl<'a> Answer<'a> {
     /// Reads an answer, and ignores its unknown fields.
     pub(crate) fn read(line: &'a Value) -> Result<Answer<'a>, Fault> {
-        let wrong = |reason: &str| Fault::Malformed(reason.to_owned(), excerpt(&line.to_string()));
+        let wrong = |reason: &str| Fault::Unreadable {
+            defect: Defect::WrongForm(reason.to_owned()),
+            line: excerpt(&line.to_string()),
+        };
         if !line.is_object() {
             return Err(wrong("it is not an object"));
         }

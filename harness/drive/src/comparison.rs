@@ -15,7 +15,6 @@ use crate::tally::Tally;
 
 /// One way in which a server differs from the model in one step.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Difference {
     /// Kind of the difference.
     pub topic: Topic,

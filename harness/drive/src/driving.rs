@@ -11,11 +11,11 @@ use checker::{Limits, Watch};
 use registry::{Instance, SingleEvent, Stepped};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::adapter::{Adapter, Error};
 use crate::allowed::{Allowed, Topic};
 use crate::comparison::kind;
 use crate::cover::{Need, Shortest, cover, random_walk};
-use crate::report::Report;
+use crate::interface::{Adapter, Error};
+use crate::result::DriveResult;
 use crate::run::{Run, Session, Step, kind_of_view};
 
 /// Greatest number of covers. Each one after the first looks for ways around messages that the servers never send.
@@ -30,11 +30,10 @@ const LEAST_WALKS: u64 = 100;
 
 /// Settings of [`drive`].
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Options {
     /// Rules that say in what the servers may differ from the model.
     pub allowed: Allowed,
-    /// Whether to go on after a difference, and collect [`Report::suggestions`].
+    /// Whether to go on after a difference, and collect [`DriveResult::suggestions`].
     pub suggest: bool,
     /// Whether to add paths for all messages that become stale, to ask the timeouts, choices and commands that the
     /// model ignores, and to crash a server behind each question.
@@ -49,7 +48,6 @@ pub struct Options {
 
 /// Amount of random walks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Walks {
     /// Number of walks to drive.
     Count(u64),
@@ -66,11 +64,11 @@ pub fn drive(
     adapter: &mut dyn Adapter,
     options: &Options,
     watch: &Watch,
-) -> Result<Report, Error> {
+) -> Result<DriveResult, Error> {
     let began = Instant::now();
     let mut session = Session::new(instance, adapter, &options.allowed, watch)?;
-    let (mut report, mut result, stepper) = (Report::default(), Ok(()), session.stepper);
-    let explored = stepper.with_graph(&options.limits, watch, &mut |graph, follow| {
+    let (mut report, mut result, handlers) = (DriveResult::default(), Ok(()), session.handlers);
+    let explored = handlers.with_graph(&options.limits, watch, &mut |graph, follow| {
         let mut driver = Driver::new(&mut session, &mut report, options, graph, follow);
         let driven = driver
             .ask_all(began)
@@ -89,9 +87,10 @@ pub fn drive(
     Ok(report)
 }
 
+/// Plans paths through the graph of a scope, and runs them until all questions are asked.
 struct Driver<'d, 'a, 'f> {
     session: &'d mut Session<'a>,
-    report: &'d mut Report,
+    report: &'d mut DriveResult,
     options: &'d Options,
     graph: &'d QuestionGraph,
     follow: &'d mut Follow<'f, SingleEvent>,
@@ -115,7 +114,7 @@ struct Driver<'d, 'a, 'f> {
 impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
     fn new(
         session: &'d mut Session<'a>,
-        report: &'d mut Report,
+        report: &'d mut DriveResult,
         options: &'d Options,
         graph: &'d QuestionGraph,
         follow: &'d mut Follow<'f, SingleEvent>,
@@ -223,7 +222,7 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
 
     /// Drives the events of one path, with deliveries of stale messages between them.
     fn drive_events(&mut self, events: &[SingleEvent]) -> Result<(), Error> {
-        let stepper = self.session.stepper;
+        let handlers = self.session.handlers;
         let mut run = self.session.begin()?;
         (self.differs, self.has_diverged) = (false, false);
         self.note(&run);
@@ -235,17 +234,17 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
             match self.step(&mut run, event)? {
                 Step::Taken => {}
                 Step::Impossible => {
-                    let label = stepper.event_view(event).label;
+                    let label = handlers.event_view(event).label;
                     return Err(Error::Impossible { number: index + 1, label });
                 }
                 Step::NeverSent => {
-                    let message = stepper.message_view(event).map(|view| kind(&view.message));
+                    let message = handlers.message_view(event).map(|view| kind(&view.message));
                     *self.report.never_sent.entry(message.unwrap_or_default()).or_default() += 1;
                     run.is_ended = true;
                 }
             }
             if run.is_ended
-                && let Some(index) = self.index.get(&stepper.question(&before, event))
+                && let Some(index) = self.index.get(&handlers.question(&before, event))
             {
                 self.avoided[*index] = true;
             }
@@ -284,7 +283,7 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
         }
         if self.options.suggest {
             let last =
-                run.steps.last().map(|(event, _)| self.session.stepper.event_view(event).label);
+                run.steps.last().map(|(event, _)| self.session.handlers.event_view(event).label);
             let label = last.unwrap_or_else(|| "the servers start".to_owned());
             run.differences
                 .iter()
@@ -320,7 +319,7 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
         for (index, question) in unreached {
             let events = self.events(&self.shortest.path_to(index), 0).unwrap_or_default();
             if let Some((last, _)) = self.find_question(&events, question.key) {
-                let kind = kind_of_view(&self.session.stepper.event_view(&events[last]));
+                let kind = kind_of_view(&self.session.handlers.event_view(&events[last]));
                 *self.report.unreached.entry(kind).or_default() += 1;
             }
         }
@@ -330,11 +329,11 @@ impl<'d, 'a, 'f> Driver<'d, 'a, 'f> {
     /// Executes events in the model alone, up to the question with this key. Returns the index of its event, and the
     /// result.
     fn find_question(&self, events: &[SingleEvent], key: Fingerprint) -> Option<(usize, Stepped)> {
-        let stepper = self.session.stepper;
-        let mut state = stepper.start().state;
+        let handlers = self.session.handlers;
+        let mut state = handlers.start().state;
         for (index, event) in events.iter().enumerate() {
-            let stepped = stepper.step(&state, event)?;
-            if stepper.question(&state, event) == key {
+            let stepped = handlers.step(&state, event)?;
+            if handlers.question(&state, event) == key {
                 return Some((index, stepped));
             }
             state = stepped.state;

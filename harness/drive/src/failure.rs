@@ -10,13 +10,12 @@ use registry::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::adapter::Error;
 use crate::allowed::Allowed;
 use crate::comparison::Difference;
+use crate::interface::Error;
 
 /// A path at whose last step the servers differ from the model.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Failure {
     /// The steps, each with the states of the model's actors after it.
     pub path: Path<StateView, EventView>,
@@ -66,7 +65,6 @@ pub(crate) struct Origin {
 
 /// Result of running a failure again, with an adapter that was started again.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Repeated {
     /// Equal differences appeared in the same step.
     Same,
@@ -78,7 +76,6 @@ pub enum Repeated {
 
 /// A failure on disk, with everything that is needed to run it again.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SavedFailure {
     /// Version of the file's format; see [`SCHEMA`].
     pub schema: u32,

@@ -1,8 +1,17 @@
-//! Runs real servers through the schedules that a model allows, and finds the first step at which they differ.
+//! Model-based testing: runs real servers through the schedules that a model allows, and finds the first step at which
+//! they differ.
 //!
-//! A server sees only its own state and the event that happens to it. Each such pair is a *question*, and [`drive`]
-//! asks each question of a scope once, up to the names of the servers. An [`Adapter`] passes the questions on to the
-//! servers. This crate knows no protocol by name.
+//! A server sees only its own state and the event that happens to it. Each such local transition is a *question*, and
+//! [`drive`] asks each question of a scope once, up to the names of the servers. An [`Adapter`] passes the questions on
+//! to the servers. This crate knows no protocol by name, and executes a model only through [`registry::Handlers`].
+//!
+//! # Reading order
+//!
+//! - `driving.rs` has the steps below, and `result.rs` what they find.
+//! - `interface.rs` defines an [`Adapter`]: a process (`process.rs`, behind [`adapter::client`]), or a model with a
+//!   seeded bug (`model_adapter.rs`). `answer.rs` has the format of their lines.
+//! - `allowed.rs` and `suggestions.rs` have the rules under which servers may differ from the model.
+//! - `failure.rs`, `replaying.rs` and `exported_test.rs` save a difference, and run it again.
 //!
 //! # Steps
 //!
@@ -24,7 +33,9 @@
 //! Single steps know no bounds, so a shortened path can leave the scope. Such a path is still a run of the model's
 //! handlers on the model's network.
 //!
-//! # Tests
+//! # Invariants and tests
+//!
+//! The driver asks every question that some transition of the scope asks.
 //!
 //! - `harness/drive/tests/every_transition.rs` has the oracle, which takes every transition with whole states and real names.
 //!   The driver must ask the same questions, and find every seeded bug that the oracle finds.
@@ -32,7 +43,6 @@
 //! - `harness/drive/tests/changed_answers.rs` leaves out, changes and damages answers.
 //! - `tests/implementations/drive.rs` and `tests/transcripts/9-drive.txt` run real processes: the examples, and broken adapters.
 
-mod adapter;
 mod allowed;
 mod answer;
 mod comparison;
@@ -40,25 +50,27 @@ mod cover;
 mod driving;
 mod exported_test;
 mod failure;
+mod interface;
 mod model_adapter;
 mod process;
 mod replaying;
-mod report;
+mod result;
 mod run;
 mod shortening;
 mod starting;
 mod suggestions;
 mod tally;
 
-pub use adapter::{Adapter, Error, Fault};
+pub use adapter::client::{Defect, Fault};
 pub use allowed::{Allowed, Rule, RuleError, Topic};
 pub use comparison::Difference;
 pub use driving::{Options, Walks, drive};
 pub use exported_test::{EXPORTED, exported_test};
 pub use failure::{Failure, Repeated, SavedFailure};
+pub use interface::{Adapter, Error};
 pub use model_adapter::ModelAdapter;
 pub use process::Process;
 pub use replaying::replay;
-pub use report::{Paths, Report};
+pub use result::{DriveResult, Paths};
 pub use suggestions::{SUGGESTED, Suggestions};
 pub use tally::{Compared, EventTally, Tally};

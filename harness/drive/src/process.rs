@@ -1,18 +1,15 @@
-//! An adapter that is a child process: questions go to its standard input, and answers come from its standard output.
-//! Its standard error is that of this process.
+//! An [`Adapter`] that is a child process, behind the client that `check` uses too.
 
 use std::ffi::OsString;
 use std::time::Duration;
 
-use base::line_process::{Line, LineProcess, NoAnswer, excerpt};
+use adapter::client::{self, Connection, Fault, first_line};
+use base::line_process::{Line, excerpt};
 use base::spelling::field;
 use checker::Watch;
 use serde_json::Value;
 
-use crate::adapter::{Adapter, Fault};
-
-/// Time that a process gets to end by itself, for example to write its coverage, before it is killed.
-const GRACE: Duration = Duration::from_secs(1);
+use crate::interface::Adapter;
 
 /// Time to wait for a further line, which shows that an odd one was no answer.
 const SILENCE: Duration = Duration::from_millis(500);
@@ -22,7 +19,7 @@ pub struct Process<'a> {
     command: &'a [OsString],
     patience: Duration,
     watch: &'a Watch,
-    running: Option<LineProcess>,
+    running: Option<Box<dyn Connection>>,
     /// Whether the process has ended by itself. Shortening repeats that often, so its standard error is dropped then.
     has_ended: bool,
     /// The first line that had fields, but none of an answer.
@@ -40,15 +37,9 @@ impl<'a> Process<'a> {
     /// # Errors
     /// The command cannot be started.
     pub fn start(&mut self) -> Result<(), Fault> {
-        if self.running.is_some() {
-            return Ok(());
+        if self.running.is_none() {
+            self.running = Some(client::start(self.command, self.has_ended)?);
         }
-        let program = self.command.first().cloned().unwrap_or_default();
-        let running =
-            LineProcess::start_quoted(self.command, self.has_ended, GRACE).map_err(|error| {
-                Fault::NotStarted(program.to_string_lossy().into_owned(), error.to_string())
-            })?;
-        self.running = Some(running);
         Ok(())
     }
 }
@@ -57,22 +48,18 @@ impl Adapter for Process<'_> {
     fn ask(&mut self, question: &Value) -> Result<Value, Fault> {
         self.start()?;
         let running = self.running.as_mut().ok_or(Fault::Stopped)?;
-        match running.ask(&question.to_string(), self.patience, &|| self.watch.stopped().is_some())
-        {
-            Ok(line) => parse(&line).inspect(|answer| {
-                let is_odd =
-                    || ["state", "sent", "error"].iter().all(|name| field(answer, name).is_none());
-                if self.oddity.is_none() && line.text != b"{}" && is_odd() {
-                    self.oddity = Some(excerpt(&answer.to_string()));
-                }
-            }),
-            Err(NoAnswer::Ended) => {
-                self.has_ended = true;
-                Err(Fault::Ended(running.describe_end()))
-            }
-            Err(NoAnswer::Silent) => Err(Fault::Silent(self.patience)),
-            Err(NoAnswer::Stopped) => Err(Fault::Stopped),
+        running.send(&question.to_string());
+        let received = running.receive(self.patience, &|| self.watch.stopped().is_some());
+        self.has_ended |= matches!(received, Err(Fault::Ended(_)));
+        let line = received?;
+        let answer = client::parse(&line)?;
+        refuse_second_line(&line)?;
+        let is_odd =
+            || ["state", "sent", "error"].iter().all(|name| field(&answer, name).is_none());
+        if self.oddity.is_none() && line.text != b"{}" && is_odd() {
+            self.oddity = Some(excerpt(&answer.to_string()));
         }
+        Ok(answer)
     }
 
     fn reset(&mut self) {
@@ -88,21 +75,12 @@ impl Adapter for Process<'_> {
     }
 }
 
-/// Parses an answer.
-fn parse(Line { text, is_cut, rest }: &Line) -> Result<Value, Fault> {
-    let shown = |bytes: &[u8]| {
-        excerpt(String::from_utf8_lossy(bytes).trim().lines().next().unwrap_or_default())
-    };
-    if *is_cut {
-        return Err(Fault::Malformed("it is longer than 1 MiB".to_owned(), shown(text)));
-    }
-    let answer = serde_json::from_slice(text).map_err(|error| {
-        Fault::NotJson(error.to_string().replace("line 1 column", "column"), shown(text))
-    })?;
+/// Fails if more output has arrived behind an answer.
+fn refuse_second_line(Line { text, rest, .. }: &Line) -> Result<(), Fault> {
     // Accepts `{}` ahead of time, as `yes {}` prints it: an empty answer cannot be taken for that of another question.
     let rest = rest.trim_ascii();
     match rest.is_empty() || text == b"{}" && b"{}".starts_with(&rest[..rest.len().min(2)]) {
-        true => Ok(answer),
-        false => Err(Fault::TwoLines(shown(text), shown(rest))),
+        true => Ok(()),
+        false => Err(Fault::TwoLines { first: first_line(text), second: first_line(rest) }),
     }
 }

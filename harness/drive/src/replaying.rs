@@ -3,10 +3,10 @@
 use checker::Watch;
 use registry::{EventView, Instance};
 
-use crate::adapter::{Adapter, Error};
 use crate::allowed::Allowed;
 use crate::comparison::kind;
-use crate::report::Report;
+use crate::interface::{Adapter, Error};
+use crate::result::DriveResult;
 use crate::run::{Run, Session, Step};
 
 /// Runs the steps of a saved failure again.
@@ -18,11 +18,11 @@ pub fn replay(
     adapter: &mut dyn Adapter,
     (steps, allowed): (&[EventView], &Allowed),
     watch: &Watch,
-) -> Result<Report, Error> {
+) -> Result<DriveResult, Error> {
     let mut session = Session::new(instance, adapter, allowed, watch)?;
-    let mut report = Report::default();
+    let mut report = DriveResult::default();
     let run = match replay_steps(&mut session, steps, &mut report) {
-        Err(error) if error.is_stop() => return Ok(Report { cut: watch.stopped(), ..report }),
+        Err(error) if error.is_stop() => return Ok(DriveResult { cut: watch.stopped(), ..report }),
         run => run?,
     };
     report.paths.add(run.asked.len(), !run.differences.is_empty(), run.is_ended);
@@ -31,23 +31,23 @@ pub fn replay(
         let failure = session.failure(&run);
         report.failure = Some(session.confirm(failure)?);
     }
-    Ok(Report { waiting: session.waiting, ..report })
+    Ok(DriveResult { waiting: session.waiting, ..report })
 }
 
 fn replay_steps(
     session: &mut Session<'_>,
     steps: &[EventView],
-    report: &mut Report,
+    report: &mut DriveResult,
 ) -> Result<Run, Error> {
-    let (mut run, stepper) = (session.begin()?, session.stepper);
+    let (mut run, handlers) = (session.begin()?, session.handlers);
     for (number, view) in (1..).zip(steps) {
         if !run.differences.is_empty() || run.is_ended {
             break;
         }
         let impossible = || Error::Impossible { number, label: view.label.clone() };
-        let mut events = stepper.single_events(&run.state).into_iter();
+        let mut events = handlers.single_events(&run.state).into_iter();
         let event =
-            events.find(|event| stepper.event_view(event).is_same(view)).ok_or_else(impossible)?;
+            events.find(|event| handlers.event_view(event).is_same(view)).ok_or_else(impossible)?;
         match session.step(&mut run, &event)? {
             Step::Taken => {}
             Step::Impossible => return Err(impossible()),

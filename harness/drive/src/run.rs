@@ -2,27 +2,28 @@
 
 use std::time::{Duration, Instant};
 
+use adapter::client::Fault;
 use base::line_process::excerpt;
 use checker::Watch;
 use checker::fingerprint::Fingerprint;
 use checker::search::Path;
 use checker::system::Ending;
 use registry::{
-    EventView, Instance, MessageView, SingleEvent, StateView, Stepped, SteppedState, Stepper,
+    AnyState, EventView, Handlers, Instance, MessageView, SingleEvent, StateView, Stepped,
 };
 use serde_json::{Value, json};
 
-use crate::adapter::{Adapter, Error, Fault};
 use crate::allowed::{Allowed, Cause};
 use crate::answer::{self, Answer};
 use crate::comparison::{Comparer, Difference, merged};
 use crate::failure::{Asked, Failure, Origin, Repeated};
+use crate::interface::{Adapter, Error};
 use crate::tally::Tally;
 
 /// A model and the servers that are held against it.
 pub(crate) struct Session<'a> {
     pub(crate) instance: &'a dyn Instance,
-    pub(crate) stepper: &'a dyn Stepper,
+    pub(crate) handlers: Handlers<'a>,
     pub(crate) adapter: &'a mut dyn Adapter,
     pub(crate) allowed: &'a Allowed,
     pub(crate) watch: &'a Watch,
@@ -60,10 +61,10 @@ pub(crate) enum Step {
 
 /// A path that is being executed.
 pub(crate) struct Run {
-    pub(crate) state: SteppedState,
+    pub(crate) state: AnyState,
     pub(crate) in_flight: Vec<InFlight>,
     /// The events so far, each with the state after it.
-    pub(crate) steps: Vec<(SingleEvent, SteppedState)>,
+    pub(crate) steps: Vec<(SingleEvent, AnyState)>,
     pub(crate) asked: Vec<Asked>,
     /// Differences in the last step that no rule allows.
     pub(crate) differences: Vec<Difference>,
@@ -74,7 +75,7 @@ pub(crate) struct Run {
     is_stale: bool,
     /// The end of the adapter's process in the last step.
     abort: Option<Error>,
-    initial: SteppedState,
+    initial: AnyState,
 }
 
 impl<'a> Session<'a> {
@@ -84,11 +85,11 @@ impl<'a> Session<'a> {
         allowed: &'a Allowed,
         watch: &'a Watch,
     ) -> Result<Session<'a>, Error> {
-        let stepper = instance.stepper().ok_or(Error::NoActors)?;
-        let (names, tally, waiting) = (stepper.names(), Tally::default(), Duration::ZERO);
+        let handlers = instance.handlers();
+        let (names, tally, waiting) = (handlers.names(), Tally::default(), Duration::ZERO);
         Ok(Session {
             instance,
-            stepper,
+            handlers,
             adapter,
             allowed,
             watch,
@@ -101,7 +102,7 @@ impl<'a> Session<'a> {
 
     /// Starts the model and the servers.
     pub(crate) fn begin(&mut self) -> Result<Run, Error> {
-        let started = self.stepper.start();
+        let started = self.handlers.start();
         let mut run = Run {
             state: started.state.clone(),
             initial: started.state.clone(),
@@ -121,13 +122,13 @@ impl<'a> Session<'a> {
 
     /// Takes a step in the model and in the servers. Changes nothing unless the result is [`Step::Taken`].
     pub(crate) fn step(&mut self, run: &mut Run, event: &SingleEvent) -> Result<Step, Error> {
-        let Some(stepped) = self.stepper.step(&run.state, event) else {
+        let Some(stepped) = self.handlers.step(&run.state, event) else {
             return Ok(Step::Impossible);
         };
         let (ending, mut id) = (event.kind.ending(), None);
         if matches!(ending, Some(Ending::Delivered | Ending::Copied)) {
             // Takes the oldest copy of the message. Without an order, any copy that the servers have sent will do.
-            let may_arrive = |copy: &InFlight| copy.is_sent || self.stepper.keeps_order();
+            let may_arrive = |copy: &InFlight| copy.is_sent || self.handlers.keeps_order();
             let mut copies = run.in_flight.iter();
             let copy =
                 copies.position(|copy| copy.delivery.message == event.message && may_arrive(copy));
@@ -144,7 +145,7 @@ impl<'a> Session<'a> {
         run.differences.clear();
         // Does not tell the servers of a loss, which they cannot notice.
         if ending != Some(Ending::Lost) {
-            let view = self.stepper.event_view(event);
+            let view = self.handlers.event_view(event);
             let question = answer::question(&view, id.as_ref().map(|(id, _)| id));
             let asked = Asked { question, origin: id.map(|(_, origin)| origin) };
             self.ask(run, asked, Some(event), &stepped)?;
@@ -187,7 +188,7 @@ impl<'a> Session<'a> {
         })?;
         let mut answer = Answer::read(&line).map_err(broken)?;
         run.expected =
-            stepped.sent.iter().filter_map(|sent| self.stepper.message_view(sent)).collect();
+            stepped.sent.iter().filter_map(|sent| self.handlers.message_view(sent)).collect();
         run.is_stale = event.is_some_and(|event| event.message.is_some()) && !stepped.is_changed;
         let partners = match event.is_some_and(|event| event.kind.name == "crash") {
             // Compares nothing after a crash. The network, and no server, closes the connections.
@@ -236,7 +237,7 @@ impl<'a> Session<'a> {
             tally: &mut self.tally,
             server: event.map_or("a server", |event| &self.names[event.actor]),
             cause: Cause { name: answer::cause(question), is_stale: run.is_stale },
-            keeps_order: self.stepper.keeps_order(),
+            keeps_order: self.handlers.keeps_order(),
             differences: Vec::new(),
             is_judged: false,
             stops: false,
@@ -244,7 +245,7 @@ impl<'a> Session<'a> {
         if let Some(text) = &answer.error {
             comparer.error(text);
         } else if let Some(event) = event {
-            comparer.state(answer, &self.stepper.actor_view(&run.state, event.actor).state);
+            comparer.state(answer, &self.handlers.actor_view(&run.state, event.actor).state);
         }
         let sent = answer.sent.as_ref().filter(|_| answer.error.is_none());
         let partners = sent.map(|sent| comparer.messages(sent, &run.expected));
@@ -262,9 +263,9 @@ impl<'a> Session<'a> {
 
     /// Describes a run whose last step has differences.
     pub(crate) fn failure(&self, run: &Run) -> Failure {
-        let view = |state: &SteppedState| StateView {
+        let view = |state: &AnyState| StateView {
             actors: (0..self.names.len())
-                .map(|actor| self.stepper.actor_view(state, actor))
+                .map(|actor| self.handlers.actor_view(state, actor))
                 .collect(),
             network: Vec::new(),
             history: Value::Null,
@@ -272,7 +273,7 @@ impl<'a> Session<'a> {
             view: None,
         };
         let steps =
-            run.steps.iter().map(|(event, state)| (self.stepper.event_view(event), view(state)));
+            run.steps.iter().map(|(event, state)| (self.handlers.event_view(event), view(state)));
         Failure {
             path: Path { initial: view(&run.initial), steps: steps.collect() },
             differences: run.differences.clone(),
@@ -292,7 +293,7 @@ impl<'a> Session<'a> {
     pub(crate) fn last_question(&self, run: &Run) -> Option<Fingerprint> {
         let ((event, _), earlier) = run.steps.split_last()?;
         let before = earlier.last().map_or(&run.initial, |(_, state)| state);
-        (event.kind.ending() != Some(Ending::Lost)).then(|| self.stepper.question(before, event))
+        (event.kind.ending() != Some(Ending::Lost)).then(|| self.handlers.question(before, event))
     }
 }
 

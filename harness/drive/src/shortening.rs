@@ -3,9 +3,9 @@
 use checker::fingerprint::Fingerprint;
 use registry::SingleEvent;
 
-use crate::adapter::Error;
 use crate::comparison::kind;
 use crate::failure::{Failure, Repeated};
+use crate::interface::Error;
 use crate::run::{Run, Session, Step};
 
 /// Number of times that the short failure is run again. Servers that fail in every second run pass once in 32 times,
@@ -138,7 +138,7 @@ impl Session<'_> {
         if run.differences.is_empty() && !run.is_ended && last.is_some() {
             let mut deliveries = run.in_flight.iter().map(|message| &message.delivery);
             let asking =
-                deliveries.find(|event| Some(self.stepper.question(&run.state, event)) == last);
+                deliveries.find(|event| Some(self.handlers.question(&run.state, event)) == last);
             if let Some(event) = asking.cloned() {
                 self.step(&mut run, &event)?;
             }
@@ -149,7 +149,7 @@ impl Session<'_> {
     /// Returns the delivery of a message with the same sender, receiver and kind. Leaving out a step often changes only
     /// the content of later messages, such as their term.
     fn similar(&self, run: &Run, event: &SingleEvent) -> Option<SingleEvent> {
-        let wanted = self.stepper.message_view(event)?;
+        let wanted = self.handlers.message_view(event)?;
         let similar = run.in_flight.iter().find(|message| {
             let view = &message.view;
             (&view.from, &view.to) == (&wanted.from, &wanted.to)

@@ -1,10 +1,10 @@
 //! Starts the servers of an adapter by `start`, as `check` does, unless it has started them in `begin`. An adapter of that
 //! kind may not know `start`, so only a failure of the very first event tells.
 
+use adapter::client::Fault;
 use base::spelling::field;
 use serde_json::{Value, json};
 
-use crate::adapter::Fault;
 use crate::answer::{self, Answer};
 use crate::run::Session;
 

@@ -14,6 +14,7 @@ const WARNING: &str = "# Warning: this rule can hide a safety bug. `quorate chec
 #[derive(Clone, Debug, Default)]
 pub struct Suggestions(BTreeMap<Rule, Suggestion>);
 
+/// The differences that one suggested rule would allow.
 #[derive(Clone, Debug)]
 struct Suggestion {
     /// Number of differences that the rule would allow.

@@ -8,7 +8,6 @@ use crate::allowed::Rule;
 
 /// Counts of what was compared.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Tally {
     /// Counts for each kind of event, such as `deliver RequestVote`. Crashes are missing: they have no answer.
     pub events: BTreeMap<String, EventTally>,
@@ -32,7 +31,6 @@ pub struct Tally {
 
 /// Counts for one kind of event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct EventTally {
     /// Number of questions.
     pub steps: u64,
@@ -44,7 +42,6 @@ pub struct EventTally {
 
 /// Names of the fields of states and messages, without the indices of lists.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Compared {
     /// Fields that were compared.
     pub compared: BTreeSet<String>,

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use checker::{Verdict, Watch};
-use drive::{Adapter, Error, Fault, ModelAdapter, Options, Repeated, Report, Topic, Walks};
+use drive::{
+    Adapter, Defect, DriveResult, Error, Fault, ModelAdapter, Options, Repeated, Topic, Walks,
+};
 use registry::Request;
 use serde_json::{Value, json};
 use testing::slow_test_sample::seeds;
@@ -11,7 +13,7 @@ use testing::slow_test_sample::seeds;
 use crate::servers::{allowing, drive, instance, request};
 
 /// Drives Raft with one term, which has all kinds of events but few questions.
-fn raft(options: &Options, change: impl FnMut(&Value, &mut Value)) -> Report {
+fn raft(options: &Options, change: impl FnMut(&Value, &mut Value)) -> DriveResult {
     let request = Request { set: vec![("terms".into(), "1".into())], ..request("small", None) };
     let model = instance("raft", &request).expect("an instance");
     drive(&*model, &*model, options, change)
@@ -25,7 +27,7 @@ fn remove(object: &mut Value, field: &str) {
     object.as_object_mut().map(|fields| fields.remove(field));
 }
 
-fn sentences(report: &Report) -> Vec<&str> {
+fn sentences(report: &DriveResult) -> Vec<&str> {
     let differences = report.failure.iter().flat_map(|failure| &failure.differences);
     differences.map(|difference| difference.sentence.as_str()).collect()
 }
@@ -157,8 +159,7 @@ fn suggested_rules_allow_all_differences_of_the_next_run() {
                 _ => {}
             }
         };
-        let mut options = Options::default();
-        options.suggest = true;
+        let options = Options { suggest: true, ..Options::default() };
         let first = raft(&options, change);
         assert_eq!(first.failure.is_some(), first.suggestions.count() > 0);
         let second = raft(&allowing(&first.suggestions.text(&options.allowed)), change);
@@ -234,11 +235,10 @@ impl Adapter for Disturbed<'_> {
 #[test]
 fn neither_a_single_failure_nor_an_interrupt_at_any_question_passes() {
     let model = instance("raft", &request("lone-server", None)).expect("an instance");
-    let mut options = Options::default();
-    options.walks = Some(Walks::Count(2));
+    let options = Options { walks: Some(Walks::Count(2)), ..Options::default() };
     let run = |at, interrupts: bool| {
         let watch = Watch::new();
-        let servers = ModelAdapter::new(model.stepper().expect("actors"));
+        let servers = ModelAdapter::new(model.handlers());
         let mut adapter =
             Disturbed { servers, asked: 0, at, interrupts: interrupts.then_some(&watch) };
         let report = drive::drive(&*model, &mut adapter, &options, &watch).expect("a report");
@@ -254,8 +254,7 @@ fn neither_a_single_failure_nor_an_interrupt_at_any_question_passes() {
 
 #[test]
 fn walks_for_a_time_have_a_least_number() {
-    let mut options = Options::default();
-    options.walks = Some(Walks::Time(Duration::ZERO));
+    let options = Options { walks: Some(Walks::Time(Duration::ZERO)), ..Options::default() };
     assert_eq!(raft(&options, |_, _| {}).walks.count(), 100);
 }
 
@@ -289,10 +288,9 @@ fn damaged_answers_lead_to_a_verdict_or_an_error_and_to_rules_that_can_be_read()
         fn reset(&mut self) {}
     }
     let model = instance("raft", &request("lost-entries", None)).expect("an instance");
-    let mut options = Options::default();
-    options.suggest = true;
+    let options = Options { suggest: true, ..Options::default() };
     for seed in seeds("damaged answers", 2000, 20) {
-        let servers = ModelAdapter::new(model.stepper().expect("actors"));
+        let servers = ModelAdapter::new(model.handlers());
         let mut adapter = Damaged(servers, fastrand::Rng::with_seed(seed));
         match drive::drive(&*model, &mut adapter, &options, &Watch::new()) {
             Ok(report) => {
@@ -305,7 +303,13 @@ fn damaged_answers_lead_to_a_verdict_or_an_error_and_to_rules_that_can_be_read()
                 assert!(story.into_iter().all(|line| line.starts_with('#')), "seed {seed}");
             }
             Err(error) => assert!(
-                matches!(error, Error::Adapter { fault: Fault::Malformed(..), .. }),
+                matches!(
+                    error,
+                    Error::Adapter {
+                        fault: Fault::Unreadable { defect: Defect::WrongForm(_), .. },
+                        ..
+                    }
+                ),
                 "{error}"
             ),
         }

@@ -1,7 +1,7 @@
 //! Lets models play the servers, and changes their answers.
 
 use checker::Watch;
-use drive::{Adapter, Fault, ModelAdapter, Options, Report, Rule};
+use drive::{Adapter, Allowed, DriveResult, Fault, ModelAdapter, Options, Rule};
 use registry::{Instance, Request};
 use serde_json::Value;
 
@@ -16,10 +16,8 @@ pub fn instance(protocol: &str, request: &Request) -> Option<Box<dyn Instance>> 
 
 /// Returns options with these rules.
 pub fn allowing(rules: &str) -> Options {
-    let mut options = Options::default();
-    options.allowed.0 =
-        rules.lines().filter_map(|line| Rule::parse(line).expect("a rule")).collect();
-    options
+    let rules = rules.lines().filter_map(|line| Rule::parse(line).expect("a rule"));
+    Options { allowed: Allowed(rules.collect()), ..Options::default() }
 }
 
 /// Drives the actors of `servers` through `model`. `change` gets each question, and may change the answer.
@@ -28,13 +26,13 @@ pub fn drive(
     servers: &dyn Instance,
     options: &Options,
     change: impl FnMut(&Value, &mut Value),
-) -> Report {
-    let mut adapter = Changed(ModelAdapter::new(servers.stepper().expect("actors")), change);
+) -> DriveResult {
+    let mut adapter = Changed(ModelAdapter::new(servers.handlers()), change);
     drive::drive(model, &mut adapter, options, &Watch::new()).expect("a report")
 }
 
 /// Drives a model with a seeded bug through the correct model of a scope; `None` if the bug is impossible there.
-pub fn drive_bug(protocol: &str, scope: &str, bug: &str, options: &Options) -> Option<Report> {
+pub fn drive_bug(protocol: &str, scope: &str, bug: &str, options: &Options) -> Option<DriveResult> {
     let model = instance(protocol, &request(scope, None))?;
     Some(drive(&*model, &*instance(protocol, &request(scope, Some(bug)))?, options, |_, _| {}))
 }

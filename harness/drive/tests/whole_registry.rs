@@ -33,8 +33,11 @@ fn every_model_does_the_same_as_itself_in_all_questions() {
     for (protocol, scope) in part(small_scopes(), 16, Clone::clone) {
         let model = instance(protocol, &request(&scope, None)).expect("an instance");
         eprintln!("{protocol} {scope}");
-        let mut options = Options::default();
-        (options.walks, options.thorough) = (Some(Walks::Count(5)), scope.len() % 3 == 0);
+        let options = Options {
+            walks: Some(Walks::Count(5)),
+            thorough: scope.len() % 3 == 0,
+            ..Options::default()
+        };
         let report = drive(&*model, &*model, &options, |_, answer| {
             let sent = answer["sent"].as_array_mut().into_iter().flatten();
             sent.filter(|_| scope.len() % 2 == 0).for_each(|message| message["id"] = Value::Null);
@@ -66,8 +69,8 @@ fn seeded_bugs_are_found_and_their_failures_are_minimal_and_can_be_replayed() {
     for (protocol, bug) in
         part(bugs.filter(|(_, bug)| is_cheap(bug.scope)), 8, |(name, bug)| (*name, bug.name))
     {
-        let mut options = Options::default();
-        options.thorough = IN_IGNORED_EVENTS.contains(&bug.name);
+        let options =
+            Options { thorough: IN_IGNORED_EVENTS.contains(&bug.name), ..Options::default() };
         let failure =
             drive_bug(protocol, bug.scope, bug.name, &options).and_then(|report| report.failure);
         let failure = failure.unwrap_or_else(|| panic!("{protocol} {}", bug.name));
@@ -84,7 +87,7 @@ fn seeded_bugs_are_found_and_their_failures_are_minimal_and_can_be_replayed() {
             serde_json::from_str(&text.expect("JSON")).expect("a saved failure");
         let seeded = instance(protocol, &saved.request()).expect("an instance");
         let replay = |servers: &dyn Instance, steps: &[_]| {
-            let mut adapter = ModelAdapter::new(servers.stepper().expect("actors"));
+            let mut adapter = ModelAdapter::new(servers.handlers());
             drive::replay(&*model, &mut adapter, (steps, &saved.allowed), &Watch::new())
         };
         let again = replay(&*seeded, &saved.steps).expect("a report").failure.expect("a failure");

@@ -10,7 +10,6 @@ pub mod quorum_register;
 pub mod raft;
 pub mod redis_cluster;
 mod shared;
-#[doc(hidden)]
 pub mod tla_mirrors;
 pub mod totem;
 pub mod two_phase_commit;

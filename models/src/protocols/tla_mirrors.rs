@@ -2,7 +2,6 @@
 
 /// A TLA+ module with constants for which it has the same states as a model.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Mirror {
     /// Name of the `.cfg` file, without its extension.
     pub name: &'static str,

@@ -21,21 +21,14 @@ pub(super) fn explain(error: Error) -> Failure {
         }
         Error::Model(GraphError::Search(error)) => error.into(),
         Error::Impossible { .. } => Failure::new(Kind::NotConfirmed, error.to_string()),
-        _ => Failure::new(Kind::Model, error.to_string()),
+        Error::Model(_) => Failure::new(Kind::Model, error.to_string()),
     }
 }
 
 fn hint(fault: &Fault, questions: &[Value]) -> &'static str {
     let has_no_id = |question: &Value| question["do"] == "deliver" && question.get("id").is_none();
-    match fault {
-        Fault::NotStarted(..) => "a program in the current directory needs `./` before its name",
-        Fault::Silent(_) => {
-            "end each answer with a line break and flush it; --answer-time gives a slow adapter more time"
-        }
-        Fault::NotJson(..) | Fault::TwoLines(..) | Fault::Stray(_) => {
-            "print each answer on one line of standard output, and everything else on standard error"
-        }
-        Fault::Malformed(..) => {
+    fault.hint().unwrap_or(match fault {
+        Fault::Unreadable { .. } => {
             r#"expected an answer such as {"sent":[{"to":"S2","id":7,"message":…}],"state":{…}}"#
         }
         _ if questions.last().is_some_and(has_no_id) => {
@@ -43,5 +36,5 @@ fn hint(fault: &Fault, questions: &[Value]) -> &'static str {
              questions and answers"
         }
         _ => "--transcript FILE writes all questions and answers",
-    }
+    })
 }

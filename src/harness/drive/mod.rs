@@ -6,62 +6,66 @@ mod transcript;
 use std::path::{Path, PathBuf};
 
 use checker::Watch;
-use drive::{Adapter, Allowed, ModelAdapter, Process, Report, Rule, SavedFailure};
+use drive::{Adapter, Allowed, DriveResult, ModelAdapter, Process, Rule, SavedFailure};
 use formats::{Source, TextLines};
-use registry::{Instance, Request, SCHEMA, find};
-use serde_json::json;
+use registry::{Instance, Request, find};
 
 use self::broken_adapter::explain;
 use self::transcript::Transcribed;
 use crate::harness::args::DriveArgs;
-use crate::harness::output::drive::DriveRun;
+use crate::harness::output::drive::{DriveReport, NotRunAgain};
 use crate::protocols::args::ReplayArgs;
 use crate::shared::args::{AdapterArgs, limits};
 use crate::shared::files::{self, ResultFile, html_report};
 use crate::shared::output::formatting::{listed, shell_word};
-use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure, Kind};
-use crate::shared::runtime::{interrupt, memory, waiting};
+use crate::shared::runtime::{interrupt, waiting};
 use crate::shared::telling::Teller;
 use crate::shared::{output, progress};
 
 pub(crate) fn run(context: &Context, args: &DriveArgs) -> Result<Exit, Failure> {
     let request = args.instance.request();
     let models = Models::new(context, &args.protocol, request)?;
-    let mut options = drive::Options::default();
     let watch = interrupt::watch()?;
-    if let Some(path) = &args.allow {
-        let owned = path.clone();
-        options.allowed =
-            waiting::until(|| waiting::given_up(path.display()), move || read_rules(&owned))??;
-    }
-    options.limits = limits(args.time, args.memory);
-    (options.suggest, options.walks, options.seed) =
-        (args.suggest.is_some(), args.walks, args.seed);
-    options.thorough = args.thorough;
+    let allowed = match &args.allow {
+        Some(path) => {
+            let owned = path.clone();
+            waiting::until(|| waiting::given_up(path.display()), move || read_rules(&owned))??
+        }
+        None => Allowed::default(),
+    };
+    let mut options = drive::Options {
+        allowed,
+        suggest: args.suggest.is_some(),
+        thorough: args.thorough,
+        walks: args.walks,
+        seed: args.seed,
+        limits: limits(args.time, args.memory),
+    };
     let mut teller = teller(args)?;
 
-    let report = models.with_adapter(&args.adapter, &watch, |adapter| {
+    let result = models.with_adapter(&args.adapter, &watch, |adapter| {
         options.limits.time =
             args.time.limit.map(|time| time.saturating_sub(context.began.elapsed()));
         progress::during("driving the servers", || {
             drive::drive(&*models.correct, adapter, &options, &watch)
         })
     })?;
-    let mut run = models.describe(context, &report, &options.allowed);
-    let text = report.suggestions.text(&options.allowed);
+    let mut report = models.describe(context, &result, &options.allowed);
+    let text = result.suggestions.text(&options.allowed);
     // Keeps earlier suggestions if the run was stopped before it had any.
-    let is_of_use = report.cut.is_none() || report.suggestions.count() > 0;
+    let is_of_use = result.cut.is_none() || result.suggestions.count() > 0;
     let suggested = args
         .suggest
         .as_deref()
         .filter(|_| is_of_use)
         .map(|path| files::write_text(path, ResultFile::Rules, &text));
-    run.suggested = args.suggest.as_deref().filter(|_| teller.wrote(suggested));
-    run.seed = args.walks.map(|_| args.seed);
-    let exit = publish(context, run, (&args.save, &args.adapter), teller);
-    warn_of_ignored_fields(context, &report, &args.adapter);
+    let written = args.suggest.as_deref().filter(|_| teller.wrote(suggested));
+    report.suggested = written.map(|path| (path, result.suggestions.count()));
+    report.seed = args.walks.map(|_| args.seed);
+    let exit = publish(context, &result, report, (&args.save, &args.adapter), teller);
+    warn_of_ignored_fields(context, &result, &args.adapter);
     Ok(exit)
 }
 
@@ -82,21 +86,16 @@ pub(crate) fn replay(
         let page =
             html_report::difference(context.registry, Some(files::read_difference(&args.file)?))?;
         let file = args.file.display().to_string();
-        let outcome = Outcome::new(
-            format!("{file}: inconclusive, the saved difference was not run again"),
-            "The page shows it. To run its steps, name the adapter behind `--`.\n".to_owned(),
-        );
-        let check = Check::new(&file, &saved.protocol, "replay", Some(Exit::Inconclusive));
-        let json = json!({ "schema": SCHEMA, "verdict": "inconclusive" });
-        return Ok(teller.tell(outcome.with(check), &json, || Ok(page)));
+        return Ok(teller.tell_report(&NotRunAgain { file, protocol: &saved.protocol, page }));
     }
     let models = Models::new(context, &saved.protocol, saved.request());
     let models = models.map_err(|failure| failure.in_file(&args.file))?;
-    let report = models.with_adapter(&args.adapter, watch, |adapter| {
+    let result = models.with_adapter(&args.adapter, watch, |adapter| {
         drive::replay(&*models.correct, adapter, (&saved.steps, &saved.allowed), watch)
     })?;
-    let run = DriveRun { is_replay: true, ..models.describe(context, &report, &saved.allowed) };
-    Ok(publish(context, run, (&args.save, &args.adapter), teller))
+    let mut report = models.describe(context, &result, &saved.allowed);
+    report.is_replay = true;
+    Ok(publish(context, &result, report, (&args.save, &args.adapter), teller))
 }
 
 /// The model that the servers are held against, and the one with a seeded bug, if that plays the servers.
@@ -121,11 +120,13 @@ impl Models {
         &self,
         args: &AdapterArgs,
         watch: &Watch,
-        work: impl FnOnce(&mut dyn Adapter) -> Result<Report, drive::Error>,
-    ) -> Result<Report, Failure> {
-        let seeded = self.seeded.as_ref().and_then(|instance| instance.stepper());
+        work: impl FnOnce(&mut dyn Adapter) -> Result<DriveResult, drive::Error>,
+    ) -> Result<DriveResult, Failure> {
+        let seeded = self.seeded.as_ref().map(|instance| instance.handlers());
         let adapter: Box<dyn Adapter> = match (seeded, args.command.is_empty()) {
-            (Some(stepper), true) if args.export.is_none() => Box::new(ModelAdapter::new(stepper)),
+            (Some(handlers), true) if args.export.is_none() => {
+                Box::new(ModelAdapter::new(handlers))
+            }
             (_, true) => {
                 return Err(Failure::new(Kind::Usage, "the command of the adapter is missing")
                     .hint("name it at the end, behind two hyphens: `-- ./my-adapter`"));
@@ -141,34 +142,21 @@ impl Models {
             }
         };
         let mut adapter = Transcribed::new(adapter, args.transcript.as_deref())?;
-        let report = work(&mut adapter);
+        let result = work(&mut adapter);
         if let Err(failure) = adapter.finish() {
             output::note(&failure.message);
         }
-        report.map_err(explain)
+        result.map_err(explain)
     }
 
     fn describe<'a>(
-        &'a self,
+        &self,
         context: &Context,
-        report: &'a Report,
-        allowed: &'a Allowed,
-    ) -> DriveRun<'a> {
+        result: &'a DriveResult,
+        allowed: &Allowed,
+    ) -> DriveReport<'a> {
         let bug = self.seeded.as_ref().and_then(|instance| instance.bug()).map(|bug| bug.name);
-        let saved = |failure| SavedFailure::new(&*self.correct, bug, allowed, failure);
-        DriveRun {
-            instance: &*self.correct,
-            bug,
-            allowed,
-            report,
-            saved: report.failure.as_ref().map(saved),
-            is_replay: false,
-            seed: None,
-            suggested: None,
-            replay: None,
-            total_seconds: context.began.elapsed().as_secs_f64(),
-            peak_memory: memory::peak(),
-        }
+        DriveReport::new(context, &*self.correct, bug, allowed, result)
     }
 }
 
@@ -207,8 +195,8 @@ fn words(args: &AdapterArgs) -> Vec<String> {
 }
 
 /// Warns of the rules, suggested or used, under which a field may have any value.
-fn warn_of_ignored_fields(context: &Context, report: &Report, args: &AdapterArgs) {
-    let rules = report.tally.allowed.keys().chain(report.suggestions.rules());
+fn warn_of_ignored_fields(context: &Context, result: &DriveResult, args: &AdapterArgs) {
+    let rules = result.tally.allowed.keys().chain(result.suggestions.rules());
     let rules = listed(rules.filter(|rule| rule.ignores_field()).map(|rule| format!("`{rule}`")));
     let command: Vec<_> = words(args).iter().map(|word| shell_word(word)).collect();
     let command = if command.is_empty() { "COMMAND".to_owned() } else { command.join(" ") };
@@ -232,31 +220,27 @@ fn replay_command(context: &Context, path: &Path, args: &AdapterArgs) -> String 
 /// Saves and exports the difference, and tells the outcome.
 fn publish(
     context: &Context,
-    mut run: DriveRun<'_>,
+    result: &DriveResult,
+    mut report: DriveReport<'_>,
     (save, adapter): (&Option<PathBuf>, &AdapterArgs),
     mut teller: Teller<'_>,
 ) -> Exit {
     let (kind, why) = (ResultFile::Difference, "there is no difference");
-    if let Some((path, saved)) = files::with_content((save, kind), run.saved.as_ref(), why)
+    if let Some((path, saved)) = files::with_content((save, kind), report.failure.as_ref(), why)
         && teller.wrote(Some(files::write_json(path, kind, saved)))
     {
-        run.replay = Some(replay_command(context, path, adapter));
+        report.replay = Some(replay_command(context, path, adapter));
     }
-    let (kind, failure) = (ResultFile::Test, run.report.failure.as_ref());
+    let (kind, failure) = (ResultFile::Test, report.difference);
     if let Some((path, failure)) = files::with_content((&adapter.export, kind), failure, why) {
         let test = drive::exported_test(failure, &words(adapter));
         teller.wrote(Some(files::write_text(path, kind, &test)));
     }
-    if let Some(error) = &run.report.broken {
+    if let Some(error) = &result.broken {
         output::note(&format!("the suggested rules are incomplete, because {error}"));
     }
-    if run.suggested.is_some() && run.report.cut.is_some() {
+    if report.suggested.is_some() && report.limit_reached.is_some() {
         output::note("the suggested rules are incomplete, because the run was stopped");
     }
-    let page = || html_report::difference(context.registry, run.saved.as_ref().map(|it| json!(it)));
-    teller.with_whole_lines().tell(
-        crate::harness::output::drive::outcome(&run),
-        &crate::harness::output::drive::json(&run),
-        page,
-    )
+    teller.with_whole_lines().tell_report(&report)
 }

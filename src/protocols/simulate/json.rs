@@ -10,7 +10,7 @@ use crate::shared::telling::Overruled;
 #[derive(Serialize)]
 struct SimulateJson<'a> {
     #[serde(flatten)]
-    figures: simulation::Report,
+    figures: simulation::SimulationReport,
     peak_memory_bytes: u64,
     #[serde(flatten)]
     real: Option<&'a AdapterFacts<'a>>,

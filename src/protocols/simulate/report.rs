@@ -14,7 +14,7 @@ pub(crate) struct SimulateReport<'a> {
     /// The verdict, and the finding that has ended the runs.
     pub(crate) result: &'a simulation::Outcome,
     /// The counts of runs, steps and reached properties.
-    pub(crate) figures: simulation::Report,
+    pub(crate) figures: simulation::SimulationReport,
     pub(crate) peak_memory_bytes: u64,
     /// Facts about the adapter; `None` for a model.
     pub(crate) real: Option<AdapterFacts<'a>>,

@@ -5,8 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use adapter::design::Design;
 use consistency::judge::Judge;
+use designs::Design;
 use registry::Listed;
 
 use crate::suite::Suite;

@@ -240,8 +240,8 @@ impl From<adapter::Error> for Failure {
     }
 }
 
-impl From<adapter::design::Refusal> for Failure {
-    fn from(refusal: adapter::design::Refusal) -> Failure {
+impl From<designs::Refusal> for Failure {
+    fn from(refusal: designs::Refusal) -> Failure {
         Failure::new(if refusal.is_limit { Kind::Stopped } else { Kind::Model }, refusal.message)
     }
 }

@@ -21,7 +21,7 @@ impl Log {
     /// Follows the script of a scope, and then the events that `choose` picks among the possible ones.
     fn of(
         instance: &dyn Instance,
-        mut choose: impl FnMut(&dyn registry::Walk) -> Option<EventView>,
+        mut choose: impl FnMut(&registry::Walk<'_>) -> Option<EventView>,
     ) -> String {
         let mut walk = instance.begin();
         let mut log = Log { text: String::new(), state: walk.state() };
@@ -41,7 +41,7 @@ impl Log {
             state["voters"] = json!(voters);
             log.line(json!({"event": "start", "node": actor.name, "state": state}));
         }
-        while let Some((event, sent)) = walk.script().or_else(|| walk.take(&choose(&*walk)?).ok()) {
+        while let Some((event, sent)) = walk.script().or_else(|| walk.take(&choose(&walk)?).ok()) {
             log.step(&event, &sent, walk.state());
         }
         log.text

@@ -1,12 +1,19 @@
 //! Bounds of a protocol: limits that keep the number of states finite, such as the number of crashes, and
 //! switches that select a variant of the protocol.
 
-pub(crate) mod added_bounds;
 pub(crate) mod bounds_behind_limits;
+pub(crate) mod runtime_bounds;
 
 use std::fmt;
 
 use serde::{Serialize, Serializer};
+
+/// The bound that users can set to 0 in every protocol, to keep obsolete messages.
+pub(crate) const PURGE: &str = "purge";
+
+/// The bound that users can set to 1 in every protocol, for a system
+/// [with unbounded faults](checker::system::System::with_unbounded_faults).
+pub const UNBOUNDED_FAULTS: &str = "unbounded-faults";
 
 /// Description of one bound of a protocol: its name, its meaning, and the values that users can choose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +41,11 @@ pub struct NamedValue {
 }
 
 impl BoundSpec {
+    /// Describes a bound whose values are plain numbers from `min` to `max`.
+    pub const fn count(name: &'static str, summary: &'static str, min: u8, max: u8) -> BoundSpec {
+        BoundSpec { name, summary, min, max, values: &[] }
+    }
+
     /// Returns the name of a value; `None` if the values of this bound are plain numbers.
     pub fn name_of(&self, number: u8) -> Option<&'static str> {
         self.values.get(usize::from(number)).map(|value| value.name)
@@ -108,13 +120,18 @@ impl BoundValue for u8 {
 /// Bounds of a protocol: a struct whose fields can also be read and set by index. The macro
 /// [`bounds!`](crate::bounds) defines such structs.
 pub trait BoundSet: Clone + Default + PartialEq + std::fmt::Debug + Send + Sync + 'static {
-    /// Descriptions of the bounds, in the order of the struct's fields.
-    const SPECS: &'static [BoundSpec];
+    /// Descriptions of the bounds, in the order of the struct's fields. Empty if they are known only at run time.
+    const SPECS: &'static [BoundSpec] = &[];
 
-    /// Returns the values of all bounds, in the order of [`BoundSet::SPECS`].
+    /// Returns the descriptions of the bounds, even if they are known only at run time.
+    fn specs(&self) -> &'static [BoundSpec] {
+        Self::SPECS
+    }
+
+    /// Returns the values of all bounds, in the order of [`BoundSet::specs`].
     fn values(&self) -> Vec<u8>;
 
-    /// Sets the bound with this index in [`BoundSet::SPECS`]. The caller has to check that the value is
+    /// Sets the bound with this index in [`BoundSet::specs`]. The caller has to check that the value is
     /// within the range of the bound.
     fn set(&mut self, index: usize, value: u8);
 }

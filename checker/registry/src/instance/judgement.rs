@@ -13,7 +13,6 @@ use crate::view::{EventView, StateView};
 /// `sometimes` property is violated whenever it is true in no state. Here, it counts as violated only if this is
 /// certainly the protocol's fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Judgement {
     /// Verdict on the whole instance.
     pub verdict: Verdict,

@@ -19,17 +19,18 @@ use super::bounds::BoundSetting;
 use super::liveness::{GoalView, LassoView};
 use super::protocol_description::{Bug, Excerpt, PropertyInfo};
 use super::view::{EventView, StateView, WitnessView};
-use crate::bounds::added_bounds::{PURGE, UNBOUNDED_FAULTS};
 use crate::bounds::bounds_behind_limits::BoundsBehindLimits;
+use crate::bounds::{PURGE, UNBOUNDED_FAULTS};
 use crate::paths::lasso;
+use crate::paths::minimise::{Minimised, minimise};
 use crate::paths::replay::{ReplayError, Replayed, compare_script, replay};
 use crate::paths::saved_counterexample::{Explained, SCHEMA, SavedCounterexample, SavedStep};
 use crate::paths::violation_explanation::witness;
-use crate::paths::walk::{AnyWalk, Minimised, Walk, WalkError, minimise};
+use crate::paths::walk::{Walk, WalkError};
 use crate::request::Request;
 use crate::systems::coverage::{Covered, coverage};
-use crate::systems::stepper::Stepper;
-use crate::systems::untyped_system::{Searched, UntypedSystem, view};
+use crate::systems::handlers::Handlers;
+use crate::systems::untyped_system::{Searched, UntypedSystem};
 
 /// Result of checking an instance.
 #[derive(Clone, Debug)]
@@ -156,7 +157,9 @@ pub trait Instance: Send + Sync {
     fn replay(&self, saved: &SavedCounterexample) -> Result<Replayed, ReplayError>;
     /// Starts a walk, which executes the instance step by step. The walk begins in the initial state, before
     /// the scope's script.
-    fn begin(&self) -> Box<dyn Walk + '_>;
+    fn begin(&self) -> Walk<'_> {
+        Walk::new(self.simulated().0)
+    }
     /// Removes the steps that a path does not need to violate this `always` property, or to reach this
     /// `sometimes` property. `actions` are the events after the scope's script. If the time `patience` is not
     /// enough, returns the shortest path that was found until then.
@@ -168,31 +171,27 @@ pub trait Instance: Send + Sync {
         property: &str,
         actions: &[EventView],
         patience: Duration,
-    ) -> Result<Minimised, WalkError>;
+    ) -> Result<Minimised, WalkError> {
+        minimise(self.simulated().0, property, actions, patience)
+    }
     /// Finds the first state of a path that violates this `always` property or reaches this `sometimes` property.
     /// Returns a sentence that names the actors responsible, and says what each of them did in which step.
-    /// `actions` are the events after the scope's script. Returns `None` if there is no such state, or if this
-    /// type of instance cannot name actors.
-    fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
-        let _ = (property, actions);
-        None
-    }
+    /// `actions` are the events after the scope's script. Returns `None` if there is no such state.
+    fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView>;
     /// Returns a test in Python that runs these steps, if the instance is real code that a test in Rust could not build.
     #[doc(hidden)]
     fn python_test(&self, property: &str, actions: &[EventView]) -> Option<Result<String, String>> {
         let _ = (property, actions);
         None
     }
-    /// Returns the interface that executes the instance one handler at a time; `None` if this type of instance has no
-    /// actors.
-    fn stepper(&self) -> Option<&dyn Stepper> {
-        None
-    }
-    /// Returns the interface through which a simulation runs the instance; `None` if this type of instance has none.
+    /// Returns the handlers of the model, which `drive` compares with real servers.
     #[doc(hidden)]
-    fn simulated(&self) -> Option<Simulated<'_>> {
-        None
+    fn handlers(&self) -> Handlers<'_> {
+        Handlers(self.simulated().0)
     }
+    /// Returns the system through which walks and random runs execute the instance.
+    #[doc(hidden)]
+    fn simulated(&self) -> Simulated<'_>;
     /// Runs a path in a new process, if the instance is real code.
     #[doc(hidden)]
     fn confirm_live(&self, path: &Path<StateView, EventView>) -> Result<(), SearchError> {
@@ -229,7 +228,9 @@ pub trait Instance: Send + Sync {
     }
     /// Counts the distinct states by a simple, slow search that stores whole states and no fingerprints. Tests
     /// compare the counts of the engines with this one. Returns `None` if there are more than `most` states.
-    fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration>;
+    fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {
+        self.simulated().0.oracle(most)
+    }
 
     /// Adds the sentence of [`Instance::witness`] to a counterexample, before the counterexample is written to
     /// a file. The sentence names the actors that violate the property.
@@ -306,7 +307,7 @@ impl Request {
     }
 }
 
-/// The only type that implements [`Instance`]. One type serves all protocols, because [`UntypedSystem`] hides
+/// The [`Instance`] of a described protocol. One type serves all protocols, because [`UntypedSystem`] hides
 /// their types.
 pub(super) struct AnyInstance {
     pub(super) protocol: &'static str,
@@ -326,8 +327,9 @@ pub(super) struct AnyInstance {
 
 impl AnyInstance {
     /// Converts the result of a search to the report of a check.
-    fn checked(&self, (report, fired): Searched) -> CheckReport {
+    fn checked(&self, mut report: Searched) -> CheckReport {
         let system = &*self.system;
+        let fired = system.fired(std::mem::take(&mut report.coverage));
         // Reads the names of the reached bounds before the paths are converted below. The conversion executes
         // the script again, and would add the bounds that only the script reaches.
         let bounds_reached = self.behind_limits.with_bounds(system.bounds_reached());
@@ -336,7 +338,7 @@ impl AnyInstance {
             false => Vec::new(),
         };
         CheckReport {
-            report: report.map(|path| view(system, &path), |event| system.event(&event)),
+            report: report.map(|path| system.view(&path), |event| system.event(&event)),
             prefix_steps: system.script().len(),
             bounds_reached,
             coverage,
@@ -458,19 +460,6 @@ impl Instance for AnyInstance {
             .unwrap_or_else(|error| Err(ReplayError::Panicked(error.to_string())))
     }
 
-    fn begin(&self) -> Box<dyn Walk + '_> {
-        Box::new(AnyWalk::new(&*self.system))
-    }
-
-    fn minimise(
-        &self,
-        property: &str,
-        actions: &[EventView],
-        patience: Duration,
-    ) -> Result<Minimised, WalkError> {
-        minimise(&mut AnyWalk::new(&*self.system), property, actions, patience)
-    }
-
     fn witness(&self, property: &str, actions: &[EventView]) -> Option<WitnessView> {
         // If the protocol panics while it names the actors, only the explanation is missing, and the
         // counterexample is still reported.
@@ -479,15 +468,7 @@ impl Instance for AnyInstance {
             .unwrap_or_else(|error| Some(WitnessView::failed(&error.to_string())))
     }
 
-    fn stepper(&self) -> Option<&dyn Stepper> {
-        Some(self.system.stepper())
-    }
-
-    fn simulated(&self) -> Option<Simulated<'_>> {
-        Some(Simulated(&*self.system))
-    }
-
-    fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration> {
-        self.system.oracle(most)
+    fn simulated(&self) -> Simulated<'_> {
+        Simulated(&*self.system)
     }
 }

@@ -7,7 +7,7 @@ use checker::search::stepping::{Steppable, TypedEvent};
 use crate::liveness::LassoView;
 use crate::paths::lasso::goal_view;
 use crate::systems::coverage::{Covered, coverage};
-use crate::systems::untyped_system::{AnyEvent, AnyPath, UntypedSystem, view};
+use crate::systems::untyped_system::{AnyEvent, AnyPath, UntypedSystem};
 use crate::view::{EventView, StateView};
 
 /// The system of an instance. Events that are passed to a method must come from its runs.
@@ -34,7 +34,7 @@ impl<'a> Simulated<'a> {
             path.steps.push((event, next));
         }
         let holds = violated.is_some_and(|index| self.0.satisfies(path.last(), index));
-        (!holds).then(|| view(self.0, &path))
+        (!holds).then(|| self.0.view(&path))
     }
 
     /// Executes events again, and then the lasso of a report; `None` if it does not repeat.

@@ -9,7 +9,8 @@ use checker::{Limits, Watch};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::systems::untyped_system::{AnyState, ExecutedEvent, UntypedSystem};
+use crate::systems::derived::ExecutedEvent;
+use crate::systems::untyped_system::{AnyState, UntypedSystem};
 use crate::view::{EventView, MessageView, StateView, Vanished, step_number};
 
 /// Kind of the event that ends the faults.
@@ -34,7 +35,6 @@ pub fn is_after_faults(event: &EventView) -> bool {
 
 /// The loop at the end of a path, which misses a goal for ever.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct LoopView {
     /// The goal that is missed.
     #[serde(skip)]

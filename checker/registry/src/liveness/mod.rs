@@ -12,7 +12,6 @@ use crate::view::{EventView, StateView};
 
 /// Verdict on one goal in one network.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct GoalView {
     /// The goal.
     pub goal: GoalInfo,
@@ -64,7 +63,6 @@ impl GoalView {
 
 /// A path that ends in a loop.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct LassoView {
     /// All steps: the scope's script, the faults, their end, and one pass through the loop.
     pub path: Path<StateView, EventView>,

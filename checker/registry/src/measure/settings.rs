@@ -9,7 +9,6 @@ use crate::bounds::{BoundValue, NamedValue};
 
 /// A parameter of an experiment. Unlike a bound of a model, it can have large values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Parameter {
     /// Name of the parameter for `--set`.
     pub name: &'static str,
@@ -107,7 +106,6 @@ impl Settings {
 
 /// Reason why the settings of a user are not possible.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WrongSetting {
     /// Whether the user wrote a name that does not exist.
     pub is_unknown: bool,

@@ -4,7 +4,7 @@
 //! Differences on stable storage and in timers count only if no other difference follows: a vote that is not saved
 //! shows at the restart.
 
-use super::walk::{AnyWalk, Hindrance, Walk};
+use super::walk::{Hindrance, Walk};
 use crate::systems::untyped_system::UntypedSystem;
 use crate::view::{ActorView, EventView, PlaceView, SentView, compact};
 
@@ -15,7 +15,7 @@ pub(crate) fn find(
     right: &dyn UntypedSystem,
     actions: &[EventView],
 ) -> Option<PlaceView> {
-    let (mut with, mut without) = (AnyWalk::new(wrong), AnyWalk::new(right));
+    let (mut with, mut without) = (Walk::new(wrong), Walk::new(right));
     let mut actions = actions.iter();
     // For each actor, its latest state while it was running.
     let mut memories = with.state().actors;

@@ -4,7 +4,7 @@ use checker::search::Path;
 use checker::search::liveness::{GoalReport, Lasso, Outlook, Undecided};
 
 use super::replay::{ReplayError, Replayed};
-use super::walk::{AnyWalk, Walk, WalkError};
+use super::walk::{Walk, WalkError};
 use crate::liveness::{AfterFaults, GoalView, LassoView, unrest};
 use crate::systems::untyped_system::{AnyEvent, UntypedSystem};
 use crate::view::EventView;
@@ -43,7 +43,7 @@ pub(crate) fn execute(
     goal: &str,
     actions: &[EventView],
 ) -> Result<LassoView, ReplayError> {
-    let mut walk = AnyWalk::new(system);
+    let mut walk = Walk::new(system);
     let mut path = Path { initial: walk.state(), steps: Vec::new() };
     while let Some((event, _)) = walk.script() {
         path.steps.push((event, walk.state()));

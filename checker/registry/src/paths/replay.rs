@@ -5,8 +5,9 @@ use checker::search::Path;
 use checker::system::Kind;
 
 use super::saved_counterexample::SavedCounterexample;
+use super::walk::Walk;
 use crate::protocol_description::PropertyInfo;
-use crate::systems::untyped_system::{AnyPath, UntypedSystem, view};
+use crate::systems::untyped_system::{AnyPath, UntypedSystem};
 use crate::view::{EventView, StateView};
 
 /// Result of replaying a saved counterexample.
@@ -84,7 +85,7 @@ pub(crate) fn replay(
     Ok(Replayed {
         property: properties[index],
         prefix_steps: saved.prefix_steps,
-        path: view(system, &path),
+        path: system.view(&path),
     })
 }
 
@@ -118,15 +119,13 @@ fn impossible(saved: &SavedCounterexample, index: usize, possible: Vec<String>) 
 /// Executes a saved path, and returns the part after the scope's script.
 fn follow(system: &dyn UntypedSystem, saved: &SavedCounterexample) -> Result<AnyPath, ReplayError> {
     let script = compare_script(system, saved)?;
+    let mut walk = Walk::after_script(system);
     let mut path = AnyPath { initial: script.last().clone(), steps: Vec::new() };
     for index in script.len()..saved.steps.len() {
         let wanted = &saved.steps[index].action;
-        let found = system.find(path.last(), wanted);
-        let step = found.and_then(|event| Some((event.clone(), system.next(path.last(), &event)?)));
-        let Some(step) = step else {
-            let possible = system.possible(path.last()).into_iter();
-            let views = possible.map(|(event, _)| system.event(&event));
-            let same_actor = views.filter(|view| view.actor == wanted.actor);
+        let Ok(step) = walk.advance(wanted) else {
+            let same_actor =
+                walk.alternatives().into_iter().filter(|view| view.actor == wanted.actor);
             return Err(impossible(saved, index, same_actor.map(|view| view.label).collect()));
         };
         path.steps.push(step);

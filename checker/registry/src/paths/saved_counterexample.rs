@@ -96,6 +96,7 @@ impl<'de> Deserialize<'de> for SavedBound {
     }
 }
 
+/// Reads the value of a bound in either of its forms.
 struct NumberOrName;
 
 impl Visitor<'_> for NumberOrName {

@@ -1,16 +1,15 @@
 //! Explains a counterexample in a sentence that names the actors that violate the property.
 
 use super::bug_effect;
+use super::walk::Walk;
 use crate::systems::untyped_system::{AnyState, UntypedSystem};
 use crate::view::{EventView, PlaceView, WitnessView, step_number};
-use checker::system::{Kind, Piece, Witness};
+use checker::system::{Kind, Piece, Place, Witness};
 
 impl WitnessView {
-    pub(crate) fn new(
-        witness: Witness,
-        prefix_steps: usize,
-        name: impl Fn(checker::system::Place) -> PlaceView,
-    ) -> WitnessView {
+    /// Writes the sentence of a witness, with the names of the actors and the numbers of the steps.
+    fn new(witness: Witness, system: &dyn UntypedSystem) -> WitnessView {
+        let prefix_steps = system.script().len();
         let mut view = WitnessView::saying(String::new());
         for piece in witness.pieces {
             let place = match piece {
@@ -18,7 +17,9 @@ impl WitnessView {
                     view.sentence += &text;
                     continue;
                 }
-                Piece::Place(place) => name(place),
+                Piece::Place(Place { actor, state, what, .. }) => {
+                    PlaceView { actor: actor.map(|id| system.name(id.into())), step: state, what }
+                }
             };
             view.sentence += &match (&place.actor, place.step.checked_sub(1)) {
                 (Some(actor), Some(index)) => {
@@ -70,18 +71,17 @@ pub(crate) fn witness(
     if let (Some(state), false) = (in_script, shown) {
         path.steps.truncate(state);
     }
-    let mut rest = actions.iter();
+    let (mut walk, mut rest) = (Walk::after_script(system), actions.iter());
     while !is_shown(path.last()) {
         let Some(action) = rest.next() else {
             path.steps.truncate(in_script?);
             break;
         };
-        let event = system.find(path.last(), action)?;
-        let after = system.next(path.last(), &event)?;
-        path.steps.push((event, after));
+        path.steps.push(walk.advance(action).ok()?);
     }
     let taken = &actions[..actions.len() - rest.len()];
     let bug_effect = without_bug.and_then(|right| bug_effect::find(system, right, taken));
     let bug_effect = bug_effect.filter(|place| place.step <= path.len());
-    Some(WitnessView { bug_effect, ..system.witness(&path, index) })
+    let (witness, is_default) = system.witness(&path, index);
+    Some(WitnessView { bug_effect, is_default, ..WitnessView::new(witness, system) })
 }

@@ -1,13 +1,11 @@
 //! Walks through an instance step by step, for code that does not know the protocol's types. A walk shows in
-//! each state which events are possible. This file also removes unnecessary steps from a path.
-
-use std::time::{Duration, Instant};
+//! each state which events are possible.
 
 use checker::fingerprint::Fingerprint;
-use checker::system::Kind;
 
 use crate::liveness::{AfterFaults, LoopView, is_after_faults};
-use crate::systems::untyped_system::{AnyEvent, AnyPath, AnyState, ExecutedEvent, UntypedSystem};
+use crate::systems::derived::ExecutedEvent;
+use crate::systems::untyped_system::{AnyEvent, AnyPath, AnyState, UntypedSystem};
 use crate::view::table::Table;
 use crate::view::{EventView, MessageView, SentView, StateView, Vanished};
 
@@ -47,7 +45,6 @@ pub enum WalkError {
 
 /// Reason why a walk cannot take a step.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Hindrance {
     /// The event cannot happen: for example, nobody has sent its message, or its timer is not set.
     Impossible,
@@ -60,16 +57,6 @@ pub enum Hindrance {
     Unexplored,
 }
 
-/// Result of removing unnecessary steps from a path.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Minimised {
-    /// Indexes of the remaining steps in the original path.
-    pub kept: Vec<usize>,
-    /// Whether every remaining step is necessary: if any one of them is removed, the path does not violate or
-    /// reach the property any more. False if the time ran out before all steps were tried.
-    pub is_minimal: bool,
-}
-
 /// Saved position of a walk, to which [`Walk::resume`] returns.
 #[derive(Clone)]
 pub struct Mark {
@@ -78,65 +65,12 @@ pub struct Mark {
     after_faults: Option<AfterFaults>,
 }
 
-/// A walk through an instance. A walk has a current state, and each step leads to the next state.
-pub trait Walk {
-    /// Takes the next step of the scope's script. Returns the event and the messages that were sent, or
-    /// `None` after the end of the script.
-    fn script(&mut self) -> Option<(EventView, Vec<SentView>)>;
-    /// Takes a step after the scope's script. Steps of the script that were not taken yet are taken first.
-    /// Returns the event, with its current label and its answers to clients, and the messages that were sent.
-    ///
-    /// # Errors
-    /// The event is not possible here. The walk then stays in the state before the event.
-    fn take(&mut self, action: &EventView) -> Result<(EventView, Vec<SentView>), WalkError>;
-    /// Returns the messages that the last step removed without delivering them. Empty if this type of walk
-    /// does not record them.
-    fn vanished(&self) -> Vanished {
-        Vanished::default()
-    }
-    /// Says why [`Walk::take`] refuses this event in the current state.
-    fn hindrance(&self, action: &EventView) -> Hindrance {
-        let _ = action;
-        Hindrance::Impossible
-    }
-    /// Returns the current state as the protocol's own table; see [`Describe::table`](crate::Describe::table).
-    fn table(&self) -> Option<Table> {
-        None
-    }
-    /// Returns the number of steps in the scope's script.
-    fn script_steps(&self) -> usize;
-    /// Returns the number of steps taken so far, including those of the script.
-    fn steps(&self) -> usize;
-    /// Returns the current state.
-    fn state(&self) -> StateView;
-    /// Returns the messages in flight in the current state, without converting the rest of the state.
-    fn network(&self) -> Vec<MessageView>;
-    /// Returns the fingerprint of the current state.
-    fn fingerprint(&self) -> Fingerprint;
-    /// Returns whether the current state satisfies the condition of each property, in the order of the
-    /// properties.
-    fn satisfied(&self) -> Vec<bool>;
-    /// Returns the events that are possible in the current state. Empty before the end of the scope's script,
-    /// because the script determines the next event.
-    fn possible(&self) -> Vec<Possible>;
-    /// Saves the current position, for a later [`Walk::resume`].
-    fn mark(&self) -> Mark;
-    /// Moves to a position that was saved by a walk through the same protocol, without executing the steps
-    /// before it. Returns false, and does not move, if the position belongs to another protocol.
-    fn resume(&mut self, mark: &Mark) -> bool;
-    /// Finds the loop with which the steps so far end, if it misses the goal with this name for ever. Without a name,
-    /// any goal counts.
-    fn final_loop(&self, goal: Option<&str>) -> Option<LoopView> {
-        let _ = goal;
-        None
-    }
-}
-
-/// The only type that implements [`Walk`].
-pub(crate) struct AnyWalk<'a> {
+/// Steps through an instance within its bounds, on whole states and by the names of events. Random runs use the faster
+/// [`Run`](checker::search::stepping::Run) instead.
+pub struct Walk<'a> {
     system: &'a dyn UntypedSystem,
     script: AnyPath,
-    state: AnyState,
+    pub(crate) state: AnyState,
     steps: usize,
     vanished: Vanished,
     /// Deliveries of the messages that were removed as obsolete, since the walk began or resumed.
@@ -145,78 +79,25 @@ pub(crate) struct AnyWalk<'a> {
     after_faults: Option<AfterFaults>,
 }
 
-impl<'a> AnyWalk<'a> {
-    pub(crate) fn new(system: &'a dyn UntypedSystem) -> Self {
-        let script = system.script();
-        let state = script.initial.clone();
-        AnyWalk {
-            system,
-            script,
-            state,
-            steps: 0,
-            vanished: Vanished::default(),
-            undelivered: Vec::new(),
-            after_faults: None,
-        }
-    }
-
-    /// Moves the walk to the state after an executed event. Returns the event and the messages that were sent.
-    fn move_to(&mut self, executed: ExecutedEvent) -> (EventView, Vec<SentView>) {
-        self.state = executed.state;
-        self.vanished = executed.vanished;
-        self.undelivered.extend(executed.undelivered);
-        self.steps += 1;
-        (executed.event, executed.sent)
-    }
-
-    /// Finds the event that a view describes, and executes it. The walk stays in its current state.
-    fn find(&self, wanted: &EventView) -> Option<(AnyEvent, ExecutedEvent)> {
-        let event =
-            self.system.find(&self.state, wanted).filter(|_| self.after_faults.is_none())?;
-        let executed = self.system.execute(&self.state, &event)?;
-        Some((event, executed))
-    }
-
-    /// Executes an event that ends the faults, or comes after their end.
-    fn go_on_after_faults(&mut self, wanted: &EventView) -> Option<ExecutedEvent> {
-        let (after, executed) = match &self.after_faults {
-            Some(after) => after.next(self.system, wanted)?,
-            None => AfterFaults::begin(self.system, (&self.state, self.steps), wanted)?,
-        };
-        self.after_faults = Some(after);
-        Some(executed)
-    }
-
-    fn impossible(&self, wanted: &EventView) -> WalkError {
-        WalkError::Impossible {
-            step: self.steps,
-            label: wanted.label.clone(),
-            possible: self.possible().into_iter().map(|next| next.action.label).collect(),
-        }
-    }
-
-    fn judge(&self, state: &AnyState) -> Vec<bool> {
-        let properties = 0..self.system.properties().len();
-        properties.map(|property| self.system.satisfies(state, property)).collect()
-    }
-
-    fn end_script(&mut self) {
-        while self.script().is_some() {}
-    }
-}
-
-impl Walk for AnyWalk<'_> {
-    fn script(&mut self) -> Option<(EventView, Vec<SentView>)> {
+impl Walk<'_> {
+    /// Takes the next step of the scope's script. Returns the event and the messages that were sent, or
+    /// `None` after the end of the script.
+    pub fn script(&mut self) -> Option<(EventView, Vec<SentView>)> {
         let (event, _) = self.script.steps.get(self.steps)?;
         let executed = self.system.execute_scripted(&self.state, event);
         Some(self.move_to(executed))
     }
 
-    fn take(&mut self, action: &EventView) -> Result<(EventView, Vec<SentView>), WalkError> {
+    /// Takes a step after the scope's script. Steps of the script that were not taken yet are taken first.
+    /// Returns the event, with its current label and its answers to clients, and the messages that were sent.
+    ///
+    /// # Errors
+    /// The event is not possible here. The walk then stays in the state before the event.
+    pub fn take(&mut self, action: &EventView) -> Result<(EventView, Vec<SentView>), WalkError> {
         self.end_script();
         let executed = match is_after_faults(action) {
             true => self.go_on_after_faults(action),
-            false => self.find(action).map(|(_, executed)| executed),
+            false => self.execute(action),
         };
         match executed {
             Some(executed) => Ok(self.move_to(executed)),
@@ -224,11 +105,13 @@ impl Walk for AnyWalk<'_> {
         }
     }
 
-    fn vanished(&self) -> Vanished {
+    /// Returns the messages that the last step removed without delivering them.
+    pub fn vanished(&self) -> Vanished {
         self.vanished.clone()
     }
 
-    fn hindrance(&self, action: &EventView) -> Hindrance {
+    /// Says why [`Walk::take`] refuses this event in the current state.
+    pub fn hindrance(&self, action: &EventView) -> Hindrance {
         // A duplicate is a delivery that leaves a copy in flight, so the handler is the same.
         let kind = action.kind.replace("duplicate", "deliver");
         let delivery = EventView { kind, ..action.clone() };
@@ -239,41 +122,53 @@ impl Walk for AnyWalk<'_> {
             return Hindrance::Impossible;
         };
         match self.system.reaction(&self.state, &event) {
-            Some((false, answers)) => Hindrance::NoEffect { answers },
+            Some(step) if !step.is_changed => {
+                Hindrance::NoEffect { answers: self.system.messages(&step.sent) }
+            }
             _ => Hindrance::Unexplored,
         }
     }
 
-    fn table(&self) -> Option<Table> {
+    /// Returns the current state as the protocol's own table; see [`Describe::table`](crate::Describe::table).
+    pub fn table(&self) -> Option<Table> {
         self.system.table(&self.state)
     }
 
-    fn script_steps(&self) -> usize {
+    /// Returns the number of steps in the scope's script.
+    pub fn script_steps(&self) -> usize {
         self.script.len()
     }
 
-    fn steps(&self) -> usize {
+    /// Returns the number of steps taken so far, including those of the script.
+    pub fn steps(&self) -> usize {
         self.steps
     }
 
-    fn state(&self) -> StateView {
+    /// Returns the current state.
+    pub fn state(&self) -> StateView {
         self.system.show(&self.state)
     }
 
-    fn network(&self) -> Vec<MessageView> {
+    /// Returns the messages in flight in the current state, without converting the rest of the state.
+    pub fn network(&self) -> Vec<MessageView> {
         self.system.network(&self.state)
     }
 
-    fn fingerprint(&self) -> Fingerprint {
+    /// Returns the fingerprint of the current state.
+    pub fn fingerprint(&self) -> Fingerprint {
         self.system.fingerprint(&self.state)
     }
 
-    fn satisfied(&self) -> Vec<bool> {
+    /// Returns whether the current state satisfies the condition of each property, in the order of the
+    /// properties.
+    pub fn satisfied(&self) -> Vec<bool> {
         // Keeps the verdicts from the end of the faults, because the history is not recorded after that.
         self.judge(self.after_faults.as_ref().map_or(&self.state, |after| &after.before))
     }
 
-    fn possible(&self) -> Vec<Possible> {
+    /// Returns the events that are possible in the current state. Empty before the end of the scope's script,
+    /// because the script determines the next event.
+    pub fn possible(&self) -> Vec<Possible> {
         if self.steps < self.script.len() {
             return Vec::new();
         }
@@ -294,7 +189,8 @@ impl Walk for AnyWalk<'_> {
         possible.collect()
     }
 
-    fn mark(&self) -> Mark {
+    /// Saves the current position, for a later [`Walk::resume`].
+    pub fn mark(&self) -> Mark {
         Mark {
             steps: self.steps,
             state: self.state.clone(),
@@ -302,7 +198,9 @@ impl Walk for AnyWalk<'_> {
         }
     }
 
-    fn resume(&mut self, mark: &Mark) -> bool {
+    /// Moves to a position that was saved by a walk through the same protocol, without executing the steps
+    /// before it. Returns false, and does not move, if the position belongs to another protocol.
+    pub fn resume(&mut self, mark: &Mark) -> bool {
         let is_known = self.system.is_state(&mark.state);
         if is_known {
             (self.steps, self.state) = (mark.steps, mark.state.clone());
@@ -313,9 +211,117 @@ impl Walk for AnyWalk<'_> {
         is_known
     }
 
-    fn final_loop(&self, goal: Option<&str>) -> Option<LoopView> {
+    /// Finds the loop with which the steps so far end, if it misses the goal with this name for ever. Without a name,
+    /// any goal counts.
+    pub fn final_loop(&self, goal: Option<&str>) -> Option<LoopView> {
         self.after_faults.as_ref()?.find_loop(self.system, goal, self.script.len())
     }
+}
+
+impl<'a> Walk<'a> {
+    pub(crate) fn new(system: &'a dyn UntypedSystem) -> Self {
+        let script = system.script();
+        let state = script.initial.clone();
+        Walk {
+            system,
+            script,
+            state,
+            steps: 0,
+            vanished: Vanished::default(),
+            undelivered: Vec::new(),
+            after_faults: None,
+        }
+    }
+
+    /// Moves the walk to the state after an executed event. Returns the event and the messages that were sent.
+    fn move_to(&mut self, executed: ExecutedEvent) -> (EventView, Vec<SentView>) {
+        self.state = executed.state;
+        self.vanished = executed.vanished;
+        self.undelivered.extend(executed.undelivered);
+        self.steps += 1;
+        (executed.event, executed.sent)
+    }
+
+    /// Begins a walk at the end of the scope's script.
+    pub(crate) fn after_script(system: &'a dyn UntypedSystem) -> Self {
+        let mut walk = Walk::new(system);
+        walk.end_script();
+        walk
+    }
+
+    /// Takes a step like [`Walk::take`], but faster, because it describes nothing. Returns the event and the new state.
+    pub(crate) fn advance(
+        &mut self,
+        action: &EventView,
+    ) -> Result<(AnyEvent, AnyState), WalkError> {
+        let event = self.system.find(&self.state, action).ok_or_else(|| self.impossible(action))?;
+        self.state =
+            self.system.next(&self.state, &event).ok_or_else(|| self.impossible(action))?;
+        self.steps += 1;
+        Ok((event, self.state.clone()))
+    }
+
+    /// Finds the event that a view describes, and executes it. The walk stays in its current state.
+    fn execute(&self, wanted: &EventView) -> Option<ExecutedEvent> {
+        let event =
+            self.system.find(&self.state, wanted).filter(|_| self.after_faults.is_none())?;
+        self.system.execute(&self.state, &event)
+    }
+
+    /// Returns the events that are possible after the script, without evaluating any property.
+    pub(crate) fn alternatives(&self) -> Vec<EventView> {
+        match &self.after_faults {
+            Some(after) => {
+                after.possible(self.system).into_iter().map(|executed| executed.event).collect()
+            }
+            None => self
+                .system
+                .possible(&self.state)
+                .iter()
+                .map(|(event, _)| self.system.event(event))
+                .collect(),
+        }
+    }
+
+    /// Executes an event that ends the faults, or comes after their end.
+    fn go_on_after_faults(&mut self, wanted: &EventView) -> Option<ExecutedEvent> {
+        let (after, executed) = match &self.after_faults {
+            Some(after) => after.next(self.system, wanted)?,
+            None => AfterFaults::begin(self.system, (&self.state, self.steps), wanted)?,
+        };
+        self.after_faults = Some(after);
+        Some(executed)
+    }
+
+    fn impossible(&self, wanted: &EventView) -> WalkError {
+        WalkError::Impossible {
+            step: self.steps,
+            label: wanted.label.clone(),
+            possible: self.alternatives().into_iter().map(|event| event.label).collect(),
+        }
+    }
+
+    fn judge(&self, state: &AnyState) -> Vec<bool> {
+        let properties = 0..self.system.properties().len();
+        properties.map(|property| self.system.satisfies(state, property)).collect()
+    }
+
+    fn end_script(&mut self) {
+        while self.script().is_some() {}
+    }
+}
+
+/// Executes events after the scope's script, without describing them. The path begins at the end of the script.
+pub(crate) fn follow<'e>(
+    system: &dyn UntypedSystem,
+    actions: impl IntoIterator<Item = &'e EventView>,
+) -> Result<AnyPath, WalkError> {
+    let mut walk = Walk::after_script(system);
+    let mut path = AnyPath { initial: walk.state.clone(), steps: Vec::new() };
+    for action in actions {
+        path.steps.push(walk.advance(action)?);
+    }
+    Ok(path)
 }
 
 /// Executes events after the scope's script. Returns the state before each of them, and the last state.
@@ -323,91 +329,7 @@ pub(crate) fn states_along(
     system: &dyn UntypedSystem,
     actions: &[EventView],
 ) -> Result<(Vec<AnyState>, AnyState), WalkError> {
-    let mut walk = AnyWalk::new(system);
-    walk.end_script();
-    let mut earlier = Vec::with_capacity(actions.len());
-    for action in actions {
-        let event = system.find(&walk.state, action);
-        let next = event.and_then(|event| system.next(&walk.state, &event));
-        let next = next.ok_or_else(|| walk.impossible(action))?;
-        earlier.push(std::mem::replace(&mut walk.state, next));
-        walk.steps += 1;
-    }
-    Ok((earlier, walk.state))
-}
-
-/// A path, and the property that it must still violate or reach after unnecessary steps were removed.
-struct PathMinimiser<'a> {
-    system: &'a dyn UntypedSystem,
-    /// Index of the property that the path must still violate or reach.
-    property: usize,
-    /// Required value of the property's condition in the last state: false for an `always`, which must be
-    /// violated, and true for a `sometimes`.
-    shown: bool,
-    /// Remaining steps: the index in the original path, the event, and the state before the event.
-    steps: Vec<(usize, AnyEvent, AnyState)>,
-}
-
-impl PathMinimiser<'_> {
-    /// Removes the steps from index `from` up to `to`, and all later steps that are impossible without them,
-    /// such as the restart after a crash. Returns false and changes nothing if the shorter path does not
-    /// violate or reach the property.
-    fn leave_out(&mut self, from: usize, to: usize) -> bool {
-        let mut state = self.steps[from].2.clone();
-        let mut rest = Vec::with_capacity(self.steps.len() - to);
-        for (place, event, _) in &self.steps[to..] {
-            if !self.system.may_happen(&state, event) {
-                continue;
-            }
-            let Some(next) = self.system.next(&state, event) else { continue };
-            rest.push((*place, event.clone(), std::mem::replace(&mut state, next)));
-        }
-        if self.system.satisfies(&state, self.property) != self.shown {
-            return false;
-        }
-        self.steps.truncate(from);
-        self.steps.extend(rest);
-        true
-    }
-}
-
-/// Removes unnecessary steps from a path; see [`Instance::minimise`](crate::Instance::minimise).
-pub(crate) fn minimise(
-    walk: &mut AnyWalk<'_>,
-    property: &str,
-    actions: &[EventView],
-    patience: Duration,
-) -> Result<Minimised, WalkError> {
-    walk.end_script();
-    let system = walk.system;
-    let properties = system.properties();
-    let index = properties.iter().position(|known| known.name == property);
-    let index = index.ok_or_else(|| WalkError::UnknownProperty(property.to_owned()))?;
-    let shown = properties[index].kind == Kind::Sometimes;
-    let mut steps = Vec::with_capacity(actions.len());
-    let mut is_shown = system.satisfies(&walk.state, index) == shown;
-    for (place, action) in actions.iter().enumerate() {
-        if is_shown {
-            break;
-        }
-        let before = walk.state.clone();
-        let (event, executed) = walk.find(action).ok_or_else(|| walk.impossible(action))?;
-        walk.move_to(executed);
-        is_shown = system.satisfies(&walk.state, index) == shown;
-        steps.push((place, event, before));
-    }
-    if !is_shown {
-        return Err(WalkError::NotShown(property.to_owned()));
-    }
-    let mut minimiser = PathMinimiser { system, property: index, shown, steps };
-    let began = Instant::now();
-    let shrunk = base::shrink::leave_out_steps(minimiser.steps.len(), |cut| {
-        match began.elapsed() < patience {
-            true => Ok(minimiser.leave_out(cut.start, cut.end).then_some(minimiser.steps.len())),
-            false => Err(()),
-        }
-    });
-    let is_minimal = shrunk.is_ok();
-    let kept = minimiser.steps.iter().map(|(place, _, _)| *place).collect();
-    Ok(Minimised { kept, is_minimal })
+    let AnyPath { initial: mut last, steps } = follow(system, actions)?;
+    let earlier = steps.into_iter().map(|(_, next)| std::mem::replace(&mut last, next)).collect();
+    Ok((earlier, last))
 }

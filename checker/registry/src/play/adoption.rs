@@ -17,7 +17,6 @@ use crate::view::{EventView, MessageView, SentView};
 
 /// A game that has begun.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Adopted {
     /// The bounds to set in [`PLAY_SCOPE`].
     pub set: BTreeMap<String, String>,
@@ -43,7 +42,7 @@ impl Adopted {
         let request = request_like(protocol, &*lesson, &events)?;
         let game = protocol.instance(&request)?;
         let (mut walk, mut original) = (game.begin(), lesson.begin());
-        let mut path = follow(&mut *walk, &mut *original, &events)?;
+        let mut path = follow(&mut walk, &mut original, &events)?;
         let in_flight = original.network();
         let lost = walk.network().into_iter().filter(|message| !in_flight.contains(message));
         path.extend(lost.filter_map(|lost| Some(walk.take(&event_of("drop", &lost)).ok()?.0)));
@@ -76,7 +75,7 @@ impl Adopted {
         let request = request_like(protocol, &*own, &events)?;
         let game = protocol.instance(&request)?;
         let mut walk = game.begin();
-        let path = follow(&mut *walk, &mut *own.begin(), &events)?;
+        let path = follow(&mut walk, &mut own.begin(), &events)?;
         let (rules, state) = (Game::of(&*game)?, walk.mark().state);
         let Some(violated) = rules.violated(&rules.invariants(), &state) else { return Ok(None) };
         let kept = game.minimise(violated, &path, time)?.kept;
@@ -119,8 +118,8 @@ fn request_like(
 /// Takes the script and the `events` of the `original`, and returns what the game makes of them. It leaves out the
 /// steps that it does not have, such as the delivery of a message without an effect.
 fn follow(
-    game: &mut dyn Walk,
-    original: &mut dyn Walk,
+    game: &mut Walk<'_>,
+    original: &mut Walk<'_>,
     events: &[EventView],
 ) -> Result<Vec<EventView>, PlayError> {
     let mut steps = Vec::from_iter(std::iter::from_fn(|| original.script()));

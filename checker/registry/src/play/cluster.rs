@@ -6,12 +6,11 @@ use serde::Serialize;
 use super::{Badge, PlayError};
 use crate::instance::Instance;
 use crate::paths::walk::states_along;
-use crate::systems::untyped_system::Playable;
+use crate::systems::untyped_system::UntypedSystem;
 use crate::view::EventView;
 
 /// The servers and links of a cluster.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Cluster {
     /// All links, as pairs of indices of actors.
     pub links: Vec<(usize, usize)>,
@@ -24,15 +23,19 @@ pub struct Cluster {
 /// # Errors
 /// The protocol has no free play, or a step is impossible.
 pub fn cluster_along(instance: &dyn Instance, path: &[EventView]) -> Result<Cluster, PlayError> {
-    let system = instance.simulated().ok_or(PlayError::NotPlayable)?.0;
-    let rules = system.playable().ok_or(PlayError::NotPlayable)?;
-    let actors = system.steppable().actors();
+    let system = instance.simulated().0;
+    if !system.has_free_play() {
+        return Err(PlayError::NotPlayable);
+    }
     let (earlier, last) = states_along(system, path)?;
-    let badges = |state| (0..actors).map(|actor| rules.badge(state, actor)).collect();
+    let badges = |state| (0..system.actors()).map(|actor| system.badge(state, actor)).collect();
     let badges = earlier.iter().chain([&last]).map(badges).collect();
-    Ok(Cluster { links: links(rules, actors), badges })
+    Ok(Cluster { links: links(system), badges })
 }
 
-pub(super) fn links(rules: &dyn Playable, actors: usize) -> Vec<(usize, usize)> {
-    Links::full(actors).pairs().filter(|(one, other)| rules.are_linked(*one, *other)).collect()
+pub(super) fn links(system: &dyn UntypedSystem) -> Vec<(usize, usize)> {
+    Links::full(system.actors())
+        .pairs()
+        .filter(|(one, other)| system.are_linked(*one, *other))
+        .collect()
 }

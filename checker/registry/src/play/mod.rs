@@ -9,7 +9,10 @@ mod raised_bounds;
 mod schedule;
 mod search;
 
+use checker::fingerprint::{Fingerprint, fingerprint};
+use checker::search::stepping::Act;
 use checker::system::MOST_LINKED;
+use stateright::actor::Id;
 
 pub use self::adoption::Adopted;
 pub use self::cluster::{Cluster, cluster_along};
@@ -22,11 +25,10 @@ pub use crate::protocol_description::free_play::{
     Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, PLAY_SCOPE, PlayMenu, Settings,
 };
 use crate::request::RequestError;
-use crate::systems::untyped_system::{AnyState, Playable, UntypedSystem};
+use crate::systems::untyped_system::{AnyEvent, AnyState, EventHead, UntypedSystem};
 
 /// Reason why a game cannot go on.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum PlayError {
     /// The instance is not one for free play.
     #[error(
@@ -51,24 +53,44 @@ pub enum PlayError {
 #[derive(Clone, Copy)]
 struct Game<'a> {
     system: &'a dyn UntypedSystem,
-    rules: &'a dyn Playable,
 }
 
 impl<'a> Game<'a> {
     fn of(instance: &'a dyn Instance) -> Result<Game<'a>, PlayError> {
-        let system = instance.simulated().ok_or(PlayError::NotPlayable)?.0;
+        let system = instance.simulated().0;
         let environment = system.environment();
-        let fits = instance.scope() == PLAY_SCOPE
-            && system.steppable().actors() <= MOST_LINKED
+        let fits = system.has_free_play()
+            && instance.scope() == PLAY_SCOPE
+            && system.actors() <= MOST_LINKED
             && system.unbounded_faults().is_none()
             && !environment.rounds
             && environment.duplicates == 0;
-        let rules = system.playable().filter(|_| fits).ok_or(PlayError::NotPlayable)?;
-        Ok(Game { system, rules })
+        fits.then_some(Game { system }).ok_or(PlayError::NotPlayable)
     }
 
-    fn actors(self) -> usize {
-        self.system.steppable().actors()
+    /// Returns those of the events that may happen in a state that free play has.
+    fn moves(self, state: &AnyState) -> Vec<Move> {
+        let as_move = |event: AnyEvent| {
+            let EventHead { kind, actor, from } = self.system.head(&event);
+            let act = match kind.name {
+                "deliver" => Act::Deliver,
+                "drop" => Act::Drop,
+                "timeout" => Act::Timeout,
+                "client" => Act::Client,
+                "crash" => Act::Crash,
+                "restart" => Act::Restart,
+                _ => return None,
+            };
+            let from = from.unwrap_or(actor);
+            let key = fingerprint(&(
+                act,
+                Id::from(from),
+                Id::from(actor),
+                self.system.content_key(&event),
+            ));
+            Some(Move { event, act, actor, from, key })
+        };
+        self.system.events(state).into_iter().filter_map(as_move).collect()
     }
 
     fn invariants(self) -> Invariants {
@@ -86,3 +108,21 @@ impl<'a> Game<'a> {
 
 /// Indices and names of invariants.
 type Invariants = Vec<(usize, &'static str)>;
+
+/// An event, with what a scheduler needs to know of it.
+#[derive(Clone)]
+struct Move {
+    event: AnyEvent,
+    act: Act,
+    actor: usize,
+    /// Sender of a message; for other events, the actor.
+    from: usize,
+    /// Identifies the move among those of a state, and stays the same in later states.
+    key: Fingerprint,
+}
+
+impl PartialEq for Move {
+    fn eq(&self, other: &Move) -> bool {
+        self.key == other.key
+    }
+}

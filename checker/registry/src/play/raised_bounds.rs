@@ -47,7 +47,7 @@ pub fn raised_bounds(
 
 fn end_of(protocol: &'static dyn Listed, request: &Request, path: &[EventView]) -> Option<End> {
     let instance = protocol.instance(request).ok()?;
-    let system = instance.simulated()?.0;
+    let system = instance.simulated().0;
     let (_, state) = states_along(system, path).ok()?;
     let events = system.possible(&state).len();
     let mut reached = system.bounds_reached();

@@ -8,10 +8,10 @@ use checker::search::stepping::Act;
 use checker::system::{Links, Pace};
 use serde::Serialize;
 
-use super::{Badge, Game, PlayError, cluster};
+use super::{Badge, Game, Move, PlayError, cluster};
 use crate::instance::Instance;
 use crate::paths::walk::{Mark, states_along};
-use crate::systems::untyped_system::{AnyState, Move};
+use crate::systems::untyped_system::AnyState;
 use crate::view::{EventView, MessageView};
 
 /// How often a timeout is tried before it is left to the player. Without a quorum, elections would use up all terms.
@@ -22,7 +22,6 @@ pub const REMEMBERED_STATES: usize = 48;
 
 /// The steps that a cluster takes after a path.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Continuation {
     /// The further steps.
     #[serde(skip)]
@@ -37,7 +36,6 @@ pub struct Continuation {
 
 /// What a player sees and can do in a state.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Position {
     /// The possible events.
     pub moves: Vec<EventView>,
@@ -52,7 +50,6 @@ pub struct Position {
 /// Reason why a [`Continuation`] ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Ending {
     /// No message can arrive, and no timer is due.
     Quiescent,
@@ -100,7 +97,7 @@ fn continuation(
     cut: &[(usize, usize)],
     most_steps: usize,
 ) -> Result<Continuation, PlayError> {
-    let links = cluster::links(game.rules, game.actors());
+    let links = cluster::links(game.system);
     if let Some(&(one, other)) = cut.iter().find(|link| !links.contains(link)) {
         return Err(PlayError::NoSuchLink(one, other));
     }
@@ -112,12 +109,12 @@ fn continuation(
         unheard: HashSet::new(),
     };
     for state in &earlier[earlier.len().saturating_sub(REMEMBERED_STATES)..] {
-        schedule.age(&game.rules.moves(state));
+        schedule.age(&game.moves(state));
     }
     let mut steps = Vec::new();
     let mut positions = Vec::new();
     let ending = loop {
-        let offered = game.rules.moves(&state);
+        let offered = game.moves(&state);
         schedule.age(&offered);
         let executed =
             offered.iter().filter_map(|one| Some((one, game.system.next(&state, &one.event)?)));
@@ -162,11 +159,12 @@ fn position(game: Game<'_>, state: &AnyState, possible: &[Successor<'_>]) -> Pos
     Position {
         closing: closing.collect(),
         moves: possible.iter().map(|(one, _)| game.system.event(&one.event)).collect(),
-        badges: (0..game.actors()).map(|actor| game.rules.badge(state, actor)).collect(),
+        badges: (0..game.system.actors()).map(|actor| game.system.badge(state, actor)).collect(),
         limits,
     }
 }
 
+/// What the choice of the next step remembers about the earlier ones.
 struct Schedule<'a> {
     game: Game<'a>,
     /// The links that are not cut.
@@ -202,13 +200,13 @@ impl Schedule<'_> {
         state: &AnyState,
         possible: &'s [Successor<'s>],
     ) -> Option<&'s Successor<'s>> {
-        let rules = self.game.rules;
+        let system = self.game.system;
         let can_arrive = |one: &Move| {
-            self.links.has(one.from, one.actor) && rules.badge(state, one.actor).is_some()
+            self.links.has(one.from, one.actor) && system.badge(state, one.actor).is_some()
         };
         let due = possible.iter().filter(|(one, _)| match one.act {
             Act::Deliver => can_arrive(one),
-            Act::Drop => rules.tolerates_loss() && !can_arrive(one),
+            Act::Drop => system.tolerates_loss() && !can_arrive(one),
             _ => false,
         });
         due.rev().max_by_key(|(one, _)| self.ages[&one.key])
@@ -237,6 +235,6 @@ impl Schedule<'_> {
     }
 
     fn urgency(&self, state: &AnyState, one: &Move) -> Pace {
-        self.game.rules.urgency(state, self.links, &one.event)
+        self.game.system.urgency(state, self.links, &one.event)
     }
 }

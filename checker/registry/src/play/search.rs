@@ -14,15 +14,14 @@ use checker::{Limits, Options, Watch};
 use serde::Serialize;
 use stateright::{Expectation, Model, Property};
 
-use super::{Adopted, Game, Invariants, PlayError};
+use super::{Adopted, Game, Invariants, Move, PlayError};
 use crate::instance::Instance;
 use crate::paths::walk::states_along;
-use crate::systems::untyped_system::{AnyEvent, AnyState, Move};
+use crate::systems::untyped_system::{AnyEvent, AnyState};
 use crate::view::EventView;
 
 /// Limits of a search.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Effort {
     /// Time for the whole search, of which the breadth-first part gets a third.
     pub time: Duration,
@@ -42,7 +41,6 @@ impl Default for Effort {
 
 /// What a search has covered and found.
 #[derive(Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Findings {
     /// Number of invariants that were checked: those that hold at the end of the path.
     pub invariants: usize,
@@ -217,7 +215,7 @@ impl Model for Searched {
     }
 
     fn actions(&self, node: &Node, actions: &mut Vec<Move>) {
-        let moves = self.0.game().rules.moves(&node.state);
+        let moves = self.0.game().moves(&node.state);
         actions.extend(moves.into_iter().filter(|one| one.act != Act::Drop));
     }
 

@@ -60,7 +60,6 @@ pub trait FreePlay<P: Protocol, B> {
 
 /// What the picture of a cluster says about a running actor.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Badge {
     role: &'static str,
     counter: (&'static str, u8),
@@ -84,7 +83,6 @@ impl Badge {
 
 /// What a player can choose before a protocol starts.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct PlayMenu {
     /// Name of the protocol.
     pub protocol: &'static str,

@@ -14,7 +14,6 @@ use stateright::actor::Actor;
 use self::free_play::FreePlay;
 use self::naming::Naming;
 use self::simulation_hints::SimulationHints;
-use super::bounds::added_bounds::AddedBounds;
 use super::bounds::{BoundSet, BoundSetting};
 use super::measure::Experiment;
 use crate::view::default_texts;
@@ -73,7 +72,6 @@ pub struct Variant {
 
 /// Part of an algorithm's source text, around the line that a seeded bug changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Excerpt {
     /// Name of the source file.
     pub file: &'static str,
@@ -91,21 +89,18 @@ const AROUND: usize = 3;
 impl Excerpt {
     /// Finds the line that a bug changes, in source files given as pairs of name and text. The line contains
     /// the bug's variant of the enum `SeededBug`: for `vote-not-persisted`, this is
-    /// `SeededBug::VoteNotPersisted`. Protocols that others wrote may call the enum `Flaw`, its old name.
+    /// `SeededBug::VoteNotPersisted`.
     pub(super) fn of(sources: &[(&'static str, &'static str)], bug: &str) -> Option<Excerpt> {
         let capital = |word: &str| {
             let (first, rest) = word.split_at(word.len().min(1));
             first.to_uppercase() + rest
         };
-        let variant = bug.split('-').map(capital).collect::<String>();
-        let variants = ["SeededBug", "Flaw"].map(|name| format!("{name}::{variant}"));
+        let variant = format!("SeededBug::{}", bug.split('-').map(capital).collect::<String>());
         // Whether a line contains the variant as a complete name. Longer names that begin in the same way
         // belong to other bugs.
         let is_it = |line: &str| {
-            variants.iter().any(|variant| {
-                let behind = line.split(variant).nth(1);
-                behind.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric()))
-            })
+            let behind = line.split(&variant).nth(1);
+            behind.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric()))
         };
         sources.iter().find_map(|(file, text)| {
             let lines: Vec<&str> = text.lines().collect();
@@ -202,27 +197,6 @@ pub trait Describe: Send + Sync + 'static {
     /// Creates the algorithm with these bounds, and with a seeded bug if `bug` is a name from
     /// [`Describe::bugs`].
     fn protocol(&self, bounds: &Self::Bounds, bug: Option<&'static str>) -> Self::Protocol;
-
-    /// Returns further bounds, with their values in the scope of this name. A new field in a public struct breaks the
-    /// literals and patterns of its users, so a released protocol gains its bounds here. Users set them like all others.
-    /// The value 0 has to mean the earlier behaviour, because older saved files lack the bound.
-    fn added_bounds(&self, scope: &str) -> AddedBounds {
-        let _ = scope;
-        AddedBounds::default()
-    }
-
-    /// Applies the values of [`Describe::added_bounds`] to the result of [`Describe::protocol`].
-    ///
-    /// # Errors
-    /// The reason why the bounds are impossible together, as a sentence for users.
-    fn apply_added_bounds(
-        &self,
-        protocol: &mut Self::Protocol,
-        added: &AddedBounds,
-    ) -> Result<(), String> {
-        let _ = (protocol, added);
-        Ok(())
-    }
 
     /// Checks whether these bounds are possible together.
     ///
@@ -336,6 +310,7 @@ pub trait Describe: Send + Sync + 'static {
 /// past events for the properties.
 pub type SystemStateOf<D> = system::SystemState<<D as Describe>::Protocol>;
 
+/// The actor of a described protocol. The aliases below name its associated types.
 type ActorOf<D> = <<D as Describe>::Protocol as system::Protocol>::Actor;
 type EventOf<D> = system::Event<ActorOf<D>>;
 type MessageOf<D> = <ActorOf<D> as Actor>::Msg;

@@ -7,7 +7,6 @@ pub const SHORT_LIST: usize = 12;
 
 /// How users find their way in a protocol. Reports and saved files have only the real names.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Naming {
     related: &'static [&'static str],
     bound_aliases: &'static [(&'static str, &'static str)],

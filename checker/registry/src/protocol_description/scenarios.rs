@@ -16,7 +16,6 @@ use serde::Serialize;
 
 /// A path through a protocol that teaches it. Its JSON has only what a list shows.
 #[derive(Clone, Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Scenario {
     /// Name for `--scenario`.
     pub name: &'static str,
@@ -37,7 +36,6 @@ pub struct Scenario {
 
 /// One step of a [`Scenario`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ScenarioStep {
     /// Label of the event.
     pub label: &'static str,

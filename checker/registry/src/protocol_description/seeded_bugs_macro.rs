@@ -64,10 +64,3 @@ macro_rules! seeded_bugs {
         )?
     };
 }
-
-/// Old name of [`seeded_bugs!`](crate::seeded_bugs).
-#[doc(hidden)]
-#[macro_export]
-macro_rules! flaws {
-    ($($definition:tt)*) => { $crate::seeded_bugs! { $($definition)* } };
-}

@@ -5,7 +5,6 @@ use std::sync::atomic::AtomicU64;
 
 /// Facts for `quorate simulate` that the bounds and properties do not show. A protocol needs none of them.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct SimulationHints {
     /// Bounds that belong together: the first of each list switches an extension on, and the others mean something only
     /// while it is on.

@@ -5,11 +5,11 @@ pub(crate) mod system_from_request;
 use base::nearest_name::has_word;
 use checker::system::{CONTRADICTS_ITSELF, NeedsBounds};
 
-use super::bounds::added_bounds::{AllBounds, PURGE, UNBOUNDED_FAULTS};
-use super::bounds::{BoundSet, BoundSpec};
+use super::bounds::runtime_bounds::RuntimeBounds;
+use super::bounds::{BoundSet, BoundSetting, BoundSpec, PURGE, UNBOUNDED_FAULTS};
 use super::protocol_description::free_play::{PLAY_SCOPE, PlayMenu};
 use super::protocol_description::naming::{Naming, SHORT_LIST};
-use super::protocol_description::{Bug, Describe, Scope};
+use super::protocol_description::{Bug, Describe, LivenessBug, Scope};
 
 /// Description of a finite instance of a protocol by names, as a user writes them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -156,28 +156,20 @@ fn unknown_bound(name: &str, specs: &[BoundSpec], naming: Naming) -> RequestErro
     unknown("bound", name, names.clone()).suggesting(nearest(name, names.chain(aliases)))
 }
 
-/// A scope with the added bounds of its protocol.
-pub(super) type FullScope<D> = Scope<AllBounds<<D as Describe>::Bounds>>;
-
-pub(super) fn scopes<D: Describe>(protocol: &D) -> Vec<FullScope<D>> {
-    let full = |Scope { name, summary, bounds, script }| {
-        let bounds = AllBounds::new(bounds, protocol.added_bounds(name));
-        Scope { name, summary, bounds, script }
-    };
-    protocol.scopes().into_iter().map(full).collect()
-}
-
 /// Finds a listed scope, or that of free play.
-pub(super) fn scope_named<D: Describe>(protocol: &D, name: &str) -> Option<FullScope<D>> {
-    let Some(play) = protocol.free_play().filter(|_| name == PLAY_SCOPE) else {
-        return scopes(protocol).into_iter().find(|scope| scope.name == name);
-    };
-    Some(Scope {
-        name: PLAY_SCOPE,
-        summary: "free play in the explorer",
-        bounds: AllBounds::new(play.bounds(), protocol.added_bounds(PLAY_SCOPE)),
-        script: Vec::new(),
-    })
+fn scope_named<D: Describe>(protocol: &D, name: &str) -> Result<Scope<D::Bounds>, RequestError> {
+    if let Some(play) = protocol.free_play().filter(|_| name == PLAY_SCOPE) {
+        let summary = "free play in the explorer";
+        return Ok(Scope { name: PLAY_SCOPE, summary, bounds: play.bounds(), script: Vec::new() });
+    }
+    let mut others = Vec::new();
+    for scope in protocol.scopes() {
+        if scope.name == name {
+            return Ok(scope);
+        }
+        others.push(scope.name);
+    }
+    Err(unknown_scope(name, others, protocol.naming_for_users()))
 }
 
 /// Returns what a player can request; `None` if the protocol has no free play.
@@ -196,74 +188,110 @@ pub(super) fn play_menu<D: Describe>(protocol: &D) -> Option<PlayMenu> {
     })
 }
 
-/// Creates the algorithm with these bounds, or says why they are impossible together.
-pub(super) fn protocol<D: Describe>(
-    description: &D,
-    bounds: &AllBounds<D::Bounds>,
-    bug: Option<Bug>,
-) -> Result<D::Protocol, String> {
-    let mut protocol = description.protocol(&bounds.released, bug.map(|bug| bug.name));
-    description.apply_added_bounds(&mut protocol, &bounds.added)?;
-    Ok(protocol)
+/// What a request has chosen within a scope, without the protocol's types.
+#[derive(Clone)]
+pub(crate) struct Choices {
+    pub(crate) bug: Option<Bug>,
+    /// The bounds as the scope defines them.
+    defined: RuntimeBounds,
+    /// The bounds after the changes of the request.
+    pub(crate) bounds: RuntimeBounds,
+    /// Whether [`PURGE`] is 0, in a protocol that has no such bound.
+    keeps_obsolete: bool,
+    /// Whether [`UNBOUNDED_FAULTS`] is 1.
+    is_unbounded: bool,
+}
+
+impl Choices {
+    /// Applies the bounds that a request sets to those that its scope defines.
+    fn new(
+        request: &Request,
+        bug: Option<Bug>,
+        defined: RuntimeBounds,
+        naming: Naming,
+    ) -> Result<Choices, RequestError> {
+        let mut choices = Choices {
+            bug,
+            bounds: defined.clone(),
+            defined,
+            keeps_obsolete: false,
+            is_unbounded: false,
+        };
+        let (specs, mut set) = (choices.bounds.specs(), Vec::new());
+        for (name, value) in &request.set {
+            match (&**name, &**value, naming.bound(specs, name)) {
+                (PURGE, "0", None) => choices.keeps_obsolete = true,
+                (UNBOUNDED_FAULTS, "1", _) => choices.is_unbounded = true,
+                (_, _, None) => return Err(unknown_bound(name, specs, naming)),
+                (_, _, Some(index)) => {
+                    choices.set(index, value)?;
+                    if set.contains(&index) {
+                        return Err(RequestError::Twice(specs[index].name));
+                    }
+                    set.push(index);
+                }
+            }
+        }
+        Ok(choices)
+    }
+
+    fn set(&mut self, index: usize, value: &str) -> Result<(), RequestError> {
+        let spec = &self.bounds.specs()[index];
+        // Accepts the scope's own value, which saved paths repeat. In free play, it can be beyond the range.
+        let is_own = |number: &u8| *number == self.bounds.get(spec.name);
+        let number = spec.value_of(value).or_else(|| value.parse().ok().filter(is_own));
+        self.bounds.set(index, number.ok_or_else(|| no_such_value(spec, value.to_owned()))?);
+        Ok(())
+    }
+
+    /// Returns the name and value of each bound. Those that every protocol has follow if they are set.
+    pub(crate) fn settings(&self) -> Vec<(&'static str, BoundSetting)> {
+        let mut all = self.bounds.settings();
+        all.extend(self.keeps_obsolete.then_some((PURGE, BoundSetting { number: 0, name: None })));
+        all.extend(
+            self.is_unbounded.then_some((UNBOUNDED_FAULTS, BoundSetting { number: 1, name: None })),
+        );
+        all
+    }
+
+    /// Returns the bounds that the request has changed, each with its value in the scope.
+    pub(crate) fn changed(&self) -> Vec<(&'static str, BoundSetting)> {
+        let now = self.bounds.settings();
+        self.defined.settings().into_iter().filter(|bound| !now.contains(bound)).collect()
+    }
 }
 
 /// Finds the scope and the seeded bug that a request names, and sets the requested bounds in the scope.
 pub(super) fn resolve<D: Describe>(
     protocol: &D,
     request: &Request,
-) -> Result<(FullScope<D>, Option<Bug>), RequestError> {
-    let of_liveness = Describe::liveness_bugs(protocol).iter().map(|found| &found.bug);
-    let bugs: Vec<Bug> = Describe::bugs(protocol).iter().chain(of_liveness).copied().collect();
-    let bug = match &request.bug {
-        None => None,
-        Some(name) => {
-            let found = bugs.iter().find(|bug| bug.name == name).copied();
-            Some(found.ok_or_else(|| unknown("bug", name, bugs.iter().map(|bug| bug.name)))?)
-        }
-    };
-    let name = request.scope.as_deref().or(bug.map(|bug| bug.scope)).unwrap_or("default");
-    let naming = protocol.naming_for_users();
-    let mut scope = scope_named(protocol, name).ok_or_else(|| {
-        unknown_scope(name, protocol.scopes().iter().map(|scope| scope.name).collect(), naming)
-    })?;
-    let mut set = Vec::new();
-    for (name, value) in &request.set {
-        if (&**name, &**value) == (PURGE, "0") && naming.bound(scope.bounds.specs(), name).is_none()
-        {
-            scope.bounds.keeps_obsolete = true;
-            continue;
-        }
-        if (&**name, &**value) == (UNBOUNDED_FAULTS, "1") {
-            scope.bounds.is_unbounded = true;
-            continue;
-        }
-        let index = set_bound(&mut scope.bounds, naming, name, value)?;
-        if set.contains(&index) {
-            return Err(RequestError::Twice(scope.bounds.specs()[index].name));
-        }
-        set.push(index);
+) -> Result<(Scope<D::Bounds>, Choices), RequestError> {
+    let bug = bug_of(request, protocol.bugs(), protocol.liveness_bugs())?;
+    let mut scope = scope_named(protocol, scope_of(request, bug))?;
+    let choices =
+        Choices::new(request, bug, RuntimeBounds::of(&scope.bounds), protocol.naming_for_users())?;
+    for (index, value) in choices.bounds.values().into_iter().enumerate() {
+        scope.bounds.set(index, value);
     }
-    protocol
-        .validate(&scope.bounds.released)
-        .map_err(|reason| RequestError::Impossible { reason })?;
-    Ok((scope, bug))
+    match protocol.validate(&scope.bounds) {
+        Ok(()) => Ok((scope, choices)),
+        Err(reason) => Err(RequestError::Impossible { reason }),
+    }
 }
 
-fn set_bound<B: BoundSet>(
-    bounds: &mut AllBounds<B>,
-    naming: Naming,
-    name: &str,
-    value: &str,
-) -> Result<usize, RequestError> {
-    let specs = bounds.specs();
-    let index = naming.bound(specs, name).ok_or_else(|| unknown_bound(name, specs, naming))?;
-    let spec = &specs[index];
-    // Accepts the scope's own value, which saved paths repeat. In free play, it can be beyond the range.
-    let is_own = |number: &u8| *number == bounds.named_settings()[index].1.number;
-    let number = spec.value_of(value).or_else(|| value.parse().ok().filter(is_own));
-    let number = number.ok_or_else(|| no_such_value(spec, value.to_owned()))?;
-    bounds.set(index, number);
-    Ok(index)
+fn bug_of(
+    request: &Request,
+    of_safety: &[Bug],
+    of_liveness: &[LivenessBug],
+) -> Result<Option<Bug>, RequestError> {
+    let Some(name) = &request.bug else { return Ok(None) };
+    let bugs = of_safety.iter().chain(of_liveness.iter().map(|found| &found.bug));
+    let found = bugs.clone().find(|bug| bug.name == name);
+    found.map(|bug| Some(*bug)).ok_or_else(|| unknown("bug", name, bugs.map(|bug| bug.name)))
+}
+
+fn scope_of(request: &Request, bug: Option<Bug>) -> &str {
+    request.scope.as_deref().or(bug.map(|bug| bug.scope)).unwrap_or("default")
 }
 
 fn no_such_value(spec: &BoundSpec, value: String) -> RequestError {

@@ -3,9 +3,9 @@
 
 use checker::system::{Kind, Protocol, System};
 
-use super::{FullScope, Request, RequestError, protocol, resolve};
+use super::{Choices, Request, RequestError, resolve};
 use crate::protocol_description::free_play::PLAY_SCOPE;
-use crate::protocol_description::{Bug, Describe};
+use crate::protocol_description::{Describe, Scope};
 
 /// Creates the system of actors that a request describes. The system is a [`stateright::Model`], so that
 /// every engine for such models can explore it, even one that does not know systems of actors.
@@ -16,26 +16,26 @@ pub fn system<D: Describe>(
     description: &D,
     request: &Request,
 ) -> Result<System<D::Protocol>, RequestError> {
-    let (scope, bug) = resolve(description, request)?;
-    build(description, &scope, bug)
+    let (scope, choices) = resolve(description, request)?;
+    build(description, &scope, &choices)
 }
 
 /// Creates the system of actors with the bounds of a scope. Searches of the system begin after the scope's
 /// script.
 pub(crate) fn build<D: Describe>(
     description: &D,
-    scope: &FullScope<D>,
-    bug: Option<Bug>,
+    scope: &Scope<D::Bounds>,
+    choices: &Choices,
 ) -> Result<System<D::Protocol>, RequestError> {
-    let mut protocol = protocol(description, &scope.bounds, bug).map_err(impossible)?;
+    let mut protocol = description.protocol(&scope.bounds, choices.bug.map(|bug| bug.name));
     if let Some(play) = description.free_play().filter(|_| scope.name == PLAY_SCOPE) {
         play.adapt(&mut protocol);
     }
     let mut system = System::new(protocol).map_err(impossible)?;
-    if scope.bounds.keeps_obsolete {
+    if choices.keeps_obsolete {
         system = system.without_purge();
     }
-    if scope.bounds.is_unbounded {
+    if choices.is_unbounded {
         system = system.with_unbounded_faults().map_err(impossible)?;
         if leaves_out_every_invariant(&system) {
             return Err(impossible(

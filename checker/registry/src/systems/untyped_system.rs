@@ -1,5 +1,8 @@
 //! Interface to a system that hides the types of its protocol. Code that treats all protocols alike uses this
 //! interface, so that it is compiled only once and not for each protocol.
+//!
+//! Each method of the trait is compiled again for each protocol. Whatever can be derived from them belongs in
+//! `derived.rs`.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -7,21 +10,21 @@ use std::sync::Arc;
 use checker::fingerprint::Fingerprint;
 use checker::search::liveness::{AtRest, FinalNetwork, Lasting, LivenessQuestion, Order, Verdicts};
 use checker::search::scale::{Scale, ScaleError, ScaleReport};
-use checker::search::stepping::{Act, Steppable};
-use checker::search::{Path, Report};
-use checker::system::{Environment, Ignored, Links, Pace, UnboundedFaults};
-use checker::{Options, SearchError, Watch};
+use checker::search::stepping::Steppable;
+use checker::search::{GraphError, GraphWork, Path, Report};
+use checker::system::{Environment, EventKind, Ignored, Links, Pace, UnboundedFaults, Witness};
+use checker::{Limits, Options, SearchError, Watch};
+use serde_json::Value;
 
 use super::coverage::{Covered, Declared};
-use super::stepper::Stepper;
 use crate::protocol_description::PropertyInfo;
 use crate::protocol_description::free_play::Badge;
 use crate::view::table::Table;
-use crate::view::{EventView, MessageView, SentView, StateView, Vanished, WitnessView};
+use crate::view::{ActorView, MessageView, SentView, StateView};
 
 /// State of a system, with its type hidden. Only the system that the state belongs to can read it.
 #[derive(Clone)]
-pub(crate) struct AnyState(pub(crate) Arc<dyn Any + Send + Sync>);
+pub struct AnyState(pub(crate) Arc<dyn Any + Send + Sync>);
 
 /// Event of a system, with its type hidden. Only the system that the event belongs to can read it.
 #[derive(Clone)]
@@ -30,15 +33,45 @@ pub(crate) struct AnyEvent(pub(crate) Arc<dyn Any + Send + Sync>);
 /// Path of a system: an initial state, and each event with the state after it.
 pub(crate) type AnyPath = Path<AnyState, AnyEvent>;
 
-/// Result of an event: the state after it, and the messages that were sent, lost or removed.
-pub(crate) struct ExecutedEvent {
+/// The parts of an event that every protocol has.
+pub(crate) struct EventHead {
+    pub(crate) kind: &'static EventKind,
+    /// Index of the actor to which the event happens.
+    pub(crate) actor: usize,
+    /// Index of the sender, if the event concerns a message in flight.
+    pub(crate) from: Option<usize>,
+}
+
+/// What an event concerns besides its actor, in the protocol's words and as JSON.
+pub(crate) enum EventContent {
+    /// A crash or a restart.
+    Nothing,
+    /// A message in flight.
+    Message(MessageView),
+    /// A timer or a random choice, with the sentence for the whole event.
+    Local { detail: Value, label: String },
+    /// A client's command, unless the protocol has none with this number.
+    Command { message: Option<Value>, label: String },
+    /// A local event, and the actors that receive the messages that follow from it.
+    Round { trigger: AnyEvent, peers: Vec<usize> },
+}
+
+/// Result of an event within the bounds. Each message is given as the event that would deliver it.
+pub(crate) struct AnyTransition {
     pub(crate) state: AnyState,
-    /// The event, including the answers that it sends to clients.
-    pub(crate) event: EventView,
-    pub(crate) sent: Vec<SentView>,
-    pub(crate) vanished: Vanished,
-    /// For each message in [`Vanished::obsolete`], the event that would have delivered it.
-    pub(crate) undelivered: Vec<AnyEvent>,
+    /// The messages that were sent, each with [whether it arrives](SentView::arrives).
+    pub(crate) sent: Vec<(AnyEvent, Option<bool>)>,
+    pub(crate) lost: Vec<AnyEvent>,
+    pub(crate) obsolete: Vec<AnyEvent>,
+}
+
+/// Result of a single handler; see [`SingleStep`](checker::system::SingleStep). Each message is given as the event that
+/// would deliver it.
+pub(crate) struct AnySingleStep {
+    pub(crate) state: AnyState,
+    pub(crate) sent: Vec<AnyEvent>,
+    pub(crate) lost: Vec<AnyEvent>,
+    pub(crate) is_changed: bool,
 }
 
 /// A system of actors, for code that does not know the protocol's types. States and events that are passed to a
@@ -66,48 +99,58 @@ pub(crate) trait UntypedSystem: Send + Sync {
     fn may_happen(&self, state: &AnyState, event: &AnyEvent) -> bool;
     /// Returns the state after an event; `None` if the event has no effect or exceeds a bound.
     fn next(&self, state: &AnyState, event: &AnyEvent) -> Option<AnyState>;
-    /// Executes an event like [`UntypedSystem::next`], and also returns the messages that were sent, lost or
-    /// removed.
-    fn execute(&self, state: &AnyState, event: &AnyEvent) -> Option<ExecutedEvent>;
-    /// Executes an event of the scope's script in the state that the events before it lead to, where it is
-    /// always possible. Messages that the network loses do not count against the bound on losses.
-    fn execute_scripted(&self, state: &AnyState, event: &AnyEvent) -> ExecutedEvent;
-    /// Runs the handler of an event, whatever the bounds are, and even if its message is not in flight. Returns whether
-    /// the state of the actor changes, and the messages that it sends; `None` for a round, and if the actor is down.
-    fn reaction(&self, state: &AnyState, event: &AnyEvent) -> Option<(bool, Vec<MessageView>)>;
+    /// Executes an event like [`UntypedSystem::next`], and also returns what has happened to messages. In a scope's
+    /// script, messages that the network loses do not count against the bound on losses.
+    fn transition(
+        &self,
+        state: &AnyState,
+        event: &AnyEvent,
+        is_scripted: bool,
+    ) -> Option<AnyTransition>;
+    /// Returns the protocol's addition to the label of an event in this state.
+    fn remark(&self, state: &AnyState, event: &AnyEvent) -> Option<String>;
     /// Whether a state satisfies the condition of a property.
     fn satisfies(&self, state: &AnyState, property: usize) -> bool;
     /// Names the actors that violate or reach a property in the last state of a path. The path has to include
-    /// the scope's script.
-    fn witness(&self, path: &AnyPath, property: usize) -> WitnessView;
+    /// the scope's script. Also returns whether the text is the default one.
+    fn witness(&self, path: &AnyPath, property: usize) -> (Witness, bool);
     /// Returns the fingerprint of a state.
     fn fingerprint(&self, state: &AnyState) -> Fingerprint;
     /// Whether this state comes from a system of the same protocol, so that this system can read it.
     fn is_state(&self, state: &AnyState) -> bool;
 
-    /// Converts a state to names, texts and JSON.
-    fn show(&self, state: &AnyState) -> StateView;
+    /// Returns the name of the actor with this index. The index after the last actor stands for all clients.
+    fn name(&self, index: usize) -> String;
+    /// Converts the state of the actor with this index.
+    fn actor(&self, state: &AnyState, index: usize) -> ActorView;
+    /// Converts the parts of a state that are neither actors nor messages, and leaves those empty.
+    fn show_rest(&self, state: &AnyState) -> StateView;
     /// Returns the protocol's table for a state; see [`Describe::table`](crate::Describe::table).
     fn table(&self, state: &AnyState) -> Option<Table>;
     /// Names the content of a field; see [`Describe::memory_labels`](crate::Describe::memory_labels).
     fn memory_label(&self, field: &str) -> String;
-    /// Returns the messages that are in flight in a state.
-    fn network(&self, state: &AnyState) -> Vec<MessageView>;
-    /// Converts an event to names, texts and JSON. Answers to clients are missing, because only the execution
-    /// of the event shows them.
-    fn event(&self, event: &AnyEvent) -> EventView;
-    /// Whether this event is the one that `view` describes.
-    fn is_shown_by(&self, event: &AnyEvent, view: &EventView) -> bool;
+    /// Returns the deliveries of the messages that are in flight in a state.
+    fn in_flight(&self, state: &AnyState) -> Vec<AnyEvent>;
+    /// Returns the kind and the actors of an event.
+    fn head(&self, event: &AnyEvent) -> EventHead;
+    /// Converts the message, timer, choice or command of an event.
+    fn content(&self, event: &AnyEvent) -> EventContent;
+    /// Returns the fingerprint of an event's message or timer, and 0 for other events.
+    fn content_key(&self, event: &AnyEvent) -> Fingerprint;
+    /// See [`Describe::round_label`](crate::Describe::round_label).
+    fn round_label(&self, trigger: &AnyEvent, label: String, reached: &[String]) -> String;
 
     /// Returns the messages, timers and commands that the protocol declares.
     fn declared(&self) -> Declared;
-    /// Returns the kinds of events in the scope's script, each with the number of times that it happens there.
-    fn scripted(&self) -> Vec<Covered>;
-    /// Adds up how often each kind of event fired, given events with their counts.
-    fn fired(&self, events: Vec<(AnyEvent, u64)>) -> Vec<Covered>;
+    /// Whether coverage counts two events together.
+    fn is_same_kind(&self, one: &AnyEvent, other: &AnyEvent) -> bool;
+    /// Returns the kind of an event for coverage, given the [kinds of all commands](UntypedSystem::commands).
+    fn covered(&self, event: &AnyEvent, commands: &[Option<String>]) -> Covered;
+    /// Returns the kind of each command that the bounds allow, in the order of their numbers.
+    fn commands(&self) -> Vec<Option<String>>;
     /// Returns the interface that executes single runs.
     fn steppable(&self) -> &dyn Steppable;
-    /// Explores the system. Returns the report, and how often each kind of event fired.
+    /// Explores the system.
     fn search(&self, options: &Options, watch: &Watch) -> Result<Searched, SearchError>;
     /// Explores the system like [`UntypedSystem::search`], with a checkpoint, on disk or in several processes.
     fn search_at_scale(
@@ -116,15 +159,9 @@ pub(crate) trait UntypedSystem: Send + Sync {
         scale: &Scale<'_>,
         watch: &Watch,
     ) -> Result<(Searched, ScaleReport), ScaleError>;
-    /// Returns the interface that executes the system one handler at a time.
-    fn stepper(&self) -> &dyn Stepper;
-    /// Returns the interface for free play; `None` if the protocol has none.
-    fn playable(&self) -> Option<&dyn Playable>;
     /// Counts the distinct states by plain exploration; see [`Instance::oracle`](crate::Instance::oracle).
     fn oracle(&self, most: u64) -> Option<checker::oracle::Exploration>;
 
-    /// Returns the names of the actors.
-    fn names(&self) -> Vec<String>;
     /// Returns the interface that executes runs after the faults; `None` if the protocol has no goals.
     fn lasting(&self) -> Option<Lasting<'_>>;
     /// Ends the faults in a state; `None` if the protocol has no goals, or its actors do not come to rest.
@@ -140,66 +177,41 @@ pub(crate) trait UntypedSystem: Send + Sync {
         watch: &Watch,
     ) -> Result<Verdicts<AnyEvent>, SearchError>;
 
-    /// Returns all events that lead to another state, each with that state.
-    fn possible(&self, state: &AnyState) -> Vec<(AnyEvent, AnyState)> {
-        let events = self.events(state).into_iter();
-        events.filter_map(|event| self.next(state, &event).map(|next| (event, next))).collect()
-    }
+    // Single handlers, without bounds. `Handlers` has the public form of these methods.
 
-    /// Finds the event that a view describes among the events that may happen in a state.
-    fn find(&self, state: &AnyState, wanted: &EventView) -> Option<AnyEvent> {
-        self.events(state).into_iter().find(|event| self.is_shown_by(event, wanted))
-    }
-}
+    /// Whether single handlers keep the order of messages on each link.
+    fn keeps_order(&self) -> bool;
+    /// Starts all actors, without the scope's script.
+    fn start(&self) -> AnySingleStep;
+    /// Runs the handler of an event, and updates the messages in flight; `None` if the event is impossible.
+    fn single_step(&self, state: &AnyState, event: &AnyEvent) -> Option<AnySingleStep>;
+    /// Runs the handler of an event even if its message is not in flight; `None` for a round, and if the actor is down.
+    fn reaction(&self, state: &AnyState, event: &AnyEvent) -> Option<AnySingleStep>;
+    /// Returns the events that [`UntypedSystem::single_step`] may be able to execute.
+    fn single_events(&self, state: &AnyState) -> Vec<AnyEvent>;
+    /// Returns the key of the local transition that an event causes in its actor.
+    fn question(&self, state: &AnyState, event: &AnyEvent) -> Fingerprint;
+    /// Explores the system, and calls `work` with its graph. Paths consist of events with single handlers.
+    fn with_graph(
+        &self,
+        limits: &Limits,
+        watch: &Watch,
+        work: &mut GraphWork<'_, AnyEvent>,
+    ) -> Result<(), GraphError>;
 
-/// The rules of [`FreePlay`](crate::protocol_description::free_play::FreePlay) for a system, with its types hidden.
-pub(crate) trait Playable {
-    /// Returns those of [`UntypedSystem::events`] that free play has.
-    fn moves(&self, state: &AnyState) -> Vec<Move>;
+    // What the protocol declares for free play. All methods but the first panic if it has none.
+
+    /// Whether the protocol implements [`FreePlay`](crate::play::FreePlay).
+    fn has_free_play(&self) -> bool;
     /// Says how soon a timeout happens; [`Pace::Never`] for any other event.
     fn urgency(&self, state: &AnyState, links: Links, event: &AnyEvent) -> Pace;
     /// Summarises the state of an actor; `None` if it is down.
     fn badge(&self, state: &AnyState, actor: usize) -> Option<Badge>;
+    /// Whether two actors ever exchange messages.
     fn are_linked(&self, one: usize, other: usize) -> bool;
+    /// Whether the actors make up for lost messages.
     fn tolerates_loss(&self) -> bool;
 }
 
-/// An event, with what a scheduler needs to know of it.
-#[derive(Clone)]
-pub(crate) struct Move {
-    pub(crate) event: AnyEvent,
-    pub(crate) act: Act,
-    pub(crate) actor: usize,
-    /// Sender of a message; for other events, the actor.
-    pub(crate) from: usize,
-    /// Identifies the move among those of a state, and stays the same in later states.
-    pub(crate) key: Fingerprint,
-}
-
-impl PartialEq for Move {
-    fn eq(&self, other: &Move) -> bool {
-        self.key == other.key
-    }
-}
-
-/// Converts a path to names, texts and JSON, with the scope's script in front of it.
-pub(crate) fn view(system: &dyn UntypedSystem, found: &AnyPath) -> Path<StateView, EventView> {
-    let script = system.script();
-    let mut before = &script.initial;
-    let mut steps = Vec::with_capacity(script.len() + found.len());
-    for (index, (event, after)) in script.steps.iter().chain(&found.steps).enumerate() {
-        let event = match index < script.len() {
-            true => system.execute_scripted(before, event).event,
-            false => match system.execute(before, event) {
-                Some(executed) => executed.event,
-                None => system.event(event),
-            },
-        };
-        steps.push((event, system.show(after)));
-        before = after;
-    }
-    Path { initial: system.show(&script.initial), steps }
-}
-
-/// Report of a search, and how often each kind of event fired.
-pub(crate) type Searched = (Report<AnyState, AnyEvent>, Vec<Covered>);
+/// Report of a search, with the types of states and events hidden.
+pub(crate) type Searched = Report<AnyState, AnyEvent>;

@@ -149,7 +149,6 @@ pub struct StateView {
 /// Explanation that names the actors that violate an `always` property, or reach a `sometimes` property, at
 /// the end of a path.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct WitnessView {
     /// The explanation in one sentence, without a full stop.
     pub sentence: String,
@@ -173,7 +172,6 @@ pub struct WitnessView {
 
 /// Actor that the sentence of a [`WitnessView`] names, with a statement about the actor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct PlaceView {
     /// Name of the actor; null if the statement was true before any event, so that no actor caused it.
     pub actor: Option<String>,

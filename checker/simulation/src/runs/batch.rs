@@ -12,7 +12,7 @@ use super::pick;
 use super::rare_states::{RareStates, Shapes};
 use super::reigns;
 use super::scheduler::Scheduler;
-use super::walk::{GoesOn, Step, Walk};
+use super::walk::{GoesOn, RandomWalk, Step};
 use crate::settings::Strategy;
 
 /// Steps of a run for each actor. Most violations come early or not at all, but some protocols need long to get going.
@@ -21,6 +21,7 @@ const LENGTHS: [usize; 8] = [12, 16, 16, 20, 24, 24, 32, 64];
 /// Costly properties are evaluated in the last state of a run, and in one of this many others; in reigns, in fewer.
 const SAMPLE: u8 = 24;
 
+/// Runs with the same bounds, and what they have covered so far.
 pub(crate) struct Batch<'m> {
     model: &'m dyn Steppable,
     strategies: &'m [Strategy],
@@ -41,13 +42,14 @@ pub(crate) struct Batch<'m> {
 
 /// A run that has ended.
 pub(crate) struct Ended<'m> {
-    pub(crate) walk: Walk<'m>,
+    pub(crate) walk: RandomWalk<'m>,
     pub(crate) strategy: Strategy,
     /// The invariant that the last state violates.
     pub(crate) violated: Option<&'static str>,
 }
 
-type Script = for<'m> fn(&Cast, &mut Walk<'m>, Rng, GoesOn<'_, 'm>);
+/// A strategy that takes a whole run by itself.
+type Script = for<'m> fn(&Cast, &mut RandomWalk<'m>, Rng, GoesOn<'_, 'm>);
 
 /// Returns the function of a strategy that draws whole moves instead of single steps, and ends by itself.
 fn script(strategy: Strategy) -> Option<Script> {
@@ -98,14 +100,14 @@ impl<'m> Batch<'m> {
         }
         let length = if restart.is_some() { length / 3 } else { length };
         let length = if is_cut { random.usize(1..=length / 3) } else { length };
-        let start = restart.unwrap_or_else(|| (Walk::begin(self.model), Shapes::default()));
+        let start = restart.unwrap_or_else(|| (RandomWalk::begin(self.model), Shapes::default()));
         self.take_steps(start, (strategy, length), random, is_over)
     }
 
     /// Takes up to `length` further steps.
     pub(crate) fn go_on(
         &mut self,
-        walk: Walk<'m>,
+        walk: RandomWalk<'m>,
         length: usize,
         random: &mut Rng,
         is_over: &dyn Fn() -> bool,
@@ -116,7 +118,7 @@ impl<'m> Batch<'m> {
 
     fn take_steps(
         &mut self,
-        (mut walk, mut shapes): (Walk<'m>, Shapes),
+        (mut walk, mut shapes): (RandomWalk<'m>, Shapes),
         (strategy, length): (Strategy, usize),
         random: &mut Rng,
         is_over: &dyn Fn() -> bool,
@@ -131,7 +133,7 @@ impl<'m> Batch<'m> {
             let sample = self.sample * if script.is_some() { 4 } else { 1 };
             // Silent steps have a count of their own, so that they neither shorten a run nor make it endless.
             let mut left = [length; 2];
-            let mut goes_on = |walk: &mut Walk<'m>, effect: Effect| {
+            let mut goes_on = |walk: &mut RandomWalk<'m>, effect: Effect| {
                 let step = walk.steps[walk.steps.len() - 1];
                 if !effect.is_idle {
                     self.count(step, walk);
@@ -163,7 +165,7 @@ impl<'m> Batch<'m> {
     /// Returns the first invariant that is violated, and notes the `sometimes` properties that are reached.
     fn evaluate(
         &mut self,
-        walk: &Walk<'_>,
+        walk: &RandomWalk<'_>,
         is_due: impl Fn(&Claim) -> bool,
     ) -> Option<&'static str> {
         let mut violated = None;
@@ -181,7 +183,7 @@ impl<'m> Batch<'m> {
         violated
     }
 
-    fn count(&mut self, Step { offer, act }: Step, walk: &Walk<'_>) {
+    fn count(&mut self, Step { offer, act }: Step, walk: &RandomWalk<'_>) {
         // Commands are counted by their numbers, because only the registry knows their kinds.
         let kind = (act, if act == Act::Client { offer.content } else { offer.variant });
         self.fired.entry(kind).or_insert_with(|| (walk.run.last_event(), 0)).1 += 1;

@@ -4,6 +4,7 @@ use checker::search::stepping::{Act, Offer, Purpose, Steppable};
 
 use super::naps::Naps;
 
+/// What a strategy knows about the actors of a model before a run.
 pub(super) struct Cast {
     pub(super) actors: u16,
     pub(super) keeps_order: bool,

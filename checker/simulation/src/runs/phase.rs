@@ -19,6 +19,7 @@ enum Stalled {
     Variants,
 }
 
+/// A stretch of a run in which some links are stalled, and some timers are slow.
 #[derive(Clone, Copy)]
 pub(super) struct Phase {
     stalled: Stalled,

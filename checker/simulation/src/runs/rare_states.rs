@@ -8,7 +8,7 @@ use fastrand::Rng;
 use rustc_hash::FxHashMap;
 
 use super::mix;
-use super::walk::{Step, Walk};
+use super::walk::{RandomWalk, Step};
 
 /// Highest number of states that are kept.
 const KEPT: usize = 256;
@@ -16,17 +16,18 @@ const KEPT: usize = 256;
 /// The last shape of each actor in a run.
 pub(super) type Shapes = [u64; 16];
 
+/// How often each behaviour was seen, and the runs that have just shown a rare one.
 #[derive(Default)]
 pub(super) struct RareStates<'m> {
     pub(super) counts: FxHashMap<u64, u32>,
-    states: Vec<(u64, Walk<'m>, Shapes)>,
+    states: Vec<(u64, RandomWalk<'m>, Shapes)>,
 }
 
 impl<'m> RareStates<'m> {
     /// Counts the step that a run has just taken.
     pub(super) fn count(
         &mut self,
-        walk: &mut Walk<'m>,
+        walk: &mut RandomWalk<'m>,
         (step, effect): (Step, Effect),
         shapes: &mut Shapes,
         keeps: bool,
@@ -54,7 +55,7 @@ impl<'m> RareStates<'m> {
     }
 
     /// Returns the best of a few states: rare, and early, so that bounds are left. Each return makes it less rare.
-    pub(super) fn restart(&mut self, random: &mut Rng) -> Option<(Walk<'m>, Shapes)> {
+    pub(super) fn restart(&mut self, random: &mut Rng) -> Option<(RandomWalk<'m>, Shapes)> {
         let few =
             (0..self.states.len().min(4)).map(|_| &self.states[random.usize(..self.states.len())]);
         let (behaviour, walk, shapes) = few.min_by_key(|(behaviour, walk, _)| {

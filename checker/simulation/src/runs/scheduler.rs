@@ -9,11 +9,12 @@ use fastrand::Rng;
 use super::cast::Cast;
 use super::phase::Phase;
 use super::syncs::Syncs;
-use super::walk::{GoesOn, IDLE, LATE, WEIGHED, Walk};
+use super::walk::{GoesOn, IDLE, LATE, RandomWalk, WEIGHED};
 use super::weights::{LAST_RESORT, Weights};
 use super::{mix, pick};
 use crate::settings::Strategy;
 
+/// Chooses the events of one run by their weights.
 pub(super) struct Scheduler<'c> {
     cast: &'c Cast,
     random: Rng,
@@ -47,7 +48,7 @@ impl<'c> Scheduler<'c> {
     pub(super) fn new(
         cast: &'c Cast,
         strategy: Strategy,
-        walk: &mut Walk<'_>,
+        walk: &mut RandomWalk<'_>,
         mut random: Rng,
     ) -> Self {
         let calm = pick(&mut random, &[0, 8, 16]) * usize::from(cast.actors);
@@ -76,7 +77,12 @@ impl<'c> Scheduler<'c> {
     }
 
     /// Takes steps, of which about `length` are expected.
-    pub(super) fn run<'m>(mut self, walk: &mut Walk<'m>, length: usize, goes_on: GoesOn<'_, 'm>) {
+    pub(super) fn run<'m>(
+        mut self,
+        walk: &mut RandomWalk<'m>,
+        length: usize,
+        goes_on: GoesOn<'_, 'm>,
+    ) {
         let healing = self.happens(0.125).then(|| walk.steps.len() + self.random.usize(..=length));
         let mut syncs = Syncs::default();
         // Many refusals mean that the bounds are used up.
@@ -101,14 +107,14 @@ impl<'c> Scheduler<'c> {
     }
 
     /// Lets all messages arrive before anything else happens. Some invariants speak only of quiescent states.
-    fn heal(&mut self, walk: &mut Walk<'_>) {
+    fn heal(&mut self, walk: &mut RandomWalk<'_>) {
         self.weights.heal();
         self.phase = Phase::HEALED;
         walk.run.offers().iter_mut().for_each(|offer| offer.marks = 0);
     }
 
     /// Takes one step; `None` if no event is possible.
-    fn step(&mut self, walk: &mut Walk<'_>) -> Option<Effect> {
+    fn step(&mut self, walk: &mut RandomWalk<'_>) -> Option<Effect> {
         loop {
             let must_restart = walk.run.must_restart();
             let offers = walk.run.offers();

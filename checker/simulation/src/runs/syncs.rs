@@ -8,8 +8,9 @@ use fastrand::Rng;
 use super::cast::Cast;
 use super::naps::Naps;
 use super::pick;
-use super::walk::{GoesOn, Walk};
+use super::walk::{GoesOn, RandomWalk};
 
+/// The probabilities with which a run interrupts an actor that waits within a step.
 #[derive(Default)]
 pub(super) struct Syncs {
     /// Percentage of the syncs that a crash prevents. A run draws it at its first sync.
@@ -27,7 +28,7 @@ impl Syncs {
         &mut self,
         (actor, effect): (u16, Effect),
         cast: &Cast,
-        walk: &mut Walk<'m>,
+        walk: &mut RandomWalk<'m>,
         random: &mut Rng,
         goes_on: GoesOn<'_, 'm>,
     ) -> ControlFlow<(), Effect> {
@@ -58,7 +59,7 @@ impl Syncs {
         &mut self,
         (actor, mut effect): (u16, Effect),
         cast: &Cast,
-        walk: &mut Walk<'m>,
+        walk: &mut RandomWalk<'m>,
         random: &mut Rng,
         goes_on: GoesOn<'_, 'm>,
     ) -> ControlFlow<(), Effect> {
@@ -88,14 +89,15 @@ impl Syncs {
     }
 }
 
+/// `Break` if the run is over, or else the effect of the step, if one was possible.
 type Taken = ControlFlow<(), Option<Effect>>;
 
-fn sync<'m>(walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
+fn sync<'m>(walk: &mut RandomWalk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
     take(walk, goes_on, |offer| (offer.purpose, offer.actor) == (Purpose::Sync, actor))
 }
 
 /// Takes a nap. With ticks, a ping can be due just after each and end the nap early, so a second nap then follows.
-fn nap<'m>(cast: &Cast, walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
+fn nap<'m>(cast: &Cast, walk: &mut RandomWalk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16) -> Taken {
     let is_nap = |offer: &Offer| (offer.purpose, offer.actor) == (Purpose::Nap, actor);
     match take(walk, goes_on, is_nap)? {
         Some(nap)
@@ -108,14 +110,14 @@ fn nap<'m>(cast: &Cast, walk: &mut Walk<'m>, goes_on: GoesOn<'_, 'm>, actor: u16
 }
 
 /// Whether a message is in flight that the actor has sent in the step with this number, or later.
-fn has_sent(walk: &mut Walk<'_>, actor: u16, step: usize) -> bool {
+fn has_sent(walk: &mut RandomWalk<'_>, actor: u16, step: usize) -> bool {
     let is_own = |offer: &Offer| (offer.act, offer.from) == (Act::Deliver, actor);
     walk.run.offers().iter().any(|offer| is_own(offer) && offer.born as usize >= step)
 }
 
 /// Takes the first of the wanted offers, if it is possible.
 fn take<'m>(
-    walk: &mut Walk<'m>,
+    walk: &mut RandomWalk<'m>,
     goes_on: GoesOn<'_, 'm>,
     is_wanted: impl Fn(&Offer) -> bool,
 ) -> Taken {

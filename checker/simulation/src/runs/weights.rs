@@ -9,6 +9,7 @@ use crate::settings::Strategy;
 /// Factor for events that happen only if nothing else can.
 pub(super) const LAST_RESORT: f32 = 1e-4;
 
+/// The weights and probabilities that one run has drawn.
 pub(super) struct Weights {
     /// Decides how each kind of event differs from the others.
     seed: u64,

@@ -21,6 +21,7 @@ use crate::settings::Strategy;
 
 /// Number of steps in each search for another way, or for the harm.
 const EFFORT: u64 = 150_000;
+/// [`EFFORT`] for a model whose steps are requests to another process, and so take far longer.
 const SLOW_EFFORT: u64 = 6_000;
 
 /// What a path has to show.
@@ -62,6 +63,7 @@ pub(crate) struct Case {
     pub(crate) goal: Goal,
 }
 
+/// Makes a finding shorter, and its bounds simpler.
 pub(crate) struct Shrinker<'a> {
     family: &'a dyn Family,
     random: Rng,

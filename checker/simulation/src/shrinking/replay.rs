@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use checker::search::stepping::{Act, Offer, Steppable, TypedEvent};
 
-use crate::runs::walk::{Step, Walk};
+use crate::runs::walk::{RandomWalk, Step};
 
 /// Steps, each with its number in the run that it comes from, to which `Offer::born` refers.
 pub(crate) type Plan = Vec<(u32, Step)>;
@@ -20,9 +20,9 @@ pub(crate) fn plan(steps: &[Step]) -> Plan {
 pub(crate) fn follow<'m>(
     model: &'m dyn Steppable,
     plan: &[(u32, Step)],
-    ends: &mut dyn FnMut(&Walk<'m>) -> bool,
-) -> (Walk<'m>, bool) {
-    let mut walk = Walk::begin(model);
+    ends: &mut dyn FnMut(&RandomWalk<'m>) -> bool,
+) -> (RandomWalk<'m>, bool) {
+    let mut walk = RandomWalk::begin(model);
     // For each number of steps in the new run, that in the old one.
     let mut numbers = vec![0];
     let has_ended = ends(&walk)
@@ -86,6 +86,7 @@ fn without_effects(steps: &[Step], cut: &Range<usize>) -> Plan {
 /// Returns a plan for each way to keep only `left` of the actors. Two may have to go at once: a quorum of four servers
 /// is no smaller than one of five.
 pub(super) fn without_actors(steps: &[Step], actors: usize, left: usize) -> Vec<Plan> {
+    /// Limit on the plans, because the number of subsets grows exponentially, and each plan costs a run.
     const MOST: usize = 64;
     // Each plan has the last actor that it has lost. Only earlier ones may follow, so that no set comes twice.
     let mut plans = vec![(plan(steps), actors as u16)];

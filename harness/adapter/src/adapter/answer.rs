@@ -13,6 +13,7 @@ use serde_json::value::RawValue;
 use super::LOG_LINE;
 use super::declaration::Declaration;
 use super::effects::Effects;
+use crate::client::{self, Defect, Fault, ONE_LINE_HINT};
 use crate::error::Error;
 use crate::json::{Json, Parser};
 
@@ -40,6 +41,7 @@ pub(crate) struct Answer {
     pub(crate) retires: bool,
 }
 
+/// The fields of an answer as the adapter wrote them, before they are checked.
 #[derive(Deserialize)]
 struct Fields<'a> {
     #[serde(borrow)]
@@ -67,27 +69,25 @@ fn sentence(field: Option<Value>) -> Option<String> {
 
 /// Returns the text of a line that is one JSON value.
 pub(crate) fn text_of<'a>(line: &'a Line, question: &str) -> Result<&'a str, Error> {
-    if line.is_cut {
-        return Err(malformed("it is longer than 1 MiB", question, &line.text));
-    }
-    let parsed = serde_json::from_slice::<&RawValue>(&line.text);
-    parsed.map(RawValue::get).map_err(|error| {
-        let reason = error.to_string().replace("line 1 column", "column");
-        Error::adapter(
-            format!("the adapter's answer is not JSON ({reason}){}", exchange(question, &line.text)),
-            "print each answer on one line of standard output, and everything else on standard error",
-        )
+    client::parse(line).map(RawValue::get).map_err(|fault| match fault {
+        Fault::Unreadable { defect, .. } => unreadable(&defect, question, &line.text),
+        other => other.into(),
     })
 }
 
+/// Describes an answer that does not follow the format.
 pub(crate) fn malformed(reason: &str, question: &str, answer: &[u8]) -> Error {
-    Error::adapter(
-        format!(
-            "the adapter's answer has the wrong form, because {reason}{}",
-            exchange(question, answer)
-        ),
-        "docs/adapter-format.md describes the answers, and `quorate skeleton python` prints an adapter to begin with",
-    )
+    unreadable(&Defect::WrongForm(reason.to_owned()), question, answer)
+}
+
+fn unreadable(defect: &Defect, question: &str, answer: &[u8]) -> Error {
+    let hint = match defect {
+        Defect::NotJson(_) => ONE_LINE_HINT,
+        Defect::WrongForm(_) => {
+            "docs/adapter-format.md describes the answers, and `quorate skeleton python` prints an adapter to begin with"
+        }
+    };
+    Error::adapter(format!("{defect}{}", exchange(question, answer)), hint)
 }
 
 /// Describes a failure that is the adapter's, and says nothing about its servers.

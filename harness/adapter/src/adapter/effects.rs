@@ -14,6 +14,7 @@ use crate::json::{Json, Parser, words};
 /// Limit on a duration in milliseconds, about 30 years, so that sums of drifted microseconds fit into 64 bits.
 const LONGEST: f64 = 1e12;
 
+/// What a step does outside of the server's memory: messages, syncs and timers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Effects {
     /// Sorted by receiver, because servers often iterate over a hash map of their peers.
@@ -28,6 +29,7 @@ pub(crate) struct Effects {
     pub(crate) waited: i64,
 }
 
+/// A message that a step sends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Outgoing {
     /// The index behind the servers is the client.
@@ -38,6 +40,7 @@ pub(crate) struct Outgoing {
     pub(crate) syncs: usize,
 }
 
+/// The part that a message has in a remote call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Role {
     Plain,
@@ -50,6 +53,7 @@ pub(crate) enum Role {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Span(pub(crate) i64, pub(crate) i64);
 
+/// An element of `sent` as the adapter wrote it: a message or a sync.
 #[derive(Deserialize)]
 struct Item<'a> {
     #[serde(default)]

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 
-use base::line_process::{Line, NoAnswer};
+use base::line_process::Line;
 use checker::SearchError;
 use checker::search::guarded;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::connection::{Connection, Launch};
 use super::server::{Event, Outbox, Server};
+use crate::client::{Connection, Fault, Launch};
 
 /// Answers a line with a line.
 pub(crate) type Respond = Box<dyn FnMut(&str) -> String>;
@@ -175,20 +175,16 @@ impl Connection for OnThread {
         &mut self,
         patience: Duration,
         is_stopped: &dyn Fn() -> bool,
-    ) -> Result<Line, NoAnswer> {
+    ) -> Result<Line, Fault> {
         let began = Instant::now();
         loop {
             return match self.answers.recv_timeout(Duration::from_millis(20)) {
                 Ok(text) => Ok(Line { text, is_cut: false, rest: Vec::new() }),
-                Err(RecvTimeoutError::Disconnected) => Err(NoAnswer::Ended),
-                Err(_) if is_stopped() => Err(NoAnswer::Stopped),
-                Err(_) if began.elapsed() >= patience => Err(NoAnswer::Silent),
+                Err(RecvTimeoutError::Disconnected) => Err(Fault::Ended("ended".to_owned())),
+                Err(_) if is_stopped() => Err(Fault::Stopped),
+                Err(_) if began.elapsed() >= patience => Err(Fault::Silent(patience)),
                 Err(_) => continue,
             };
         }
-    }
-
-    fn describe_end(&mut self) -> String {
-        "ended".to_owned()
     }
 }

@@ -1,7 +1,6 @@
 //! The lines to and from an adapter, as `docs/adapter-format.md` defines them. Nothing here remembers an answer.
 
 pub(crate) mod answer;
-pub(crate) mod connection;
 pub(crate) mod declaration;
 pub(crate) mod effects;
 pub(crate) mod in_process;

@@ -9,6 +9,7 @@ use crate::json::Json;
 /// Repeated events need no answers, so other calls in them show only later.
 const OR_RANDOM: &str = ", or because the server is not deterministic";
 
+/// The remote calls that a server has made or received, and that have no reply yet.
 #[derive(Clone, Default)]
 pub(crate) struct OpenCalls {
     /// Each callee and request with the adapter's id, sorted. Among equal calls, the oldest comes first.

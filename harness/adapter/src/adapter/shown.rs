@@ -40,6 +40,7 @@ pub(crate) struct Log {
     pub(crate) entries: Vec<Entry>,
 }
 
+/// An entry of a server's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub(crate) struct Entry {
@@ -49,6 +50,7 @@ pub(crate) struct Entry {
     pub(crate) content: Json,
 }
 
+/// A value that a server has applied to its state machine.
 #[derive(Clone, Debug)]
 pub(crate) struct Applied {
     pub(crate) value: Json,

@@ -10,6 +10,7 @@ use crate::json::Json;
 /// Names, sorted, each with whether it is true.
 type Named = Vec<(String, bool)>;
 
+/// Whether each of the adapter's own invariants and goals is true in a state of the cluster.
 #[derive(Default, PartialEq)]
 pub(crate) struct Verdicts {
     pub(crate) invariants: Named,

@@ -9,6 +9,7 @@ use registry::{EventView, Instance, PlaceView};
 
 use self::run::Run;
 
+/// Limit on the marks of a path. With more, none of them would stand out.
 const MOST_MARKS: usize = 3;
 
 /// Leaves room for a step that contributes to the violation, in a path with many setbacks.

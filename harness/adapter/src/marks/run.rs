@@ -10,6 +10,7 @@ use crate::adapter::shown::Shown;
 /// A field of a server, as its name and the text of its value.
 pub(super) type Field = (String, String);
 
+/// A path to a violation, with all that the servers have shown along it.
 pub(super) struct Run {
     steps: Vec<Step>,
     states: Vec<StateView>,
@@ -18,6 +19,7 @@ pub(super) struct Run {
     pub(super) is_ordered: bool,
 }
 
+/// An event of a [`Run`], with its relation to earlier ones.
 struct Step {
     event: EventView,
     actor: usize,

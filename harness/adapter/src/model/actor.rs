@@ -13,8 +13,9 @@ use super::timers::Timers;
 use super::transition::{Rules, Transition, Trigger};
 use crate::adapter::input::{Input, name};
 use crate::error::Error;
-use crate::servers::node::{Node, Outcome, Status};
-use crate::servers::{NoOutcome, lock};
+use crate::servers::NoOutcome;
+use crate::servers::node::{Node, Status, StepOutcome};
+use crate::threads::lock;
 
 /// One of the adapter's servers. Its storage is the state in which a crash would leave it.
 #[derive(Clone)]
@@ -46,7 +47,7 @@ impl RealServer {
         }
     }
 
-    pub(super) fn next(&self, from: &Node, input: &Input) -> Option<Outcome> {
+    pub(super) fn next(&self, from: &Node, input: &Input) -> Option<StepOutcome> {
         self.answered(self.rules.servers.next(from, input))
     }
 

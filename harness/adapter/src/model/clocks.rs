@@ -11,6 +11,7 @@ use crate::json::Json;
 /// The index of the present in a zone. The deadlines follow.
 const NOW: usize = 0;
 
+/// The running timers of all servers, and the times at which they can be due.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Clocks {
     /// Percentage by which a timer takes longer on a slow clock than on a fast one.
@@ -21,6 +22,7 @@ pub(crate) struct Clocks {
     zones: Vec<Zone>,
 }
 
+/// A running timer with its duration.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Timed {
     server: usize,
@@ -36,6 +38,7 @@ enum Rates {
     OneFast(usize),
 }
 
+/// All times that a run allows with some rates of the clocks, as a difference-bound matrix.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Zone {
     rates: Rates,

@@ -6,13 +6,13 @@ use std::sync::{Arc, Mutex};
 use base::line_process::excerpt;
 use base::spelling::{field, is_same};
 use registry::{
-    AddedBounds, Bug, Cell, Describe, LogEntry, LogOf, Picture, Scope, SystemStateOf, Table,
+    Bug, Cell, Describe, LogEntry, LogOf, Picture, RuntimeBounds, Scope, SystemStateOf, Table,
     compact,
 };
 use serde_json::Value;
 
 use super::actor::RealServer;
-use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, NoBounds, STALE};
+use super::bounds::{Bounds, ELECTIONS, HEARTBEATS, STALE};
 use super::events::{Message, Timer};
 use super::invariants::{Invariants, LEADER_CHANGES};
 use super::protocol::{LastJudged, RealCode};
@@ -24,8 +24,9 @@ use crate::adapter::input::name;
 use crate::adapter::shown::{Applied, Entry, Field, Shown};
 use crate::error::Error;
 use crate::json::{Json, words};
+use crate::servers::Servers;
 use crate::servers::node::{Node, Status};
-use crate::servers::{Servers, lock};
+use crate::threads::lock;
 
 /// The name that real code has in place of a protocol's, in reports and saved counterexamples.
 pub const NAME: &str = "implementation";
@@ -36,6 +37,7 @@ pub(crate) const SIMULATION: &str = "simulation";
 /// Like [`SIMULATION`], but a run goes on beyond the bounds, and its progress is judged.
 pub(crate) const HEALED: &str = "healed";
 
+/// Describes real code to the registry, in one scope.
 #[derive(Clone)]
 pub(crate) struct Description {
     pub(crate) scope: &'static str,
@@ -126,32 +128,34 @@ impl Description {
 
 impl Describe for Description {
     type Protocol = RealCode;
-    type Bounds = NoBounds;
+    type Bounds = RuntimeBounds;
 
     const NAME: &'static str = NAME;
     const PAPER: &'static str = "";
     const SUMMARY: &'static str = "Your own servers, behind an adapter";
 
-    fn scopes(&self) -> Vec<Scope<NoBounds>> {
+    fn scopes(&self) -> Vec<Scope<RuntimeBounds>> {
         let summary = "the default bounds, as far as the adapter has not changed them";
-        vec![Scope { name: self.scope, summary, bounds: NoBounds, script: Vec::new() }]
+        vec![Scope {
+            name: self.scope,
+            summary,
+            bounds: self.defaults.0.clone(),
+            script: Vec::new(),
+        }]
     }
 
     fn bugs(&self) -> &'static [Bug] {
         &[]
     }
 
-    fn protocol(&self, _: &NoBounds, _: Option<&'static str>) -> RealCode {
-        self.code(self.defaults.clone())
+    fn protocol(&self, bounds: &RuntimeBounds, _: Option<&'static str>) -> RealCode {
+        self.code(Bounds(bounds.clone()))
     }
 
-    fn added_bounds(&self, _: &str) -> AddedBounds {
-        self.defaults.added()
-    }
-
-    fn apply_added_bounds(&self, code: &mut RealCode, added: &AddedBounds) -> Result<(), String> {
-        *code = self.code(self.defaults.with(added)?);
-        if code.bounds.terms().is_some() && self.first.shown.term.is_none() {
+    fn validate(&self, bounds: &RuntimeBounds) -> Result<(), String> {
+        let bounds = Bounds(bounds.clone());
+        bounds.validate()?;
+        if bounds.terms().is_some() && self.first.shown.term.is_none() {
             return Err("`terms` needs servers that show `current_term`".to_owned());
         }
         Ok(())

@@ -6,6 +6,7 @@ use crate::adapter::effects::Span;
 use crate::adapter::input::{Operation, name};
 use crate::json::Json;
 
+/// What a server can receive: a message of another server, a command, or the end of a connection.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub(crate) enum Message {
     /// The last thing that a server reads from a connection that has broken.

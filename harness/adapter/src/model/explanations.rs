@@ -9,6 +9,7 @@ use super::invariants::ON_A_QUORUM;
 use super::protocol::RealCode;
 use super::transition::{Transition, Trigger};
 
+/// A state of the whole cluster.
 type State = SystemState<RealCode>;
 
 impl RealCode {

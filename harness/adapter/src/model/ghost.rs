@@ -21,6 +21,7 @@ const FIRST_READ: u8 = 100;
 /// The first words for an entry that was on too few servers from the beginning, so that nothing was lost.
 pub(crate) const COMMITTED: &str = "committed the entry";
 
+/// The ghost variables: what the invariants remember about the past of the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(crate) struct Ghost {
     /// The leader of each term.
@@ -63,6 +64,7 @@ pub(crate) struct Ghost {
     pub(crate) violations: BTreeMap<&'static str, String>,
 }
 
+/// The log that a server has last shown.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Held {
     /// The term that the server leads.
@@ -70,6 +72,7 @@ struct Held {
     log: Arc<Log>,
 }
 
+/// An entry that some server has called committed.
 #[derive(Debug, PartialEq, Eq, Hash, Serialize)]
 struct Committed {
     entry: Entry,

@@ -10,7 +10,8 @@ use crate::adapter::verdicts::Verdicts;
 use crate::error::Error;
 use crate::servers::node::Node;
 
-pub(crate) const NO_ERROR: &str = "no error";
+/// Name of the invariant that no step fails.
+pub const NO_ERROR: &str = "no error";
 pub(crate) const ELECTION_SAFETY: &str = "election safety";
 pub(crate) const APPEND_ONLY: &str = "leader append-only";
 pub(crate) const LOG_MATCHING: &str = "log matching";

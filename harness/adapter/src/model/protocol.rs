@@ -27,8 +27,9 @@ use crate::servers::node::{Node, Status};
 
 /// Name under which the search notes the steps whose answers it has not waited for.
 pub(crate) const UNANSWERED: &str = "unanswered";
-/// Name under which it notes the messages that cannot arrive: during a sync, or after the end of their call.
-pub(crate) const IMPOSSIBLE: &str = "impossible";
+/// Name under which a search notes the events that cannot happen, such as a delivery during a sync. It is no bound of
+/// the user, so reports leave it out.
+pub const IMPOSSIBLE: &str = "impossible";
 
 /// The state that was judged last, with the invariant that it violates and the explanation. A report asks many times.
 pub(crate) type LastJudged = Arc<Mutex<Option<(Fingerprint, Option<(&'static str, String)>)>>>;

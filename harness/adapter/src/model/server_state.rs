@@ -12,6 +12,7 @@ use crate::servers::node::{Node, Step};
 /// Messages, each with the index of its receiver.
 pub(super) type Messages = Vec<(usize, Message)>;
 
+/// The state of a server as an actor: what the adapter has shown, and what the model adds to it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub(crate) struct ServerState {

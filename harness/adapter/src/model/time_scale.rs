@@ -14,6 +14,7 @@ const WITHOUT_TIMERS: i64 = 1_000_000;
 /// A moment is this part of the election timeout.
 const MOMENTS: i64 = 10;
 
+/// The measured election timeout of servers with virtual clocks, by which other durations count as long or short.
 #[derive(Debug, Default)]
 pub(crate) struct TimeScale {
     /// Microseconds until a new server that hears nothing stands for election, or else sends its rarest kind of message.

@@ -12,7 +12,8 @@ use super::invariants::Invariants;
 use crate::adapter::input::Input;
 use crate::json::Json;
 use crate::servers::node::Node;
-use crate::servers::{NoOutcome, Servers, lock};
+use crate::servers::{NoOutcome, Servers};
+use crate::threads::lock;
 
 /// A kind of timer, and the bound against which it has counted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -24,6 +25,7 @@ pub struct CountedTimer {
     pub name: String,
 }
 
+/// What is known about the servers' timers, which decides the bound that each counts against.
 pub(crate) struct Timers {
     /// Whether the roles of the servers include a leader. Many protocols have roles, but no leader.
     pub(crate) has_leaders: bool,

@@ -24,6 +24,7 @@ pub(crate) struct Rules {
     pub(super) notes_terms: bool,
 }
 
+/// The event that begins a step of a server.
 #[derive(Clone, Copy)]
 pub(crate) enum Trigger<'a> {
     Start,
@@ -33,6 +34,7 @@ pub(crate) enum Trigger<'a> {
     Timer(&'a Timer),
 }
 
+/// The result of a [`Trigger`].
 pub(crate) struct Transition {
     pub(crate) state: ServerState,
     pub(crate) sent: Messages,

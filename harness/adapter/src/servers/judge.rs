@@ -7,10 +7,11 @@ use checker::fingerprint::{Fingerprint, fingerprint};
 use rustc_hash::FxHashMap;
 
 use super::session::Trouble;
-use super::{NoOutcome, Servers, lock};
+use super::{NoOutcome, Servers};
 use crate::adapter::answer::{malformed, own_failure, text_of};
 use crate::adapter::verdicts::{self, Verdicts};
 use crate::json::Json;
+use crate::threads::lock;
 
 /// Number of combinations after which random runs forget all, so that memory stays bounded.
 const MOST_LIVE_COMBINATIONS: usize = 1 << 20;

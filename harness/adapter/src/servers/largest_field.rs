@@ -6,9 +6,10 @@ use base::line_process::excerpt;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::Servers;
 use super::node::Status;
-use super::{Servers, lock};
 use crate::json::joined;
+use crate::threads::lock;
 
 /// Number of states of each server whose fields are compared.
 const MOST_STATES: usize = 2000;
@@ -25,6 +26,7 @@ pub struct LargestField {
     pub examples: Vec<String>,
 }
 
+/// For each field, the values that it has had.
 type Values = BTreeMap<String, BTreeSet<String>>;
 
 impl Servers {

@@ -1,4 +1,4 @@
-//! The servers behind an adapter as a pure function from a state and an event to an [`Outcome`]. The adapter is asked
+//! The servers behind an adapter as a pure function from a state and an event to a [`StepOutcome`]. The adapter is asked
 //! only once for each pair, however often a search needs the result.
 
 mod judge;
@@ -11,7 +11,7 @@ mod sporadic;
 mod ties;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use base::line_process::Line;
@@ -20,7 +20,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::judge::Judged;
 pub use self::largest_field::LargestField;
-use self::node::{Node, Origin, Outcome, Status, Step, print_of, print_with_threads};
+use self::node::{Node, Origin, Status, Step, StepOutcome, print_of, print_with_threads};
 use self::session::{Launcher, Session, Trouble, died};
 use self::sporadic::Unjudged;
 use self::ties::Ties;
@@ -31,6 +31,7 @@ use crate::adapter::mistakes;
 use crate::adapter::shown::Shown;
 use crate::error::{Cause, Error};
 use crate::json::Json;
+use crate::threads::lock;
 
 /// Number of steps after which live servers forget all that they were asked, so that memory stays bounded.
 const MOST_LIVE_STEPS: usize = 4_096;
@@ -62,10 +63,11 @@ pub(crate) struct Servers {
     judged: Arc<Mutex<Judged>>,
 }
 
+/// The states and steps that the adapter has answered so far.
 #[derive(Default)]
 struct Known {
     nodes: FxHashMap<Fingerprint, Node>,
-    steps: FxHashMap<(Node, Input), Outcome>,
+    steps: FxHashMap<(Node, Input), StepOutcome>,
     /// Parsed pairs of `state` and `invariants`, which many states share.
     shown: FxHashMap<(Json, Json), Arc<Shown>>,
     /// Fingerprints of the sets of field names that were searched for mistakes.
@@ -100,10 +102,6 @@ impl NoOutcome {
             ),
         }
     }
-}
-
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Servers {
@@ -185,7 +183,7 @@ impl Servers {
 
     /// Returns the steps that the adapter was asked for.
     pub(crate) fn steps(&self) -> Vec<Step> {
-        let step = |((from, input), outcome): (&(Node, Input), &Outcome)| Step {
+        let step = |((from, input), outcome): (&(Node, Input), &StepOutcome)| Step {
             from: from.clone(),
             input: input.clone(),
             outcome: outcome.clone(),
@@ -205,12 +203,12 @@ impl Servers {
         self.launcher.has_synced.load(Relaxed)
     }
 
-    pub(crate) fn start(&self, server: usize) -> Result<Outcome, NoOutcome> {
+    pub(crate) fn start(&self, server: usize) -> Result<StepOutcome, NoOutcome> {
         self.next(&Node::unstarted(server), &Input::Start)
     }
 
     /// Returns the result of an event at a server that is in the state `from`.
-    pub(crate) fn next(&self, from: &Node, input: &Input) -> Result<Outcome, NoOutcome> {
+    pub(crate) fn next(&self, from: &Node, input: &Input) -> Result<StepOutcome, NoOutcome> {
         if let Some(outcome) = self.known_outcome(from, input) {
             return Ok(outcome);
         }
@@ -248,14 +246,14 @@ impl Servers {
     }
 
     /// Returns the result of an event without asking the adapter.
-    pub(crate) fn known_outcome(&self, from: &Node, input: &Input) -> Option<Outcome> {
+    pub(crate) fn known_outcome(&self, from: &Node, input: &Input) -> Option<StepOutcome> {
         if input.is_crash() && (self.is_live || self.hides_disk.load(Relaxed)) {
             return Some(from.followed_by(input, Status::Down));
         }
         lock(&self.known).steps.get(&(from.clone(), input.clone())).cloned()
     }
 
-    fn ask(&self, from: &Node, input: &Input) -> Result<Outcome, NoOutcome> {
+    fn ask(&self, from: &Node, input: &Input) -> Result<StepOutcome, NoOutcome> {
         // After one hang, dozens may follow at the same depth. The one that is reported gets the full time again.
         let is_brief = self.reports_errors && self.has_hung.load(Relaxed);
         let brief = self.launcher.unusual_wait();
@@ -314,7 +312,7 @@ impl Servers {
         mut session: Option<Session>,
         step: (&Node, &Input),
         patience: Duration,
-    ) -> Result<Outcome, Trouble> {
+    ) -> Result<StepOutcome, Trouble> {
         loop {
             let result = self.despite_ties(|| {
                 let taken = self.ask_once(&mut session, step, patience)?;
@@ -358,7 +356,7 @@ impl Servers {
         (from, input): (&Node, &Input),
         answer: Answer,
         line: &Line,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<StepOutcome, Error> {
         let question = || from.question(input);
 
         match (&answer.error, input) {
@@ -414,7 +412,7 @@ impl Servers {
             true => new(),
             false => lock(&self.known).nodes.entry(print).or_insert_with(new).clone(),
         };
-        Ok(Outcome { node, effects })
+        Ok(StepOutcome { node, effects })
     }
 
     fn look_for_mistakes(

@@ -23,6 +23,7 @@ pub(crate) type Harm = Arc<dyn Fn(&Shown, &Effects) -> Option<String> + Send + S
 #[derive(Clone)]
 pub(crate) struct Node(pub(super) Arc<Content>);
 
+/// All that is known about a [`Node`].
 #[derive(Clone)]
 pub(crate) struct Content {
     pub(crate) server: usize,
@@ -47,6 +48,7 @@ pub(crate) struct Content {
     pub(super) origin: Option<Origin>,
 }
 
+/// Whether a server takes steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Status {
     Running,
@@ -58,6 +60,7 @@ pub(crate) enum Status {
     Unknown,
 }
 
+/// The step that first led to a state. Repeating such steps leads a live server there again.
 #[derive(Clone)]
 pub(super) struct Origin {
     pub(super) from: Node,
@@ -69,7 +72,7 @@ pub(super) struct Origin {
 
 /// The result of an event at a server.
 #[derive(Clone, Debug)]
-pub(crate) struct Outcome {
+pub(crate) struct StepOutcome {
     pub(crate) node: Node,
     pub(crate) effects: Arc<Effects>,
 }
@@ -79,7 +82,7 @@ pub(crate) struct Outcome {
 pub(crate) struct Step {
     pub(crate) from: Node,
     pub(crate) input: Input,
-    pub(crate) outcome: Outcome,
+    pub(crate) outcome: StepOutcome,
 }
 
 impl Node {
@@ -88,12 +91,12 @@ impl Node {
     }
 
     /// Returns the result of an event that no answer describes.
-    pub(super) fn followed_by(&self, input: &Input, status: Status) -> Outcome {
+    pub(super) fn followed_by(&self, input: &Input, status: Status) -> StepOutcome {
         static NOTHING: LazyLock<Arc<Effects>> = LazyLock::new(Arc::default);
         let origin =
             Origin { from: self.clone(), input: input.clone(), effects: NOTHING.clone(), line: 0 };
         let print = fingerprint(&(self.print, input, "no answer"));
-        Outcome {
+        StepOutcome {
             node: Node::bare(self.server, print, status, Some(origin)),
             effects: NOTHING.clone(),
         }
@@ -199,7 +202,7 @@ impl Node {
 
     pub(crate) fn last_step(&self) -> Option<Step> {
         let Origin { from, input, effects, .. } = self.origin.as_ref()?;
-        let outcome = Outcome { node: self.clone(), effects: Arc::clone(effects) };
+        let outcome = StepOutcome { node: self.clone(), effects: Arc::clone(effects) };
         Some(Step { from: from.clone(), input: input.clone(), outcome })
     }
 
@@ -243,7 +246,7 @@ impl Step {
     /// the state in which the step would have ended.
     pub(crate) fn end(&self) -> Node {
         let print = fingerprint(&(self.from.print, &self.input));
-        let Step { from, input, outcome: Outcome { node, effects } } = self.clone();
+        let Step { from, input, outcome: StepOutcome { node, effects } } = self.clone();
         let mut content = Content::clone(&node);
         content.print = print;
         content.origin = Some(Origin { from, input, effects, line: 0 });

@@ -6,9 +6,10 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use super::node::{Status, Step};
 use super::sample::{self, Probe};
 use super::session::Trouble;
-use super::{NoOutcome, Servers, lock};
+use super::{NoOutcome, Servers};
 use crate::adapter::input::{Input, name};
 use crate::error::{Cause, Error};
+use crate::threads::lock;
 
 impl Servers {
     /// Runs the steps of all servers in a new process, in this order, and compares each answer.

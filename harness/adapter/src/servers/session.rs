@@ -3,26 +3,25 @@
 use std::collections::BTreeSet;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
-use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-use base::line_process::{Line, NoAnswer, excerpt};
+use base::line_process::{Line, excerpt};
 use checker::fingerprint::{Fingerprint, fingerprint};
 use checker::search::stepping::with_limits;
 use checker::{Limits, Watch};
 use rustc_hash::FxHashMap;
 use serde_json::Value;
 
-use super::lock;
 use super::node::{Node, Status, Step};
 use crate::adapter::answer::{self, Answer, malformed, text_of};
-use crate::adapter::connection::{Connection, Launch};
 use crate::adapter::declaration::Declaration;
 use crate::adapter::input::{self, Input};
 use crate::adapter::open_calls::OpenCalls;
+use crate::client::{Connection, FLUSH_HINT, Fault, Launch, ONE_LINE_HINT, first_line};
 use crate::error::{Cause, Error};
 use crate::json::Parser;
+use crate::threads::{lock, polling};
 
 /// Number of copies that an adapter has to keep at most. A later copy replaces an earlier one with the same number.
 const MOST_COPIES: u128 = 1 << 16;
@@ -124,19 +123,6 @@ impl Launcher {
     }
 }
 
-/// Runs `work`, and meanwhile calls `poll` every few milliseconds.
-pub(crate) fn polling<T>(poll: &(dyn Fn() + Sync), work: impl FnOnce() -> T) -> T {
-    std::thread::scope(|scope| {
-        let (_working, ended) = channel::<()>();
-        scope.spawn(move || {
-            while ended.recv_timeout(Duration::from_millis(10)) == Err(RecvTimeoutError::Timeout) {
-                poll();
-            }
-        });
-        work()
-    })
-}
-
 /// Reason why a question has no usable answer.
 pub(crate) enum Trouble {
     Stopped,
@@ -206,7 +192,7 @@ impl Session {
     ) -> Result<(Session, Line), Trouble> {
         let mut session = Session {
             launcher: Arc::clone(launcher),
-            connection: (launcher.launch)(launcher.has_died.load(Relaxed))?,
+            connection: (launcher.launch)(launcher.has_died.load(Relaxed)).map_err(Error::from)?,
             live: vec![None; servers],
             copies: FxHashMap::default(),
             unwritten: String::new(),
@@ -384,9 +370,10 @@ impl Session {
                 }
                 other => other,
             })?;
-        let first_line = node.origin.as_ref().filter(|_| step.is_first()).map(|origin| origin.line);
+        let first_answer =
+            node.origin.as_ref().filter(|_| step.is_first()).map(|origin| origin.line);
         let is_left_out = line.text == b"{}" && question.ends_with(r#""repeated":true}"#);
-        if is_left_out || first_line == Some(fingerprint(&line.text)) {
+        if is_left_out || first_answer == Some(fingerprint(&line.text)) {
             return Ok(line);
         }
         let answer = self.read(&line, &|| question.to_owned(), declaration)?;
@@ -487,28 +474,31 @@ impl Session {
                 self.unwritten += &format!("← {}\n", String::from_utf8_lossy(&line.text));
             }
         }
-        received.map_err(|reason| match reason {
-            NoAnswer::Stopped => Trouble::Stopped,
-            NoAnswer::Silent => {
+        received.map_err(|fault| match fault {
+            Fault::Stopped => Trouble::Stopped,
+            Fault::Silent(_) => {
                 Trouble::Died { how: format!("did not answer within {patience:?}"), hangs: true }
             }
-            NoAnswer::Ended => {
+            Fault::Ended(how) => {
                 launcher.has_died.store(true, Relaxed);
-                Trouble::Died { how: self.connection.describe_end(), hangs: false }
+                Trouble::Died { how, hangs: false }
             }
+            other => Trouble::Broken(other.into()),
         })
     }
 
     /// Ends an exchange with its last answer, behind which nothing may follow.
     fn finish(&mut self, line: &Line, question: &str) -> Result<(), Error> {
         self.write_transcript();
-        let rest = String::from_utf8_lossy(&line.rest);
-        let Some(second) = rest.trim().lines().next() else { return Ok(()) };
+        let second = first_line(&line.rest);
+        if second.is_empty() {
+            return Ok(());
+        }
         text_of(line, question)?;
-        let both = format!("{}\n  ← {}", answer::exchange(question, &line.text), excerpt(second));
+        let both = format!("{}\n  ← {second}", answer::exchange(question, &line.text));
         Err(Error::adapter(
             format!("the adapter has printed more lines than it got questions{both}"),
-            "print each answer on one line of standard output, and everything else on standard error",
+            ONE_LINE_HINT,
         ))
     }
 
@@ -530,9 +520,7 @@ impl Drop for Session {
 /// Describes an adapter that has died outside of any step of a server.
 pub(super) fn died(how: &str, hangs: bool, question: &str) -> Error {
     let hint = match hangs {
-        true => {
-            "end each answer with a line break and flush it; --answer-time gives a slow adapter more time"
-        }
+        true => FLUSH_HINT,
         false => {
             "the adapter has to answer each line of its input; --transcript FILE writes all questions and answers"
         }

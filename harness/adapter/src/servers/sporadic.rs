@@ -8,14 +8,15 @@ use std::sync::{Arc, OnceLock};
 use checker::fingerprint::{Fingerprint, fingerprint};
 use rustc_hash::FxHashMap;
 
-use super::node::{Harm, Node, Outcome, Step};
+use super::node::{Harm, Node, Step, StepOutcome};
 use super::second_look::labels;
 use super::session::{Difference, Trouble};
-use super::{NoOutcome, Servers, lock};
+use super::{NoOutcome, Servers};
 use crate::adapter::effects::Effects;
 use crate::adapter::input::{Input, name};
 use crate::adapter::shown::Shown;
 use crate::error::{Cause, Error};
+use crate::threads::lock;
 
 /// How often a failure outside of any run has to recur, before it is left to the runs to find it again.
 const RECURRENCES: usize = 3;
@@ -31,7 +32,7 @@ impl Servers {
         let failed = |error| format!("failed: {error}");
         let (step, result) = match trouble {
             Trouble::Changed(step) => {
-                let Outcome { node, effects } = &step.outcome;
+                let StepOutcome { node, effects } = &step.outcome;
                 let result = (Arc::clone(&node.shown), Arc::clone(effects));
                 (&**step, node.error().map(failed).map_or(Ok(result), Err))
             }
@@ -73,7 +74,7 @@ impl Servers {
         keep(how, &step, &self.launcher.discarded_failure);
     }
 
-    fn harm_of(&self, Outcome { node, effects }: &Outcome) -> Option<String> {
+    fn harm_of(&self, StepOutcome { node, effects }: &StepOutcome) -> Option<String> {
         match node.error() {
             Some(error) => self.reports_errors.then(|| format!("failed: {error}")),
             None => node.harm.get()?(&node.shown, effects),

@@ -10,9 +10,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::node::{Node, Step};
 use super::session::{Session, Trouble};
-use super::{Servers, lock, sporadic};
+use super::{Servers, sporadic};
 use crate::adapter::input::Input;
+use crate::threads::lock;
 
+/// Limit on the repetitions of one step. A result with even odds is missed that often once in a billion times.
 const MOST_ATTEMPTS: usize = 30;
 
 /// Number of attempts that may fail in all, beyond one for each step.
@@ -21,9 +23,9 @@ const FREE_RETRIES: usize = 3_000;
 /// Number of results in each of the two tables.
 const MOST_RESULTS: usize = 400_000;
 
-/// Number of results that may be replaced, and of the steps that allow one more. Each cuts runs short, so servers that
-/// need more count as not deterministic.
+/// Number of results that may be replaced. Each cuts runs short, so servers that need more count as not deterministic.
 const FREE_REPLACEMENTS: usize = 4;
+/// Number of steps that allow one more replacement, because a longer check meets more rare results.
 const STEPS_PER_REPLACEMENT: usize = 2_000;
 
 const RARE_REMARK: &str = "a step had a rare result that did not come again, as when a thread is preempted; its server \
@@ -32,6 +34,7 @@ const RARE_REMARK: &str = "a step had a rare result that did not come again, as 
 const REMARK: &str = "some steps were not deterministic, and were repeated until they gave their first result; another \
                       run, or a replay, may end differently";
 
+/// What is known about the steps whose results depend on the order of threads.
 #[derive(Default)]
 pub(super) struct Ties {
     retries: usize,

@@ -24,6 +24,7 @@ impl Free {
     }
 }
 
+/// Chooses the bound that the next search raises.
 pub(super) struct Growth<'a> {
     asked: Request,
     declaration: &'a Declaration,

@@ -23,14 +23,19 @@ use crate::instance::leave_open;
 use crate::model::bounds::{COMMANDS, ELECTIONS, HEARTBEATS, SERVERS, STALE, TERMS};
 use crate::model::description::{Description, SIMULATION};
 use crate::servers::node::Step;
-use crate::servers::{NoOutcome, Servers, lock};
+use crate::servers::{NoOutcome, Servers};
+use crate::threads::lock;
 
+/// Limit on a check if the user sets none, so that it ends even in a test without a timeout.
 const DEFAULT_TIME: Duration = Duration::from_secs(600);
+/// The fewest terms in which a leader can be replaced.
 const DEFAULT_TERMS: u8 = 2;
 
-/// Numbers of random runs. Each tick counts against a bound, so with clocks a search reaches little.
+/// Number of random runs.
 const RUNS: u64 = 480;
+/// Number of random runs for servers with clocks. Each tick counts against a bound, so a search reaches little there.
 const RUNS_WITH_CLOCKS: u64 = 1_600;
+/// Number of random runs with five servers, for the bugs that three cannot show.
 const RUNS_WITH_FIVE: u64 = 320;
 
 /// The terms of the searches with unbounded faults, and their commands beyond the default; `None` for no clients.
@@ -40,9 +45,12 @@ const UNBOUNDED_SCOPES: [(u8, Option<u8>); 7] =
 /// The bounds that make a scope smaller, those that leave out least first. The network 1 is ordered.
 const REDUCTIONS: [(&str, u8); 3] = [(STALE, 0), ("network", 1), (SERVERS.name, 2)];
 
-/// Budgets of an extra search: in set-states, in states, and in new questions to the adapter.
+/// Budget of an extra search with unbounded faults, in set-states. Budgets are counts and not times, so that the
+/// verdict does not depend on the machine.
 const SET_STATES: u64 = 20_000;
+/// Budget of an extra search with bounded faults, in states.
 const STATES: u64 = 1_000_000;
+/// Budget of an extra search in new requests to the adapter, which take far longer than states.
 const QUESTIONS: u64 = 20_000;
 /// Factor on these budgets while no search has reached all that a pass needs.
 const URGENCY: u64 = 3;
@@ -51,6 +59,7 @@ const SMALL: u64 = 150_000;
 /// Number of steps up to which a search is likely to find a violation again within [`SMALL`] states.
 const SHORT_PATH: usize = 8;
 
+/// A check in progress, which chooses each stage from the results of the earlier ones.
 struct Staging<'a> {
     code: &'a Implementation,
     description: &'a Description,
@@ -67,7 +76,6 @@ struct Staging<'a> {
 
 impl Implementation {
     /// Runs all stages of a check.
-    #[doc(hidden)]
     pub fn check(
         &self,
         asked: &Request,

@@ -3,7 +3,7 @@
 use registry::SingleEvent;
 
 use super::Driver;
-use crate::adapter::Error;
+use crate::interface::Error;
 use crate::run::{Run, Step};
 
 impl Driver<'_, '_, '_> {
@@ -11,7 +11,7 @@ impl Driver<'_, '_, '_> {
     pub(super) fn restart_all(&mut self, run: &mut Run) -> Result<(), Error> {
         let is_crash = |(event, _): &(SingleEvent, _)| event.kind.name == "crash";
         if self.session.instance.environment().restarts > 0 && run.steps.iter().any(is_crash) {
-            let events = self.session.stepper.single_events(&run.state);
+            let events = self.session.handlers.single_events(&run.state);
             for event in events.iter().filter(|event| event.kind.name == "restart") {
                 self.step(run, event)?;
             }
@@ -30,8 +30,8 @@ impl Driver<'_, '_, '_> {
         actor: Option<usize>,
         rest: &[SingleEvent],
     ) -> Result<(), Error> {
-        let stepper = self.session.stepper;
-        if stepper.keeps_order() {
+        let handlers = self.session.handlers;
+        if handlers.keeps_order() {
             return Ok(());
         }
         let candidates = run.in_flight.iter().filter(|message| {
@@ -44,13 +44,13 @@ impl Driver<'_, '_, '_> {
         let candidates: Vec<_> = candidates.map(|message| message.delivery.clone()).collect();
         let mut changed = Vec::new();
         for event in candidates {
-            let key = stepper.question(&run.state, &event);
+            let key = handlers.question(&run.state, &event);
             // Random walks also repeat questions, because a real server may remember more than the model.
             let is_due = !self.asked.contains(&key) || self.is_walking && self.random.u8(..4) == 0;
             if !is_due || changed.contains(&event.actor) {
                 continue;
             }
-            let Some(reaction) = stepper.react(&run.state, &event) else { continue };
+            let Some(reaction) = handlers.react(&run.state, &event) else { continue };
             if reaction.is_changed {
                 if actor.is_some() || self.index.contains_key(&key) {
                     continue;
@@ -66,18 +66,18 @@ impl Driver<'_, '_, '_> {
     /// After the first step these are the questions of all servers, and later those of `actor`, whose state has
     /// changed.
     pub(super) fn ask_ignored(&mut self, run: &mut Run, actor: usize) -> Result<(), Error> {
-        let stepper = self.session.stepper;
+        let handlers = self.session.handlers;
         if !self.options.thorough {
             return Ok(());
         }
         let is_first = run.steps.len() == 1;
-        for event in stepper.single_events(&run.state) {
+        for event in handlers.single_events(&run.state) {
             if event.message.is_none()
                 && (is_first || event.actor == actor)
-                && stepper
+                && handlers
                     .react(&run.state, &event)
                     .is_some_and(|done| !done.is_changed && done.sent.is_empty())
-                && !self.asked.contains(&stepper.question(&run.state, &event))
+                && !self.asked.contains(&handlers.question(&run.state, &event))
             {
                 self.report.ignored_events += u64::from(self.step(run, &event)? == Step::Taken);
             }
@@ -91,7 +91,7 @@ impl Driver<'_, '_, '_> {
         if !self.options.thorough || self.session.instance.environment().restarts == 0 {
             return Ok(());
         }
-        let stepper = self.session.stepper;
+        let handlers = self.session.handlers;
         for (index, question) in self.graph.questions().iter().enumerate() {
             if self.is_over()
                 || question.is_stale
@@ -103,7 +103,7 @@ impl Driver<'_, '_, '_> {
             let mut events = self.events(&self.shortest.path_to(index), 0)?;
             let Some((last, stepped)) = self.find_question(&events, question.key) else { continue };
             let (actor, kind) = (events[last].actor, events[last].kind.name);
-            let mut possible = stepper.single_events(&stepped.state).into_iter();
+            let mut possible = handlers.single_events(&stepped.state).into_iter();
             let crash = possible.find(|event| (event.actor, event.kind.name) == (actor, "crash"));
             if let Some(crash) = crash.filter(|_| stepped.is_changed && kind != "crash") {
                 events.splice(last + 1.., [crash]);

@@ -11,6 +11,7 @@ use registry::play::{Badge, FreePlay, MOST_IN_PLAY, Settings};
 /// Bound on gets. The check of linearizability has room for 64 operations.
 const MOST_GETS: u8 = 50;
 
+/// How Basic Paxos runs in the explorer's free play.
 pub(super) struct Play;
 
 impl FreePlay<Parliament, Bounds> for Play {

@@ -11,6 +11,7 @@ use super::state::{Message, Proposal, State};
 use super::{Parliament, labels};
 use registry::register_histories::{Call, Register, unexplained};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Parliament>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

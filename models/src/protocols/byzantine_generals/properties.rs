@@ -164,6 +164,7 @@ fn choices_of_traitors(bounds: &Bounds) -> [(bool, Property<Army>); 2] {
     ]
 }
 
+/// A state of the whole system.
 type ArmyState = SystemState<Army>;
 
 /// Returns the loyal lieutenants that have decided, with their decisions. With signed messages,

@@ -7,6 +7,7 @@ use super::Army;
 use super::properties::{disagreeing, disobedient, undecided};
 use super::state::{COMMANDER, General, Order};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Army>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

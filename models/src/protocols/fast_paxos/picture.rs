@@ -7,6 +7,7 @@ use super::Agents;
 use super::state::{Acceptor, AcceptorState, Round, Stable, State};
 use registry::{Ballot, BallotCell, Picture, SystemStateOf};
 
+/// The memory and the stable storage of one agent.
 type Local = checker::system::Local<super::Agent>;
 
 /// Returns the state of an acceptor. For a crashed acceptor, this is the state on stable storage.

@@ -143,6 +143,7 @@ impl Possible<'_> {
     }
 }
 
+/// A property, and whether it applies with the given bounds.
 type Asked = (bool, Property<Agents>);
 
 fn of_one_round(possible: &Possible<'_>) -> Vec<Asked> {

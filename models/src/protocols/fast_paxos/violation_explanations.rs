@@ -12,6 +12,7 @@ use super::properties::{
 };
 use super::state::{Acceptor, State, Vote};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Agents>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

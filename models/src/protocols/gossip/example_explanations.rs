@@ -9,6 +9,7 @@ use super::labels::all;
 use super::properties::{differing, wrote_at_once};
 use super::state::{Key, State};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Cluster>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

@@ -12,6 +12,7 @@ use super::properties::{
 use super::state::State;
 use crate::protocols::shared::Name;
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Cluster>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

@@ -13,6 +13,7 @@ use super::state::{State, Vote};
 use super::{Cluster, labels};
 use registry::register_histories::{Call, Register, unexplained};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Cluster>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

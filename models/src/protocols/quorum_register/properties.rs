@@ -331,6 +331,7 @@ fn has_effective_messages(view: &View<'_, Register>) -> bool {
     !view.protocol.has_unbounded_faults && !view.is_quiet()
 }
 
+/// A state of the whole system.
 type RegisterState = SystemState<Register>;
 
 fn records(state: &RegisterState) -> impl Iterator<Item = (usize, Record)> {

@@ -144,6 +144,7 @@ pub(super) fn scopes() -> Vec<Scope<Bounds>> {
     all.map(|(name, summary, bounds)| Scope { name, summary, bounds, script: Vec::new() }).collect()
 }
 
+/// The name, the summary and the bounds of a scope.
 type Named = (&'static str, &'static str, Bounds);
 
 /// Returns the scopes about repairs: ways in which a replica gets a write that it has missed.

@@ -13,6 +13,7 @@ use super::properties::{
 use super::state::{Record, Value};
 use registry::register_histories::{self, Call};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Register>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

@@ -84,7 +84,6 @@ mod play;
 mod properties;
 mod questions;
 mod scopes;
-#[doc(hidden)]
 pub mod single_step;
 mod state;
 #[cfg(test)]

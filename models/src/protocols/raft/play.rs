@@ -8,6 +8,7 @@ use super::state::{Role, State, Timer};
 use super::{Bounds, Cluster};
 use registry::play::{Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, Settings};
 
+/// How Raft runs in the explorer's free play.
 pub(super) struct Play;
 
 impl FreePlay<Cluster, Bounds> for Play {

@@ -13,6 +13,7 @@ use super::properties::{
 };
 use super::state::{Node, Slots, State};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Cluster>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

@@ -9,6 +9,7 @@ use super::properties::{is_renewed, messages_of};
 use super::state::{Body, Processor, State};
 use crate::protocols::shared::reached;
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Group>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

@@ -13,6 +13,7 @@ use super::properties::{
 };
 use super::state::{Delivery, Processor, State};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Group>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

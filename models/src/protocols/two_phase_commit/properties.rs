@@ -217,6 +217,7 @@ pub(super) fn participant_without_vote(
     transaction.everybody().iter().find(|participant| !history.voted.contains(*participant))
 }
 
+/// A state of the whole system.
 type TransactionState = SystemState<Transaction>;
 
 /// Iterates over the running participants.

@@ -11,6 +11,7 @@ use super::properties::{
 };
 use super::state::{Decision, Participant, Participants, State, Status};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Transaction>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

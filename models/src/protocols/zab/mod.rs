@@ -96,7 +96,6 @@ mod properties;
 mod reachability;
 mod scopes;
 mod server;
-#[doc(hidden)]
 pub mod single_step;
 mod state;
 #[cfg(test)]
@@ -114,11 +113,9 @@ use bugs::SeededBug;
 use ghost_history::History;
 use registry::play::FreePlay;
 use registry::{
-    AddedBounds, Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints,
-    SystemStateOf, Variant,
+    Bug, Describe, LivenessBug, Naming, Picture, Scope, SimulationHints, SystemStateOf, Variant,
 };
-use scopes::{Added, SyncBy};
-pub use scopes::{Bounds, Elections, Logs, WhenBehind, Writes};
+pub use scopes::{Bounds, Elections, Logs, SyncBy, WhenBehind, Writes};
 use server::Server;
 use state::{Message, Name, State, Timer};
 
@@ -296,27 +293,9 @@ impl Describe for Zab {
         Ensemble {
             bounds: bounds.clone(),
             bug: bug.and_then(SeededBug::named),
-            has_database: false,
+            has_database: bounds.sync == SyncBy::Zxid,
             retries_elections: false,
         }
-    }
-
-    fn added_bounds(&self, scope: &str) -> AddedBounds {
-        AddedBounds::of(&Added::of_scope(scope))
-    }
-
-    fn apply_added_bounds(
-        &self,
-        ensemble: &mut Ensemble,
-        added: &AddedBounds,
-    ) -> Result<(), String> {
-        ensemble.has_database = added.get::<Added>().sync == SyncBy::Zxid;
-        if ensemble.has_database && ensemble.bounds.ahead == WhenBehind::Adopts {
-            return Err("ahead = adopts needs sync = history: a leader cannot adopt a history of \
-                        which it knows only the last zxid"
-                .to_owned());
-        }
-        Ok(())
     }
 
     fn kinds_within(&self, ensemble: &Ensemble) -> Vec<&'static str> {
@@ -376,6 +355,11 @@ impl Describe for Zab {
         if bounds.ahead == WhenBehind::GoesOn && bounds.election != Elections::Votes {
             let why = "ahead = goes-on needs election = votes: without votes nobody compares the \
                        histories of servers, which is the seeded bug no-zxid-compared";
+            return Err(why.to_owned());
+        }
+        if bounds.sync == SyncBy::Zxid && bounds.ahead == WhenBehind::Adopts {
+            let why = "ahead = adopts needs sync = history: a leader cannot adopt a history of \
+                       which it knows only the last zxid";
             return Err(why.to_owned());
         }
         Ok(())

@@ -8,6 +8,7 @@ use super::{Bounds, Elections, Ensemble};
 use crate::protocols::shared::majority;
 use registry::play::{Badge, COMMANDS_IN_PLAY, FreePlay, MOST_IN_PLAY, Settings};
 
+/// How ZAB runs in the explorer's free play.
 pub(super) struct Play;
 
 impl FreePlay<Ensemble, Bounds> for Play {

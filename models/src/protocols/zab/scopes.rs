@@ -59,12 +59,6 @@ bounds! {
         } = Empty,
         /// 1: also check how each run ends if no further fault happens; this takes longer
         progress: 0..=1 = 0,
-    }
-}
-
-bounds! {
-    /// The bounds that ZAB has gained since [`Bounds`] was released.
-    pub struct Added {
         /// how a leader finds out what a follower lacks
         sync: SyncBy {
             /// by comparing their histories (the paper)
@@ -72,13 +66,6 @@ bounds! {
             /// by the last zxid of the follower's database, with DIFF, TRUNC and SNAP (ZooKeeper)
             Zxid = "zxid",
         } = History,
-    }
-}
-
-impl Added {
-    pub(super) fn of_scope(name: &str) -> Added {
-        let has_database = scopes_with_database().iter().any(|scope| scope.name == name);
-        Added { sync: if has_database { SyncBy::Zxid } else { SyncBy::History } }
     }
 }
 
@@ -216,7 +203,7 @@ fn returning_follower() -> Scope<Bounds> {
 /// Returns the scopes in which servers synchronise as in ZooKeeper.
 fn scopes_with_database() -> Vec<Scope<Bounds>> {
     let scope = |name, summary, bounds| Scope { name, summary, bounds, script: Vec::new() };
-    let base = Bounds::default();
+    let base = Bounds { sync: SyncBy::Zxid, ..Bounds::default() };
     vec![
         scope(
             "sync",

@@ -13,6 +13,7 @@ use super::properties::{
 };
 use super::state::{State, Transaction};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Ensemble>;
 
 pub(super) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

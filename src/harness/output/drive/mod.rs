@@ -1,221 +1,83 @@
-//! The report of `drive` as text: the verdict, a difference with its steps, and how much was asked and compared.
+//! The report of `drive`. `report.rs` has its data, and `text.rs` puts that into words.
 
-mod json;
-
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
-use std::time::Duration;
+mod report;
+mod text;
 
 use checker::Verdict;
-use checker::search::Cut;
-use drive::{Allowed, Paths, Repeated, Report, SavedFailure};
-use registry::Instance;
+use explorer::Page;
+use registry::{BoundSetting, SCHEMA};
+use serde::Serialize;
 
-pub(crate) use self::json::json;
-use crate::protocols::output::counterexample::steps_as_table;
-use crate::protocols::output::instance::{bounds, class, subject};
-use crate::shared::output::formatting::{
-    BAD, BOLD, MOST_NAMES, and, bytes, counted, listed, paragraph, seconds, thousands, width,
-};
+pub(crate) use self::report::DriveReport;
+use crate::shared::files::html_report;
+use crate::shared::output::json::Pairs;
 use crate::shared::output::outcome::{Check, Outcome};
+use crate::shared::runtime::error::{Exit, Failure};
+use crate::shared::telling::{Overruled, Report};
 
-/// Headings of the rows that say what a verdict leaves out.
-const GAPS: [&str; 5] = ["not asked", "not shown", "ignored", "allowed", "left out"];
-
-/// Everything that the report of `drive` shows.
-pub(crate) struct DriveRun<'a> {
-    pub(crate) instance: &'a dyn Instance,
-    /// Name of the seeded bug with which the model has played the servers.
-    pub(crate) bug: Option<&'static str>,
-    pub(crate) allowed: &'a Allowed,
-    pub(crate) report: &'a Report,
-    pub(crate) saved: Option<SavedFailure>,
-    /// Whether only the steps of a saved difference were run.
-    pub(crate) is_replay: bool,
-    /// Seed of the random walks, if the user has asked for any.
-    pub(crate) seed: Option<u64>,
-    /// File to which the suggested rules were written.
-    pub(crate) suggested: Option<&'a Path>,
-    /// Command that runs the saved difference again.
-    pub(crate) replay: Option<String>,
-    pub(crate) total_seconds: f64,
-    pub(crate) peak_memory: u64,
+/// The JSON of a [`DriveReport`]: what was driven, the verdict, and then the counts.
+#[derive(Serialize)]
+struct DriveJson<'a> {
+    schema: u32,
+    protocol: &'a str,
+    scope: &'a str,
+    bounds: &'a Pairs<&'static str, BoundSetting>,
+    bug: Option<&'a str>,
+    verdict: &'a str,
+    #[serde(flatten)]
+    counts: &'a DriveReport<'a>,
 }
 
-pub(crate) fn outcome(run: &DriveRun<'_>) -> Outcome {
-    let (mut text, mut not_checked) = ("\n".to_owned(), Vec::new());
-    if let Some(failure) = &run.report.failure {
-        text +=
-            &format!("{}\n{}\n", difference(failure), steps_as_table(&failure.path, 0, width()));
+impl Report for DriveReport<'_> {
+    fn outcome(&self) -> Outcome {
+        text::outcome(self)
     }
-    for (heading, content) in rows(run) {
-        text += &paragraph(&format!("  {heading:10}"), &content, width());
-        if GAPS.contains(&heading) && !content.is_empty() {
-            not_checked.push(format!("what was {heading}: {content}"));
-        }
-    }
-    if let Some(command) = &run.replay {
-        text += &format!("\n{BOLD}To run these steps again:{BOLD:#}\n  {command}\n");
-    }
-    let (name, verdict) = ("the servers do the same as the model", run.report.verdict().into());
-    let check = Check::new(&subject(run.instance), &class(run.instance), name, Some(verdict));
-    Outcome { not_checked, ..Outcome::new(headline(run), text) }
-        .with(Check { took: Duration::from_secs_f64(run.total_seconds), ..check })
-}
 
-fn headline(run: &DriveRun<'_>) -> String {
-    let report = run.report;
-    let servers =
-        run.bug.map_or("the servers".to_owned(), |bug| format!("servers with the bug `{bug}`"));
-    let verdict = match (&report.failure, report.verdict()) {
-        (Some(failure), _) => {
-            let steps = counted(failure.path.len() as u64, "step");
-            let is_changed = matches!(failure.repeated, Repeated::Changed(_));
-            let besides = if is_changed { ", and are not deterministic" } else { "" };
-            format!("{servers} differ from the model after {steps}{besides}")
-        }
-        (None, Verdict::Holds) => {
-            let all = match run.is_replay {
-                true => counted(report.paths.steps, "saved step"),
-                false => counted(report.questions, "question"),
-            };
-            let but =
-                if report.tally.allowed.is_empty() { "" } else { ", apart from what is allowed" };
-            format!("{servers} do the same as the model in all {all}{but}")
-        }
-        (None, _) => format!("inconclusive, {}", open_reason(report)),
-    };
-    format!("{}, scope {}: {verdict}", run.instance.protocol(), run.instance.scope())
-}
+    fn json(&self, overruled: Overruled) -> impl Serialize {
+        let verdict = overruled.or(match self.verdict {
+            Verdict::Holds => "same",
+            Verdict::Violated => "differs",
+            Verdict::Inconclusive => "inconclusive",
+        });
+        let DriveReport { protocol, scope, ref bounds, bug, .. } = *self;
+        DriveJson { schema: SCHEMA, protocol, scope, bounds, bug, verdict, counts: self }
+    }
 
-/// Says why a run without a difference has no verdict.
-fn open_reason(report: &Report) -> String {
-    let (unjudged, unreached) = (report.tally.unjudged(), report.questions - report.asked);
-    match report.cut {
-        Some(Cut::Interrupt) => "interrupted".to_owned(),
-        Some(limit) => format!("--{limit} was reached"),
-        None if !unjudged.is_empty() && unjudged.len() == report.tally.events.len() => {
-            "nothing was compared: no answer had `sent`, or a field of the model in `state`"
-                .to_owned()
-        }
-        None if !unjudged.is_empty() => format!("nothing was compared for {}", and(&unjudged)),
-        None if unreached > 0 => format!(
-            "{} of {} could not be reached",
-            thousands(unreached),
-            counted(report.questions, "question")
-        ),
-        None => report.tally.doubt().unwrap_or_else(|| "a path ended early".to_owned()),
+    fn page(&self) -> Result<Page, Failure> {
+        html_report::difference(
+            self.registry,
+            self.failure.as_ref().map(|saved| serde_json::json!(saved)),
+        )
     }
 }
 
-/// Returns the rows below the verdict, each with its heading. Empty rows are not printed.
-fn rows(run: &DriveRun<'_>) -> Vec<(&'static str, String)> {
-    let (report, fields) = (run.report, run.report.tally.fields());
-    let mut rows = vec![("bounds", bounds(&run.instance.bounds()))];
-    if report.questions > 0 {
-        let (asked, all) = (thousands(report.asked), counted(report.questions, "question"));
-        let stale = counted(report.stale_deliveries, "stale message");
-        let ignored =
-            (report.ignored_events > 0).then(|| counted(report.ignored_events, "ignored event"));
-        rows.push((
-            "asked",
-            listed([format!("{asked} of {all}"), stale].into_iter().chain(ignored)),
-        ));
-        rows.push(("paths", paths(report.paths)));
-    }
-    rows.extend(run.seed.map(|seed| ("walks", format!("{}; seed {seed}", paths(report.walks)))));
-    rows.push(("not sent", with_counts(&report.never_sent, "path")));
-    rows.push(("not asked", with_counts(&report.unreached, "question")));
-    if !report.tally.events.is_empty() {
-        let (messages, values) = (report.tally.messages, report.tally.values);
-        rows.push((
-            "compared",
-            format!("{} and {}", counted(messages, "message"), counted(values, "value")),
-        ));
-    }
-    let silent: u64 = report.tally.events.values().map(|counts| counts.without_messages).sum();
-    let silent = (silent > 0).then(|| format!("the messages of {}", counted(silent, "step")));
-    rows.push(("not shown", listed(silent.into_iter().chain(fields.left_out))));
-    if !fields.unknown.is_empty() {
-        rows.push(("ignored", format!("not in the model: {}", listed(fields.unknown))));
-    }
-    let used = report.tally.allowed.iter().map(|(rule, times)| (rule.to_string(), *times));
-    rows.push(("allowed", with_counts(&used.collect(), "time")));
-    if report.verdict() == Verdict::Holds && !run.is_replay {
-        let unused = run.allowed.0.iter().filter(|rule| !report.tally.allowed.contains_key(rule));
-        rows.push((
-            "left out",
-            "which timers are set, events within a step, and larger scopes".to_owned(),
-        ));
-        rows.push(("unneeded", listed(unused.map(ToString::to_string).collect::<BTreeSet<_>>())));
-    }
-    if let Some(path) = run.suggested {
-        let rules = counted(report.suggestions.count() as u64, "new rule");
-        rows.push(("suggested", format!("{rules} in {}", path.display())));
-    }
-    let (all, waiting) = (seconds(run.total_seconds), seconds(report.waiting.as_secs_f64()));
-    rows.push((
-        "took",
-        format!("{all}, {waiting} of it in the adapter, {} at the peak", bytes(run.peak_memory)),
-    ));
-    rows
+/// The report on a saved difference that is only shown as a page, because the user has named no adapter.
+pub(crate) struct NotRunAgain<'a> {
+    pub(crate) file: String,
+    pub(crate) protocol: &'a str,
+    pub(crate) page: Page,
 }
 
-fn paths(paths: Paths) -> String {
-    let mut text = format!("{} with {}", thousands(paths.count()), counted(paths.steps, "step"));
-    if paths.same < paths.count() {
-        let ends = [
-            (paths.same, "the same"),
-            (paths.differing, "different"),
-            (paths.ended_early, "ended early"),
-        ];
-        let ends = ends.iter().filter(|(count, _)| *count > 0);
-        text += &format!(
-            ": {}",
-            listed(ends.map(|(count, end)| format!("{} {end}", thousands(*count))))
+impl Report for NotRunAgain<'_> {
+    fn outcome(&self) -> Outcome {
+        let outcome = Outcome::new(
+            format!("{}: inconclusive, the saved difference was not run again", self.file),
+            "The page shows it. To run its steps, name the adapter behind `--`.\n".to_owned(),
         );
+        outcome.with(Check::new(&self.file, self.protocol, "replay", Some(Exit::Inconclusive)))
     }
-    text
-}
 
-fn with_counts(counts: &BTreeMap<String, u64>, noun: &str) -> String {
-    listed(counts.iter().map(|(name, count)| format!("{name} ({})", counted(*count, noun))))
-}
+    fn json(&self, overruled: Overruled) -> impl Serialize {
+        /// Nothing was run, so there are no counts.
+        #[derive(Serialize)]
+        struct OnlyVerdict {
+            schema: u32,
+            verdict: &'static str,
+        }
+        OnlyVerdict { schema: SCHEMA, verdict: overruled.or("inconclusive") }
+    }
 
-/// Draws the steps with the states of the model, and says what the server did instead in the last one.
-fn difference(failure: &drive::Failure) -> String {
-    let sentence = |text: &str| paragraph("", text, width());
-    let mut text = sentence(&match failure.path.steps.last() {
-        Some((event, _)) => {
-            format!(
-                "The table below shows the model. The servers differ in step {}, \"{}\":",
-                failure.path.len(),
-                event.label
-            )
-        }
-        None => "The servers differ from the model when they start:".to_owned(),
-    });
-    for difference in failure.differences.iter().take(MOST_NAMES) {
-        let line = paragraph("  ", &format!("{}.", difference.sentence), width());
-        text += &format!("{BAD}{}{BAD:#}\n", line.trim_end());
+    fn page(&self) -> Result<Page, Failure> {
+        Ok(self.page.clone())
     }
-    if let more @ 1.. = failure.differences.len().saturating_sub(MOST_NAMES) {
-        text += &format!("  and {} more, which --save writes.\n", thousands(more as u64));
-    }
-    if failure.is_stale {
-        text += &sentence("In the model, this message does not change the state of its receiver.");
-    }
-    match &failure.repeated {
-        Repeated::Same => {}
-        Repeated::Changed(instead) => {
-            text += &sentence(&format!(
-                "The servers are not deterministic. When these steps were run again, {instead}. Look for clocks, \
-                 random numbers, threads, and data that `begin` does not reset."
-            ));
-        }
-        _ => {
-            text += &sentence("The run was stopped before these steps were shortened and repeated.")
-        }
-    }
-    text
 }

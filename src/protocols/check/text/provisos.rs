@@ -1,8 +1,8 @@
 //! What a search of all states has left open: bugs, goals, the network, and all that never happened.
 
-use adapter::design::GOAL;
 use checker::search::PropertyVerdict;
 use checker::system::NetworkKind;
+use designs::GOAL;
 use registry::{Bug, Instance};
 
 use crate::protocols::check::report::ScopeReport;

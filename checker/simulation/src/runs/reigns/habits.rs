@@ -15,7 +15,7 @@ pub(super) struct Habits {
     /// Elections before a candidate gives up.
     pub(super) tries: u8,
     /// The most commands, heartbeats and own events of one leader.
-    pub(super) deeds: u8,
+    pub(super) tasks: u8,
 
     /// A voter restarts before an election.
     pub(super) reboot: u8,
@@ -27,7 +27,7 @@ pub(super) struct Habits {
     pub(super) everyone: u8,
     /// The last leader is in that majority.
     pub(super) last_leader: u8,
-    /// Other servers hear the next deed.
+    /// Other servers hear the next task.
     pub(super) regroup: u8,
 
     /// A leader is *weak*: it loses its majority once it is elected.
@@ -41,10 +41,10 @@ pub(super) struct Habits {
     /// They arrive one by one, and the reign ends with its first decision.
     pub(super) abdicate: u8,
 
-    /// A deed is a heartbeat, or else an own event. The rest are commands.
+    /// A task is a heartbeat, or else an own event. The rest are commands.
     pub(super) heartbeat: u8,
     pub(super) own_event: u8,
-    /// The messages of a deed wait for the next one.
+    /// The messages of a task wait for the next one.
     pub(super) hushed: u8,
     /// They arrive, but their replies are late.
     pub(super) unanswered: u8,
@@ -53,13 +53,13 @@ pub(super) struct Habits {
     /// The first message of a new kind is late, such as a snapshot.
     pub(super) novelty: u8,
 
-    /// Late messages arrive at a candidate, at a leader after a deed, and at the others after a reign.
+    /// Late messages arrive at a candidate, at a leader after a task, and at the others after a reign.
     pub(super) late_votes: u8,
     pub(super) late_replies: u8,
     pub(super) late_requests: u8,
     /// They arrive at the followers just when the leader has decided something.
     pub(super) overtaken: u8,
-    /// A leader gets any late message after a deed, also one of its own reign.
+    /// A leader gets any late message after a task, also one of its own reign.
     pub(super) slow_replies: u8,
 }
 
@@ -67,7 +67,7 @@ pub(super) const CALM: Habits = Habits {
     reigns: 6,
     rivals: 2,
     tries: 3,
-    deeds: 0,
+    tasks: 0,
     reboot: 0,
     abandon: 0,
     comeback: 0,
@@ -100,7 +100,7 @@ const BRAWL: Habits = Habits {
     reigns: 8,
     rivals: u8::MAX,
     tries: 1,
-    deeds: 1,
+    tasks: 1,
     reboot: 75,
     everyone: 40,
     weak: 60,
@@ -113,7 +113,7 @@ const BRAWL: Habits = Habits {
 const LONELY_LEADERS: Habits = Habits {
     reigns: 8,
     tries: 4,
-    deeds: 6,
+    tasks: 6,
     everyone: 20,
     regroup: 75,
     weak: 90,
@@ -128,7 +128,7 @@ const LONELY_LEADERS: Habits = Habits {
 /// A minority acknowledges entries, which are overwritten before their leader returns.
 const MINORITIES: Habits = Habits {
     reigns: 5,
-    deeds: 3,
+    tasks: 3,
     everyone: 85,
     last_leader: 100,
     alternate: 100,
@@ -143,7 +143,7 @@ const MINORITIES: Habits = Habits {
 /// Followers get old messages after newer ones.
 const STRAGGLERS: Habits = Habits {
     tries: 2,
-    deeds: 3,
+    tasks: 3,
     comeback: 75,
     everyone: 10,
     weak: 30,
@@ -161,7 +161,7 @@ const STRAGGLERS: Habits = Habits {
 const PIPELINE: Habits = Habits {
     reigns: 3,
     rivals: u8::MAX,
-    deeds: 10,
+    tasks: 10,
     regroup: 50,
     brief: 50,
     own_event: 40,
@@ -179,7 +179,7 @@ const PIPELINE: Habits = Habits {
 const SPLIT_BRAIN: Habits = Habits {
     reigns: 5,
     tries: 2,
-    deeds: 8,
+    tasks: 8,
     reboot: 15,
     comeback: 90,
     regroup: 30,
@@ -193,7 +193,7 @@ const SPLIT_BRAIN: Habits = Habits {
 /// Two leaders take turns at followers that keep restarting.
 const AMNESIA: Habits = Habits {
     reigns: 5,
-    deeds: 4,
+    tasks: 4,
     reboot: 60,
     comeback: 90,
     alternate: 50,
@@ -207,7 +207,7 @@ const AMNESIA: Habits = Habits {
 const LONG_REIGNS: Habits = Habits {
     reigns: 3,
     rivals: u8::MAX,
-    deeds: 16,
+    tasks: 16,
     everyone: 60,
     last_leader: 75,
     regroup: 75,
@@ -224,7 +224,7 @@ const UNFINISHED_CHANGES: Habits = Habits {
     reigns: 9,
     rivals: u8::MAX,
     tries: 2,
-    deeds: 6,
+    tasks: 6,
     comeback: 30,
     everyone: 10,
     weak: 20,
@@ -263,10 +263,10 @@ impl Habits {
             _ => pick(random, &THEMES),
         };
         // Without roles, a wrong election shows only in what the leaders decide.
-        match theme.deeds < 2 && !cast.shows_leaders {
+        match theme.tasks < 2 && !cast.shows_leaders {
             true => Habits {
                 tries: 1,
-                deeds: 3,
+                tasks: 3,
                 weak: 10,
                 reboot: pick(random, &[0, theme.reboot]),
                 ..theme

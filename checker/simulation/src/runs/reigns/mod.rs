@@ -20,7 +20,7 @@ pub(super) use self::takeover::take_over;
 use super::cast::Cast;
 use super::pick;
 use super::syncs::Syncs;
-use super::walk::{GoesOn, LATE, Walk};
+use super::walk::{GoesOn, LATE, RandomWalk};
 
 /// A number of hops after which most protocols are quiescent.
 const ALL_HOPS: u8 = 12;
@@ -28,9 +28,10 @@ const ALL_HOPS: u8 = 12;
 /// Breaks when the run has ended.
 type Flow<T = ()> = ControlFlow<(), T>;
 
+/// A run in which one server after the other stands for election, and leads some of the others.
 struct Reigns<'a, 'm> {
     cast: &'a Cast,
-    walk: &'a mut Walk<'m>,
+    walk: &'a mut RandomWalk<'m>,
     goes_on: GoesOn<'a, 'm>,
     random: Rng,
     habits: Habits,
@@ -57,7 +58,12 @@ struct Reigns<'a, 'm> {
     syncs: Syncs,
 }
 
-pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on: GoesOn<'_, 'm>) {
+pub(super) fn run<'m>(
+    cast: &Cast,
+    walk: &mut RandomWalk<'m>,
+    mut random: Rng,
+    goes_on: GoesOn<'_, 'm>,
+) {
     let (habits, mut rivals) = (Habits::draw(cast, &mut random), Vec::from_iter(0..cast.actors));
     random.shuffle(&mut rivals);
     rivals.truncate(habits.rivals.into());
@@ -76,7 +82,7 @@ pub(super) fn run<'m>(cast: &Cast, walk: &mut Walk<'m>, mut random: Rng, goes_on
 impl<'a, 'm> Reigns<'a, 'm> {
     fn new(
         cast: &'a Cast,
-        walk: &'a mut Walk<'m>,
+        walk: &'a mut RandomWalk<'m>,
         goes_on: GoesOn<'a, 'm>,
         mut random: Rng,
         habits: Habits,
@@ -215,7 +221,7 @@ impl<'a, 'm> Reigns<'a, 'm> {
         if !self.happens(self.habits.hushed) {
             self.tell(reach)?;
         }
-        for _ in 0..self.random.u8(self.habits.deeds / 3..=self.habits.deeds) {
+        for _ in 0..self.random.u8(self.habits.tasks / 3..=self.habits.tasks) {
             if self.leads() == Some(false) {
                 break;
             }

@@ -1,7 +1,7 @@
 //! Splits the cluster again and again, and lets one side work while the other stands still.
 //!
-//! A side gets as many timeouts and messages as it needs for a leader and for each deed, so that ticks, pre-votes and flow
-//! control cost steps, but no luck. The faults are in what a side does not hear, and in where its deeds are cut off.
+//! A side gets as many timeouts and messages as it needs for a leader and for each task, so that ticks, pre-votes and flow
+//! control cost steps, but do not lower the odds of a bug. The faults are in what a side does not hear, and in where its tasks are cut off.
 
 use std::ops::ControlFlow::Continue;
 
@@ -12,13 +12,17 @@ use super::habits::CALM;
 use super::{Flow, Reigns, is_within};
 use crate::runs::cast::Cast;
 use crate::runs::pick;
-use crate::runs::walk::{GoesOn, Walk};
+use crate::runs::walk::{GoesOn, RandomWalk};
 
+/// Limit on the splits in a run. It leaves room for the several changes of leader that bugs like Figure 8 of the Raft
+/// paper need.
 const SPLITS: usize = 8;
-const MOST_DEEDS: u8 = 6;
+/// Limit on the tasks of one side in a split, so that the sides take turns often.
+const MOST_TASKS: u8 = 6;
 
+/// A task that the working side of a split carries out.
 #[derive(Clone, Copy, PartialEq)]
-enum Deed {
+enum Task {
     Operation,
     Heartbeat,
     Election,
@@ -27,41 +31,41 @@ enum Deed {
     Reboot,
 }
 
-/// The shares that each kind of deed can have in a run. Most runs lack some kinds, and have more of the others.
-const SHARES: [(Deed, [usize; 3]); 6] = [
-    (Deed::Operation, [3, 4, 6]),
-    (Deed::Heartbeat, [0, 1, 2]),
-    (Deed::Election, [0, 0, 1]),
-    (Deed::OwnEvent, [0, 2, 4]),
-    (Deed::LateMessage, [0, 2, 4]),
-    (Deed::Reboot, [0, 0, 1]),
+/// The shares that each kind of task can have in a run. Most runs lack some kinds, and have more of the others.
+const SHARES: [(Task, [usize; 3]); 6] = [
+    (Task::Operation, [3, 4, 6]),
+    (Task::Heartbeat, [0, 1, 2]),
+    (Task::Election, [0, 0, 1]),
+    (Task::OwnEvent, [0, 2, 4]),
+    (Task::LateMessage, [0, 2, 4]),
+    (Task::Reboot, [0, 0, 1]),
 ];
 
 pub(in crate::runs) fn split<'m>(
     cast: &Cast,
-    walk: &mut Walk<'m>,
+    walk: &mut RandomWalk<'m>,
     mut random: Rng,
     goes_on: GoesOn<'_, 'm>,
 ) {
-    let shares = SHARES.iter().filter(|(deed, _)| *deed != Deed::OwnEvent || cast.has_own_events);
-    let deeds: Vec<_> =
-        shares.flat_map(|(deed, shares)| vec![*deed; pick(&mut random, shares)]).collect();
+    let shares = SHARES.iter().filter(|(task, _)| *task != Task::OwnEvent || cast.has_own_events);
+    let tasks: Vec<_> =
+        shares.flat_map(|(task, shares)| vec![*task; pick(&mut random, shares)]).collect();
     let mut reigns = Reigns::new(cast, walk, goes_on, random, CALM);
-    let _ = (0..SPLITS).try_for_each(|_| reigns.split(&deeds));
+    let _ = (0..SPLITS).try_for_each(|_| reigns.split(&tasks));
 }
 
 impl Reigns<'_, '_> {
-    fn split(&mut self, deeds: &[Deed]) -> Flow {
+    fn split(&mut self, tasks: &[Task]) -> Flow {
         self.take(|offer| offer.act == Act::Restart || offer.purpose == Purpose::Sync)?;
         self.cut_off();
         self.change_sides()?;
-        for left in (0..self.random.u8(1..=MOST_DEEDS)).rev() {
-            let deed = pick(&mut self.random, deeds);
-            self.begin(deed)?;
+        for left in (0..self.random.u8(1..=MOST_TASKS)).rev() {
+            let task = pick(&mut self.random, tasks);
+            self.begin(task)?;
             if self.happens(if left == 0 { 60 } else { 20 }) {
                 self.interrupt()?;
             } else {
-                self.complete(deed)?;
+                self.complete(task)?;
             }
         }
         Continue(())
@@ -126,9 +130,9 @@ impl Reigns<'_, '_> {
             if let Some(winner) = winner(self).or(self.leads().is_none().then_some(member)) {
                 (self.leader, self.last_leader) = (winner, Some(winner));
                 self.have_ruled.push(winner);
-                // Otherwise its first messages travel with those of the next deed.
+                // Otherwise its first messages travel with those of the next task.
                 return if self.happens(75) {
-                    self.complete(Deed::Operation)
+                    self.complete(Task::Operation)
                 } else {
                     Continue(())
                 };
@@ -137,27 +141,27 @@ impl Reigns<'_, '_> {
         Continue(())
     }
 
-    fn begin(&mut self, deed: Deed) -> Flow {
+    fn begin(&mut self, task: Task) -> Flow {
         let anyone = pick(&mut self.random, &self.group);
         let is_led = self.leads().unwrap_or_else(|| self.random.bool());
         let actor = if is_led && self.happens(75) { self.leader } else { anyone };
         self.has_decided = false;
-        match deed {
-            Deed::Operation => self
+        match task {
+            Task::Operation => self
                 .act(|offer| (offer.act, offer.actor) == (Act::Client, actor))
                 .map_continue(drop),
-            Deed::Heartbeat => self.time_out(self.leader, false),
-            Deed::Election => self.time_out(anyone, true),
-            Deed::OwnEvent => self.own_event(actor).map_continue(drop),
-            Deed::LateMessage => {
+            Task::Heartbeat => self.time_out(self.leader, false),
+            Task::Election => self.time_out(anyone, true),
+            Task::OwnEvent => self.own_event(actor).map_continue(drop),
+            Task::LateMessage => {
                 let receiver = if self.random.bool() { actor } else { anyone };
                 (0..self.random.u8(1..=3)).try_for_each(|_| self.straggle(receiver))
             }
-            Deed::Reboot => self.reboot(anyone),
+            Task::Reboot => self.reboot(anyone),
         }
     }
 
-    /// Delivers only the requests of a deed, or a few of its messages. The rest is late, or comes with the next deed.
+    /// Delivers only the requests of a task, or a few of its messages. The rest is late, or comes with the next task.
     fn interrupt(&mut self) -> Flow {
         if self.random.bool() {
             self.spread(1)?;
@@ -171,10 +175,10 @@ impl Reigns<'_, '_> {
         Continue(())
     }
 
-    /// Delivers all that follows from a deed. An operation may need some retries of its leader.
-    fn complete(&mut self, deed: Deed) -> Flow {
+    /// Delivers all that follows from a task. An operation may need some retries of its leader.
+    fn complete(&mut self, task: Task) -> Flow {
         self.deliver_up_to(u16::MAX)?;
-        while deed == Deed::Operation
+        while task == Task::Operation
             && !self.has_decided
             && self.leads() == Some(true)
             && self.random.bool()

@@ -10,14 +10,14 @@ use super::habits::CALM;
 use super::{Flow, Reigns, is_within};
 use crate::runs::cast::Cast;
 use crate::runs::pick;
-use crate::runs::walk::{GoesOn, LATE, Walk};
+use crate::runs::walk::{GoesOn, LATE, RandomWalk};
 
 /// Limit on the timeouts of each actor before somebody leads.
 const MOST_TIMEOUTS: u16 = 24;
 
 pub(in crate::runs) fn take_over<'m>(
     cast: &Cast,
-    walk: &mut Walk<'m>,
+    walk: &mut RandomWalk<'m>,
     random: Rng,
     goes_on: GoesOn<'_, 'm>,
 ) {

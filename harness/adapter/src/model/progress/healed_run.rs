@@ -21,7 +21,9 @@ const TIMEOUTS: [usize; 5] = [1, 1, 2, 2, 3];
 const MOST_HEARTBEATS: usize = 40;
 /// Limit on the timeouts without any message that count as one, because a timer may be the tick of a clock.
 const MOST_TICKS: usize = 32;
+/// Limit on the steps of a healed run, each of which costs a request to the adapter.
 const MOST_STEPS: usize = 5_000;
+/// Limit on the deliveries in a row, because servers may answer each other without end.
 const MOST_DELIVERIES: usize = 2_000;
 /// Limit on the timeouts that come before a timer with a long duration is due.
 const LONGEST_WAIT: usize = 256;
@@ -49,6 +51,7 @@ pub(super) enum End {
     Unmet(&'static str),
 }
 
+/// A step of a healed run.
 pub(super) struct Taken {
     pub(super) event: Event<RealServer>,
     /// The state of the event's server after it.
@@ -65,6 +68,7 @@ pub(super) struct Turn {
     pub(super) looks: Vec<Fingerprint>,
 }
 
+/// A run without further faults, in which the servers get the chance to make progress.
 pub(super) struct HealedRun<'a> {
     system: &'a System<RealCode>,
     pub(super) state: SystemState<RealCode>,

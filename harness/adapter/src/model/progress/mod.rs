@@ -19,10 +19,11 @@ use super::events::Timer;
 use super::invariants::{PROGRESS, PROMPT_PROGRESS};
 use super::protocol::RealCode;
 use crate::adapter::declaration::DOWN;
-use crate::servers::lock;
+use crate::threads::lock;
 
 const SINGLE_VALUE: &str = "the servers decide a single value, even without faults";
 
+/// A state of the whole cluster.
 type State = SystemState<RealCode>;
 
 /// The result of a healed run, and the explanation of a lack of progress.

@@ -94,6 +94,7 @@ impl Experiment for AntiEntropy {
     }
 }
 
+/// The settings of one simulation of anti-entropy.
 struct Replicas {
     direction: Direction,
     comparing: Comparing,

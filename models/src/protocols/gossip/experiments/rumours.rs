@@ -171,6 +171,7 @@ struct Teller {
 /// index of a site, it means that the rumour came from no other site.
 const NEVER: u32 = u32::MAX;
 
+/// The settings of one simulation of rumour mongering.
 struct Epidemic {
     interest_rule: InterestRule,
     fanout: u32,

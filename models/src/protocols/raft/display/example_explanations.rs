@@ -10,6 +10,7 @@ use crate::protocols::raft::labels::{command, configuration, entries, entry};
 use crate::protocols::raft::state::{Configuration, Entry, Role, State};
 use crate::protocols::shared::reached;
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Cluster>;
 
 pub(crate) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

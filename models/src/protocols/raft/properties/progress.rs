@@ -9,6 +9,7 @@ use crate::protocols::raft::labels::command;
 use crate::protocols::raft::state::{Name, Role, Servers, State, Timer};
 use crate::protocols::raft::{Bounds, Cluster};
 
+/// A state of the whole system.
 type StateOfCluster = SystemState<Cluster>;
 
 const COMMITS: &str = "a leader commits what a majority has";

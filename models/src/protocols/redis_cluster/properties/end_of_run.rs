@@ -101,6 +101,7 @@ fn fires_without<const DOWN: u8>(timer: &Timer) -> bool {
     !matches!(timer, Timer::Suspect(node) if node.number() != DOWN)
 }
 
+/// A node that is up, with its state.
 type Running<'a> = (Id, Node, &'a State);
 
 /// Finds a node that disagrees with the others in the last state of a run.

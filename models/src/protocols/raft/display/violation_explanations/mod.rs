@@ -13,6 +13,7 @@ use crate::protocols::raft::properties::{
 use crate::protocols::raft::state::{Entry, Index, State};
 use crate::protocols::raft::{Cluster, properties};
 
+/// The path that is explained.
 type Run<'a> = Course<'a, Cluster>;
 
 pub(crate) fn witness(property: &str, run: &Run<'_>) -> Option<Witness> {

@@ -1,52 +1,45 @@
-//! A protocol gains a bound without a new field in its released struct of bounds.
+//! A protocol whose bounds are known only at run time, like those of an adapter or a design.
 
 use checker::{Options, Watch};
 use models::protocols::omni_paxos::{Bounds, Cluster, OmniPaxos};
-use registry::{AddedBounds, Bug, Describe, Listed, Request, Scope};
-
-registry::bounds! {
-    /// The bounds of a later version.
-    pub struct Later {
-        /// 1: only two servers, with one timeout; 2 is impossible
-        tiny: 0..=2 = 0,
-    }
-}
+use registry::{BoundSpec, Bug, Describe, Listed, Request, RuntimeBounds, Scope};
 
 struct Extended;
 
 impl Describe for Extended {
     type Protocol = Cluster;
-    type Bounds = Bounds;
+    type Bounds = RuntimeBounds;
 
     const NAME: &'static str = "extended";
     const PAPER: &'static str = "";
     const SUMMARY: &'static str = "";
 
-    fn scopes(&self) -> Vec<Scope<Bounds>> {
-        let bounds = Bounds { servers: 3, timeouts: 2, rounds: 1 };
-        let scope = |name| Scope { name, summary: "", bounds: bounds.clone(), script: Vec::new() };
-        vec![scope("default"), scope("tiny")]
+    fn scopes(&self) -> Vec<Scope<RuntimeBounds>> {
+        let rounds = (BoundSpec::count("rounds", "", 1, 2), 1);
+        let tiny = BoundSpec::count(
+            "tiny",
+            "1: only two servers, with one timeout; 2 is impossible",
+            0,
+            2,
+        );
+        let scope = |name, value| {
+            let bounds = RuntimeBounds::new(vec![rounds, (tiny, value)]);
+            Scope { name, summary: "", bounds, script: Vec::new() }
+        };
+        vec![scope("default", 0), scope("tiny", 1)]
     }
 
     fn bugs(&self) -> &'static [Bug] {
         &[]
     }
 
-    fn protocol(&self, bounds: &Bounds, bug: Option<&'static str>) -> Cluster {
-        OmniPaxos.protocol(bounds, bug)
+    fn protocol(&self, bounds: &RuntimeBounds, bug: Option<&'static str>) -> Cluster {
+        let (tiny, rounds) = (bounds.get("tiny"), bounds.get("rounds"));
+        OmniPaxos.protocol(&Bounds { servers: 3 - tiny, timeouts: 2 - tiny, rounds }, bug)
     }
 
-    fn added_bounds(&self, scope: &str) -> AddedBounds {
-        AddedBounds::of(&Later { tiny: (scope == "tiny").into() })
-    }
-
-    fn apply_added_bounds(&self, cluster: &mut Cluster, added: &AddedBounds) -> Result<(), String> {
-        match added.get::<Later>().tiny {
-            0 => {}
-            1 => *cluster = self.protocol(&Bounds { servers: 2, timeouts: 1, rounds: 1 }, None),
-            _ => return Err("too tiny".to_owned()),
-        }
-        Ok(())
+    fn validate(&self, bounds: &RuntimeBounds) -> Result<(), String> {
+        if bounds.get("tiny") == 2 { Err("too tiny".to_owned()) } else { Ok(()) }
     }
 }
 
@@ -56,7 +49,7 @@ fn request(scope: &str, tiny: &[&str]) -> Request {
 }
 
 #[test]
-fn scopes_and_users_set_an_added_bound() {
+fn scopes_and_users_set_a_runtime_bound() {
     let states = |scope, tiny| {
         let instance = Extended.instance(&request(scope, tiny)).expect("an instance");
         instance.check(&Options::default(), &Watch::new()).expect("a report").report.distinct
@@ -67,9 +60,9 @@ fn scopes_and_users_set_an_added_bound() {
 }
 
 #[test]
-fn an_added_bound_is_listed_and_reported() {
+fn a_runtime_bound_is_listed_and_reported() {
     let names: Vec<_> = Extended.bounds().iter().map(|spec| spec.name).collect();
-    assert_eq!(names, ["servers", "timeouts", "rounds", "tiny"]);
+    assert_eq!(names, ["rounds", "tiny"]);
     let instance = Extended.instance(&request("default", &["1"])).expect("an instance");
     assert_eq!(
         instance.bounds().last().map(|(name, value)| (*name, value.number)),
@@ -79,7 +72,7 @@ fn an_added_bound_is_listed_and_reported() {
 }
 
 #[test]
-fn wrong_values_of_an_added_bound_are_refused() {
+fn wrong_values_of_a_runtime_bound_are_refused() {
     for (values, reason) in [(&["2"][..], "too tiny"), (&["3"], "0 to 2"), (&["0", "1"], "`tiny`")]
     {
         let error = Extended.instance(&request("default", values)).err().expect("an error");

@@ -7,24 +7,26 @@ use checker::system::SendToClient;
 use serde::Serialize;
 use stateright::actor::{Actor, Id, Out};
 
-use super::code::{Call, Code, Outcome};
-use super::declaration::Crash;
-use super::values::Value;
+use crate::code::{Call, CallOutcome, Code};
+use crate::declaration::Crash;
+use crate::values::Value;
 
+/// The state of a node as an actor.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
-pub(super) struct State {
+pub(crate) struct State {
     /// What properties see; `None` until the first start has ended.
-    pub(super) value: Option<Value>,
+    pub(crate) value: Option<Value>,
     /// What they would see after a crash.
     #[serde(skip)]
-    pub(super) disk: Option<Value>,
+    pub(crate) disk: Option<Value>,
     #[serde(skip)]
-    pub(super) phase: Phase,
+    pub(crate) phase: Phase,
 }
 
+/// Whether a node can take its next step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) enum Phase {
+pub(crate) enum Phase {
     #[default]
     Ready,
     /// Nothing of this call has happened yet, and the node takes no other.
@@ -34,9 +36,10 @@ pub(super) enum Phase {
     Impossible,
 }
 
+/// What a node sends: a message of the design, or a note to the checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(untagged)]
-pub(super) enum Message {
+pub(crate) enum Message {
     Sent(Value),
     /// Leaves the system, with the changes that a step makes to the history.
     Recorded(Value),
@@ -47,28 +50,29 @@ pub(super) enum Message {
 /// An action of one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
-pub(super) struct Timer {
+pub(crate) struct Timer {
     /// Its index among the actions of the role.
     #[serde(skip)]
-    pub(super) action: usize,
-    pub(super) name: &'static str,
+    pub(crate) action: usize,
+    pub(crate) name: &'static str,
     /// Its index in `Environment::timers`.
     #[serde(skip)]
-    pub(super) limit: Option<usize>,
+    pub(crate) limit: Option<usize>,
     #[serde(skip)]
-    pub(super) is_fault: bool,
+    pub(crate) is_fault: bool,
 }
 
 /// The index of an outcome, and its choices as a text.
-pub(super) type Choice = (usize, &'static str);
+pub(crate) type Choice = (usize, &'static str);
 
+/// A node of a design, whose handlers ask the design's process.
 #[derive(Clone)]
-pub(super) struct Node {
-    pub(super) code: Code,
-    pub(super) crash: Crash,
-    pub(super) timers: Vec<Timer>,
+pub(crate) struct Node {
+    pub(crate) code: Code,
+    pub(crate) crash: Crash,
+    pub(crate) timers: Vec<Timer>,
     /// Whether a message is used up even if it is ignored. Only a goal can miss it later.
-    pub(super) takes_all: bool,
+    pub(crate) takes_all: bool,
 }
 
 impl Node {
@@ -86,7 +90,7 @@ impl Node {
         }
     }
 
-    fn end(&self, before: State, outcome: &Outcome, out: &mut Out<Self>) -> State {
+    fn end(&self, before: State, outcome: &CallOutcome, out: &mut Out<Self>) -> State {
         if let Some(error) = outcome.error {
             return State { phase: Phase::Failed(error), ..before };
         }

@@ -7,24 +7,25 @@ use std::hash::{Hash, Hasher};
 use serde::{Deserialize, Serialize, Serializer};
 
 /// The digest of a value, in hexadecimal digits.
-pub(super) type Key = String;
+pub(crate) type Key = String;
 
 /// The state of a node, a message, a history, the changes to one, or the text of an exception.
-pub(super) type Value = &'static Kept;
+pub(crate) type Value = &'static Kept;
 
+/// A value that stays in the design's process, with what reports show of it.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Kept {
+pub(crate) struct Kept {
     #[serde(skip)]
-    pub(super) digest: u128,
+    pub(crate) digest: u128,
     #[serde(skip)]
-    pub(super) key: Key,
-    pub(super) kind: String,
-    pub(super) text: String,
+    pub(crate) key: Key,
+    pub(crate) kind: String,
+    pub(crate) text: String,
     /// Number of earlier values with the same text, from which a saved path has to tell this one.
-    pub(super) namesakes: usize,
+    pub(crate) namesakes: usize,
     /// Only a node has these.
-    pub(super) fields: Option<Vec<(String, String)>>,
+    pub(crate) fields: Option<Vec<(String, String)>>,
 }
 
 impl PartialEq for Kept {

@@ -7,15 +7,16 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
+use adapter::threads::lock;
 use checker::fingerprint::{Fingerprint, fingerprint};
 use checker::search::guarded;
 use checker::system::{Environment, Event, Network, System, SystemState};
 use rustc_hash::{FxHashMap, FxHashSet};
 use stateright::Model;
 
-use super::protocol::{Designed, Prospect};
-use crate::servers::lock;
+use crate::protocol::{Designed, Prospect};
 
+/// A state of the whole design.
 type State = SystemState<Designed>;
 
 /// Number of steps of the one path that is tried before a search.
@@ -29,21 +30,23 @@ const WITHIN_BOUNDS: usize = 50;
 
 /// What the searches for goals share with the command that waits for them.
 #[derive(Default)]
-pub(super) struct Signals {
-    pub(super) is_stopped: AtomicBool,
+pub(crate) struct Signals {
+    pub(crate) is_stopped: AtomicBool,
     /// Whether the bounds are those of random runs, and too wide to search.
-    pub(super) is_sampling: AtomicBool,
+    pub(crate) is_sampling: AtomicBool,
     /// A bit for each property that some state has left undecided.
-    pub(super) undecided: AtomicU32,
+    pub(crate) undecided: AtomicU32,
 }
 
-pub(super) struct Goals {
+/// Decides whether the goals of a design are still reachable, and caches the results.
+pub(crate) struct Goals {
     /// The design without faults and bounds.
     system: System<Designed>,
     signals: &'static Signals,
     memories: Mutex<FxHashMap<usize, Memory>>,
 }
 
+/// What earlier searches have found out about one goal.
 #[derive(Default)]
 struct Memory {
     prospects: FxHashMap<Fingerprint, Prospect>,
@@ -62,7 +65,7 @@ impl Memory {
 }
 
 impl Goals {
-    pub(super) fn new(design: &Designed, signals: &'static Signals) -> Goals {
+    pub(crate) fn new(design: &Designed, signals: &'static Signals) -> Goals {
         let environment =
             Environment { crashes: 0, losses: 0, duplicates: 0, ..design.environment.clone() };
         let system = System::new(Designed { environment, prospects: None, ..design.clone() });
@@ -73,7 +76,7 @@ impl Goals {
         }
     }
 
-    pub(super) fn prospect(&self, goal: usize, state: &State) -> Prospect {
+    pub(crate) fn prospect(&self, goal: usize, state: &State) -> Prospect {
         if state.aux.is_torn {
             return Prospect::Reachable;
         }
@@ -117,6 +120,7 @@ impl Goals {
     }
 }
 
+/// The search for one goal from one state.
 struct Search<'a> {
     goals: &'a Goals,
     goal: usize,
@@ -268,6 +272,7 @@ fn key(state: &State) -> Fingerprint {
 
 /// Whether so many messages are in flight that more may exceed what a network can count.
 fn is_flooded(state: &State) -> bool {
+    /// A network counts up to 255 copies. Less than half of that leaves room for those that a step adds.
     const MOST: u8 = 120;
     match &state.network {
         Network::Unordered(all) => all.iter().any(|(_, copies)| *copies > MOST),

@@ -1,7 +1,23 @@
-//! A design in Python as a protocol. Its roles, actions and properties are declared, so nothing is guessed.
+//! Makes a protocol of a design in Python. Its roles, actions and properties are declared, so nothing is guessed.
 //!
-//! Unlike real code, a design's states can be copied and compared, so one process answers for all of them (`code.rs`).
-//! `kits/python/tests/test_design_oracle.py` compares the verdicts with a brute force.
+//! Unlike real code, a design's states can be copied and compared, so one process (`kits/python/quorate/_designs/`)
+//! answers for all of them. The values stay in that process, and the states of a search hold only their digests. This
+//! crate knows neither Python nor the lines of an adapter. From the crate `adapter`, it takes only what all code in
+//! another process needs: the guard around an instance, and the replay of saved steps.
+//!
+//! # Reading order
+//!
+//! - `process.rs` and `values.rs`: the requests to the process, and the values in its answers.
+//! - `declaration.rs`: what a design says about itself, and the bounds that follow.
+//! - `code.rs`: its handlers and properties as pure functions, each result of which is asked for once.
+//! - `actor.rs` and `protocol.rs`: its nodes as actors, and the whole as a protocol.
+//! - `goals.rs`: turns each goal into the invariant that it can still be reached.
+//! - `description.rs` and `listing.rs`: the design as an entry of the registry.
+//!
+//! # Invariants
+//!
+//! - Random designs have the verdicts of a brute force. Tested by `kits/python/tests/test_design_oracle.py`.
+//! - A design passes only if all its actions have happened, and all its goals are decided (`listing.rs`).
 
 mod actor;
 mod code;
@@ -17,9 +33,11 @@ use std::ffi::OsString;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use adapter::threads::lock;
+use adapter::{Rerun, follow};
 use checker::search::guarded;
 use checker::{SearchError, Watch};
-use registry::{Instance, Listed, SavedCounterexample};
+use registry::{Instance, Listed, RuntimeBounds, SavedCounterexample};
 
 pub use self::declaration::GOAL;
 pub use self::process::Refusal;
@@ -29,9 +47,6 @@ use self::declaration::Declaration;
 use self::description::Description;
 use self::listing::{Listing, idle_actions};
 use self::process::Process;
-use crate::model::bounds::Bounds;
-use crate::saved_steps::{Rerun, follow};
-use crate::servers::lock;
 
 /// A design whose process is running. Dropping the value ends that process.
 pub struct Design(&'static Listing);
@@ -52,7 +67,7 @@ impl Design {
             history: process.value(&declaration.history)?,
             interpreter: Box::leak(Mutex::new(Interpreter::new(process)).into()),
             signals: Box::leak(Box::default()),
-            defaults: Bounds::listed(declaration.bounds()),
+            defaults: RuntimeBounds::new(declaration.bounds()),
             bugs: declaration.bugs().leak(),
         };
         Ok(Design(Box::leak(Listing { name: name.to_owned().leak(), description }.into())))

@@ -2,6 +2,8 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
+use adapter::threads::polling;
+use adapter::{Guard, Guarded, IMPOSSIBLE};
 use checker::search::{Cut, Path, PropertyReport, PropertyVerdict, guarded};
 use checker::{Options, SearchError, Verdict, Watch};
 use registry::{
@@ -10,15 +12,13 @@ use registry::{
 };
 use stateright::Expectation;
 
-use super::description::Description;
-use crate::guarded::{Guard, Guarded};
-use crate::model::protocol::IMPOSSIBLE;
-use crate::servers::session::polling;
+use crate::description::Description;
 
-pub(super) struct Listing {
+/// A design as an entry of the registry.
+pub(crate) struct Listing {
     /// The name of its file, so that the commands in a report work.
-    pub(super) name: &'static str,
-    pub(super) description: Description,
+    pub(crate) name: &'static str,
+    pub(crate) description: Description,
 }
 
 impl Listing {
@@ -36,7 +36,7 @@ impl Listing {
     }
 
     /// Runs `work`, and ends the searches for goals once `is_stopped` returns true.
-    pub(super) fn until<T>(
+    pub(crate) fn until<T>(
         &self,
         is_stopped: &(dyn Fn() -> bool + Sync),
         work: impl FnOnce() -> T,
@@ -48,19 +48,19 @@ impl Listing {
         result
     }
 
-    pub(super) fn undecided_goals(&self) -> Vec<&'static str> {
+    pub(crate) fn undecided_goals(&self) -> Vec<&'static str> {
         let goals = self.description.declaration.goals();
         let bits = self.description.signals.undecided.load(Relaxed);
         goals.filter(|(index, _)| bits >> index & 1 == 1).map(|(_, goal)| &*goal.name).collect()
     }
 
-    pub(super) fn finish(&self) -> Result<(), SearchError> {
+    pub(crate) fn finish(&self) -> Result<(), SearchError> {
         guarded(|| self.description.designed(&self.description.defaults, None).code.finish())
     }
 }
 
 /// Iterates over the actions that the bounds allow, but that have never had an effect.
-pub(super) fn idle_actions(coverage: &[Covered]) -> impl Iterator<Item = &str> {
+pub(crate) fn idle_actions(coverage: &[Covered]) -> impl Iterator<Item = &str> {
     coverage.iter().filter(|one| one.fired == 0).filter_map(|one| one.timer.as_deref())
 }
 

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::values::{Kept, Key, Value};
+use crate::values::{Kept, Key, Value};
 
 /// Time that an answer gets even after the time limit, because the report needs a few.
 const GRACE: Duration = Duration::from_secs(1);
@@ -19,7 +19,6 @@ const LOOK_EVERY: u64 = 256;
 
 /// The reason why a design has no verdict.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Refusal {
     /// What has happened.
     pub message: String,
@@ -33,7 +32,8 @@ impl From<String> for Refusal {
     }
 }
 
-pub(super) struct Process {
+/// The process of a design, and the values that it has shown.
+pub(crate) struct Process {
     /// The error, once the process has ended or has missed an answer.
     child: Result<LineProcess, Refusal>,
     patience: Duration,
@@ -44,18 +44,18 @@ pub(super) struct Process {
 }
 
 impl Process {
-    pub(super) fn start(command: &[OsString], patience: Duration, memory: Option<u64>) -> Process {
+    pub(crate) fn start(command: &[OsString], patience: Duration, memory: Option<u64>) -> Process {
         let child = LineProcess::start_quoted(command, false, GRACE);
         let child = child.map_err(|error| format!("Python cannot be started: {error}").into());
         Process { child, patience, memory, requests: 0, values: FxHashMap::default() }
     }
 
-    pub(super) fn close(&mut self) {
+    pub(crate) fn close(&mut self) {
         self.child = Err("the design was closed".to_owned().into());
     }
 
     /// Sends the name of a method with its arguments. `work` names that for an error.
-    pub(super) fn ask<T: DeserializeOwned>(
+    pub(crate) fn ask<T: DeserializeOwned>(
         &mut self,
         request: impl Serialize,
         work: &str,
@@ -97,7 +97,7 @@ impl Process {
     }
 
     /// Values are leaked, so that states are cheap to copy. A command needs them until its end anyway.
-    pub(super) fn value(&mut self, key: &Key) -> Result<Value, Refusal> {
+    pub(crate) fn value(&mut self, key: &Key) -> Result<Value, Refusal> {
         if let Some(known) = self.values.get(key) {
             return Ok(known);
         }

@@ -3,61 +3,60 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use adapter::{IMPOSSIBLE, NO_ERROR};
 use checker::system::{
     Condition, Course, Environment, Property, Protocol, Purpose, Step, SystemState, View, Witness,
 };
 use serde::Serialize;
 use stateright::actor::Id;
 
-use super::actor::{Message, Node, Phase, State, Timer};
-use super::code::Code;
-use super::declaration::{Claim, ClaimKind, Crash, Declaration, GOAL};
-use super::values::Value;
-use crate::model::invariants::{MOST, NO_ERROR};
-use crate::model::protocol::IMPOSSIBLE;
+use crate::actor::{Message, Node, Phase, State, Timer};
+use crate::code::Code;
+use crate::declaration::{Claim, ClaimKind, Crash, Declaration, GOAL, MOST};
+use crate::values::Value;
 
 /// All that properties read. The engine evaluates them once for each such value, and not for each state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub(super) struct World {
+pub(crate) struct World {
     #[serde(skip)]
     nodes: Vec<Option<Value>>,
     history: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) error: Option<Value>,
+    pub(crate) error: Option<Value>,
     /// On an ordered network, a bit for each node that is between a step and its choice.
     #[serde(skip)]
     choosing: u64,
     /// Whether a crash in such a moment has lost or spared a message. Steps are atomic, so no property looks at this run.
     #[serde(skip)]
-    pub(super) is_torn: bool,
+    pub(crate) is_torn: bool,
 }
 
 /// Whether a goal can still be reached.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Prospect {
+pub(crate) enum Prospect {
     Reachable,
     Lost,
     Undecided,
 }
 
 /// Decides that for the property with an index.
-pub(super) type Prospects = Arc<dyn Fn(usize, &SystemState<Designed>) -> Prospect + Send + Sync>;
+pub(crate) type Prospects = Arc<dyn Fn(usize, &SystemState<Designed>) -> Prospect + Send + Sync>;
 
 /// A design within bounds.
 #[derive(Clone)]
-pub(super) struct Designed {
-    pub(super) declaration: &'static Declaration,
-    pub(super) code: Code,
-    pub(super) nodes: Vec<Node>,
-    pub(super) environment: Environment,
-    pub(super) history: Value,
+pub(crate) struct Designed {
+    pub(crate) declaration: &'static Declaration,
+    pub(crate) code: Code,
+    pub(crate) nodes: Vec<Node>,
+    pub(crate) environment: Environment,
+    pub(crate) history: Value,
     /// `None` in the system that looks for goals, whose actions have no bounds.
-    pub(super) prospects: Option<Prospects>,
+    pub(crate) prospects: Option<Prospects>,
 }
 
 impl Designed {
     /// Returns `None` until all nodes have started, after an error, and in a torn run.
-    pub(super) fn judge(&self, property: usize, world: &World) -> Option<bool> {
+    pub(crate) fn judge(&self, property: usize, world: &World) -> Option<bool> {
         let parts: Vec<_> =
             world.nodes.iter().copied().chain([Some(world.history)]).collect::<Option<_>>()?;
         let name = &self.declaration.properties[property].name;
@@ -95,6 +94,15 @@ fn is_not_lost<const INDEX: usize>(view: &View<'_, Designed>) -> bool {
 
 fn is_undecided<const INDEX: usize>(view: &View<'_, Designed>) -> bool {
     view.protocol.prospect(INDEX, view.state) == Some(Prospect::Undecided)
+}
+
+/// Lists a generic function for each index below [`MOST`]. A condition is a plain function, so each property needs its
+/// own.
+macro_rules! for_each_index {
+    ($function:ident) => {
+        for_each_index!($function: 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23)
+    };
+    ($function:ident: $($index:literal)*) => { [$($function::<$index>),*] };
 }
 
 const IS_TRUE: [fn(&Designed, &World) -> bool; MOST] = for_each_index!(is_true);

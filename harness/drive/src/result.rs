@@ -7,15 +7,14 @@ use checker::Verdict;
 use checker::search::Cut;
 use serde::Serialize;
 
-use crate::adapter::Error;
 use crate::failure::Failure;
+use crate::interface::Error;
 use crate::suggestions::Suggestions;
 use crate::tally::Tally;
 
 /// Result of [`drive`](crate::drive) or [`replay`](crate::replay).
 #[derive(Debug, Default)]
-#[non_exhaustive]
-pub struct Report {
+pub struct DriveResult {
     /// Number of questions in the scope, up to the names of servers and without stale messages.
     pub questions: u64,
     /// For each kind of event, the number of its questions that were never asked.
@@ -49,7 +48,7 @@ pub struct Report {
     pub waiting: Duration,
 }
 
-impl Report {
+impl DriveResult {
     /// Returns [`Verdict::Holds`] if the servers did the same as the model, in every question of the scope.
     pub fn verdict(&self) -> Verdict {
         let is_complete = self.cut.is_none()
@@ -67,7 +66,6 @@ impl Report {
 
 /// Counts of paths, by how they ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Paths {
     /// Paths that were driven to their end without a difference.
     pub same: u64,

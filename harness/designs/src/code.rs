@@ -3,24 +3,24 @@
 use std::panic::resume_unwind;
 use std::sync::Mutex;
 
+use adapter::threads::lock;
 use rustc_hash::FxHashMap;
 use serde::Deserialize;
 
-use super::process::{Process, Refusal};
-use super::values::{Key, Value};
-use crate::servers::lock;
+use crate::process::{Process, Refusal};
+use crate::values::{Key, Value};
 
 /// All that the code of a design can know about a search.
 #[derive(PartialEq)]
-pub(super) struct Setup {
+pub(crate) struct Setup {
     /// The name of each node, with the index of its role.
-    pub(super) nodes: Vec<(String, usize)>,
-    pub(super) bug: Option<&'static str>,
+    pub(crate) nodes: Vec<(String, usize)>,
+    pub(crate) bug: Option<&'static str>,
 }
 
 /// A call of a node's handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Call {
+pub(crate) enum Call {
     Start { disk: Option<Value> },
     Act { state: Value, action: usize },
     Receive { state: Value, from: usize, message: Value },
@@ -29,17 +29,17 @@ pub(super) enum Call {
 /// The result of a call for some choices. It has either an `error`, or a `state` and a `disk`.
 #[derive(Deserialize)]
 #[serde(bound = "V: Deserialize<'de>")]
-pub(super) struct Outcome<V = Value> {
-    pub(super) choice: String,
-    pub(super) error: Option<V>,
-    pub(super) state: Option<V>,
-    pub(super) disk: Option<V>,
-    pub(super) recorded: Option<V>,
+pub(crate) struct CallOutcome<V = Value> {
+    pub(crate) choice: String,
+    pub(crate) error: Option<V>,
+    pub(crate) state: Option<V>,
+    pub(crate) disk: Option<V>,
+    pub(crate) recorded: Option<V>,
     /// Indices among the actions of the role.
     #[serde(default)]
-    pub(super) enabled: Vec<usize>,
+    pub(crate) enabled: Vec<usize>,
     #[serde(default)]
-    pub(super) sent: Vec<(usize, V)>,
+    pub(crate) sent: Vec<(usize, V)>,
 }
 
 /// The results of a property, by the values of all parts that it has ever read.
@@ -55,25 +55,26 @@ impl Judged {
     }
 }
 
+/// The results that the process has given in one setup.
 #[derive(Default)]
 struct Answers {
-    outcomes: FxHashMap<(usize, Call), &'static [Outcome]>,
+    outcomes: FxHashMap<(usize, Call), &'static [CallOutcome]>,
     histories: FxHashMap<(Value, Value), Result<Value, Value>>,
     judged: FxHashMap<usize, Judged>,
 }
 
 /// The one process of a design, which serves all its setups.
-pub(super) struct Interpreter {
-    pub(super) process: Process,
+pub(crate) struct Interpreter {
+    pub(crate) process: Process,
     /// The last failure, of which a panic can carry only the text.
-    pub(super) refusal: Option<Refusal>,
+    pub(crate) refusal: Option<Refusal>,
     setups: Vec<(&'static Setup, Answers)>,
     /// The setup that the process has now.
     current: Option<usize>,
 }
 
 impl Interpreter {
-    pub(super) fn new(process: Process) -> Interpreter {
+    pub(crate) fn new(process: Process) -> Interpreter {
         Interpreter { process, refusal: None, setups: Vec::new(), current: None }
     }
 
@@ -88,14 +89,14 @@ impl Interpreter {
 
 /// The code of a design in one setup. Handlers have no errors, so a refusal ends the search by a panic.
 #[derive(Clone, Copy)]
-pub(super) struct Code {
-    pub(super) interpreter: &'static Mutex<Interpreter>,
-    pub(super) setup: &'static Setup,
+pub(crate) struct Code {
+    pub(crate) interpreter: &'static Mutex<Interpreter>,
+    pub(crate) setup: &'static Setup,
     index: usize,
 }
 
 impl Code {
-    pub(super) fn new(interpreter: &'static Mutex<Interpreter>, setup: Setup) -> Code {
+    pub(crate) fn new(interpreter: &'static Mutex<Interpreter>, setup: Setup) -> Code {
         let setups = &mut lock(interpreter).setups;
         let index = setups.iter().position(|(known, _)| **known == setup).unwrap_or_else(|| {
             setups.push((Box::leak(setup.into()), Answers::default()));
@@ -113,13 +114,13 @@ impl Code {
         })
     }
 
-    pub(super) fn outcomes(&self, at: usize, call: Call) -> &'static [Outcome] {
+    pub(crate) fn outcomes(&self, at: usize, call: Call) -> &'static [CallOutcome] {
         self.with(|process, answers| {
             if let Some(known) = answers.outcomes.get(&(at, call)) {
                 return Ok(*known);
             }
             let work = &format!("a step of {}", self.setup.nodes[at].0);
-            let all: Vec<Outcome<Key>> = match call {
+            let all: Vec<CallOutcome<Key>> = match call {
                 Call::Start { disk } => {
                     process.ask(("start", at, disk.map(|disk| &disk.key)), work)
                 }
@@ -136,7 +137,7 @@ impl Code {
     }
 
     /// Returns the history after some changes, or the assertion that has failed in them.
-    pub(super) fn record(&self, history: Value, changes: Value) -> Result<Value, Value> {
+    pub(crate) fn record(&self, history: Value, changes: Value) -> Result<Value, Value> {
         self.with(|process, answers| {
             if let Some(known) = answers.histories.get(&(history, changes)) {
                 return Ok(*known);
@@ -153,7 +154,7 @@ impl Code {
     }
 
     /// Evaluates a property, by its index and name. `world` has the nodes, and then the history.
-    pub(super) fn judge(&self, (property, name): (usize, &str), world: &[Value]) -> bool {
+    pub(crate) fn judge(&self, (property, name): (usize, &str), world: &[Value]) -> bool {
         self.with(|process, answers| {
             let judged = answers.judged.entry(property).or_default();
             if let Some(known) = judged.results.get(&judged.key(world)) {
@@ -174,17 +175,17 @@ impl Code {
     }
 
     /// Refuses a design that has changed a global variable, on which any answer may depend.
-    pub(super) fn finish(&self) {
+    pub(crate) fn finish(&self) {
         self.with(|process, _| process.ask(("finish",), "the look at global variables"))
     }
 }
 
-impl Outcome<Key> {
-    fn resolved(self, process: &mut Process) -> Result<Outcome, Refusal> {
+impl CallOutcome<Key> {
+    fn resolved(self, process: &mut Process) -> Result<CallOutcome, Refusal> {
         let sent = self.sent.iter().map(|(to, key)| Ok((*to, process.value(key)?)));
         let sent = sent.collect::<Result<_, Refusal>>()?;
         let mut value = |key: Option<Key>| key.map(|key| process.value(&key)).transpose();
-        Ok(Outcome {
+        Ok(CallOutcome {
             choice: self.choice,
             error: value(self.error)?,
             state: value(self.state)?,

@@ -3,30 +3,30 @@
 use std::sync::{Arc, Mutex};
 
 use checker::system::{Environment, NetworkKind};
-use registry::{AddedBounds, Bug, Describe, Scope};
+use registry::{Bug, Describe, RuntimeBounds, Scope};
 
-use super::actor::{Choice, Message, Node, Phase, State, Timer};
-use super::code::{Code, Interpreter, Setup};
-use super::declaration::{Declaration, Role, distinct};
-use super::goals::{Goals, Signals};
-use super::protocol::Designed;
-use super::values::Value;
-use crate::model::bounds::{Bounds, NoBounds};
+use crate::actor::{Choice, Message, Node, Phase, State, Timer};
+use crate::code::{Code, Interpreter, Setup};
+use crate::declaration::{Declaration, Role, distinct};
+use crate::goals::{Goals, Signals};
+use crate::protocol::Designed;
+use crate::values::Value;
 
 /// The engine for rows of numbers has no room for more.
 const MOST_NODES: usize = 60;
 
-pub(super) struct Description {
-    pub(super) declaration: &'static Declaration,
-    pub(super) interpreter: &'static Mutex<Interpreter>,
-    pub(super) signals: &'static Signals,
-    pub(super) defaults: Bounds,
-    pub(super) bugs: &'static [Bug],
-    pub(super) history: Value,
+/// Describes a design to the registry.
+pub(crate) struct Description {
+    pub(crate) declaration: &'static Declaration,
+    pub(crate) interpreter: &'static Mutex<Interpreter>,
+    pub(crate) signals: &'static Signals,
+    pub(crate) defaults: RuntimeBounds,
+    pub(crate) bugs: &'static [Bug],
+    pub(crate) history: Value,
 }
 
 impl Description {
-    fn setup(&self, bounds: &Bounds, bug: Option<&'static str>) -> Setup {
+    fn setup(&self, bounds: &RuntimeBounds, bug: Option<&'static str>) -> Setup {
         let mut nodes = Vec::new();
         for (index, Role { name, count, .. }) in self.declaration.roles.iter().enumerate() {
             match count {
@@ -39,7 +39,7 @@ impl Description {
         Setup { nodes, bug }
     }
 
-    pub(super) fn designed(&self, bounds: &Bounds, bug: Option<&'static str>) -> Designed {
+    pub(crate) fn designed(&self, bounds: &RuntimeBounds, bug: Option<&'static str>) -> Designed {
         let declaration = self.declaration;
         let code = Code::new(self.interpreter, self.setup(bounds, bug));
         let takes_all = declaration.goals().next().is_some();
@@ -85,7 +85,7 @@ impl Description {
 /// Returns the actions of one node, and adds a limit for each that has a bound.
 fn timers(
     role: &'static Role,
-    bounds: &Bounds,
+    bounds: &RuntimeBounds,
     bug: Option<&str>,
     limits: &mut Vec<(&'static str, u8)>,
 ) -> Vec<Timer> {
@@ -104,17 +104,17 @@ fn timers(
 
 impl Describe for Description {
     type Protocol = Designed;
-    type Bounds = NoBounds;
+    type Bounds = RuntimeBounds;
 
     const NAME: &'static str = "design";
     const PAPER: &'static str = "";
     const SUMMARY: &'static str = "Your own design";
 
-    fn scopes(&self) -> Vec<Scope<NoBounds>> {
+    fn scopes(&self) -> Vec<Scope<RuntimeBounds>> {
         vec![Scope {
             name: "default",
             summary: "the bounds in the file",
-            bounds: NoBounds,
+            bounds: self.defaults.clone(),
             script: Vec::new(),
         }]
     }
@@ -123,22 +123,18 @@ impl Describe for Description {
         self.bugs
     }
 
-    fn protocol(&self, _: &NoBounds, bug: Option<&'static str>) -> Designed {
-        self.designed(&self.defaults, bug)
+    fn protocol(&self, bounds: &RuntimeBounds, bug: Option<&'static str>) -> Designed {
+        self.designed(bounds, bug)
     }
 
-    fn added_bounds(&self, _: &str) -> AddedBounds {
-        self.defaults.added()
-    }
-
-    fn apply_added_bounds(&self, design: &mut Designed, added: &AddedBounds) -> Result<(), String> {
-        *design = self.designed(&self.defaults.with_any(added), design.code.setup.bug);
-        if self.declaration.ordered && design.environment.duplicates > 0 {
+    fn validate(&self, bounds: &RuntimeBounds) -> Result<(), String> {
+        let nodes = self.setup(bounds, None).nodes;
+        if self.declaration.ordered && bounds.get("duplicates") > 0 {
             return Err("an ordered network has no `duplicates`".to_owned());
-        } else if design.nodes.len() > MOST_NODES {
+        } else if nodes.len() > MOST_NODES {
             return Err(format!("a design can have at most {MOST_NODES} nodes"));
         }
-        distinct("nodes", design.code.setup.nodes.iter().map(|(name, _)| &**name))
+        distinct("nodes", nodes.iter().map(|(name, _)| &**name))
     }
 
     fn timers_within(&self, design: &Designed) -> Vec<Timer> {
