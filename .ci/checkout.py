@@ -38,7 +38,7 @@ class Checkout:
         for command in [
             "git fetch --quiet origin HEAD",
             f"git checkout --quiet --force --detach {self.commit}",
-            "cargo build --locked --profile dist --features rivals",
+            "cargo build --locked --profile dist -p quorate -p quorate-bench --features quorate-bench/rivals",
         ]:
             subprocess.run(shlex.split(command), cwd=self.clone, env=self.environment, check=True)
         self.is_built = True
@@ -58,6 +58,7 @@ class Checkout:
         return saved.read_text()
 
     def report(self, arguments: str, run: int = 0) -> Any:
-        """Returns the JSON report of `quorate`."""
+        """Returns the JSON report of a command of `quorate`, or of `quorate-bench` for the verb `bench`."""
         verb, rest = arguments.split(" ", 1)
-        return json.loads(self.text(f"quorate {verb} --format json {rest}", run))
+        program = "quorate-bench" if verb == "bench" else f"quorate {verb}"
+        return json.loads(self.text(f"{program} --format json {rest}", run))

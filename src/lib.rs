@@ -93,20 +93,20 @@
 //!
 //! # Features
 //!
-//! All of these are on by default. `bench`, `explore` and `record` add the commands of these names; disabling `record`
-//! saves a good part of the dependencies. `processes` adds searches in several processes to `check`, and `tls` adds TLS
-//! to `record`.
+//! All of these are on by default. `explore` and `record` add the commands of these names; disabling `record` saves a
+//! good part of the dependencies. `processes` adds searches in several processes to `check`, `stateright-engines` adds
+//! stateright's own engines to it, and `tls` adds TLS to `record`.
 
 mod api;
-#[cfg(feature = "bench")]
-mod bench;
 mod cli;
 #[cfg(feature = "explore")]
 mod explore;
 mod harness;
 mod protocols;
 mod replay;
-mod shared;
+// Only for `quorate-bench`, which prints and ends as Quorate's commands do.
+#[doc(hidden)]
+pub mod shared;
 mod traces;
 
 #[cfg(feature = "record")]
@@ -121,9 +121,7 @@ pub use {serde, stateright};
 
 #[cfg(feature = "record")]
 pub use cli::dispatch::main_with_systems;
-pub use cli::dispatch::{main, main_with_objects, main_with_suite};
-
-pub use ::bench::suite_types as suite;
+pub use cli::dispatch::{main, main_with_objects};
 
 /// Runs the examples of `docs/stateright.md` as tests.
 #[cfg(doctest)]

@@ -2,116 +2,18 @@
 //! depend on which, that modules do not import each other in a cycle, that a protocol is named in one place
 //! only, that libraries do not print, that files and functions stay short, and that every test runs.
 
+mod crate_graph;
 mod cyclic_imports;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::sync::LazyLock;
 
-use serde_json::Value;
-
-/// Each crate with the crates that it may depend on, by their names without `quorate-`. `src` is the command
-/// line. A new crate needs an entry here. All crates may use `base`, and `testing` in their tests.
-const MAY_KNOW: [(&str, &[&str]); 23] = [
-    (
-        "src",
-        &[
-            "bench",
-            "bench-figures",
-            "conformance",
-            "driver",
-            "explorer",
-            "implementation",
-            "recorder",
-            "simulation",
-            "models",
-            "checker",
-            "histories",
-            "traces",
-        ],
-    ),
-    ("base", &[]),
-    ("testing", &["checker"]),
-    ("examples-stateright", &["checker"]),
-    ("bench", &["examples-stateright", "checker", "histories", "traces"]),
-    (
-        "bench-figures",
-        &["bench", "bench-stateright", "models", "registry", "checker", "histories", "traces"],
-    ),
-    ("bench-stateright", &["bench", "checker"]),
-    // `explorer` depends on `models` only in its tests.
-    ("explorer", &["models", "simulation", "registry", "checker", "histories", "traces"]),
-    ("conformance", &["models", "traces"]),
-    // `driver` depends on `models` only in its tests.
-    ("driver", &["conformance", "models", "registry", "checker"]),
-    // `implementation` depends on `models` only in its tests.
-    ("implementation", &["models", "simulation", "registry", "checker"]),
-    // `simulation` depends on `models` only in its tests.
-    ("simulation", &["models", "registry", "checker"]),
-    ("models", &["registry", "checker", "histories", "traces"]),
-    ("registry", &["checker"]),
-    ("checker", &["histories", "traces"]),
-    // These tests are crates of their own, so that they are compiled without optimisation.
-    ("checker-tests", &["checker"]),
-    ("conformance-tests", &["conformance", "models", "checker", "traces"]),
-    ("models-tests", &["models", "registry", "checker", "histories"]),
-    ("histories", &["traces"]),
-    ("recorder", &["supervisor", "traces"]),
-    ("supervisor", &[]),
-    ("traces", &[]),
-    // The tests in the browser depend on no crate: they run the program and read its page.
-    ("browser", &[]),
-];
-
-/// Crates that may depend on stateright. `src` does, because the library exports stateright to its users.
-const KNOW_STATERIGHT: [&str; 12] = [
-    "bench",
-    "bench-figures",
-    "bench-stateright",
-    "checker",
-    "checker-tests",
-    "driver",
-    "implementation",
-    "models",
-    "models-tests",
-    "registry",
-    "simulation",
-    "src",
-];
-
-/// Crates that only return data. Printing and exiting is left to the command line.
-const SILENT: [&str; 16] = [
-    "base",
-    "bench",
-    "bench-figures",
-    "bench-stateright",
-    "checker",
-    "conformance",
-    "driver",
-    "explorer",
-    "histories",
-    "implementation",
-    "models",
-    "recorder",
-    "registry",
-    "simulation",
-    "supervisor",
-    "traces",
-];
+use crate_graph::{crates, folder_of, libraries};
 
 /// Greatest number of lines of a source file. Files of tests have no limit.
 const MOST_LINES_OF_A_FILE: usize = 600;
 
 /// Greatest number of lines of a function, from its signature to its closing brace.
 const MOST_LINES_OF_A_FUNCTION: usize = 80;
-
-/// Files that were longer than allowed when the limit was set, each with its own limit. New entries are not
-/// allowed.
-const LONGER_FILES: [(&str, usize); 0] = [];
-/// Functions that were longer than allowed when the limit was set, each with its own limit. New entries are
-/// not allowed.
-const LONGER_FUNCTIONS: [(&str, usize); 0] = [];
 
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
@@ -122,146 +24,6 @@ fn root() -> PathBuf {
 fn assert_none(rule: &str, wrong: &[String]) {
     assert!(wrong.is_empty(), "{rule}:\n  {}\n", wrong.join("\n  "));
 }
-
-// ---- Crates ------------------------------------------------------------------------------------
-
-/// The packages of the workspace, as Cargo describes them.
-static PACKAGES: LazyLock<Vec<Value>> = LazyLock::new(|| {
-    let output = Command::new(env!("CARGO"))
-        .args(["metadata", "--no-deps", "--offline", "--format-version", "1"])
-        .current_dir(root())
-        .output()
-        .expect("cargo runs");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let metadata: Value = serde_json::from_slice(&output.stdout).expect("cargo writes JSON");
-    metadata["packages"].as_array().expect("packages").clone()
-});
-
-/// Returns the crates of the workspace by their short names, each with all its dependencies, including those for tests.
-fn crates() -> BTreeMap<String, BTreeSet<String>> {
-    PACKAGES.iter().map(|package| (short_name(package), dependencies(package))).collect()
-}
-
-/// Returns the name of a package of this workspace without `quorate-`. Other packages keep their names.
-fn short_name(package: &Value) -> String {
-    match package["name"].as_str().expect("a name") {
-        "quorate" => "src".to_owned(),
-        name => name.trim_start_matches("quorate-").to_owned(),
-    }
-}
-
-/// Returns the folder with the manifest of the crate that has this short name.
-fn folder_of(name: &str) -> PathBuf {
-    let package = PACKAGES.iter().find(|package| short_name(package) == name).expect("a crate");
-    Path::new(package["manifest_path"].as_str().expect("a path")).with_file_name("")
-}
-
-fn dependencies(package: &Value) -> BTreeSet<String> {
-    let dependencies = package["dependencies"].as_array().expect("dependencies");
-    dependencies.iter().map(short_name).collect()
-}
-
-/// Returns the names of all dependencies that are not part of this workspace.
-fn foreign_dependencies() -> BTreeSet<String> {
-    let crates = crates();
-    let all: BTreeSet<_> = crates.values().flatten().cloned().collect();
-    all.into_iter().filter(|name| !crates.contains_key(name)).collect()
-}
-
-#[test]
-fn every_dependency_has_its_reason_in_a_manifest() {
-    let mut unexplained = foreign_dependencies();
-    for name in crates().keys() {
-        let manifest = folder_of(name).join("Cargo.toml");
-        let text = std::fs::read_to_string(manifest).expect("a manifest");
-        let lines: Vec<_> = text.lines().collect();
-        for pair in lines.windows(2).filter(|pair| pair[0].starts_with('#')) {
-            unexplained.remove(pair[1].split_once(" = ").unwrap_or_default().0);
-        }
-    }
-    let rule = "a comment above a dependency gives its reason, in one of the manifests";
-    assert_none(rule, &Vec::from_iter(unexplained));
-}
-
-#[test]
-fn crates_depend_on_each_other_only_in_the_allowed_direction() {
-    let places: BTreeMap<_, _> = MAY_KNOW.into_iter().collect();
-    let mut wrong = Vec::new();
-    for (name, dependencies) in crates() {
-        let Some(allowed) = places.get(name.as_str()) else {
-            wrong.push(format!(
-                "`{name}` is not in MAY_KNOW; add it there, in tests/architecture.rs"
-            ));
-            continue;
-        };
-        for known in dependencies.iter().filter(|known| places.contains_key(known.as_str())) {
-            if !allowed.contains(&known.as_str()) && known != "base" && known != "testing" {
-                wrong.push(format!("`{name}` depends on `{known}`"));
-            }
-        }
-    }
-    let rule = "crates depend on each other in this direction only: \
-                src → models, explorer, bench → registry → checker → histories → traces; \
-                src → conformance → models; recorder → supervisor, traces";
-    assert_none(rule, &wrong);
-}
-
-#[test]
-fn only_the_listed_crates_depend_on_stateright() {
-    let crates = crates().into_iter();
-    let knowing = crates.filter(|(_, dependencies)| dependencies.contains("stateright"));
-    let wrong: Vec<_> =
-        knowing.map(|(name, _)| name).filter(|name| !KNOW_STATERIGHT.contains(&&**name)).collect();
-    assert_none("only the crates in KNOW_STATERIGHT depend on stateright", &wrong);
-}
-
-/// Names of packages that only the recorder and the explorer's server need. The crates with engines, models and
-/// judges must be built without these packages. The small web server that stateright uses is not listed, because
-/// every crate that depends on stateright builds it.
-const LEFT_OUT: [&str; 6] = ["quorate-recorder", "raft", "protobuf", "axum", "hyper", "tokio"];
-
-/// Returns the names of all packages that Cargo builds for a package of this workspace, with these options.
-fn built_for(package: &str, options: &[&str]) -> BTreeSet<String> {
-    let tree = ["tree", "--offline", "--edges", "normal,build", "--prefix", "none", "--package"];
-    let output = Command::new(env!("CARGO"))
-        .args(tree)
-        .arg(package)
-        .args(options)
-        .current_dir(root())
-        .output()
-        .expect("cargo runs");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    text.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
-}
-
-#[test]
-fn engines_and_judges_are_built_without_recorder_and_server() {
-    let with_everything = built_for("quorate", &[]);
-    let is_there = |name: &&str| with_everything.contains(*name);
-    assert!(["quorate-recorder", "axum"].iter().all(is_there), "{with_everything:?}");
-    let mut wrong = Vec::new();
-    for (package, options) in [
-        ("quorate-formats", &[][..]),
-        ("quorate-consistency", &[]),
-        ("quorate-checker", &[]),
-        ("quorate-models", &[]),
-        ("quorate", &["--no-default-features"]),
-    ] {
-        let built = built_for(package, options);
-        let heavy = LEFT_OUT.into_iter().filter(|name| built.contains(*name));
-        wrong.extend(heavy.map(|name| format!("`{package}` builds `{name}`")));
-    }
-    if built_for("quorate-checker", &[]).contains("quorate-formats") {
-        wrong.push("`quorate-checker` builds `quorate-formats`, which reads recordings".to_owned());
-    }
-    assert_none(
-        "the crates with engines, models and judges do not need the recorder or a server",
-        &wrong,
-    );
-}
-
-// ---- Sources -----------------------------------------------------------------------------------
 
 /// A Rust file: its path from the root, with `/` between folders, and its text.
 struct Source {
@@ -409,7 +171,7 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
 fn libraries_neither_print_nor_exit() {
     let forbidden = ["println!", "print!", "eprintln!", "eprint!", "dbg!", "process::exit"];
     let mut wrong = Vec::new();
-    for source in SILENT.into_iter().flat_map(|name| files(&sources_of(name))) {
+    for source in libraries().flat_map(|name| files(&sources_of(name))) {
         // `remarks.rs` prints how much an assertion has not checked, because an assertion has no other way to say
         // so.
         if source.path.ends_with("checker/src/library/remarks.rs") {
@@ -437,7 +199,7 @@ fn no_file_has_more_lines_than_allowed() {
     let sources = all_files().into_iter().filter(|source| !source.is_test());
     let lengths: Vec<_> =
         sources.map(|source| (source.text.lines().count(), source.path)).collect();
-    let wrong = too_long(&lengths, MOST_LINES_OF_A_FILE, &LONGER_FILES);
+    let wrong = too_long(&lengths, MOST_LINES_OF_A_FILE);
     assert_none(&format!("a file has at most {MOST_LINES_OF_A_FILE} lines"), &wrong);
 }
 
@@ -448,26 +210,14 @@ fn no_function_has_more_lines_than_allowed() {
         let functions = functions(&source).into_iter();
         lengths.extend(functions.map(|f| (f.lines, format!("{}: fn {}", source.path, f.name))));
     }
-    let wrong = too_long(&lengths, MOST_LINES_OF_A_FUNCTION, &LONGER_FUNCTIONS);
+    let wrong = too_long(&lengths, MOST_LINES_OF_A_FUNCTION);
     assert_none(&format!("a function has at most {MOST_LINES_OF_A_FUNCTION} lines"), &wrong);
 }
 
-/// Lists everything with more lines than allowed, and all exceptions that are no longer needed.
-fn too_long(lengths: &[(usize, String)], most: usize, exceptions: &[(&str, usize)]) -> Vec<String> {
-    let exception = |name: &str| exceptions.iter().find(|(excepted, _)| *excepted == name);
-    let mut wrong = Vec::new();
-    for (lines, name) in lengths {
-        if *lines > exception(name).map_or(most, |(_, more)| *more) {
-            wrong.push(format!("{name} has {lines} lines"));
-        }
-    }
-    for (name, _) in exceptions {
-        if !lengths.iter().any(|(lines, known)| known == name && *lines > most) {
-            wrong
-                .push(format!("{name} is short enough now; remove it from the list of exceptions"));
-        }
-    }
-    wrong
+/// Lists everything with more than `most` lines.
+fn too_long(lengths: &[(usize, String)], most: usize) -> Vec<String> {
+    let long = lengths.iter().filter(|(lines, _)| *lines > most);
+    long.map(|(lines, name)| format!("{name} has {lines} lines")).collect()
 }
 
 /// A function with a body.

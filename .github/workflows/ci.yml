@@ -30,7 +30,7 @@ jobs:
           git config --global --add safe.directory '*'
       - uses: actions/checkout@v4
         with:
-          # `.ci/api` and `.ci/lint` compare with an earlier commit.
+          # `.ci/lint` and the tests of the released manual compare with an earlier commit.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -1,6 +1,6 @@
 //! Pins the counts of the mirrors in TLA+: each model still has the states that TLC found in its mirror.
 //!
-//! TLC does not run here. If a model changes, change its mirror too, run `quorate bench --tlc JAR --only NAME`, and
+//! TLC does not run here. If a model changes, change its mirror too, run `quorate-bench --tlc JAR --only NAME`, and
 //! copy the counts into the `.cfg` file. The tests of `bench` pin the mirrors of models that only `bench` has.
 
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 ------------------------------- MODULE Commit -------------------------------
 (* Two-phase commit after Gray and Lamport, with the states and steps of   *)
-(* stateright's example, which `quorate bench` calls `stateright-commit`.  *)
+(* stateright's example, which `quorate-bench` calls `stateright-commit`.  *)
 (* It is not Quorate's protocol `two-phase-commit`: it has no actors and   *)
 (* no crashes, and a message stays for ever once it is sent.               *)
 CONSTANT Managers

@@ -14,7 +14,6 @@ pub(crate) fn run(context: &Context, args: &CompletionsArgs) -> Result<Exit, Fai
     let command = crate::cli::parser_with_help_examples::command(
         context.registry,
         context.systems,
-        context.suite,
         &context.command,
     );
     let mut command = with_names(context, visible(&command));
@@ -73,8 +72,6 @@ fn with_names(context: &Context, command: Command) -> Command {
         ("check", "network", [&registry::NETWORKS[..], &["all"]].concat()),
         ("check", "engine", missing_features::built_engines()),
         ("validate", "object", objects.clone()),
-        ("bench", "protocol", protocols),
-        ("bench", "scope", scopes.clone()),
         ("explore", "object", objects),
     ];
     for verb in ["check", "explore"] {

@@ -8,8 +8,6 @@ use clap::error::ErrorKind;
 use consistency::judge::Judge;
 use registry::Listed;
 
-#[cfg(feature = "bench")]
-use crate::bench;
 use crate::cli::verbs::Verb;
 use crate::cli::{completions, manual};
 #[cfg(feature = "explore")]
@@ -24,7 +22,6 @@ use crate::shared::runtime::command_context::{Context, Registry, Systems};
 use crate::shared::runtime::error::{Exit, Failure, Kind};
 use crate::shared::runtime::{missing_features, panics, waiting};
 use crate::shared::{kit, output, telling};
-use crate::suite::Suite;
 use crate::traces::{generate, validate};
 
 /// Runs the command line with the protocols in `registry`: reads the arguments of the process, prints the
@@ -33,15 +30,7 @@ use crate::traces::{generate, validate};
 /// Call it first in your `main`: `--processes` and `--deterministic` start the program again, and so does a limit on
 /// the address space (`ulimit -v`), unless `MALLOC_ARENA_MAX` is set.
 pub fn main(registry: &'static [&'static dyn Listed]) -> ExitCode {
-    main_with_suite(registry, &Suite::NONE)
-}
-
-/// Runs the command line like [`main`], and gives `bench` a suite of comparisons.
-pub fn main_with_suite(
-    registry: &'static [&'static dyn Listed],
-    suite: &'static Suite,
-) -> ExitCode {
-    run_main(registry, consistency::OBJECTS, &[], suite)
+    run_main(registry, consistency::OBJECTS, &[])
 }
 
 /// Runs the command line like [`main`], but `validate` judges recordings by `objects` instead of
@@ -51,7 +40,7 @@ pub fn main_with_objects(
     registry: &'static [&'static dyn Listed],
     objects: &'static [&'static dyn Judge],
 ) -> ExitCode {
-    run_main(registry, objects, &[], &Suite::NONE)
+    run_main(registry, objects, &[])
 }
 
 /// Runs the command line like [`main`], and lets `record` record `systems`, too. `examples/own_system.rs` has such a
@@ -61,14 +50,13 @@ pub fn main_with_systems(
     registry: &'static [&'static dyn Listed],
     systems: &'static [&'static dyn recorder::System],
 ) -> ExitCode {
-    run_main(registry, consistency::OBJECTS, systems, &Suite::NONE)
+    run_main(registry, consistency::OBJECTS, systems)
 }
 
 fn run_main(
     registry: Registry,
     objects: &'static [&'static dyn Judge],
     systems: Systems,
-    suite: &'static Suite,
 ) -> ExitCode {
     #[cfg(feature = "record")]
     if let Some(code) = recorder::seeded::serve_if_asked(systems) {
@@ -78,7 +66,7 @@ fn run_main(
     crate::shared::runtime::memory::address_space::limit_arenas();
     let command = std::env::args_os().collect();
     let context =
-        Context { registry, design: None, objects, systems, suite, began: Instant::now(), command };
+        Context { registry, design: None, objects, systems, began: Instant::now(), command };
     panics::remember();
     let result = catch_unwind(AssertUnwindSafe(|| run(&context)));
     let result = result.unwrap_or_else(|_| Err(internal_error()));
@@ -91,7 +79,6 @@ fn run(context: &Context) -> Result<Exit, Failure> {
     let cli = match crate::cli::parser_with_help_examples::parse(
         context.registry,
         context.systems,
-        context.suite,
         &typed,
     ) {
         Ok(cli) => cli,
@@ -156,14 +143,8 @@ fn run_verb(context: &Context, verb: Verb) -> Result<Exit, Failure> {
         Verb::Record(args) => record::run(context, &args),
         Verb::Validate(args) => validate::run(context, &args),
         Verb::Generate(args) => generate::run(&args),
-        #[cfg(feature = "bench")]
-        Verb::Bench(args) => bench::run(context, &args),
         Verb::Completions(args) => completions::run(context, &args),
         Verb::Manual(args) => manual::run(context, &args),
-        #[cfg(feature = "bench")]
-        Verb::Workload(args) => bench::workload_process::run(context, &args),
-        #[cfg(feature = "bench")]
-        Verb::Judge(args) => bench::judge_process::run(context, &args),
     }
 }
 

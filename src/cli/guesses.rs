@@ -54,6 +54,12 @@ pub(crate) fn hint(context: &Context, error: &clap::Error) -> Option<String> {
     let protocol = words.iter().find_map(|word| find(context.registry, word).ok());
     let (program, first) = (context.program(), *words.first()?);
     if error.kind() == ErrorKind::InvalidSubcommand {
+        if first == "bench" {
+            return Some(
+                "in a checkout of Quorate, run `cargo run --profile dist -p quorate-bench`"
+                    .to_owned(),
+            );
+        }
         if let Some((_, verb)) = VERBS.iter().find(|(guesses, _)| guesses.contains(&first)) {
             let name = protocol.map(|protocol| format!(" {}", protocol.name()));
             return Some(format!("did you mean `{program} {verb}{}`?", name.unwrap_or_default()));
@@ -69,7 +75,7 @@ pub(crate) fn hint(context: &Context, error: &clap::Error) -> Option<String> {
         .iter()
         .find(|word| is_letter && word.starts_with(&unknown))
         .map_or(&*unknown, |word| word);
-    let parser = command(context.registry, context.systems, context.suite, &context.command);
+    let parser = command(context.registry, context.systems, &context.command);
     let options = long_options(parser.find_subcommand(first)?);
     let (name, value) = name_and_value(unknown, &words);
     let is_option = unknown.starts_with('-');

@@ -13,7 +13,6 @@ pub(crate) fn run(context: &Context, args: &ManualArgs) -> Result<Exit, Failure>
     let command = crate::cli::parser_with_help_examples::command(
         context.registry,
         context.systems,
-        context.suite,
         &context.command,
     );
     let mut command = command.display_name(context.program()).disable_help_subcommand(true);

@@ -1,5 +1,4 @@
-//! Builds the parser of the command line, and completes its help texts with examples from the registry of
-//! protocols, and with the comparisons of the benchmark suite.
+//! Builds the parser of the command line, and completes its help texts with examples from the registry of protocols.
 
 use std::ffi::OsString;
 
@@ -11,14 +10,12 @@ use crate::cli::verbs::{Cli, EXIT_CODES, Verb};
 use crate::harness::args::record;
 use crate::shared::runtime::command_context::{Registry, Systems, program};
 use crate::shared::runtime::missing_features;
-use crate::suite::Suite;
 use crate::traces::args::ValidateArgs;
 
 /// Parses `typed`, the arguments as the user typed them.
 pub(crate) fn parse(
     registry: Registry,
     systems: Systems,
-    suite: &Suite,
     typed: &[OsString],
 ) -> Result<Cli, clap::Error> {
     // A kit starts `validate` for each history, and building the other verbs would take longer than the check.
@@ -29,25 +26,15 @@ pub(crate) fn parse(
         return Ok(Cli { verb: Verb::Validate(ValidateArgs::from_arg_matches(&matches)?) });
     }
     // Only help and errors show the examples, which take longer to make than a small history takes to check.
-    let with_help = |_| command(registry, systems, suite, typed).try_get_matches_from(typed);
+    let with_help = |_| command(registry, systems, typed).try_get_matches_from(typed);
     Cli::from_arg_matches(&Cli::command().try_get_matches_from(typed).or_else(with_help)?)
 }
 
 /// Returns the parser of the command line. Its help texts show the name by which the program was called, and
-/// examples with protocols of this registry. Options of `bench` that need a suite of comparisons are hidden
-/// if the program has none.
-pub(crate) fn command(
-    registry: Registry,
-    systems: Systems,
-    suite: &Suite,
-    typed: &[OsString],
-) -> Command {
+/// examples with protocols of this registry.
+pub(crate) fn command(registry: Registry, systems: Systems, typed: &[OsString]) -> Command {
     let program = program(typed);
-    let about = |verb: &str| {
-        listed_systems(verb, systems)
-            + &examples(verb, &program, registry, suite)
-            + &lines(verb, suite)
-    };
+    let about = |verb: &str| listed_systems(verb, systems) + &examples(verb, &program, registry);
     let parser = Cli::command().bin_name(program.clone());
     let template = front_page::template(&parser);
     let ending = format!("{}\n\n{EXIT_CODES}", first_examples(&program, registry));
@@ -56,21 +43,11 @@ pub(crate) fn command(
     let verbs: Vec<String> = shown.map(|verb| verb.get_name().to_owned()).collect();
     let is_short = crate::shared::args::without_adapter(typed).iter().any(|word| word == "-h");
     for verb in verbs {
-        let (about, examples) = (about(&verb), examples(&verb, &program, registry, suite));
+        let (about, examples) = (about(&verb), examples(&verb, &program, registry));
         parser = parser.mut_subcommand(verb, |command| match command.after_help(about) {
             command if is_short => short_help::shortened(command, &examples),
             command => command,
         });
-    }
-    for (is_missing, arguments) in [
-        (suite.names().next().is_none(), &["only", "quick"][..]),
-        (suite.judges.is_empty(), &["histories", "time_limit", "memory_limit"]),
-    ] {
-        let is_hidden = is_missing && missing_features::is_built("bench");
-        for argument in arguments.iter().filter(|_| is_hidden) {
-            let hide = |argument: clap::Arg| argument.hide(true);
-            parser = parser.mut_subcommand("bench", |bench| bench.mut_arg(*argument, hide));
-        }
     }
     parser
 }
@@ -111,14 +88,7 @@ fn simulate_examples(protocol: &str, bug: &str, set: &str) -> Vec<String> {
     ]
 }
 
-fn bench_examples(protocol: &str, suite: &Suite) -> Vec<String> {
-    let quick = (!suite.lines.is_empty()).then(|| "--quick".to_owned());
-    let protocol = format!("--protocol {protocol} --threads 1");
-    let histories = (!suite.judges.is_empty()).then(|| "--histories logs/".to_owned());
-    [Some(String::new()), quick, Some(protocol), histories].into_iter().flatten().collect()
-}
-
-fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> String {
+fn examples(verb: &str, program: &str, registry: Registry) -> String {
     let (name, bug) = first_protocol_and_bug(registry);
     let bug = bug.unwrap_or("BUG");
     let bound = registry.first().and_then(|protocol| protocol.bounds().first());
@@ -181,7 +151,6 @@ fn examples(verb: &str, program: &str, registry: Registry, suite: &Suite) -> Str
             format!("fish > ~/.config/fish/completions/{program}.fish"),
         ],
         "manual" => vec!["| man -l -".to_owned(), "/usr/local/share/man/man1".to_owned()],
-        "bench" => bench_examples(name, suite),
         _ => Vec::new(),
     };
     let mut text = "Examples:".to_owned();
@@ -223,17 +192,6 @@ fn exit_codes(verb: &str) -> Option<String> {
     })
 }
 
-/// Returns the list of the suite's comparisons for the help of `bench`, and an empty text for other verbs.
-fn lines(verb: &str, suite: &Suite) -> String {
-    if verb != "bench" || suite.names().next().is_none() {
-        return String::new();
-    }
-    let width = suite.names().map(|(name, _)| name.len()).max().unwrap_or(0);
-    let lines: String =
-        suite.names().map(|(name, title)| format!("\n  {name:width$}  {title}")).collect();
-    format!("\n\nWithout --protocol, --scope and --threads, these comparisons are run:{lines}")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -246,7 +204,7 @@ mod tests {
     #[test]
     fn the_parser_accepts_every_example_of_every_help() {
         let program = ["quorate".into()];
-        let mut parser = command(models::PROTOCOLS, &[], &Suite::NONE, &program);
+        let mut parser = command(models::PROTOCOLS, &[], &program);
         let mut helps = vec![(String::new(), parser.render_help().to_string())];
         let verbs = parser.get_subcommands_mut().filter(|verb| !verb.is_hide_set());
         for verb in verbs.filter(|verb| verb.get_name() != "help") {
@@ -260,7 +218,7 @@ mod tests {
                 let words =
                     example.split_whitespace().take_while(|word| !["|", ">"].contains(word));
                 let words: Vec<OsString> = words.map(OsString::from).collect();
-                let parsed = parse(models::PROTOCOLS, &[], &Suite::NONE, &words);
+                let parsed = parse(models::PROTOCOLS, &[], &words);
                 assert!(parsed.is_ok(), "{example}: {parsed:?}");
             }
         }

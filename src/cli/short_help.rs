@@ -3,14 +3,13 @@
 use clap::{Arg, Command};
 
 /// For each verb with many options, those that a first use needs.
-const CHOSEN: [(&str, &str); 8] = [
+const CHOSEN: [(&str, &str); 7] = [
     ("check", "scope set bug unbounded-faults network time-limit skip save report format"),
     ("simulate", "set bug time-limit runs seed run skip save report format"),
     ("validate", "object level protocol input-format field initial time-limit report junit format"),
     ("record", "nodes seconds faults search deterministic seed node-command validate out report"),
     ("explore", "scope set bug scenario example object protocol port report"),
     ("drive", "scope set bug allow suggest walks time-limit save report format"),
-    ("bench", "only quick protocol scope histories simulation tlc runs threads format"),
     ("generate", "object operations clients keys values violation level seed save format"),
 ];
 

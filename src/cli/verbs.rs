@@ -5,8 +5,6 @@ use std::path::PathBuf;
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand};
 
-#[cfg(feature = "bench")]
-use crate::bench::args::{BenchArgs, JudgeArgs, WorkloadArgs};
 #[cfg(feature = "explore")]
 use crate::explore::args::ExploreArgs;
 use crate::harness::args::DriveArgs;
@@ -67,21 +65,10 @@ pub(crate) enum Verb {
     Validate(ValidateArgs),
     /// Generate a random history, correct or with a planted violation
     Generate(GenerateArgs),
-    /// Compare time and memory with those of other checkers
-    #[cfg(feature = "bench")]
-    Bench(BenchArgs),
     /// Print a script with which a shell completes commands and names
     Completions(CompletionsArgs),
     /// Print the manual page, or write those of all commands
     Manual(ManualArgs),
-    /// Explore a model of the benchmark suite; `bench` runs this hidden command
-    #[cfg(feature = "bench")]
-    #[command(hide = true)]
-    Workload(WorkloadArgs),
-    /// Judge histories of the benchmark suite; `bench` runs this hidden command
-    #[cfg(feature = "bench")]
-    #[command(hide = true)]
-    Judge(JudgeArgs),
 }
 
 #[derive(Debug, Args)]

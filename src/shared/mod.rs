@@ -1,9 +1,9 @@
 //! What the commands of all products share: options, files, printing, progress and the ends of a run.
 
-pub(crate) mod args;
+pub mod args;
 pub(crate) mod files;
 pub(crate) mod kit;
-pub(crate) mod output;
-pub(crate) mod progress;
-pub(crate) mod runtime;
+pub mod output;
+pub mod progress;
+pub mod runtime;
 pub(crate) mod telling;

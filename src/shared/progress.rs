@@ -16,7 +16,7 @@ use crate::shared::output::style::for_terminal;
 use crate::shared::runtime::memory;
 
 /// Time between two updates of the progress.
-pub(crate) const REFRESH: Duration = Duration::from_millis(100);
+pub const REFRESH: Duration = Duration::from_millis(100);
 
 /// The counters that are being shown.
 static SEARCH_BARS: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
@@ -27,7 +27,7 @@ pub(crate) fn beside(print: impl FnOnce()) {
 }
 
 /// Runs a search, and shows its counters meanwhile.
-pub(crate) fn searching<T>(watch: &Watch, limits: &Limits, search: impl FnOnce() -> T) -> T {
+pub fn searching<T>(watch: &Watch, limits: &Limits, search: impl FnOnce() -> T) -> T {
     counting("distinct states", watch, limits, search)
 }
 
@@ -180,32 +180,4 @@ fn with_spinner<T>(work: impl FnOnce() -> T, line: impl Fn(Duration) -> String +
         drop(done);
         outcome
     })
-}
-
-/// Progress bar for a fixed number of steps, with the name of the current step.
-#[cfg(feature = "bench")]
-pub(crate) struct StepBar(ProgressBar);
-
-#[cfg(feature = "bench")]
-impl StepBar {
-    pub(crate) fn new(count: u64) -> StepBar {
-        let bar = ProgressBar::new(count);
-        bar.enable_steady_tick(REFRESH);
-        StepBar(
-            match ProgressStyle::with_template("{bar:6.cyan} {pos}/{len} {elapsed} {wide_msg}") {
-                Ok(style) => bar.with_style(style),
-                Err(_) => bar,
-            },
-        )
-    }
-
-    /// Shows that the next step begins, which is called `what`.
-    pub(crate) fn next(&self, what: &str) {
-        self.0.inc(1);
-        self.0.set_message(for_terminal(what));
-    }
-
-    pub(crate) fn finish(&self) {
-        self.0.finish_and_clear();
-    }
 }

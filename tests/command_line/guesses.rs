@@ -88,8 +88,7 @@ fn bounds_can_share_an_option_and_restarts_follow_the_crashes() {
 
 #[test]
 fn a_short_help_fits_one_screen_and_has_an_example() {
-    for verb in ["check", "simulate", "validate", "record", "explore", "drive", "bench", "generate"]
-    {
+    for verb in ["check", "simulate", "validate", "record", "explore", "drive", "generate"] {
         let help = common::shell::shell(&format!("quorate {verb} -h"), Path::new(".")).stdout;
         let options = help.lines().filter(|line| line.starts_with("      --")).count();
         assert!(help.lines().count() <= 30 && (9..=10).contains(&options), "{help}");

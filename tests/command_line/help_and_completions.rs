@@ -39,7 +39,7 @@ fn the_help_says_what_the_program_is_and_groups_the_commands_by_use() {
         ("Check a protocol", "check"),
         ("Check your code", "drive"),
         ("Check what a cluster did", "validate"),
-        ("Other commands", "bench"),
+        ("Other commands", "completions"),
     ] {
         let group = help.split("\n\n").find(|group| group.starts_with(title)).expect(title);
         assert!(group.contains(&format!("\n  {command} ")), "{group}");

@@ -2,31 +2,14 @@
 
 #![cfg(unix)]
 
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
+
+#[cfg(target_os = "linux")]
+use testing::signals::interrupt;
 
 use crate::common;
 #[cfg(target_os = "linux")]
 use crate::common::long_running_inputs::{LONG_CHECK, write_hard_recording};
-
-/// Returns whether a process handles the signal SIGINT yet.
-#[cfg(target_os = "linux")]
-fn handles_interrupts(process: u32) -> bool {
-    const SIGINT: u64 = 1 << 1;
-    let status = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap_or_default();
-    let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
-    caught.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(0) & SIGINT != 0
-}
-
-/// Interrupts a process, as Ctrl-C does, as soon as it handles the signal.
-#[cfg(target_os = "linux")]
-pub fn interrupt(process: &mut Child) {
-    while !handles_interrupts(process.id()) {
-        assert!(process.try_wait().expect("a child").is_none(), "it has ended");
-        std::thread::yield_now();
-    }
-    let sent = Command::new("kill").args(["-INT", &process.id().to_string()]).status();
-    assert!(sent.expect("kill").success());
-}
 
 #[cfg(target_os = "linux")]
 #[test]
@@ -121,24 +104,6 @@ fn validate_shows_its_progress_on_a_terminal_and_ends_with_ctrl_c() {
     assert_eq!(code, Some(3), "{text}");
     assert!(text.contains("hard.jsonl: unknown, judging was interrupted"), "{text}");
     assert!(text.contains("operations  "), "{text}");
-}
-
-#[cfg(target_os = "linux")]
-#[test]
-fn ctrl_c_ends_bench_with_the_results_measured_so_far() {
-    let mut bench = Command::new(common::quorate())
-        .args(["bench", "--only", "scaling", "--format", "json"])
-        .stdout(Stdio::piped())
-        .spawn()
-        .expect("the comparison begins");
-    interrupt(&mut bench);
-
-    let output = bench.wait_with_output().expect("it ends");
-    assert_eq!(output.status.code(), Some(3));
-    let report: serde_json::Value = serde_json::from_slice(&output.stdout).expect("a report");
-    assert_eq!(report["interrupted"], true);
-    let runs = report["models"][0]["engines"][0]["runs"].as_array().expect("a list");
-    assert!(runs.is_empty(), "no run can finish before the interrupt");
 }
 
 #[test]

@@ -303,21 +303,6 @@ fn the_json_list_of_protocols_has_all_fields() {
 }
 
 #[test]
-fn a_benchmark_has_figures_for_each_exhaustive_engine() {
-    let program = common::example("own_registry");
-    let bench = ["bench", "--runs", "1", "--threads", "1", "--format", "json"];
-    let (code, report) = common::json(&program, &bench);
-    assert_eq!(code, 0);
-    let engines = report["models"][0]["engines"].as_array().expect("a list");
-    assert_eq!(engines.len(), 3);
-    for engine in engines {
-        assert_eq!(engine["error"], Value::Null, "{engine}");
-        assert_eq!(engine["distinct_states"], 107);
-        assert!(engine["ratio_to_stateright_bfs"].is_number());
-    }
-}
-
-#[test]
 fn every_error_is_reported_as_json() {
     let mistakes: &[&[&str]] = &[
         &["check", "leese"],
@@ -336,11 +321,6 @@ fn every_error_is_reported_as_json() {
         &["check"],
         &["list", "x"],
         &["replay", "missing.json"],
-        &["bench", "--scope", "x"],
-        &["bench", "--runs", "0"],
-        &["bench", "--only", "x"],
-        &["bench", "--quick", "--threads", "2"],
-        &["workload", "x"],
         &["x"],
         &[],
     ];

@@ -8,11 +8,12 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::command_line::interrupts_and_pipes::interrupt;
 use crate::common::options::{INPUTS, in_help};
+use crate::common::quorate;
 use crate::common::record_command::{at_once, signal, until};
 use crate::common::servers::free_port;
-use crate::common::{quorate, shell::shell};
+use crate::common::shell::shell;
+use testing::signals::interrupt;
 
 /// Commands that stall, each with its exit code and words of its output at the time limit.
 const STALLS: [(&str, i32, &str); 16] = [
@@ -60,13 +61,10 @@ fn write_hosts(path: &Path, ports: &[u16]) {
 #[test]
 fn the_time_limit_and_ctrl_c_end_every_stall() {
     for (verb, _) in in_help("(?m)^ +(--time-limit) <") {
-        // `compare` talks to no program of the user, `bench` has its own tests, and the limit of `record` is only for
+        // `compare` talks to no program of the user, and the limit of `record` is only for
         // its check.
         let has_row = STALLS.iter().any(|(command, ..)| command.starts_with(&verb));
-        assert!(
-            has_row || ["compare", "bench", "record"].contains(&&*verb),
-            "`{verb}` needs a row"
-        );
+        assert!(has_row || ["compare", "record"].contains(&&*verb), "`{verb}` needs a row");
     }
     at_once(&STALLS, |(command, expected, words)| {
         let folder = tempfile::tempdir().unwrap();

@@ -2,12 +2,14 @@
 //! the path to the violation: it fails with the bug, and passes without it. If a step of the path is
 //! impossible before the bug has an effect, the test fails too, because it no longer shows anything.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Output};
 use std::sync::Arc;
 
 use checker::{Options, Watch};
 use explorer::{Form, Subject, TraceRequest, export, trace};
+
+use super::compiling::compile;
 
 /// Tests that earlier versions have generated. Users have such tests in their code, so they must still
 /// compile.
@@ -18,45 +20,12 @@ const RELEASED: [&str; 4] = [
     include_str!("../released/1ad2dccc/exported.rs"),
 ];
 
-/// Returns the compiled libraries of `quorate`, the latest first. Cargo keeps one for each set of options
-/// with which the library was ever built, and the generated tests can be linked only with some of them.
-fn libraries(folder: &Path) -> Vec<PathBuf> {
-    let files =
-        std::fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());
-    let is_library = |path: &PathBuf| {
-        let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
-        name.is_some_and(|name| name.starts_with("libquorate-") && name.ends_with(".rlib"))
-    };
-    let written = |path: &PathBuf| path.metadata().and_then(|data| data.modified()).ok();
-    let mut libraries: Vec<_> = files.filter(is_library).collect();
-    libraries.sort_by_key(|path| std::cmp::Reverse(written(path)));
-    libraries
-}
-
-/// Compiles the tests in `text` against the first library that fits, and runs them.
+/// Compiles the tests in `text`, and runs them.
 fn run(text: &str, directory: &Path) -> Output {
-    let source = directory.join("generated.rs");
+    let (source, program) = (directory.join("generated.rs"), directory.join("generated"));
     std::fs::write(&source, text).expect("the source");
-    let program = directory.join("generated");
-    let this = std::env::current_exe().expect("this program");
-    let folder = this.parent().expect("a folder");
-    let mut said = String::new();
-    for library in libraries(folder) {
-        let compiled = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
-            .args(["--test", "--edition", "2024", "-D", "warnings", "-o"])
-            .arg(&program)
-            .arg(format!("--extern=quorate={}", library.display()))
-            .arg(format!("-Ldependency={}", folder.display()))
-            .arg(&source)
-            .output()
-            .expect("rustc runs");
-        if compiled.status.success() {
-            let arguments = ["--show-output", "--test-threads", "1"];
-            return Command::new(program).args(arguments).output().expect("it runs");
-        }
-        said += &String::from_utf8_lossy(&compiled.stderr);
-    }
-    panic!("no library fits:\n{said}");
+    compile(&source, &["--test", "-D", "warnings"], &program);
+    Command::new(program).args(["--show-output", "--test-threads", "1"]).output().expect("it runs")
 }
 
 /// Finds a counterexample of a seeded bug, and returns the test that the explorer generates from it.

@@ -11,7 +11,7 @@ use testing::slow_test_sample;
 
 use crate::common::shell::{Printed, shell};
 
-const LAST_RELEASE: &str = "092a8089";
+pub const LAST_RELEASE: &str = "092a8089";
 
 /// Copies the files of each version to a temporary directory, where commands can write. Returns the
 /// directories with the names of the versions.

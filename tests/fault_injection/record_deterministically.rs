@@ -187,16 +187,6 @@ fn most_operations_overlap_with_another() {
     assert!((180..220).contains(&all.len()) && overlaps.count() > all.len() / 2);
 }
 
-#[test]
-#[ignore = "starts live servers"]
-fn thorough_the_speed_of_each_system_is_measured() {
-    let arguments = ["bench", "--deterministic", "--quick", "--format", "json"];
-    let (code, report) = json(&quorate(), &arguments);
-    let lines = report["lines"].as_array().unwrap();
-    assert!(code == 0 && lines.len() == 3, "{report}");
-    assert!(lines.iter().all(|line| line["speed"]["median"].as_f64() > Some(0.0)), "{report}");
-}
-
 fn descendants(pid: &str) -> Vec<PathBuf> {
     let folder = Path::new("/proc").join(pid);
     let threads = std::fs::read_dir(folder.join("task")).into_iter().flatten().flatten();

@@ -153,10 +153,3 @@ fn the_paths_of_other_engines_are_shrunk() {
         assert_eq!(report["counterexample"]["steps"].as_array().map(Vec::len), Some(5), "{engine}");
     }
 }
-
-#[test]
-fn bench_compares_a_simulation_with_a_bare_loop() {
-    let (code, report) =
-        on("bench", "--simulation --runs 1 --set commands=1 --set crashes=0", "deaf.py");
-    assert!(code == 0 && report["speed"]["median"].as_f64() > Some(0.0), "{report}");
-}

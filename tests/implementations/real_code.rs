@@ -1,4 +1,4 @@
-//! Runs `check`, `replay` and `bench` on real code behind a pipe. `harness/adapter/tests` has the invariants and faults,
+//! Runs `check` and `replay` on real code behind a pipe. `harness/adapter/tests` has the invariants and faults,
 //! and `transcripts/9-real-code.txt` the texts of errors.
 
 #![cfg(unix)]
@@ -164,20 +164,6 @@ fn the_skeleton_runs_and_is_not_green() {
     for field in report["implementation"].as_object().expect("an object").keys() {
         assert!(page.contains(&format!("`{field}`")), "`{field}` is not documented");
     }
-}
-
-#[test]
-fn bench_compares_real_code_with_a_model_at_equal_sizes() {
-    let folder = folder();
-    let options =
-        format!("--protocol raft --runs 1 --max-states 300 --set crashes=0 -- {}", small_raft(""));
-    let (code, report) = run("bench", &options, folder.path());
-    let states = |subject: &str| report[subject][0]["distinct_states"].as_u64();
-    assert!(
-        code == 0 && states("model") >= Some(300) && states("implementation") >= Some(300),
-        "{report}"
-    );
-    assert!(report["speed"]["median"].as_f64() > Some(0.0), "{report}");
 }
 
 #[test]

@@ -350,7 +350,6 @@ fn every_json_field_is_in_the_reference() {
         &["validate", "--protocol", "raft", &logs("etcd-cut-off-member")],
         &["validate", "--protocol", "raft", &logs("raft-rs-vote-not-persisted.ndjson.gz")],
         &["record", "raft-rs", "--seconds", "2", "--validate"],
-        &["bench", "--quick", "--only", "stateright-paxos", "--only", "register-small"],
     ] {
         let (_, report) = crate::common::json(
             &crate::common::quorate(),

@@ -151,7 +151,7 @@ fn objects_defined_by_a_user_judge_recordings() {
 #[test]
 fn a_registry_defined_by_a_user_has_the_whole_command_line() {
     let program = common::example("own_registry");
-    for verb in ["list", "check", "replay", "bench"] {
+    for verb in ["list", "check", "replay"] {
         let output = common::run(&program, &[verb, "--help"], Path::new("."));
         assert!(output.status.success(), "{verb}");
     }

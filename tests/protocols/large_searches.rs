@@ -457,24 +457,3 @@ fn processes_with_different_commands_or_a_wrong_file_of_hosts_are_refused() {
         assert_refused(&run(command, directory.path()), reason);
     }
 }
-
-#[test]
-fn bench_compares_the_four_ways() {
-    let command =
-        "bench --scale --protocol raft --scope small --set terms=1 --memory-limit 1GiB --runs 1";
-    let found = report(command, directory().path());
-    let ways = found["ways"].as_array().expect("a list of ways");
-    assert_eq!(
-        ways.iter().map(|way| &way["way"]).collect::<Vec<_>>(),
-        ["memory", "checkpoint", "disk", "processes"]
-    );
-    let states =
-        &report("check raft --scope small --set terms=1", directory().path())["distinct_states"];
-    for (way, is_on_disk) in ways.iter().zip([false, true, true, false]) {
-        assert!(
-            way["speed"]["median"].is_number() && way["runs"][0]["distinct_states"] == *states,
-            "{way}"
-        );
-        assert_eq!(way["runs"][0]["disk_bytes"] != 0, is_on_disk, "{way}");
-    }
-}

@@ -1,6 +1,5 @@
 //! The commands that search, simulate and measure the models of protocols.
 
-mod bench;
 mod check_scope_all;
 mod large_searches;
 mod list;

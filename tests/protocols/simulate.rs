@@ -79,16 +79,3 @@ fn a_protocol_of_a_user_needs_no_hints() {
     let bug = listed["bugs"][0]["name"].as_str().expect("a bug");
     assert_eq!(common::json(&program, &[&simulate[..], &["50000", "--bug", bug]].concat()).0, 1);
 }
-
-#[test]
-#[ignore = "slow"]
-fn the_benchmark_has_a_result_for_each_bug_and_search() {
-    let (code, report) = run(
-        "bench",
-        "--simulation --protocol byzantine-generals --runs 1 --time-limit 100ms",
-        Path::new("."),
-    );
-    let lengths = ["/steps_per_second", "/bugs", "/bugs/0/1"]
-        .map(|field| report["protocols"][0].pointer(field)?.as_array().map(Vec::len));
-    assert_eq!((code, lengths), (0, [3, 5, 3].map(Some)));
-}

@@ -143,12 +143,3 @@ fn terms_bound_the_elections_of_real_code() {
     );
     assert!(facts["bounds_reached"].as_array().is_some_and(|all| all.contains(&json!("terms"))));
 }
-
-#[test]
-#[cfg(feature = "bench")]
-fn bench_measures_it_beside_a_bounded_search() {
-    let arguments = "--protocol basic-paxos --scope small --runs 1 --unbounded-faults 'basic-paxos --scope small'";
-    let (code, report) = run("bench", arguments, Path::new("."));
-    let set_states = [0, 1].map(|row| report["checks"][row]["runs"][0]["set_states"].as_u64());
-    assert_eq!((code, set_states), (0, [None, Some(207)]));
-}

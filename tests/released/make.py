@@ -42,8 +42,6 @@ REPORTS = {
     "list": "list raft",
     "compare": "compare quorum-register consistent available",
     "measure": "measure gossip --runs 10",
-    "bench-models": "bench --quick --only two-phase-commit",
-    "bench-histories": "bench --quick --only register-small",
     "record": "record raft-rs --seconds 2 --out run --validate",
     "record-costs": "record --cost",
     "check-liveness": "check raft --bug no-heartbeats",

@@ -89,16 +89,6 @@ fn real_time_is_checked_only_with_a_clock() {
     );
 }
 
-#[test]
-fn bench_has_lines_for_isolation() {
-    let printed = shell("quorate bench --isolation --quick --format json", Path::new(SAMPLES));
-    let report: Value = serde_json::from_str(&printed.stdout).expect("JSON");
-    for (index, beside) in [(0, "commit order"), (3, "all levels")] {
-        let line = &report["lines"][index];
-        assert!(line["beside"] == beside && line["time_ratio"]["median"].is_f64(), "{report}");
-    }
-}
-
 /// The expected levels are the column "Actual isolation level" in the README of Hermitage.
 #[test]
 #[ignore = "needs the servers of `.ci/install`"]

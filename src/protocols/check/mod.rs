@@ -21,8 +21,6 @@ mod without_purge;
 
 pub(crate) use self::all_scopes::DEFAULT_TIME_LIMIT;
 pub(crate) use self::plan::ALL_SCOPES;
-#[cfg(feature = "bench")]
-pub(crate) use self::plan::parse_engine;
 
 use std::ffi::OsString;
 use std::sync::Arc;

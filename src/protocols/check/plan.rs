@@ -266,7 +266,7 @@ fn options(args: &CheckArgs) -> Result<Options, Failure> {
 }
 
 /// Returns the engine with this name. Fails if the program was built without it.
-pub(crate) fn parse_engine(name: &str) -> Result<Engine, Failure> {
+fn parse_engine(name: &str) -> Result<Engine, Failure> {
     let engine: Engine = name.parse().map_err(|_| unknown_engine(name))?;
     if engine.is_built() { Ok(engine) } else { Err(missing_features::missing_engine(engine)) }
 }

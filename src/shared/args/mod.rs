@@ -46,18 +46,18 @@ impl InstanceArgs {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Args)]
-pub(crate) struct TimeArg {
+pub struct TimeArg {
     /// Stop after this time, for example 60s or 5min
     #[arg(id = "time_limit", long = "time-limit", value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(crate) limit: Option<Duration>,
+    pub limit: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Args)]
-pub(crate) struct MemoryArg {
+pub struct MemoryArg {
     /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
     /// the available memory]
     #[arg(id = "memory_limit", long = "memory-limit", value_name = "SIZE", value_parser = parse_size)]
-    pub(crate) limit: Option<u64>,
+    pub limit: Option<u64>,
 }
 
 pub(crate) use adapter::{AdapterArgs, KitArg, ModelArgs, SkeletonArgs, SkipArg};
@@ -68,27 +68,27 @@ pub(crate) fn limits(time: TimeArg, memory: MemoryArg) -> Limits {
 }
 
 #[derive(Clone, Copy, Debug, Default, Args)]
-pub(crate) struct ThreadsArg {
+pub struct ThreadsArg {
     /// Worker threads [default: one per core]
     #[arg(id = "threads", long = "threads", value_name = "N", value_parser = parse_threads)]
-    pub(crate) count: Option<usize>,
+    pub count: Option<usize>,
 }
 
 impl ThreadsArg {
-    pub(crate) fn or_all_cores(self) -> usize {
+    pub fn or_all_cores(self) -> usize {
         self.or(Options::default().threads)
     }
 
-    pub(crate) fn or(self, default: usize) -> usize {
+    pub fn or(self, default: usize) -> usize {
         memory::address_space::fitting_threads(self.count.unwrap_or(default))
     }
 }
 
 #[derive(Clone, Copy, Debug, Args)]
-pub(crate) struct OutputArg {
+pub struct OutputArg {
     /// Print text for people, or JSON for programs
     #[arg(long, value_enum, default_value_t)]
-    pub(crate) format: Format,
+    pub format: Format,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args)]
@@ -103,19 +103,19 @@ pub(crate) struct ReportArgs {
 
 /// Output format: text for people, or JSON for programs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Format {
+pub enum Format {
     #[default]
     Human,
     Json,
 }
 
 impl Format {
-    pub(crate) fn is_json(self) -> bool {
+    pub fn is_json(self) -> bool {
         self == Format::Json
     }
 }
 
-pub(crate) fn parse_bound(text: &str) -> Result<(String, String), String> {
+pub fn parse_bound(text: &str) -> Result<(String, String), String> {
     match text.split_once('=') {
         Some((registry::UNBOUNDED_FAULTS, _)) => {
             Err("only `check --unbounded-faults` sets this bound".to_owned())
@@ -128,12 +128,12 @@ pub(crate) fn parse_bound(text: &str) -> Result<(String, String), String> {
 /// Largest accepted number of threads. More threads than cores would only exhaust the system.
 const MOST_THREADS: usize = 1024;
 
-pub(crate) fn parse_positive(text: &str) -> Result<u64, String> {
+pub fn parse_positive(text: &str) -> Result<u64, String> {
     let number = text.parse().ok().filter(|number| *number > 0);
     number.ok_or_else(|| "expected a whole number, 1 or more".to_owned())
 }
 
-pub(crate) fn engine_help() -> String {
+pub fn engine_help() -> String {
     format!("The search engine: {}", missing_features::built_engines().join(", "))
 }
 

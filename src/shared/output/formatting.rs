@@ -7,7 +7,7 @@ use textwrap::core::display_width;
 
 use super::style::{Style, one_line};
 
-pub(crate) const BOLD: Style = Style(anstyle::Style::new().bold());
+pub const BOLD: Style = Style(anstyle::Style::new().bold());
 pub(crate) const DIM: Style = Style(anstyle::Style::new().dimmed());
 pub(crate) const GOOD: Style = Style(AnsiColor::Green.on_default().bold());
 pub(crate) const BAD: Style = Style(AnsiColor::Red.on_default().bold());
@@ -16,7 +16,7 @@ pub(crate) const ERROR: Style = BAD;
 pub(crate) const HINT: Style = Style(AnsiColor::Cyan.on_default().bold());
 
 /// Formats 1234567 as `1,234,567`.
-pub(crate) fn thousands(number: u64) -> String {
+pub fn thousands(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (index, digit) in digits.chars().enumerate() {
@@ -38,12 +38,12 @@ pub(crate) fn rounded(number: u64) -> String {
 }
 
 /// Formats a number with its noun: `1 step`, `2 steps`, `1,000 steps`.
-pub(crate) fn counted(number: u64, noun: &str) -> String {
+pub fn counted(number: u64, noun: &str) -> String {
     format!("{} {noun}{}", thousands(number), if number == 1 { "" } else { "s" })
 }
 
 /// Formats a time in seconds, or in minutes and seconds from two minutes on.
-pub(crate) fn seconds(seconds: f64) -> String {
+pub fn seconds(seconds: f64) -> String {
     match seconds {
         s if s < 10.0 => format!("{s:.2} s"),
         s if s < 120.0 => format!("{s:.1} s"),
@@ -52,7 +52,7 @@ pub(crate) fn seconds(seconds: f64) -> String {
 }
 
 /// Formats a number of bytes with a binary unit such as KiB or MiB.
-pub(crate) fn bytes(bytes: u64) -> String {
+pub fn bytes(bytes: u64) -> String {
     bytesize::ByteSize::b(bytes).display().iec().to_string()
 }
 
@@ -71,7 +71,7 @@ pub(crate) fn and(words: &[&str]) -> String {
 }
 
 /// Returns the maximum width of a line in columns, also for output that goes to no terminal.
-pub(crate) fn width() -> usize {
+pub fn width() -> usize {
     const WITHOUT_A_TERMINAL: usize = 120;
     terminal_width().unwrap_or(WITHOUT_A_TERMINAL)
 }
@@ -125,7 +125,7 @@ pub(crate) fn command_lines(command: &str) -> String {
 }
 
 /// Wraps a paragraph. Its first line begins with `first`, and the others are indented by the same width.
-pub(crate) fn paragraph(first: &str, text: &str, width: usize) -> String {
+pub fn paragraph(first: &str, text: &str, width: usize) -> String {
     if text.is_empty() {
         return String::new();
     }
@@ -158,7 +158,7 @@ pub(crate) fn padded(text: &str, width: usize) -> String {
 }
 
 /// Formats rows as a table, indented by two spaces. Each column is as wide as its widest cell.
-pub(crate) fn table(rows: &[Vec<String>]) -> String {
+pub fn table(rows: &[Vec<String>]) -> String {
     table_rows(rows, usize::MAX).concat()
 }
 
@@ -208,7 +208,7 @@ fn table_rows(rows: &[Vec<String>], width: usize) -> Vec<String> {
 }
 
 /// Quotes a word for a shell if it needs quotes.
-pub(crate) fn shell_word(word: &str) -> String {
+pub fn shell_word(word: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "_-./=:,@%+".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
         word.to_owned()

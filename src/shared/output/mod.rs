@@ -1,12 +1,12 @@
 //! Prints everything that the program says: results on stdout, and everything else on stderr. Colours are
 //! left out if the output does not go to a terminal.
 
-pub(crate) mod formatting;
-pub(crate) mod json;
+pub mod formatting;
+pub mod json;
 pub(crate) mod junit;
 pub(crate) mod next_steps;
 pub(crate) mod outcome;
-pub(crate) mod style;
+pub mod style;
 
 use std::io::{self, IsTerminal, Write};
 use std::time::Instant;
@@ -17,7 +17,7 @@ use crate::shared::runtime::waiting;
 use formatting::{ERROR, HINT, OPEN};
 
 /// Prints a result on stdout. If a reader such as `head` closes the pipe early, that is no failure.
-pub(crate) fn print(text: &str) -> Result<(), Failure> {
+pub fn print(text: &str) -> Result<(), Failure> {
     let (text, began) = (style::for_terminal(text), Instant::now());
     // The time limit does not apply, because the reader may be a person with a pager.
     let written = waiting::unless_interrupted(began, move || {
@@ -43,7 +43,7 @@ pub(crate) fn print_report(text: &str, format: Format) -> Result<(), Failure> {
 }
 
 /// Prints a note on stderr.
-pub(crate) fn note(text: &str) {
+pub fn note(text: &str) {
     to_stderr(&format!("{HINT}note:{HINT:#} {text}\n"));
 }
 
@@ -58,7 +58,7 @@ pub(crate) fn help(text: &str) {
 }
 
 /// Prints a failure on stderr as text, whatever the output format is.
-pub(crate) fn diagnose(failure: &Failure) {
+pub fn diagnose(failure: &Failure) {
     let (style, word) =
         if failure.kind == Kind::Stopped { (OPEN, "inconclusive") } else { (ERROR, "error") };
     let mut text = format!("{style}{word}:{style:#} {}\n", failure.message);

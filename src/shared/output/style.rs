@@ -17,7 +17,7 @@ static OWN: LazyLock<String> =
 
 /// `{style}` begins a style, and `{style:#}` ends it.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Style(pub(super) anstyle::Style);
+pub struct Style(pub(super) anstyle::Style);
 
 impl fmt::Display for Style {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -32,7 +32,7 @@ pub(crate) fn trusted(text: &str) -> String {
 }
 
 /// Escapes all control characters except for our own colours.
-pub(crate) fn for_terminal(text: &str) -> String {
+pub fn for_terminal(text: &str) -> String {
     text.split(&*OWN).map(escaped).collect::<Vec<_>>().join(SEQUENCE)
 }
 

@@ -9,8 +9,6 @@ use consistency::judge::Judge;
 use designs::Design;
 use registry::Listed;
 
-use crate::suite::Suite;
-
 /// The protocols that the command line knows.
 pub(crate) type Registry = &'static [&'static dyn Listed];
 
@@ -30,8 +28,6 @@ pub(crate) struct Context {
     pub(crate) objects: &'static [&'static dyn Judge],
     /// The systems that `record` knows beside its own.
     pub systems: Systems,
-    /// The comparisons that `bench` runs by default.
-    pub(crate) suite: &'static Suite,
     /// Start of the process, from which total times are counted.
     pub(crate) began: Instant,
     /// The command line as it was typed, including the name of the program.

@@ -8,7 +8,7 @@ use registry::{RequestError, SHORT_LIST};
 
 /// A verdict, from the best to the worst, with its exit code. Scripts depend on the numbers, so they never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Exit {
+pub enum Exit {
     /// Everything holds, or the verb judges nothing.
     Holds,
     /// The work ended without a verdict, for example at a limit.
@@ -20,7 +20,7 @@ pub(crate) enum Exit {
 }
 
 impl Exit {
-    pub(crate) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             Exit::Holds => "holds",
             Exit::Inconclusive => "inconclusive",
@@ -29,7 +29,7 @@ impl Exit {
         }
     }
 
-    pub(crate) fn code(self) -> u8 {
+    pub fn code(self) -> u8 {
         match self {
             Exit::Holds => 0,
             Exit::Violated => 1,
@@ -51,7 +51,7 @@ impl From<checker::Verdict> for Exit {
 
 /// Kind of a failure. Its name stands in the JSON report, so that programs can react to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub enum Kind {
     /// The arguments are invalid, or do not fit together.
     Usage,
     /// The arguments name a protocol, scope, bug, bound or engine that does not exist.
@@ -80,7 +80,7 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    pub(crate) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             Kind::Usage => "usage",
             Kind::UnknownName => "unknown-name",
@@ -101,19 +101,19 @@ impl Kind {
 
 /// The reason why there is no result. The exit code is then 2, or 3 for [`Kind::Stopped`].
 #[derive(Debug)]
-pub(crate) struct Failure {
+pub struct Failure {
     pub(crate) kind: Kind,
-    pub(crate) message: String,
-    pub(crate) hint: Option<String>,
+    pub message: String,
+    pub hint: Option<String>,
     pub(crate) cause: Option<adapter::Cause>,
 }
 
 impl Failure {
-    pub(crate) fn new(kind: Kind, message: impl Into<String>) -> Failure {
+    pub fn new(kind: Kind, message: impl Into<String>) -> Failure {
         Failure { kind, message: message.into(), hint: None, cause: None }
     }
 
-    pub(crate) fn hint(self, hint: impl Into<String>) -> Failure {
+    pub fn hint(self, hint: impl Into<String>) -> Failure {
         Failure { hint: Some(hint.into()), ..self }
     }
 

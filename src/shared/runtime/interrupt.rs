@@ -22,12 +22,12 @@ const IGNORED_AFTER_FIRST: Duration = Duration::from_millis(100);
 static IS_REQUESTED: AtomicBool = AtomicBool::new(false);
 
 /// Whether the first Ctrl-C has come.
-pub(crate) fn is_requested() -> bool {
+pub fn is_requested() -> bool {
     IS_REQUESTED.load(Ordering::SeqCst)
 }
 
 /// Returns a [`Watch`] for a single search. The first Ctrl-C then interrupts this search.
-pub(crate) fn watch() -> Result<Arc<Watch>, Failure> {
+pub fn watch() -> Result<Arc<Watch>, Failure> {
     let watch = Arc::new(Watch::new());
     let interrupted = Arc::clone(&watch);
     on_first_ctrl_c(move || interrupted.interrupt())?;
@@ -36,10 +36,10 @@ pub(crate) fn watch() -> Result<Arc<Watch>, Failure> {
 
 /// Creates a [`Watch`] for each of several searches that run one after the other. The first Ctrl-C interrupts
 /// the search that is running, and all later ones.
-pub(crate) struct Watches(Arc<Mutex<Arc<Watch>>>);
+pub struct Watches(Arc<Mutex<Arc<Watch>>>);
 
 impl Watches {
-    pub(crate) fn new() -> Result<Watches, Failure> {
+    pub fn new() -> Result<Watches, Failure> {
         let current = Arc::<Mutex<Arc<Watch>>>::default();
         let interrupted = Arc::clone(&current);
         on_first_ctrl_c(move || {
@@ -49,7 +49,7 @@ impl Watches {
     }
 
     /// Returns the [`Watch`] for the next search.
-    pub(crate) fn next(&self) -> Arc<Watch> {
+    pub fn next(&self) -> Arc<Watch> {
         let watch = Arc::new(Watch::new());
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Arc::clone(&watch);
         if is_requested() {
@@ -60,7 +60,7 @@ impl Watches {
 }
 
 /// Returns a flag that the first Ctrl-C sets, for work that has no [`Watch`].
-pub(crate) fn flag() -> Result<Arc<AtomicBool>, Failure> {
+pub fn flag() -> Result<Arc<AtomicBool>, Failure> {
     let flag = Arc::<AtomicBool>::default();
     let raised = Arc::clone(&flag);
     on_first_ctrl_c(move || raised.store(true, Ordering::Relaxed))?;

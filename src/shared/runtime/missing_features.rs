@@ -8,16 +8,10 @@ use checker::Engine;
 use super::error::{Failure, Kind};
 
 /// The verbs that need a feature, each with the name of the feature, and whether the program has it.
-const OPTIONAL_VERBS: [(&str, &str, bool); 5] = [
-    ("bench", BENCH, cfg!(feature = "bench")),
+const OPTIONAL_VERBS: [(&str, &str, bool); 2] = [
     ("explore", "explore", cfg!(feature = "explore")),
-    ("judge", BENCH, cfg!(feature = "bench")),
     ("record", "record", cfg!(feature = "record")),
-    ("workload", BENCH, cfg!(feature = "bench")),
 ];
-
-/// The feature that adds `bench`, and the engines of stateright with which Quorate is compared.
-const BENCH: &str = "bench";
 
 /// Whether the program was built with this command. Returns true for names that are no commands: the parser
 /// reports them.
@@ -32,7 +26,7 @@ pub(crate) fn built_engines() -> Vec<&'static str> {
 
 /// Returns the error for an engine that the program was built without.
 pub(crate) fn missing_engine(engine: Engine) -> Failure {
-    failure(&format!("the engine `{engine}`"), BENCH)
+    failure(&format!("the engine `{engine}`"), "stateright-engines")
 }
 
 /// Fails if the command asks for a verb that the program was built without, or for help with such a verb.
@@ -63,7 +57,7 @@ mod tests {
 
     #[test]
     fn a_command_missing_in_this_build_names_the_feature_that_it_needs() {
-        let verbs = [("record", "record", false), ("judge", BENCH, false), ("explore", "x", true)];
+        let verbs = [("record", "record", false), ("explore", "x", true)];
         let refused = |words: &[&str]| {
             let command: Vec<_> = ["quorate"].iter().chain(words).map(OsString::from).collect();
             refuse(&verbs, &command).err().map(|failure| failure.message)
@@ -72,7 +66,6 @@ mod tests {
             (&["record", "etcd"][..], "`record`"),
             (&["help", "record"], "`record`"),
             (&["record", "--help"], "`record`"),
-            (&["judge"], "`bench`"),
         ] {
             let message = refused(words).unwrap_or_default();
             assert!(message.ends_with(&format!("without the feature {feature}")), "{message}");
@@ -82,24 +75,24 @@ mod tests {
         }
     }
 
-    /// Stands for the tests in `tests/main.rs`, which are compiled only with the features `bench`, `explore`,
-    /// `processes`, `record` and `tls`. In other builds, the test runner lists this test as ignored, and so shows that
+    /// Stands for the tests in `tests/main.rs`, which are compiled only with all default features.
+    /// In other builds, the test runner lists this test as ignored, and so shows that
     /// they are missing.
     #[cfg(not(all(
-        feature = "bench",
+        feature = "stateright-engines",
         feature = "explore",
         feature = "processes",
         feature = "tls"
     )))]
     #[test]
-    #[ignore = "the tests of the command line need the features bench, explore, processes, record and tls"]
+    #[ignore = "the tests of the command line need all default features"]
     fn tests_of_the_command_line_need_more_features() {}
 
-    /// Checks that the engines of stateright are missing in a build without the feature `bench`.
+    /// Checks that the engines of stateright are missing in a build without their feature.
     #[test]
-    fn engines_of_stateright_are_built_only_with_the_feature_bench() {
+    fn engines_of_stateright_are_built_only_with_their_feature() {
         let is_there = built_engines().contains(&Engine::StaterightBfs.name());
-        assert_eq!(is_there, cfg!(feature = "bench"));
+        assert_eq!(is_there, cfg!(feature = "stateright-engines"));
         assert!(built_engines().contains(&Engine::Quorate.name()));
     }
 }

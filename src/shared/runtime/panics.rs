@@ -7,7 +7,7 @@ static LAST_PANIC: Mutex<Option<String>> = Mutex::new(None);
 
 /// Replaces the panic hook: panics are stored and no longer printed. The search catches the panics of a
 /// model, and `main` catches all others; both report them as errors.
-pub(crate) fn remember() {
+pub fn remember() {
     std::panic::set_hook(Box::new(|info| {
         // Ignores timely's threads, which report the end of a connection by a panic.
         if std::thread::current().name().is_some_and(|name| name.starts_with("timely:")) {
@@ -26,6 +26,6 @@ pub(crate) fn remember() {
 }
 
 /// Returns message and source location of the last panic.
-pub(crate) fn last() -> Option<String> {
+pub fn last() -> Option<String> {
     LAST_PANIC.lock().ok()?.clone()
 }

@@ -1,11 +1,11 @@
 //! Measures how long Quorate takes to judge small histories. Two runs of `cargo bench` show the effect of a
 //! change to the engines that judge histories. For comparison, stateright's tester judges the histories that it
-//! can finish, and so does porcupine-rs if the feature `rivals` is switched on. `quorate bench` measures large
+//! can finish, and so does porcupine-rs if the feature `rivals` is switched on. `quorate-bench` measures large
 //! histories, and memory.
 
 use std::hint::black_box;
 
-use bench::suite_types::Judged;
+use bench::suite::Judged;
 use bench::{JUDGES, LEFT_OUT};
 use consistency::generate::{Kind, Recipe, Violation};
 use consistency::judge::{Recorded, Translated};

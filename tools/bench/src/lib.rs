@@ -1,29 +1,26 @@
-//! Types, models and judges for the comparisons of `quorate bench`. [`suite_types`] has the types with which any
-//! program describes its comparisons. With the feature `figures`, the crate also has the models and judges that
-//! the program `quorate` compares, except Raft. The list of comparisons is in the crate `figures`, so a change
-//! to Raft does not compile this crate again.
+//! `quorate-bench`, a program for contributors, measures Quorate beside stateright, porcupine-rs and TLC. It is not part
+//! of the default build:
 //!
-//! Nothing here depends on a protocol of Quorate.
+//! ```sh
+//! cargo run --profile dist -p quorate-bench -- --quick
+//! ```
+//!
+//! `comparisons/` lists what is compared, in the types of [`suite`]. `commands/` runs each competitor in a process of its
+//! own, and prints medians and ratios. `judges/` puts the linearizability checkers of porcupine-rs and stateright behind
+//! one interface. The crate in `stateright/` compiles stateright's own examples: its `build.rs` finds them in the package
+//! that Cargo has downloaded, so this repository has no copy.
+//!
+//! The program also has all commands of `quorate`, so that the `check` that it measures is of the same build.
+//!
+//! **Invariant:** the engines of stateright explore a model with its own types. Only the profile `dist` optimises them,
+//! and the program says so in any other build.
 
-pub mod suite_types;
-
-#[cfg(feature = "figures")]
+mod command_line;
+mod commands;
+mod comparisons;
 mod judges;
-#[cfg(feature = "figures")]
-pub mod models;
+pub mod suite;
 
-/// Whether this build has optimised the engines and judges that Quorate is compared with.
-#[doc(hidden)]
-pub const IS_OPTIMISED: bool = cfg!(optimised);
-
-// The name under which programs import the types. `quorate` exports it as well.
-#[doc(hidden)]
-pub use suite_types as suite;
-
-#[cfg(feature = "figures")]
+pub use command_line::main;
+use comparisons::SUITE;
 pub use judges::{JUDGES, LEFT_OUT};
-
-// Released programs may import these crates from here.
-#[cfg(feature = "figures")]
-#[doc(hidden)]
-pub use {checker, stateright};

@@ -6,11 +6,11 @@ mod available;
 
 use std::sync::OnceLock;
 
-pub(crate) use base::limits::resident_bytes as resident;
+pub use base::limits::resident_bytes as resident;
 
 /// Returns the memory limit of a run in bytes: `asked`, or three quarters of the memory that was available
 /// to the process at the first call. `None` if the system does not report the available memory.
-pub(crate) fn limit(asked: Option<u64>) -> Option<u64> {
+pub fn limit(asked: Option<u64>) -> Option<u64> {
     static USUAL: OnceLock<Option<u64>> = OnceLock::new();
     asked.or_else(|| *USUAL.get_or_init(|| available().map(|bytes| bytes / 4 * 3)))
 }
@@ -29,17 +29,8 @@ fn available() -> Option<u64> {
 
 /// Returns the largest resident memory so far in bytes, or the current one if the system does not record a
 /// peak.
-pub(crate) fn peak() -> u64 {
+pub fn peak() -> u64 {
     recorded_peak().unwrap_or_else(resident)
-}
-
-/// Resets the peak that [`peak()`] returns. On systems that cannot do that, the old peak stays.
-#[cfg(feature = "bench")]
-pub(crate) fn forget_peak() {
-    // Writing 5 resets the peak, see proc(5). An error is ignored: the old peak then stays, and a peak that
-    // is too high never makes a result look better than it is.
-    #[cfg(target_os = "linux")]
-    let _ = std::fs::write("/proc/self/clear_refs", "5");
 }
 
 /// Reads the peak of the resident memory from the kernel, in bytes. `getrusage` is not used here, because its

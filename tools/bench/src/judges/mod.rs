@@ -17,7 +17,7 @@ use consistency::objects::{
 use history::{Function, History};
 use linearize::{Entry, Limits, Verdict, check};
 
-use crate::suite_types::{HistoryJudge, Judged, Prepared};
+use crate::suite::{HistoryJudge, Judged, Prepared};
 
 /// All judges that are compared. The first is Quorate.
 pub const JUDGES: &[HistoryJudge] = &[

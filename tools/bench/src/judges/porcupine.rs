@@ -7,7 +7,7 @@ use std::sync::Arc;
 use porcupine_rs::{Model, Operation, check_operations};
 
 use super::{NumberedHistory, Op, State, Steps};
-use crate::suite_types::{Judged, Prepared};
+use crate::suite::{Judged, Prepared};
 
 pub(super) fn prepare(history: NumberedHistory) -> Prepared {
     let operation = |entry: &linearize::Entry<Op>| Operation::<Object> {

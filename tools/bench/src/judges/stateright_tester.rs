@@ -7,7 +7,7 @@ use std::sync::Arc;
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
 
 use super::{NumberedHistory, Op, State, Steps};
-use crate::suite_types::{Judged, Prepared};
+use crate::suite::{Judged, Prepared};
 
 /// A call or a return: its time, whether it is a return, and the index of the operation. In sorted order,
 /// calls come before returns of the same time.

@@ -3,16 +3,17 @@
 
 #[cfg(test)]
 mod cargo_home;
+mod counts;
 mod replicas;
 
 use std::time::{Duration, Instant};
 
-use bench::suite_types::Counts;
 use checker::search::Cut;
 use checker::{Options, Verdict};
 use stateright::actor::Network;
 use stateright::{Checker, Model};
 
+pub use counts::{Counts, counts_of};
 pub use replicas::replicas;
 
 /// Explores a model with the engine that `$options` selects. The code makes the same calls as a user of this

@@ -1,0 +1,5 @@
+//! The program `quorate-bench`.
+
+fn main() -> std::process::ExitCode {
+    bench::main()
+}
