@@ -6,7 +6,7 @@
 //!
 //! # In reading order
 //!
-//! `read.rs` recognises the format of a file, which then passes through these layers:
+//! `read.rs` asks `recognition.rs` for the format of a file, and passes the file through these layers:
 //!
 //! 1. `bytes/` turns bytes into text. It undoes gzip and UTF-16, and removes colours, the fences of Markdown and the
 //!    quotes of spreadsheets. [`TextLines`] offers this layer to other crates.
@@ -39,6 +39,7 @@ pub mod passwords;
 mod read;
 mod read_options;
 mod readers;
+mod recognition;
 mod syntax;
 pub mod verbatim;
 mod write;

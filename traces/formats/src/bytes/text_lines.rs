@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use super::text_decoding::markdown_fences::FirstProse;
-use super::text_decoding::{Input, Source};
-use crate::error::Error;
+use super::text_decoding::{Input, Source, as_text};
+use crate::error::{Error, ProblemAtLine};
 
 /// Number of bytes that [`TextLines::beginning`] returns, unless the file is shorter. This is about a thousand lines,
 /// because a log can begin with many that show no format.
@@ -41,8 +41,7 @@ impl TextLines {
             while input.window().len() < BEGINNING && input.fill()? {}
             Ok(input)
         };
-        let input =
-            decoded().map_err(|problem: crate::error::ProblemAtLine| problem.in_file(&name))?;
+        let input = decoded().map_err(|problem: ProblemAtLine| problem.in_file(&name))?;
         Ok(TextLines { name, input, returned: (0, 0) })
     }
 
@@ -60,9 +59,7 @@ impl TextLines {
     pub fn next_line(&mut self) -> Result<Option<(u32, Cow<'_, str>, bool)>, Error> {
         let Some((length, with_break)) = self.advance()? else { return Ok(None) };
         self.returned = (with_break, 1);
-        let bytes = &self.input.window()[..length];
-        // Tries `from_utf8` first, because it is several times as fast as `from_utf8_lossy`.
-        let text = str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from);
+        let text = as_text(&self.input.window()[..length]);
         Ok(Some((self.input.line(), text, with_break > length)))
     }
 

@@ -34,8 +34,20 @@ impl Ids {
     }
 }
 
-/// Kind of a warning, index of the first operation that it concerns, and number of occurrences.
-pub(crate) type Found = (WarningKind, usize, u64);
+/// A kind of warning, with the operations that it concerns.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Found {
+    pub kind: WarningKind,
+    pub occurrences: Occurrences,
+}
+
+/// How often something was seen, and where first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Occurrences {
+    /// Index of the first operation.
+    pub first: usize,
+    pub count: u64,
+}
 
 /// Checks whether processes call one operation at a time, as far as the times show.
 #[derive(Debug, Default)]
@@ -52,8 +64,10 @@ struct Sequence {
     /// Whether some operation arrived after another one that was called later. The process is then checked
     /// again, with its operations sorted by the times of their calls.
     is_unordered: bool,
-    reused: Option<(usize, u64)>,
-    overlaps: Option<(usize, u64)>,
+    /// Calls after an operation with an unknown outcome.
+    reused: Option<Occurrences>,
+    /// Calls before the last return.
+    overlaps: Option<Occurrences>,
 }
 
 impl Sequence {
@@ -63,9 +77,9 @@ impl Sequence {
             return;
         }
         if self.is_unknown {
-            self.reused.get_or_insert((number, 0)).1 += 1;
+            self.reused.get_or_insert(Occurrences { first: number, count: 0 }).count += 1;
         } else if operation.call < self.last_end {
-            self.overlaps.get_or_insert((number, 0)).1 += 1;
+            self.overlaps.get_or_insert(Occurrences { first: number, count: 0 }).count += 1;
         }
         self.last_call = operation.call;
         self.is_unknown = operation.outcome == Outcome::Pending;
@@ -117,9 +131,12 @@ impl Sequences {
     }
 }
 
-fn sum(kind: WarningKind, found: impl Iterator<Item = (usize, u64)>) -> Option<Found> {
-    let add = |(first, count): (usize, u64), (other, more)| (first.min(other), count + more);
-    found.reduce(add).map(|(first, count)| (kind, first, count))
+fn sum(kind: WarningKind, found: impl Iterator<Item = Occurrences>) -> Option<Found> {
+    let add = |one: Occurrences, other: Occurrences| Occurrences {
+        first: one.first.min(other.first),
+        count: one.count + other.count,
+    };
+    found.reduce(add).map(|occurrences| Found { kind, occurrences })
 }
 
 /// Counts how often an operation returned at the same time at which an operation of another process was
@@ -149,7 +166,7 @@ pub(crate) fn first_tie(operations: &[Operation]) -> Option<Found> {
     }
     let time = first?;
     let first = operations.iter().position(|operation| operation.call == time)?;
-    Some((WarningKind::Tie, first, count))
+    Some(Found { kind: WarningKind::Tie, occurrences: Occurrences { first, count } })
 }
 
 /// Returns the times and processes of the calls, and of the returns, whose time shares a bit of a small table with one
@@ -217,6 +234,10 @@ mod tests {
         Operation { outcome, ..call(process, Function::Read, Value::Nil, from, 1) }
     }
 
+    fn warning(kind: WarningKind, first: usize, count: u64) -> Found {
+        Found { kind, occurrences: Occurrences { first, count } }
+    }
+
     fn found(operations: &[Operation]) -> Vec<Found> {
         let mut sequences = Sequences::default();
         for (number, operation) in operations.iter().enumerate() {
@@ -232,11 +253,11 @@ mod tests {
         operations.swap(0, 2);
         assert_eq!(found(&operations), []);
         operations.push(operation(1, 8, 10));
-        assert_eq!(found(&operations), [(WarningKind::Overlap, 3, 1)]);
+        assert_eq!(found(&operations), [warning(WarningKind::Overlap, 3, 1)]);
         operations.push(operation(0, 5, 0));
         operations.push(operation(0, 6, 7));
-        let reused = (WarningKind::UsedAfterUnknown, 5, 1);
-        assert_eq!(found(&operations), [reused, (WarningKind::Overlap, 3, 1)]);
+        let reused = warning(WarningKind::UsedAfterUnknown, 5, 1);
+        assert_eq!(found(&operations), [reused, warning(WarningKind::Overlap, 3, 1)]);
     }
 
     #[test]
@@ -252,7 +273,7 @@ mod tests {
                     .count() as u64
             };
             assert_eq!(
-                first_tie(&all).map_or(0, |found| found.2),
+                first_tie(&all).map_or(0, |found| found.occurrences.count),
                 all.iter().map(ties).sum::<u64>()
             );
         }
@@ -262,12 +283,12 @@ mod tests {
     fn only_equal_times_of_two_processes_count_as_a_tie() {
         assert_eq!(first_tie(&[operation(0, 5, 5), operation(1, 6, 0)]), None);
         let operations = [operation(0, 5, 5), operation(1, 5, 7), operation(2, 7, 8)];
-        assert_eq!(first_tie(&operations), Some((WarningKind::Tie, 0, 2)));
+        assert_eq!(first_tie(&operations), Some(warning(WarningKind::Tie, 0, 2)));
         // A process waits for its answer before it calls again. Equal times within one process are therefore
         // no tie.
         let mut operations = vec![operation(0, 3, 5), operation(0, 5, 5), operation(0, 5, 7)];
         assert_eq!(first_tie(&operations), None);
         operations.push(operation(1, 7, 9));
-        assert_eq!(first_tie(&operations), Some((WarningKind::Tie, 3, 1)));
+        assert_eq!(first_tie(&operations), Some(warning(WarningKind::Tie, 3, 1)));
     }
 }

@@ -16,7 +16,7 @@ use std::num::NonZeroU32;
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
-use self::lint::{Ids, Sequences, first_tie};
+use self::lint::{Found, Ids, Occurrences, Sequences, first_tie};
 use self::unanswered_calls::UnansweredCalls;
 use crate::error::{Problem, ProblemAtLine};
 use crate::function_names::{FunctionNames, is_get_and_set, is_transaction};
@@ -318,7 +318,7 @@ impl<'a> HistoryBuilder<'a> {
         if (is_timed || format == Format::JsonLines) && !self.history.has_no_clock {
             found.extend(first_tie(&self.history.operations));
         }
-        for (kind, first, count) in found {
+        for Found { kind, occurrences: Occurrences { first, count } } in found {
             let file = self.history.file_of(first).unwrap_or_default().to_owned();
             let line = self.history.operations[first].line;
             self.history.warnings.retain(|warning| warning.kind != kind);

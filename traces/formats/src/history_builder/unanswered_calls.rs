@@ -21,10 +21,21 @@ fn identity(operation: &Operation) -> Identity {
 /// Calls have preliminary indices from this one on, which no operation reaches.
 const FIRST_INDEX: usize = 1 << 31;
 
-/// Calls that a recorder wrote before their answers were known, each with the index of its file, its own, and
-/// its item.
+/// Calls that a recorder wrote before their answers were known.
 #[derive(Debug, Default)]
-pub(crate) struct UnansweredCalls(Vec<(usize, usize, Option<NonZeroU32>, Operation)>);
+pub(crate) struct UnansweredCalls(Vec<Call>);
+
+/// A call, and where it stands.
+#[derive(Debug)]
+struct Call {
+    /// Index of its file.
+    file: usize,
+    /// Its preliminary index; see [`FIRST_INDEX`].
+    index: usize,
+    /// Its position in the file, if it shares its line.
+    item: Option<NonZeroU32>,
+    operation: Operation,
+}
 
 impl UnansweredCalls {
     pub fn next_index(&self) -> usize {
@@ -32,11 +43,11 @@ impl UnansweredCalls {
     }
 
     pub fn operations(&mut self) -> impl Iterator<Item = &mut Operation> {
-        self.0.iter_mut().map(|(.., call)| call)
+        self.0.iter_mut().map(|call| &mut call.operation)
     }
 
     pub fn add(&mut self, file: usize, item: Option<NonZeroU32>, call: Operation) {
-        self.0.push((file, self.next_index(), item, call));
+        self.0.push(Call { file, index: self.next_index(), item, operation: call });
     }
 
     /// Adds the calls without an answer to the history as pending operations, in the order of the lines.
@@ -63,8 +74,8 @@ impl UnansweredCalls {
             history.files[file].first_operation = history.operations.len();
             let answered = |old: usize| (old, items.get(old).copied().flatten(), &operations[old]);
             let mut all = Vec::from_iter((begin..end).map(answered));
-            let of_file = std::iter::from_fn(|| calls.next_if(|(other, ..)| *other == file));
-            all.extend(of_file.map(|(_, old, item, call)| (*old, *item, call)));
+            let of_file = std::iter::from_fn(|| calls.next_if(|call| call.file == file));
+            all.extend(of_file.map(|call| (call.index, call.item, &call.operation)));
             all.sort_cold_by_key(|(.., operation)| operation.line);
             for (old, item, operation) in all {
                 let place =
@@ -82,16 +93,16 @@ impl UnansweredCalls {
     /// Removes the calls that have an answer. Each answer removes only one of several equal calls.
     fn drop_answered(&mut self, operations: &[Operation]) {
         let mut open: FxHashMap<Identity, u32> = FxHashMap::default();
-        for (.., call) in &self.0 {
-            *open.entry(identity(call)).or_default() += 1;
+        for call in &self.0 {
+            *open.entry(identity(&call.operation)).or_default() += 1;
         }
         for operation in operations {
             if let Some(count) = open.get_mut(&identity(operation)) {
                 *count = count.saturating_sub(1);
             }
         }
-        self.0.retain(|(.., call)| {
-            let count = open.entry(identity(call)).or_default();
+        self.0.retain(|call| {
+            let count = open.entry(identity(&call.operation)).or_default();
             let is_open = *count > 0;
             *count = count.saturating_sub(1);
             is_open

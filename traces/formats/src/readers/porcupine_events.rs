@@ -11,10 +11,10 @@ use base::spelling;
 use rustc_hash::FxHashMap;
 use serde_json::value::RawValue;
 
-use crate::bytes::text_decoding::Input;
 use crate::bytes::text_decoding::conversion::{Converter, Output};
+use crate::bytes::text_decoding::{Input, as_text};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
-use crate::syntax::json_members::{Members, as_text};
+use crate::syntax::json_members::Members;
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::{Scalar, syntax};
 use history::short;

@@ -54,11 +54,3 @@ pub(crate) fn written<'a>(object: &'a str, name: &str) -> Option<&'a str> {
     let Members::<&RawValue>(all) = serde_json::from_str(object).ok()?;
     all.iter().rfind(|(own, _)| own == name).map(|(_, value)| value.get())
 }
-
-/// Returns the first bytes of a file as text, in which a format is recognised.
-///
-/// All JSON is parsed from `str`, because serde_json compiles a second parser for each type that is parsed from bytes.
-pub(crate) fn as_text(bytes: &[u8]) -> Cow<'_, str> {
-    // Tries `from_utf8` first, because it is several times as fast as `from_utf8_lossy`.
-    str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from)
-}

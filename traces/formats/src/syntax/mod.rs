@@ -1,4 +1,6 @@
 //! Second layer of reading: from text to values of JSON and EDN.
+//!
+//! JSON is always parsed from `str`, because serde_json would compile a second parser for bytes.
 
 pub(crate) mod edn;
 pub(crate) mod item_counter;

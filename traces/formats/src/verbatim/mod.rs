@@ -15,8 +15,9 @@ use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use crate::event_fields::Event;
 use crate::history_builder::call;
 use crate::history_builder::time_unit::from_seconds;
-use crate::read::{EVENTS_STAND_ALONE, PROSE, is_json, unwrapped};
+use crate::read::{EVENTS_STAND_ALONE, PROSE};
 use crate::readers::{jepsen_edn, jepsen_log, table};
+use crate::recognition::{is_json, unwrapped};
 use crate::syntax::edn::{Raw, Scanner};
 use crate::syntax::item_counter::ItemCounter;
 use crate::syntax::json_object_splitter::Objects;
@@ -27,7 +28,7 @@ use history::{Clock, Fault, Format, History, Operation, Outcome, Span, Value};
 
 pub(crate) use calls::FAILED;
 
-/// Like [`crate::read`], without interpreting any operation.
+/// Like [`crate::read()`], without interpreting any operation.
 ///
 /// # Errors
 /// A source cannot be read, or does not say who called what and when.

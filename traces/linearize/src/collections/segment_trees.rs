@@ -87,21 +87,25 @@ impl CoverTree {
 
     /// Removes one of the ranges that cover positions. The end `behind` is exclusive.
     pub(super) fn uncover(&mut self, from: usize, behind: usize) {
-        self.add((1, 0, self.width), from, behind, -1);
+        self.add(self.root(), from, behind, -1);
     }
 
     /// Removes a position, so that it is never found again. To be called at most once for each position.
     pub(super) fn remove(&mut self, place: usize) {
-        self.add((1, 0, self.width), place, place + 1, REMOVED);
+        self.add(self.root(), place, place + 1, REMOVED);
     }
 
     /// Returns the first position in the range `from..behind` that nothing covers.
     pub(super) fn first_uncovered(&self, from: usize, behind: usize) -> Option<usize> {
-        self.find_uncovered((1, 0, self.width), from, behind, 0)
+        self.find_uncovered(self.root(), from, behind, 0)
+    }
+
+    fn root(&self) -> Node {
+        Node { index: 1, begin: 0, end: self.width }
     }
 
     fn add(&mut self, node: Node, from: usize, behind: usize, by: i32) {
-        let (index, begin, end) = node;
+        let Node { index, begin, end } = node;
         if behind <= begin || end <= from {
             return;
         }
@@ -118,7 +122,7 @@ impl CoverTree {
     }
 
     fn find_uncovered(&self, node: Node, from: usize, behind: usize, above: i32) -> Option<usize> {
-        let (index, begin, end) = node;
+        let Node { index, begin, end } = node;
         if behind <= begin || end <= from || self.least[index] + above > 0 {
             return None;
         }
@@ -131,11 +135,19 @@ impl CoverTree {
 }
 
 /// A node: its index, and the range of positions below it, with an exclusive end.
-type Node = (usize, usize, usize);
+#[derive(Clone, Copy)]
+struct Node {
+    index: usize,
+    begin: usize,
+    end: usize,
+}
 
-fn halves((index, begin, end): Node) -> [Node; 2] {
+fn halves(Node { index, begin, end }: Node) -> [Node; 2] {
     let middle = usize::midpoint(begin, end);
-    [(2 * index, begin, middle), (2 * index + 1, middle, end)]
+    [
+        Node { index: 2 * index, begin, end: middle },
+        Node { index: 2 * index + 1, begin: middle, end },
+    ]
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@
 //!
 //! If there are several ways to make a step possible, the engine chooses one that needs few takes. That is
 //! only a guess, with which the engine may miss an order. If it finds none, another engine therefore has to
-//! check.
+//! decide.
 
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;

@@ -131,7 +131,8 @@ impl Chooser<'_> {
                 _ if next == directly => {}
                 _ if first_unknown.is_some() => break,
                 (Poll::Ready(next), _) => {
-                    return Poll::Ready(next.map(|next| (candidate, next, false)));
+                    let choice = |after| Choice { operation: candidate, after, forced: false };
+                    return Poll::Ready(next.map(choice));
                 }
             }
         }

@@ -62,8 +62,14 @@ pub(super) fn search(
     }
 }
 
-/// The operation to take next, the state after it, and whether it is a read.
-type Choice = (u32, u32, bool);
+/// The operation to take next.
+struct Choice {
+    operation: u32,
+    /// The state after the operation.
+    after: u32,
+    /// Whether the operation is a read, to which no alternative has to be tried.
+    forced: bool,
+}
 
 /// The point that a search has reached; see [`Search::next`].
 #[derive(Clone, Copy, Default)]
@@ -200,7 +206,7 @@ impl<'a> Search<'a> {
                 return Poll::Pending;
             };
             match choice {
-                Some((operation, after, forced)) => {
+                Some(Choice { operation, after, forced }) => {
                     let before = Taken { operation, state, first, forced };
                     first = self.take(before, first);
                     state = after;
@@ -223,7 +229,7 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// Returns the operation to take next, the state after it, and whether it is a read. `state` is the present
+    /// Returns the operation to take next. `state` is the present
     /// state, `first` the index in `by_end` of the first operation that is not in the order yet, and `tried`
     /// the operation that was already tried last at this point. Returns `None` if nothing is left to try.
     fn next(&mut self, state: u32, first: u32, tried: Option<u32>) -> Option<Choice> {
@@ -240,7 +246,7 @@ impl<'a> Search<'a> {
             let next_operation = self.calls.after(operation);
             if self.read_only[index] {
                 if after.is_none() && self.steps.allows(state, self.operations[index]) {
-                    return Some((operation, state, true));
+                    return Some(Choice { operation, after: state, forced: true });
                 }
             } else if after.is_none_or(|after| rank > after)
                 && best.is_none_or(|(lowest, _)| rank < lowest)
@@ -252,7 +258,7 @@ impl<'a> Search<'a> {
             }
             operation = next_operation;
         }
-        best.map(|((_, operation), next)| (operation, next, false))
+        best.map(|((_, operation), after)| Choice { operation, after, forced: false })
     }
 
     /// Returns the index in `by_end`, from `from` on, of the next read that is not in the order yet. Returns

@@ -100,7 +100,7 @@ pub enum LevelVerdict {
 }
 
 /// Maximum number of steps of the first attempt to check a session guarantee. If the attempt needs more, the
-/// check looks for a sequentially consistent order next, because a history with such an order keeps every
+/// checker looks for a sequentially consistent order next, because a history with such an order keeps every
 /// guarantee.
 const FIRST_STEPS: u64 = 50_000;
 

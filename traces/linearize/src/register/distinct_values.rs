@@ -25,7 +25,7 @@
 //! A pending operation whose value is needed must have happened, and counts as returning after everything;
 //! all other pending operations are left out at the start. Failed compare-and-sets are left out too, and
 //! inserted into the order afterwards. If one of them does not fit, it might fit into another order, so this
-//! engine gives no verdict and another one has to check.
+//! engine gives no verdict and another one has to decide.
 
 use std::borrow::Cow;
 

@@ -25,7 +25,7 @@ const MOST_GUESSES: usize = 400;
 const MOST_CHANGES: usize = 3;
 
 /// Returns an order if one of the guesses leads to one. Otherwise returns `None`, and another engine has to
-/// check.
+/// decide.
 pub(crate) fn decide(register: &Register, budget: &Budget<'_>) -> Option<Outcome> {
     if !register.additions.is_empty() {
         return None;

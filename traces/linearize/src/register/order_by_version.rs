@@ -6,7 +6,7 @@
 //! sorts the operations by version, a write before the reads of the same version, and verifies the result. If
 //! the register allows this order, and no operation comes before one that had returned when the first was
 //! called, the history is linearizable, whatever the versions mean. Otherwise this engine returns nothing,
-//! and another engine checks without versions.
+//! and another engine decides without versions.
 //!
 //! A write with an unknown result has no version. If no other write has its value, it gets the version of the
 //! reads that return this value; without such reads it is left out. Reads of the initial value without a

@@ -6,6 +6,7 @@ pub(crate) mod markdown_fences;
 mod spreadsheet_quotes;
 mod terminal_colours;
 
+use std::borrow::Cow;
 use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::Path;
@@ -38,6 +39,13 @@ pub(crate) const TAR_HEADER: usize = 512;
 /// Whether the bytes begin with the header of a file in a tar archive.
 pub(crate) fn is_tar(bytes: &[u8]) -> bool {
     matches!(bytes.get(257..265), Some(b"ustar\x0000" | b"ustar  \0"))
+}
+
+/// Returns bytes as text, with the replacement character for those that are not UTF-8.
+#[inline]
+pub(crate) fn as_text(bytes: &[u8]) -> Cow<'_, str> {
+    // Tries `from_utf8` first, because it is several times as fast as `from_utf8_lossy`.
+    str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from)
 }
 
 /// Fails if the first bytes show that a file is not text that can be read.

@@ -7,10 +7,11 @@ use base::sort::SharedSort;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
+use crate::bytes::text_decoding::as_text;
 use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use crate::history_builder::HistoryBuilder;
 use crate::history_builder::unread_fields::Within;
-use crate::syntax::json_members::{Members, as_text, written};
+use crate::syntax::json_members::{Members, written};
 use crate::syntax::json_scalar::{Scalar, exact_time, syntax};
 use crate::syntax::time::NEVER;
 use history::ignored::Side;
