@@ -1,8 +1,8 @@
 //! The checks that the fuzzers make. For any bytes, reading must return a value, or an error with a place
 //! in the file. Everything that could be read must also be writable.
 
+use formats::{Options, Problem, Source, read, write_jepsen_edn, write_json_lines};
 use history::{Clock, Format};
-use formats::{Problem, Options, Source, read, write_jepsen_edn, write_json_lines};
 
 /// Reads a recording in the given format, or detects the format if it is `None`. Checks that the recording
 /// can be written and read again.
@@ -77,8 +77,13 @@ pub fn server_logs(bytes: &[u8]) {
     let file = tempfile::NamedTempFile::new().expect("a temporary file");
     std::fs::write(&file, bytes).expect("room for the file");
     for protocol in conformance::PROTOCOLS {
-        let Ok(found) = conformance::Found::among(*protocol, &[file.path().to_owned()], &|| false) else { continue };
-        for report in diagnosis::check(*protocol, &found, &diagnosis::Options::default()).unwrap_or_default() {
+        let Ok(found) = conformance::Found::among(*protocol, &[file.path().to_owned()], &|| false)
+        else {
+            continue;
+        };
+        for report in
+            diagnosis::check(*protocol, &found, &diagnosis::Options::default()).unwrap_or_default()
+        {
             let is_explained = report.explained == report.lines;
             assert!(is_explained || report.verdict != diagnosis::Verdict::Conforms);
         }
