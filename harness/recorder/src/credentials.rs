@@ -7,8 +7,6 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use formats::passwords::{MASK, Passwords};
 
-use crate::supervision::is_supervised;
-
 /// Name of the environment variable with the password. The recorder masks its value, even if no client uses it.
 pub const PASSWORD_VARIABLE: &str = "QUORATE_PASSWORD";
 
@@ -65,16 +63,15 @@ impl Credentials {
     }
 }
 
-/// Returns the command line of this program, also if it is not UTF-8. Under the supervisor, it is not the user's.
+/// Returns the command line of this program, also if it is not UTF-8.
 pub(crate) fn command_line() -> Vec<String> {
-    let words = std::env::args_os().filter(|_| !is_supervised());
-    words.map(|word| word.to_string_lossy().into_owned()).collect()
+    std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect()
 }
 
 /// Returns the command line with the mask in place of each command of the user, which may contain any secret.
-pub(crate) fn masked_command_line() -> Vec<String> {
+pub(crate) fn masked_command_line(words: Vec<String>) -> Vec<String> {
     let is_of_command = |option: &str| option.starts_with("--") && option.ends_with("-command");
-    let (mut masked, mut words) = (Vec::new(), command_line().into_iter());
+    let (mut masked, mut words) = (Vec::new(), words.into_iter());
     while let Some(word) = words.next() {
         match word.split_once('=') {
             Some((option, _)) if is_of_command(option) => masked.push(format!("{option}={MASK}")),

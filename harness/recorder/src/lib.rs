@@ -47,6 +47,7 @@
 mod access;
 mod credentials;
 mod demonstrations;
+mod environment;
 mod error;
 mod fault_kinds;
 mod fault_schedule;
@@ -57,15 +58,14 @@ mod links;
 mod live;
 mod own;
 mod plan;
-mod process_table;
+
 mod progress;
 mod recording_cost;
 mod request_error;
 mod run_json;
 mod run_recording;
 pub mod seeded;
-mod slow_disk;
-mod supervision;
+
 mod system;
 mod systems;
 mod transaction;

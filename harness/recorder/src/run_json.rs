@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
-use crate::credentials::masked_command_line;
+use crate::credentials::{command_line, masked_command_line};
 use crate::{Counts, Error, Plan, Watch};
 
 /// Name of the file that says how a recording was made.
@@ -83,6 +83,7 @@ impl RunDescription {
         is_embedded: bool,
         plan: &Plan,
         directory: &Path,
+        command_line: Vec<String>,
         passwords: &Passwords,
     ) -> RunDescription {
         let at = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
@@ -91,7 +92,7 @@ impl RunDescription {
             "quorate": env!("CARGO_PKG_VERSION"),
             "system": system,
             "version": null,
-            "command": masked(&masked_command_line(), passwords),
+            "command": masked(&masked_command_line(command_line), passwords),
             "began_unix_seconds": at.as_secs(),
             "seed": plan.seed,
             "nodes": plan.nodes,
@@ -119,7 +120,7 @@ impl RunDescription {
         let fields = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
         let description = RunDescription { path, fields: Mutex::new(fields) };
         description.with(json!({
-            "command": masked_command_line(),
+            "command": masked_command_line(command_line()),
             "wall_seconds": took.as_secs_f64(),
             "deterministic": true,
         }));

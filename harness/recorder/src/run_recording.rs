@@ -7,11 +7,9 @@ use std::time::Instant;
 use formats::passwords::Passwords;
 use nix::sys::signal::{SigSet, Signal};
 
-use crate::credentials::command_line;
+use crate::environment::{Environment, RealTime, SlowDisk};
 use crate::journal::{CALLS, FAULTS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
-use crate::slow_disk::SlowDisk;
-use crate::supervision::is_supervised;
 
 use crate::{Error, Fault, Journal, Output, Plan, PlannedFault, System, TRANSACTIONS, Watch};
 
@@ -23,6 +21,7 @@ pub struct Prepared<'a> {
     system: &'a dyn System,
     plan: &'a Plan,
     directory: PathBuf,
+    environment: Arc<dyn Environment>,
 }
 
 /// Checks that a system can be recorded as planned, and creates the directory, which must be empty or not
@@ -37,11 +36,8 @@ pub fn prepare<'a>(
 ) -> Result<Prepared<'a>, Error> {
     plan.check()?;
     system.check(plan)?;
-    if !is_supervised() {
-        check_in_real_time(system, plan)?;
-    }
-    make_directory(directory)?;
-    Ok(Prepared { system, plan, directory: directory.to_owned() })
+    check_in_real_time(system, plan)?;
+    Prepared::new(system, plan, directory, Arc::new(RealTime::default()))
 }
 
 fn check_in_real_time(system: &dyn System, plan: &Plan) -> Result<(), Error> {
@@ -52,17 +48,35 @@ fn check_in_real_time(system: &dyn System, plan: &Plan) -> Result<(), Error> {
     if plan.schedule.has(Fault::SlowDisk) { SlowDisk::check() } else { Ok(()) }
 }
 
-impl Prepared<'_> {
+impl<'a> Prepared<'a> {
+    /// Creates the directory for a plan that has been checked.
+    pub(crate) fn new(
+        system: &'a dyn System,
+        plan: &'a Plan,
+        directory: &Path,
+        environment: Arc<dyn Environment>,
+    ) -> Result<Prepared<'a>, Error> {
+        make_directory(directory)?;
+        Ok(Prepared { system, plan, directory: directory.to_owned(), environment })
+    }
+
     /// Runs the recording. Starts a cluster first, unless the plan names one that already runs. Blocks SIGXFSZ in this
     /// thread.
     ///
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
     pub fn record(self, watch: &Arc<Watch>) -> Result<Recorded, Error> {
-        let Prepared { system, plan, directory } = self;
-        let (began, passwords) = (Instant::now(), secrets(plan));
-        let description =
-            RunDescription::of(system.name(), system.is_embedded(), plan, &directory, &passwords);
+        let Prepared { system, plan, directory, environment } = self;
+        let command_line = environment.command_line();
+        let (began, passwords) = (Instant::now(), secrets(plan, &command_line));
+        let description = RunDescription::of(
+            system.name(),
+            system.is_embedded(),
+            plan,
+            &directory,
+            command_line,
+            &passwords,
+        );
 
         survive_file_size_limit();
         let is_buffered = system.is_embedded();
@@ -87,6 +101,7 @@ impl Prepared<'_> {
             directory: directory.clone(),
             journal,
             description,
+            environment,
             passwords,
             watch: watch.clone(),
         };
@@ -113,8 +128,8 @@ impl Prepared<'_> {
 }
 
 /// Returns all texts that are masked in a recording.
-fn secrets(plan: &Plan) -> Passwords {
-    let mut passwords = plan.passwords(&command_line());
+fn secrets(plan: &Plan, command_line: &[String]) -> Passwords {
+    let mut passwords = plan.passwords(command_line);
     let settings = plan.settings.iter().filter(|(name, _)| is_secret(name));
     settings.for_each(|(_, value)| passwords.add(value));
     plan.secret_variables.iter().flat_map(std::env::var).for_each(|value| passwords.add(&value));

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use formats::passwords::Passwords;
 
+use crate::environment::Environment;
 use crate::run_json::{RecordedCluster, RunDescription};
 
 use crate::{
@@ -213,6 +214,8 @@ pub struct Output {
     pub journal: Journal,
     /// Contents of `run.json` so far.
     pub(crate) description: RunDescription,
+    /// Causes the faults, and notices the crashes.
+    pub(crate) environment: Arc<dyn Environment>,
     /// Passwords that are masked in everything that is written.
     pub(crate) passwords: Passwords,
     /// Progress of the recording, and the switch that stops it.

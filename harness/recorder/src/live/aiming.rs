@@ -7,7 +7,6 @@ use supervisor::{Cue, Order};
 
 use super::fault_injection::FaultInjector;
 use crate::fault_kinds::Aim;
-use crate::supervision::order;
 use crate::workload::{of_any_magnitude, stream};
 use crate::{PlannedFault, Target};
 
@@ -36,7 +35,7 @@ impl FaultInjector<'_> {
     pub(super) fn reseed(&mut self, now: u64) {
         let all = self.plan.variation.iter().flat_map(|variation| &variation.reseeds);
         for (_, seed) in all.skip(self.reseeds).take_while(|(at_ms, _)| *at_ms <= now / 1_000_000) {
-            order(&Order::Reseed(*seed));
+            self.output.environment.order(&Order::Reseed(*seed));
             self.reseeds += 1;
         }
     }
@@ -84,7 +83,12 @@ impl FaultInjector<'_> {
     ) -> Option<&'static str> {
         let mut await_up_to = |most, cues: &[Cue], patience| {
             let calls = of_any_magnitude(random, 1..=most) as u32;
-            (!order(&Order::Await(node, cues.to_vec(), calls, patience)).is_empty()).then_some(())
+            (!self
+                .output
+                .environment
+                .order(&Order::Await(node, cues.to_vec(), calls, patience))
+                .is_empty())
+            .then_some(())
         };
         let patience = LEAST_PATIENCE_MS.max(step.for_ms / 2);
         match step.aim? {
@@ -92,7 +96,7 @@ impl FaultInjector<'_> {
             Aim::Unsynced => {
                 await_up_to(20, &[Cue::Disk], patience)?;
                 // The beginning of the fault gives the disk its speed again.
-                order(&Order::SlowDisk(node, LONGEST_HANG_MS));
+                self.output.environment.order(&Order::SlowDisk(node, LONGEST_HANG_MS));
                 std::thread::sleep(Duration::from_millis(of_any_magnitude(
                     random,
                     1..=LONGEST_HANG_MS,

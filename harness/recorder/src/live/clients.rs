@@ -12,7 +12,6 @@ use super::{Clock, Server, Session, Setup};
 use crate::fault_schedule::moment;
 use crate::final_reads::{self, Reader};
 use crate::journal::Called;
-use crate::supervision::{is_supervised, look_interval};
 use crate::workload::{Part, Workload, stream};
 use crate::{Call, Error, Fault, Outcome, Output, Plan, Request, RequestError, Sessions};
 
@@ -90,7 +89,7 @@ impl Client<'_> {
             && (!plan.watchers.is_empty() || plan.may_have(Fault::Compact));
         let mut next = random.u64(0..=interval);
         // Computing takes no virtual time, so operations overlap only if they begin together.
-        let beat = if is_supervised() { interval } else { 1 };
+        let beat = if output.environment.has_virtual_time() { interval } else { 1 };
         while self.wait(next.next_multiple_of(beat).min(end), &mut open) && clock.now() < end {
             let earliest = clock.now() / beat * beat;
             next = (next + interval / 2 + random.u64(0..=interval)).max(earliest);
@@ -209,7 +208,9 @@ impl Client<'_> {
     fn wait(&self, until: u64, open: &mut Open) -> bool {
         loop {
             let left = until.saturating_sub(self.clock.now());
-            std::thread::sleep(Duration::from_nanos(left).min(look_interval(50)));
+            std::thread::sleep(
+                Duration::from_nanos(left).min(self.output.environment.poll_interval(50)),
+            );
             self.keep_alive(open);
             if self.output.watch.is_stopped() {
                 return false;

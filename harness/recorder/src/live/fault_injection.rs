@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use supervisor::Order;
 
-use super::child_processes::ChildProcesses;
 use super::clock_stops::ClockStops;
 use super::log::Log;
 use super::{Clock, Cluster, Server, Setup};
@@ -14,7 +13,6 @@ use crate::fault_schedule::{Moment, RECORDING_ENDED, moment, named, resolve};
 use crate::final_reads::RECOVERY;
 use crate::links::{Damage, described};
 use crate::live::process::shell;
-use crate::supervision::{look_interval, order};
 use crate::workload::stream;
 use crate::{Fault, Output, Plan, PlannedFault};
 
@@ -116,7 +114,7 @@ pub(crate) struct FaultInjector<'a> {
     /// For each node that has ended by itself and is still down, how it has ended.
     pub(super) aborted: Vec<Option<String>>,
     pub(super) clock_stops: ClockStops,
-    pub(super) children: ChildProcesses,
+
     /// Output of the user's commands, from the first one on.
     log: Option<Log>,
     /// Faults that have begun and are not written to the recording yet, by their index in the schedule.
@@ -159,7 +157,7 @@ impl<'a> FaultInjector<'a> {
             reseeds: 0,
             aborted: vec![None; plan.nodes],
             clock_stops: ClockStops::new(plan.nodes),
-            children: ChildProcesses::default(),
+
             log: None,
             active,
             data,
@@ -347,7 +345,9 @@ impl<'a> FaultInjector<'a> {
                 (0..self.active.len()).for_each(|index| self.readmit(index));
                 next_check = self.clock.now() + CHECK_INTERVAL.as_nanos() as u64;
             }
-            std::thread::sleep(Duration::from_nanos(at - now).min(look_interval(10)));
+            std::thread::sleep(
+                Duration::from_nanos(at - now).min(self.output.environment.poll_interval(10)),
+            );
         }
     }
 
@@ -361,7 +361,7 @@ impl<'a> FaultInjector<'a> {
             if leader.is_some() || self.clock.now() > until || self.output.watch.is_stopped() {
                 return leader;
             }
-            std::thread::sleep(look_interval(20));
+            std::thread::sleep(self.output.environment.poll_interval(20));
         }
     }
 
@@ -402,7 +402,7 @@ impl<'a> FaultInjector<'a> {
     }
 
     fn lose_power(&mut self, index: usize, node: usize) {
-        let answer = order(&Order::PowerLoss(node));
+        let answer = self.output.environment.order(&Order::PowerLoss(node));
         let losses = match &Vec::from_iter(answer.lines())[..] {
             [] => "nothing".to_owned(),
             all if all.len() > MOST_LOSSES => all[..MOST_LOSSES].join(", ") + ", and more",
@@ -454,7 +454,7 @@ impl<'a> FaultInjector<'a> {
         let process = &mut self.cluster.nodes[node];
         match kind {
             Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
-            Fault::Disconnect => drop(order(&Order::Disconnect(node))),
+            Fault::Disconnect => drop(self.output.environment.order(&Order::Disconnect(node))),
             Fault::Wipe if is_begin => {
                 process.kill();
                 let _ = process.wipe();

@@ -9,7 +9,7 @@
 
 mod aiming;
 pub(crate) mod background;
-mod child_processes;
+
 mod clients;
 mod clock_stops;
 mod detours;
@@ -39,7 +39,6 @@ use self::fault_injection::{FaultInjector, FaultyNodes};
 use self::network::{Network, Ports};
 use self::process::Node;
 use self::recovery::Roles;
-use crate::supervision::{is_supervised, look_interval};
 use crate::{Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError, workload};
 
 /// Maximum time for deleting the keys of a recording from a cluster that already ran before. If a fault has
@@ -304,7 +303,7 @@ pub(crate) fn record(
     let mut cluster = if is_ours {
         starting::start(own_nodes::launcher(server, plan), plan, output)?
     } else {
-        let network = Arc::new(Network::new(plan.nodes));
+        let network = Arc::new(Network::new(plan.nodes, Arc::clone(&output.environment)));
         let mut endpoints = plan.endpoints.clone();
         endpoints.resize(plan.nodes, String::new());
         Cluster { nodes: Vec::new(), endpoints, network, keep_data: true, roles: Roles::default() }
@@ -400,7 +399,7 @@ fn run(
             .collect();
         scope.spawn(move || {
             while !are_done.load(Ordering::Relaxed) {
-                std::thread::sleep(look_interval(20));
+                std::thread::sleep(output.environment.poll_interval(20));
                 let end = plan.duration.as_nanos() as u64;
                 output.watch.set_elapsed(clock.now().min(end));
             }
@@ -415,7 +414,7 @@ fn run(
         recovery::finish(&mut injector, &(0..plan.nodes).map(client).collect::<Vec<_>>());
         are_done.store(true, Ordering::Relaxed);
         drop(injector);
-        if is_supervised() {
+        if output.environment.has_virtual_time() {
             // The logs would otherwise end with the nodes' complaints about each other's deaths.
             cluster.nodes.iter_mut().for_each(Node::pause);
         }

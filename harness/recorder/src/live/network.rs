@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 
 use supervisor::Order;
 
-use crate::supervision::{is_supervised, order};
+use crate::environment::Environment;
 use crate::{Error, Plan};
 
 /// Address on which nodes listen, so that other machines cannot reach them.
@@ -35,6 +35,7 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(10);
 /// State of all links between nodes.
 #[derive(Debug)]
 pub(crate) struct Network {
+    pub(crate) environment: Arc<dyn Environment>,
     nodes: usize,
     /// Number of active faults that cut each link. There is one link for each pair of a sender and a
     /// receiver.
@@ -45,8 +46,9 @@ pub(crate) struct Network {
 }
 
 impl Network {
-    pub(crate) fn new(nodes: usize) -> Network {
+    pub(crate) fn new(nodes: usize, environment: Arc<dyn Environment>) -> Network {
         Network {
+            environment,
             nodes,
             cuts: (0..nodes * nodes).map(|_| AtomicU32::new(0)).collect(),
             late: (0..nodes).map(|_| AtomicU64::new(0)).collect(),
@@ -64,7 +66,7 @@ impl Network {
             let less = |cuts: u32| Some(cuts.saturating_sub(1));
             let _ = cuts.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
         }
-        order(&Order::Cut(from, to, self.is_cut(from, to)));
+        self.environment.order(&Order::Cut(from, to, self.is_cut(from, to)));
     }
 
     /// Adds a delay to all messages from and to a node, or removes this delay if `is_late` is false.
@@ -74,7 +76,7 @@ impl Network {
         } else {
             self.late[node].fetch_sub(by_ms, Ordering::Relaxed);
         }
-        order(&Order::Delay(node, self.late[node].load(Ordering::Relaxed)));
+        self.environment.order(&Order::Delay(node, self.late[node].load(Ordering::Relaxed)));
     }
 
     /// Ends all proxies.
@@ -187,7 +189,7 @@ impl Proxy {
         at: SocketAddr,
         network: &Arc<Network>,
     ) -> Result<SocketAddr, Error> {
-        if is_supervised() {
+        if !network.environment.needs_proxies() {
             return Ok(self.target);
         }
         let listener = listen(at, self.owner)?;
@@ -376,7 +378,8 @@ mod tests {
 
     impl Pair {
         fn new() -> Pair {
-            let network = Arc::new(Network::new(2));
+            let network =
+                Arc::new(Network::new(2, Arc::new(crate::environment::RealTime::default())));
             let listener = TcpListener::bind((LOOPBACK, 0)).expect("a port");
             let target = listener.local_addr().expect("an address");
             let proxy = Proxy { dialer: Dialer::Node(OTHER), owner: NODE, target };

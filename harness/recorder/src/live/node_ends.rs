@@ -3,22 +3,18 @@
 
 use std::time::Duration;
 
-use supervisor::{Crash, Order};
+use supervisor::Crash;
 
 use super::clock_stops::RESTART_INTERVAL;
 use super::fault_injection::{DataState, FaultInjector};
-use super::process::died_of;
-use crate::supervision::{is_supervised, order};
+use super::process::{Node, died_of};
 use crate::{ABORT, Fault, Plan, STOP};
 
 impl FaultInjector<'_> {
     /// Records each crash of a process, and each node that has ended by itself, as the fault [`ABORT`]. Restarts the nodes
     /// that have stopped at a wrong clock.
     pub(super) fn notice_aborts(&mut self) {
-        let mut crashes: Vec<Crash> = match is_supervised() {
-            true => serde_json::from_str(&order(&Order::Crashes)).unwrap_or_default(),
-            false => self.children.crashes(),
-        };
+        let mut crashes = self.output.environment.crashes();
         crashes.dedup_by_key(|crash| crash.node);
         for Crash { node, program, signal } in &crashes {
             self.record_end(ABORT, *node, &format!("`{program}` {}", died_of(*signal)));
@@ -50,11 +46,11 @@ impl FaultInjector<'_> {
         }
     }
 
-    /// In real time, looks for new child processes, so that `notice_aborts` learns of their crashes.
+    /// Looks for new child processes, so that `notice_aborts` learns of their crashes.
     pub(super) fn discover_children(&mut self) {
-        if !is_supervised() {
-            self.children.discover(&mut self.cluster.nodes);
-        }
+        self.output
+            .environment
+            .follow_children(&mut self.cluster.nodes.iter_mut().map(Node::process_id));
     }
 
     /// After the last fault, waits until no node can stop at a wrong clock any more, if one has done so. Returns whether it

@@ -4,7 +4,6 @@ use supervisor::Order;
 
 use super::fault_injection::FaultInjector;
 use crate::Fault;
-use crate::supervision::order;
 use crate::workload::stream;
 
 /// Largest drift of a faulty clock, in millionths.
@@ -17,7 +16,7 @@ impl FaultInjector<'_> {
             match self.steps[index].fault {
                 Fault::Stall => {
                     let longest = self.largest(Fault::Stall, node).map_or(0, |(by_ms, _)| by_ms);
-                    order(&Order::Stall(node, longest));
+                    self.output.environment.order(&Order::Stall(node, longest));
                 }
                 Fault::Clock => self.skew_clock(index, node),
                 _ => {}
@@ -47,7 +46,7 @@ impl FaultInjector<'_> {
             jump += by_ms as i64 * if is_ahead { 1 } else { -1 };
             drift += random.i64(-MOST_DRIFT..=MOST_DRIFT);
         }
-        order(&Order::Clock(node, jump, drift));
+        self.output.environment.order(&Order::Clock(node, jump, drift));
         self.note(index, node, &format!("is off by {jump:+} ms, and drifts by {drift:+} ppm"));
     }
 

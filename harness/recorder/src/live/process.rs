@@ -23,8 +23,7 @@ use supervisor::{CRASH_SIGNALS, Order};
 
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
-use crate::slow_disk::SlowDisk;
-use crate::supervision::{is_supervised, order};
+use crate::environment::Environment;
 use crate::{DIED_OF, Error, Output, Plan, Watch};
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
@@ -54,6 +53,7 @@ pub(crate) struct Node {
     pub(crate) directory: PathBuf,
     /// Folder within the data whose files are kept when the data is deleted.
     pub(crate) write_ahead_log: Option<&'static str>,
+    environment: Arc<dyn Environment>,
     passwords: Passwords,
     watch: Arc<Watch>,
     running: Option<Running>,
@@ -66,9 +66,6 @@ struct Running {
     _input: ChildStdin,
     pid: Pid,
     log: Log,
-
-    /// The delay in milliseconds, with the tracer that causes it.
-    slow_disk: Option<(u64, SlowDisk)>,
 }
 
 /// How a node has ended, by the exit status of its shell.
@@ -115,6 +112,7 @@ impl Node {
             command,
             directory,
             write_ahead_log: None,
+            environment: Arc::clone(&output.environment),
             passwords: output.passwords.clone(),
             watch: Arc::clone(&output.watch),
             running: None,
@@ -144,7 +142,7 @@ impl Node {
             // Many logs name no zone, and only in UTC do their times fit `zero_unix_seconds`.
             command.env("TZ", "UTC");
             command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log.stream()?);
-            order(&Order::Start(self.index, Node::data(&self.directory)));
+            self.environment.order(&Order::Start(self.index, Node::data(&self.directory)));
             Ok((command.process_group(0).spawn()?, log))
         };
         let (mut shell, log) = spawn().map_err(|error| failed(format!("cannot run: {error}")))?;
@@ -155,7 +153,7 @@ impl Node {
         let read = BufReader::new(output).read_line(&mut line);
         let pid = read.ok().and_then(|_| line.trim().parse().ok()).map(Pid::from_raw);
         let Some(pid) = pid else { return Err(failed("was not started by the shell".to_owned())) };
-        self.running = Some(Running { shell, _input: input, pid, log, slow_disk: None });
+        self.running = Some(Running { shell, _input: input, pid, log });
         Ok(())
     }
 
@@ -178,29 +176,16 @@ impl Node {
     pub(crate) fn kill(&mut self) {
         self.signal(Signal::SIGKILL);
         if let Some(mut running) = self.running.take() {
-            running.slow_disk = None;
+            self.environment.detach(self.index);
             let _ = running.shell.wait();
         }
     }
 
     /// Delays each write to the write-ahead log, or to all data if no such log is known. `None` or a kill ends this.
     pub(crate) fn slow_down(&mut self, by_ms: Option<u64>) -> std::io::Result<()> {
-        if is_supervised() {
-            order(&Order::SlowDisk(self.index, by_ms.unwrap_or(0)));
-            return Ok(());
-        }
         let folder = Node::data(&self.directory).join(self.write_ahead_log.unwrap_or_default());
-        let has_ended = self.ended().is_some();
-        let Some(running) = self.running.as_mut().filter(|_| !has_ended) else { return Ok(()) };
-        if running.slow_disk.as_ref().map(|(by_ms, _)| *by_ms) == by_ms {
-            return Ok(());
-        }
-        let process = running.pid.as_raw().unsigned_abs();
-        // A process can have only one tracer.
-        running.slow_disk = None;
-        running.slow_disk =
-            by_ms.zip(by_ms.map(|by_ms| SlowDisk::attach(process, &folder, by_ms)).transpose()?);
-        Ok(())
+        Arc::clone(&self.environment)
+            .slow_disk(self.index, by_ms, &folder, &mut || self.process_id())
     }
 
     pub(crate) fn pause(&mut self) {
@@ -223,7 +208,7 @@ impl Node {
     /// Deletes the data of the node, apart from a copy of its write-ahead log.
     pub(crate) fn wipe(&self) -> std::io::Result<()> {
         // A later loss of power must not bring back any of it.
-        order(&Order::Sync(self.index));
+        self.environment.order(&Order::Sync(self.index));
         let data = Node::data(&self.directory);
         let kept =
             self.write_ahead_log.map_or(Ok(()), |folder| keep(&data.join(folder), &self.directory));

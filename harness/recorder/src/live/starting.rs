@@ -47,7 +47,7 @@ fn is_taken(error: &Error) -> bool {
 }
 
 fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cluster, Error> {
-    let network = Arc::new(Network::new(plan.nodes));
+    let network = Arc::new(Network::new(plan.nodes, Arc::clone(&output.environment)));
     let names: Vec<String> = (0..plan.nodes).map(Plan::node_name).collect();
     // The commands and configuration files of nodes need absolute paths.
     let place = std::fs::canonicalize(&output.directory)

@@ -11,8 +11,9 @@ use serde::{Deserialize, Serialize};
 use supervisor::{DIRECTORY, Order, STOP};
 
 use super::recipe::Recipe;
+use crate::environment::{Environment, Supervised};
 use crate::progress::Snapshot;
-use crate::{Error, Plan, Recorded, RecordedCluster, System, Watch, prepare, supervision};
+use crate::{Error, Plan, Prepared, Recorded, RecordedCluster, System, Watch};
 
 /// The argument before the parts of a recipe in JSON.
 pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
@@ -42,7 +43,7 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
     let recipe: &Recipe =
         &serde_json::from_str(&String::from_iter(arguments.flat_map(|part| part.into_string())))
             .ok()?;
-    supervision::begin();
+
     let watch = &Arc::new(Watch::default());
     let interval = if recipe.variation.is_some() { INTERVAL_IN_SEARCH } else { PROGRESS_INTERVAL };
     let recorded = std::thread::scope(|scope| {
@@ -78,7 +79,7 @@ fn tell_log_sizes(recipe: &Recipe, watch: &Watch) {
 }
 
 fn tell(message: &Message) -> String {
-    supervision::order(&Order::Tell(serde_json::to_string(message).unwrap_or_default()))
+    Supervised.order(&Order::Tell(serde_json::to_string(message).unwrap_or_default()))
 }
 
 fn record(recipe: &Recipe, own: &[&dyn System], watch: &Arc<Watch>) -> Result<Recorded, Error> {
@@ -87,5 +88,5 @@ fn record(recipe: &Recipe, own: &[&dyn System], watch: &Arc<Watch>) -> Result<Re
     let mut plan = recipe.plan(system)?;
     // All ports are free here.
     plan.base_port.get_or_insert(12_000);
-    prepare(system, &plan, Path::new(DIRECTORY))?.record(watch)
+    Prepared::new(system, &plan, Path::new(DIRECTORY), Arc::new(Supervised))?.record(watch)
 }

@@ -20,10 +20,10 @@ use self::client::Client;
 use self::login::Login;
 use crate::access::{Access, AddressForms};
 use crate::demonstrations;
+use crate::environment::Environment;
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, is_installed};
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup};
-use crate::supervision::is_supervised;
 use crate::system::PROCESS_FAULTS;
 use crate::{
     Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
@@ -211,8 +211,8 @@ impl Ensemble {
 
 /// Returns the loopback address at which the server `from` finds the server `to`. Each pair has an address of
 /// its own, so that the proxy knows which server has connected.
-fn address(from: usize, to: usize) -> IpAddr {
-    if from == to || is_supervised() {
+fn address(from: usize, to: usize, environment: &dyn Environment) -> IpAddr {
+    if from == to || !environment.needs_proxies() {
         LOOPBACK
     } else {
         IpAddr::V4(Ipv4Addr::new(127, 1, from as u8 + 1, to as u8 + 1))
@@ -221,6 +221,7 @@ fn address(from: usize, to: usize) -> IpAddr {
 
 impl Launcher for Ensemble {
     fn members(&self, layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
+        let environment = &*layout.network.environment;
         let mut ports = Vec::new();
         for node in 0..layout.nodes {
             let ports_of_node =
@@ -231,7 +232,10 @@ impl Launcher for Ensemble {
             for port in &ports[to][1..] {
                 let target = SocketAddr::new(LOOPBACK, *port);
                 let proxy = Proxy { dialer: Dialer::Node(from), owner: to, target };
-                proxy.listen(SocketAddr::new(address(from, to), *port), layout.network)?;
+                proxy.listen(
+                    SocketAddr::new(address(from, to, environment), *port),
+                    layout.network,
+                )?;
             }
         }
         let mut servers = String::new();
@@ -243,10 +247,10 @@ impl Launcher for Ensemble {
         let mut members = Vec::new();
         for (node, [client, ..]) in ports.iter().enumerate() {
             let directory = &layout.directories[node];
-            write_files(directory, node, layout.nodes, *client, &servers)
+            write_files(directory, node, layout.nodes, *client, &servers, environment)
                 .map_err(|error| Error::file(directory, error))?;
             let endpoint = format!("127.0.0.1:{client}");
-            members.push(Member { command: command(directory), endpoint });
+            members.push(Member { command: command(directory, environment), endpoint });
         }
         Ok(members)
     }
@@ -325,6 +329,7 @@ fn write_files(
     nodes: usize,
     client: u16,
     servers: &str,
+    environment: &dyn Environment,
 ) -> std::io::Result<()> {
     let config = format!(
         "tickTime=200\ninitLimit=50\nsyncLimit=5\nmaxSessionTimeout=30000\nmaxClientCnxns=0\n\
@@ -333,8 +338,8 @@ fn write_files(
         Node::data(directory).display()
     );
     std::fs::write(directory.join("zoo.cfg"), config)?;
-    let names =
-        (0..nodes).map(|other| format!("{} {}\n", address(node, other), Plan::node_name(other)));
+    let names = (0..nodes)
+        .map(|other| format!("{} {}\n", address(node, other, environment), Plan::node_name(other)));
     let names = format!("127.0.0.1 localhost\n{}", names.collect::<String>());
     std::fs::write(directory.join("hosts"), names)?;
     let logging = "log4j.rootLogger=INFO, OUT\nlog4j.appender.OUT=org.apache.log4j.ConsoleAppender\n\
@@ -343,7 +348,7 @@ fn write_files(
     std::fs::write(directory.join("log4j.properties"), logging)
 }
 
-fn command(directory: &Path) -> Vec<String> {
+fn command(directory: &Path, environment: &dyn Environment) -> Vec<String> {
     let place = directory.display();
     let classes = [&place.to_string(), JAR, LOGGING[0], LOGGING[1]].join(":");
     let arguments = [
@@ -357,6 +362,6 @@ fn command(directory: &Path) -> Vec<String> {
         MAIN,
         &format!("{place}/zoo.cfg"),
     ];
-    let tuning = FOR_SHORT_RUNS.into_iter().filter(|_| is_supervised());
+    let tuning = FOR_SHORT_RUNS.into_iter().filter(|_| environment.has_virtual_time());
     ["java"].into_iter().chain(tuning).chain(arguments).map(str::to_owned).collect()
 }

@@ -6,32 +6,38 @@ use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use crate::{Error, process_table};
+use super::process_table;
+use crate::Error;
 
 const CALLS: &str = "write,writev,pwrite64,pwritev,pwritev2,fsync,fdatasync";
 
 /// A running strace. The disk is fast again when it is dropped.
-pub(crate) struct SlowDisk(Child);
+#[derive(Debug)]
+pub(crate) struct SlowDisk {
+    strace: Child,
+    pub(super) delay_ms: u64,
+}
 
 impl SlowDisk {
     /// Delays the writes of a process and of its group to the files that are below `folder` now.
-    pub(crate) fn attach(process: u32, folder: &Path, by_ms: u64) -> io::Result<SlowDisk> {
+    pub(crate) fn attach(process: u32, folder: &Path, delay_ms: u64) -> io::Result<SlowDisk> {
         match files(folder) {
             files if files.is_empty() => Err(io::Error::other("the node has no files")),
-            files => SlowDisk::of_files(process, &files, by_ms),
+            files => SlowDisk::of_files(process, &files, delay_ms),
         }
     }
 
-    fn of_files(process: u32, files: &[PathBuf], by_ms: u64) -> io::Result<SlowDisk> {
+    fn of_files(process: u32, files: &[PathBuf], delay_ms: u64) -> io::Result<SlowDisk> {
         let mut command = Command::new("strace");
         command.args(["-f", "-o", "/dev/null", "-e", &format!("trace={CALLS}")]);
-        command.args(["-e", &format!("inject={CALLS}:delay_enter={}", by_ms * 1000)]);
+        command.args(["-e", &format!("inject={CALLS}:delay_enter={}", delay_ms * 1000)]);
         files.iter().for_each(|file| _ = command.arg("-P").arg(file));
         with_group(process).for_each(|process| _ = command.arg("-p").arg(process.to_string()));
-        let mut disk = SlowDisk(
-            command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?,
-        );
-        let said = disk.0.stderr.take().ok_or_else(|| io::Error::other("strace has no output"))?;
+        let strace =
+            command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
+        let mut disk = SlowDisk { strace, delay_ms };
+        let said =
+            disk.strace.stderr.take().ok_or_else(|| io::Error::other("strace has no output"))?;
         let (mut lines, mut last) =
             (BufReader::new(said).lines().map_while(Result::ok), String::new());
         while !last.contains(" attached") {
@@ -65,8 +71,8 @@ impl SlowDisk {
 
 impl Drop for SlowDisk {
     fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
+        let _ = self.strace.kill();
+        let _ = self.strace.wait();
     }
 }
 

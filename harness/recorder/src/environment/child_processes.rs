@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 
 use supervisor::{CRASH_SIGNALS, Crash, ProcessHandle};
 
-use super::process::Node;
-use crate::process_table;
+use super::process_table;
 
 /// A quarter of the usual limit of open files. Further children count only if they are not collected at once.
 const MOST_HANDLES: usize = 256;
 
 /// The descendants of all nodes, by their ids.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(super) struct ChildProcesses(BTreeMap<u32, Child>);
 
 /// A process that a node has started.
+#[derive(Debug)]
 struct Child {
     node: usize,
     program: String,
@@ -24,9 +24,9 @@ struct Child {
 }
 
 impl ChildProcesses {
-    /// Begins to follow the descendants that are new.
-    pub(super) fn discover(&mut self, nodes: &mut [Node]) {
-        for (node, root) in nodes.iter_mut().map(Node::process_id).enumerate() {
+    /// Begins to follow the descendants that are new. `roots` has the first process of each node.
+    pub(super) fn discover(&mut self, roots: impl Iterator<Item = Option<u32>>) {
+        for (node, root) in roots.enumerate() {
             for id in root.map(process_table::descendants).unwrap_or_default() {
                 let has_room = self.0.len() < MOST_HANDLES;
                 self.0.entry(id).or_insert_with(|| Child {
