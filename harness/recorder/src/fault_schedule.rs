@@ -36,6 +36,7 @@ pub enum Target {
     Node(usize),
 }
 
+/// The targets that have names.
 const ROLES: [(&str, Target); 6] = [
     ("leader", Target::Leader),
     ("follower", Target::Follower),
@@ -399,7 +400,7 @@ mod tests {
         use Fault::*;
         [Kill, Wipe, Pause, Partition, Mute, Deaf, Delay, Command]
     };
-    const PACE: Pace = Pace { first: 500, gap: (100, 900), length: (200, 1500) };
+    const PACE: Pace = Pace { first_ms: 500, gap_ms: (100, 900), length_ms: (200, 1500) };
 
     #[test]
     fn a_written_schedule_is_read_back_unchanged() {

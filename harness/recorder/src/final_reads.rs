@@ -29,7 +29,7 @@ pub(crate) trait Reader {
 
 /// Whether the recording has run as planned, so that final reads follow.
 pub(crate) fn are_due(output: &Output) -> bool {
-    !output.watch.is_stopped() && output.watch.obstacle().is_none()
+    !output.progress.is_stopped() && output.progress.why_nothing_succeeded().is_none()
 }
 
 /// Reads each key that a client has tried to change, and empties each queue. `recovered` is the time until which the
@@ -71,7 +71,7 @@ fn until_answered(
     recovered: u64,
 ) -> Result<Outcome, String> {
     let until = recovered.max(reader.now() + PATIENCE);
-    for attempts in (1_u64..).take_while(|_| !output.watch.is_stopped()) {
+    for attempts in (1_u64..).take_while(|_| !output.progress.is_stopped()) {
         let reply = reader.attempt(request);
         if reply.is_ok()
             || reader.is_needless()

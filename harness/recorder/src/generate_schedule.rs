@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::streams;
 use crate::workload::stream;
 use crate::{Fault, PlannedFault, Schedule, Target};
 
@@ -9,11 +10,11 @@ use crate::{Fault, PlannedFault, Schedule, Target};
 #[derive(Debug, Clone, Copy)]
 pub struct Pace {
     /// Time from the beginning of the recording to the first fault.
-    pub first: u64,
+    pub first_ms: u64,
     /// Shortest and longest time from the end of a fault to the beginning of the next one.
-    pub gap: (u64, u64),
+    pub gap_ms: (u64, u64),
     /// Shortest and longest duration of a fault.
-    pub length: (u64, u64),
+    pub length_ms: (u64, u64),
 }
 
 impl Pace {
@@ -22,15 +23,20 @@ impl Pace {
     /// quarter, because very short faults would have no effect. Even then, the time can be too short for all
     /// faults.
     fn with_room_for(self, faults: u64, end: u64) -> Pace {
+        /// A quarter, in thousandths.
         const LEAST: u64 = 250;
-        let needed = faults * self.length.1 + faults.saturating_sub(1) * self.gap.1;
-        let there = end.saturating_sub(self.first);
+        let needed = faults * self.length_ms.1 + faults.saturating_sub(1) * self.gap_ms.1;
+        let there = end.saturating_sub(self.first_ms);
         if needed <= there {
             return self;
         }
         let share = (there * 1000 / needed).max(LEAST);
         let shorter = |(least, most): (u64, u64)| (least * share / 1000, most * share / 1000);
-        Pace { first: self.first, gap: shorter(self.gap), length: shorter(self.length) }
+        Pace {
+            first_ms: self.first_ms,
+            gap_ms: shorter(self.gap_ms),
+            length_ms: shorter(self.length_ms),
+        }
     }
 }
 
@@ -81,16 +87,16 @@ impl Schedule {
         duration: Duration,
         seed: u64,
     ) -> Schedule {
-        let mut random = stream(seed, 1);
+        let mut random = stream(seed, streams::SCHEDULE);
         let mut schedule = Schedule::default();
         let kills: Vec<_> = kinds.iter().copied().filter(|kind| kind.is_kill()).collect();
         let end = duration.as_millis() as u64 * 9 / 10;
         let pace = pace.with_room_for(kinds.len() as u64, end);
         let (mut kinds, mut roles) = (Deck::new(kinds), Deck::new(&GENERATED));
         roles.put_on_top(Target::Leader, &mut random);
-        let mut at_ms = pace.first;
+        let mut at_ms = pace.first_ms;
         loop {
-            let for_ms = random.u64(pace.length.0..=pace.length.1);
+            let for_ms = random.u64(pace.length_ms.0..=pace.length_ms.1);
             if at_ms + for_ms > end {
                 break;
             }
@@ -115,7 +121,7 @@ impl Schedule {
                 let (at_ms, for_ms) = (at_ms + for_ms / 2, for_ms - for_ms / 2);
                 schedule.add(PlannedFault::new(at_ms, fault, target, for_ms));
             }
-            at_ms += for_ms + random.u64(pace.gap.0..=pace.gap.1);
+            at_ms += for_ms + random.u64(pace.gap_ms.0..=pace.gap_ms.1);
         }
         schedule
     }
@@ -164,7 +170,7 @@ mod tests {
     fn a_schedule_of_4_seconds_has_faults_and_one_of_1_second_has_none() {
         let generate = |seconds, seed| {
             let duration = Duration::from_secs(seconds);
-            let pace = Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) };
+            let pace = Pace { first_ms: 1500, gap_ms: (1000, 2000), length_ms: (500, 2500) };
             Schedule::generate(&[Fault::Kill], None, pace, duration, seed).faults().len()
         };
         assert!((0..100).all(|seed| generate(4, seed) > 0));

@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex};
 
 use crate::fault_schedule::moment;
 use crate::watchers::Notification;
-use crate::{Call, Error, FinalReads, Outcome, Plan, Request, Returned, Watch};
+use crate::{Call, Error, FinalReads, Outcome, Plan, Progress, Request, Returned};
 
 /// Name of the file with the operations.
 pub const HISTORY: &str = "history.jsonl";
@@ -54,7 +54,7 @@ pub struct Journal {
 
 /// What all files of a journal have in common.
 struct Shared {
-    watch: Arc<Watch>,
+    progress: Arc<Progress>,
     /// Whether a write to one of them has failed.
     is_broken: AtomicBool,
 }
@@ -95,7 +95,7 @@ impl Lines {
             && let Err(error) = self.file.write_all(&self.waiting)
         {
             self.shared.is_broken.store(true, Ordering::SeqCst);
-            self.shared.watch.fail(&self.path, &error);
+            self.shared.progress.fail(&self.path, &error);
         }
         self.waiting.clear();
     }
@@ -139,9 +139,9 @@ impl Journal {
         directory: &Path,
         Header { object, failed_cas, versions, until }: Header,
         is_buffered: bool,
-        watch: &Arc<Watch>,
+        progress: &Arc<Progress>,
     ) -> Result<Journal, Error> {
-        let shared = Arc::new(Shared { watch: Arc::clone(watch), is_broken: false.into() });
+        let shared = Arc::new(Shared { progress: Arc::clone(progress), is_broken: false.into() });
         let open = |name, is_buffered| {
             Lines::open(&directory.join(name), is_buffered, &shared).map(Mutex::new)
         };
@@ -198,13 +198,13 @@ impl Journal {
         &self,
         errors: Vec<Option<String>>,
         recovery: FinalReads,
-        watch: &Watch,
+        progress: &Progress,
     ) {
         let unread = errors
             .into_iter()
             .enumerate()
             .filter_map(|(node, why)| Some((Plan::node_name(node), why?)));
-        let _ = watch.final_reads.set(FinalReads {
+        let _ = progress.final_reads.set(FinalReads {
             keys: self.changed_keys().len(),
             unread: unread.collect(),
             ..recovery
@@ -230,16 +230,22 @@ impl Journal {
     }
 
     /// Writes an operation that has returned, with its outcome.
-    pub(crate) fn returned(&self, called: &Called, end: u64, outcome: &Outcome, watch: &Watch) {
+    pub(crate) fn returned(
+        &self,
+        called: &Called,
+        end: u64,
+        outcome: &Outcome,
+        progress: &Progress,
+    ) {
         if called.request.is_acknowledged_by(outcome) {
-            watch.acknowledged.fetch_add(1, Ordering::Relaxed);
+            progress.acknowledged.fetch_add(1, Ordering::Relaxed);
         }
         let count = match outcome {
-            Outcome::Ok(..) => &watch.ok,
-            Outcome::Failed(..) => &watch.failed,
+            Outcome::Ok(..) => &progress.ok,
+            Outcome::Failed(..) => &progress.failed,
             Outcome::Unknown(what) => {
-                watch.complain(what);
-                &watch.pending
+                progress.count_error(what);
+                &progress.pending
             }
         };
         count.fetch_add(1, Ordering::Relaxed);
@@ -248,10 +254,10 @@ impl Journal {
 
     /// Writes an operation that was never executed, for the reason `why`. The operation has no effect and no
     /// result.
-    pub(crate) fn refused(&self, called: &Called, end: u64, why: &str, watch: &Watch) {
-        watch.complain(why);
-        watch.refused.fetch_add(1, Ordering::Relaxed);
-        watch.failed.fetch_add(1, Ordering::Relaxed);
+    pub(crate) fn refused(&self, called: &Called, end: u64, why: &str, progress: &Progress) {
+        progress.count_error(why);
+        progress.refused.fetch_add(1, Ordering::Relaxed);
+        progress.failed.fetch_add(1, Ordering::Relaxed);
         self.add_operation(&ended(begun(called, &[]), called, end, "fail", None, None, Some(why)));
     }
 
@@ -277,16 +283,16 @@ impl Journal {
         whom: &str,
         (from, to): (u64, u64),
         note: &str,
-        watch: &Watch,
+        progress: &Progress,
     ) {
-        watch.faults.fetch_add(1, Ordering::Relaxed);
+        progress.faults.fetch_add(1, Ordering::Relaxed);
         let mut line = serde_json::json!({
             "process": "nemesis", "f": what, "value": whom, "type": "info",
             "invoke": from, "return": to,
         });
         if !note.is_empty() {
             line["note"] = note.into();
-            watch.report(format!("{}  {what} {whom}: {note}", moment(to)));
+            progress.report(format!("{}  {what} {whom}: {note}", moment(to)));
         }
         add(&self.faults, &format!("{line}\n"));
     }
@@ -298,7 +304,7 @@ impl Journal {
                 lines.write();
             }
         }
-        self.shared.watch.written()
+        self.shared.progress.written()
     }
 
     /// Writes all waiting lines, and deletes the file of calls, because every call now has a line with its
@@ -404,7 +410,7 @@ mod tests {
         let directory = tempfile::tempdir().expect("a directory");
         let journal = Journal::open(directory.path(), Header::default(), false, &Arc::default());
         let journal = journal.expect("it is opened");
-        let watch = Watch::default();
+        let progress = Progress::default();
         let ok = Outcome::Ok(Returned::Nothing, Some(7));
         let other = Outcome::Failed(Returned::Number(3), None);
         let lost = Outcome::Unknown("a \"time-out\"".to_owned());
@@ -415,21 +421,21 @@ mod tests {
             let process = journal.process();
             let called = Called { process, node: 1, request, at: 5, revision: None };
             journal.called(&called);
-            journal.returned(&called, 9, outcome, &watch);
+            journal.returned(&called, 9, outcome, &progress);
         }
         let request = Request { key: 4, call: Call::Write(8) };
         let called = Called { process: journal.process(), node: 0, request, at: 6, revision: None };
         journal.called(&called);
-        journal.refused(&called, 7, "READONLY", &watch);
-        journal.fault("pause", "n1", (6, 8), "", &watch);
+        journal.refused(&called, 7, "READONLY", &progress);
+        journal.fault("pause", "n1", (6, 8), "", &progress);
         journal.finish(directory.path()).expect("it is written");
         assert!(!directory.path().join(CALLS).exists());
         let history = read(directory.path());
         assert_eq!((history.operations.len(), history.pending(), history.faults.len()), (4, 1, 1));
         assert_eq!(history.warnings, []);
-        let counts = watch.counts();
+        let counts = progress.counts();
         assert_eq!((counts.ok, counts.failed, counts.pending, counts.faults), (1, 2, 1, 1));
-        assert_eq!(watch.obstacle(), None);
+        assert_eq!(progress.why_nothing_succeeded(), None);
         let text = std::fs::read_to_string(directory.path().join(HISTORY)).expect("text");
         let refused =
             "\"type\":\"fail\",\"invoke\":6,\"return\":7,\"node\":\"n1\",\"error\":\"READONLY\"}";
@@ -441,20 +447,24 @@ mod tests {
         let directory = tempfile::tempdir().expect("a directory");
         let journal = Journal::open(directory.path(), Header::default(), false, &Arc::default());
         let journal = journal.expect("it is opened");
-        let watch = Watch::default();
-        assert!(watch.obstacle().is_some_and(|why| why.contains("before any client called")));
+        let progress = Progress::default();
+        assert!(
+            progress
+                .why_nothing_succeeded()
+                .is_some_and(|why| why.contains("before any client called"))
+        );
         let request = Request { key: 0, call: Call::Read };
         let called = Called { process: 0, node: 0, request, at: 1, revision: None };
         for why in ["LOADING", "NOAUTH", "NOAUTH"] {
-            journal.refused(&called, 2, why, &watch);
+            journal.refused(&called, 2, why, &progress);
         }
-        journal.returned(&called, 3, &Outcome::Unknown("time-out".to_owned()), &watch);
-        let why = watch.obstacle().expect("nothing succeeded");
+        journal.returned(&called, 3, &Outcome::Unknown("time-out".to_owned()), &progress);
+        let why = progress.why_nothing_succeeded().expect("nothing succeeded");
         assert!(why.contains("3 were refused, 1 received no answer"), "{why}");
         assert!(why.ends_with("most common error: `NOAUTH`"), "{why}");
         let other = Outcome::Failed(Returned::Number(3), None);
-        journal.returned(&called, 4, &other, &watch);
-        assert_eq!(watch.obstacle(), None);
+        journal.returned(&called, 4, &other, &progress);
+        assert_eq!(progress.why_nothing_succeeded(), None);
     }
 
     #[test]
@@ -463,8 +473,9 @@ mod tests {
         for is_buffered in [false, true] {
             let directory = tempfile::tempdir().expect("a directory");
             std::os::unix::fs::symlink("/dev/full", directory.path().join(CALLS)).expect("a link");
-            let watch = Arc::default();
-            let journal = Journal::open(directory.path(), Header::default(), is_buffered, &watch);
+            let progress = Arc::default();
+            let journal =
+                Journal::open(directory.path(), Header::default(), is_buffered, &progress);
             let journal = journal.expect("it is opened");
             let called = |process, call| {
                 let request = Request { key: 0, call };
@@ -475,10 +486,10 @@ mod tests {
                 &called(1, Call::Read),
                 2,
                 &Outcome::Ok(Returned::Number(7), None),
-                &watch,
+                &progress,
             );
             let error = journal.finish(directory.path()).expect_err("the disk is full");
-            assert!(watch.is_stopped() && error.to_string().contains(CALLS), "{error}");
+            assert!(progress.is_stopped() && error.to_string().contains(CALLS), "{error}");
             assert!(error.hint().is_some_and(|hint| hint.starts_with("the disk is full")));
             let history = std::fs::read_to_string(directory.path().join(HISTORY)).expect("text");
             assert_eq!(history.lines().count(), 1, "{history}");
@@ -498,7 +509,7 @@ mod tests {
             let journal =
                 Journal::open(directory.path(), Header::default(), is_buffered, &Arc::default());
             let journal = journal.expect("it is opened");
-            let watch = Watch::default();
+            let progress = Progress::default();
             for value in 0..3_000 {
                 // The write is never answered, but the following read sees its value.
                 let request = Request { key: 0, call: Call::Write(value) };
@@ -509,7 +520,7 @@ mod tests {
                 let read = Called { process: 0, node: 0, request, at: 2, revision: None };
                 journal.called(&read);
                 let seen = Outcome::Ok(Returned::Number(value), None);
-                journal.returned(&read, 3, &seen, &watch);
+                journal.returned(&read, 3, &seen, &progress);
             }
             let history = read(directory.path());
             let of = |function| {

@@ -3,7 +3,7 @@
 //! they received are written to files.
 //!
 //! [`Plan`] describes a recording, [`System`] is the kind of cluster that is recorded, and [`Journal`]
-//! writes the files. This crate only records: it prints nothing, and does not judge whether a recording is
+//! writes the files. This crate only records: it prints nothing, and does not check whether a recording is
 //! linearizable.
 //!
 //! The module `live` runs the nodes of a system as processes, and is the same for all systems. Each module in
@@ -29,8 +29,8 @@
 //! effect, so at most one of the two requests takes effect.
 //!
 //! **The number of operations on a key is limited**, because recordings with many operations on one key are hard to
-//! judge. A register or a set gets about 200 operations. A queue gets about 50, because operations with unknown
-//! outcomes make queues especially hard to judge. `record --validate` stops judging after a minute.
+//! check. A register or a set gets about 200 operations. A queue gets about 50, because operations with unknown
+//! outcomes make queues especially hard to check. `record --validate` stops judging after a minute.
 //!
 //! A request is sent a second time only after a refusal that proves that it had no effect: `MOVED` or `ASK` from Redis,
 //! or an expired token in etcd. Both attempts lie within the recorded time of the operation.
@@ -66,6 +66,7 @@ mod run_json;
 mod run_recording;
 pub mod seeded;
 
+mod streams;
 mod system;
 mod systems;
 mod transaction;
@@ -83,12 +84,12 @@ pub use journal::{ABORT, CALLS, DIED_OF, FAULTS, HISTORY, Journal, STOP};
 pub use links::Links;
 pub use own::{Client, Contact, Program, record_with};
 pub use plan::{Object, Plan, ReadMode, Sessions, Variation};
-pub use progress::{Counts, FinalReads, Watch};
+pub use progress::{Counts, FinalReads, Progress, Refusals};
 pub use recording_cost::{ClockCost, Cost, RecordCost, cost};
 pub use request_error::RequestError;
 pub use run_json::{RUN, Recorded, RecordedCluster};
 pub use run_recording::{Prepared, SCHEDULE, prepare};
-pub use system::{Bug, Defaults, Output, Promises, System, nearest};
+pub use system::{Bug, Defaults, Guarantees, Output, System, nearest};
 pub use systems::SYSTEMS;
 pub use transaction::{TRANSACTIONS, Transaction, TransactionKeys};
 

@@ -5,7 +5,7 @@ use std::fmt;
 use base::networks::Star;
 
 /// Largest number of nodes in a cluster.
-const MOST: usize = 9;
+pub(crate) const MOST_NODES: usize = 9;
 
 /// The links that work between the servers S1, S2 and so on. S1 is the target of the fault, and the other nodes follow
 /// in their order.
@@ -13,13 +13,13 @@ const MOST: usize = 9;
 pub struct Links {
     star: Option<Star>,
     /// For each server, those that it reaches, as a bit mask. Without any pair, all links work.
-    pairs: [u16; MOST],
+    pairs: [u16; MOST_NODES],
     down: u16,
 }
 
 /// A part of a network's fault, with the indices of its nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Damage {
+pub(crate) enum NetworkFault {
     /// Both directions are blocked.
     Cut(usize, usize),
     Down(usize),
@@ -39,7 +39,7 @@ impl Links {
         }
         let server = |name: &str| {
             let number: usize = name.trim().strip_prefix(['S', 'n'])?.parse().ok()?;
-            number.checked_sub(1).filter(|index| *index < MOST)
+            number.checked_sub(1).filter(|index| *index < MOST_NODES)
         };
         let mut links = Links::default();
         for item in text.split(',') {
@@ -80,21 +80,27 @@ impl Links {
 
     /// Returns what breaks if the node `first` is S1. If the leader is lost, its link with S1 comes first: that link
     /// has to break a moment earlier, so that S1 has an old log.
-    pub(crate) fn damage(self, nodes: usize, first: usize, leader: Option<usize>) -> Vec<Damage> {
+    pub(crate) fn damage(
+        self,
+        nodes: usize,
+        first: usize,
+        leader: Option<usize>,
+    ) -> Vec<NetworkFault> {
         let mut order: Vec<usize> = (0..nodes).collect();
         order.sort_by_key(|node| (*node != first, self.loses_leader() && Some(*node) == leader));
-        let has_pairs = self.pairs != [0; MOST];
+        let has_pairs = self.pairs != [0; MOST_NODES];
         let is_down =
             |server: usize| self.down & 1 << server != 0 || has_pairs && self.pairs[server] == 0;
-        let mut damage =
-            Vec::from_iter(self.loses_leader().then_some(Damage::Cut(first, order[nodes - 1])));
+        let mut damage = Vec::from_iter(
+            self.loses_leader().then_some(NetworkFault::Cut(first, order[nodes - 1])),
+        );
         for one in 0..nodes {
             if is_down(one) {
-                damage.push(Damage::Down(order[one]));
+                damage.push(NetworkFault::Down(order[one]));
             } else if has_pairs {
                 let cut =
                     (0..one).filter(|other| !is_down(*other) && self.pairs[one] & 1 << other == 0);
-                damage.extend(cut.map(|other| Damage::Cut(order[other], order[one])));
+                damage.extend(cut.map(|other| NetworkFault::Cut(order[other], order[one])));
             }
         }
         damage
@@ -107,8 +113,8 @@ impl fmt::Display for Links {
             return f.write_str(name);
         }
         let mut items = Vec::new();
-        for one in 0..MOST {
-            let reached = (one..MOST).filter(|other| self.pairs[one] & 1 << other != 0);
+        for one in 0..MOST_NODES {
+            let reached = (one..MOST_NODES).filter(|other| self.pairs[one] & 1 << other != 0);
             items.extend(reached.map(|other| format!("S{}-S{}", one + 1, other + 1)));
             items.extend((self.down & 1 << one != 0).then(|| format!("S{}-down", one + 1)));
         }
@@ -117,10 +123,12 @@ impl fmt::Display for Links {
 }
 
 /// Describes a fault for recordings, as in `n1-n3 cut, n2 down`.
-pub(crate) fn described(damage: &[Damage]) -> String {
-    let words = |damage: &Damage| match *damage {
-        Damage::Cut(one, other) => format!("n{}-n{} cut", one.min(other) + 1, one.max(other) + 1),
-        Damage::Down(node) => format!("n{} down", node + 1),
+pub(crate) fn described(damage: &[NetworkFault]) -> String {
+    let words = |damage: &NetworkFault| match *damage {
+        NetworkFault::Cut(one, other) => {
+            format!("n{}-n{} cut", one.min(other) + 1, one.max(other) + 1)
+        }
+        NetworkFault::Down(node) => format!("n{} down", node + 1),
     };
     damage.iter().map(words).collect::<Vec<_>>().join(", ")
 }

@@ -5,7 +5,14 @@ use std::time::Duration;
 use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
+use crate::links::MOST_NODES;
 use crate::{Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
+
+/// Largest number of clients. Each is a thread, with a connection to each node that it uses.
+const MOST_CLIENTS: usize = 512;
+
+/// Largest number of operations per second. It keeps the time between two calls at a microsecond or more.
+const HIGHEST_RATE: u32 = 1_000_000;
 
 /// A way in which clients can read. The ways of a system differ in their guarantees, for example in whether a
 /// read can return an old value.
@@ -52,8 +59,10 @@ pub struct Plan {
     pub bug: Option<&'static str>,
     /// Addresses of a cluster that already runs. If the list is empty, the recorder starts a cluster.
     pub endpoints: Vec<String>,
-    /// Shell commands that run when a fault of the kind `command` begins, and when it ends.
-    pub commands: [Option<String>; 2],
+    /// Shell command that begins a fault of the kind `command`.
+    pub fault_command: Option<String>,
+    /// Shell command that ends such a fault.
+    pub heal_command: Option<String>,
     /// First port of the nodes, which use this port and the following ones. If absent, the recorder chooses
     /// free ports.
     pub base_port: Option<u16>,
@@ -117,7 +126,7 @@ impl Object {
     }
 
     /// Returns the name of this type in the header of a recording. The crate `consistency` uses the same name
-    /// for the specification by which it judges the recording.
+    /// for the specification by which it checks the recording.
     #[must_use]
     pub fn judged_as(self) -> &'static str {
         match self {
@@ -181,21 +190,26 @@ impl Plan {
         let mut passwords = self.credentials.passwords();
         passwords.add_from_arguments(command_line);
         self.endpoints.iter().for_each(|address| passwords.add_from_address(address));
-        self.commands.iter().flatten().for_each(|command| passwords.add_from_command(command));
+        self.fault_command
+            .iter()
+            .chain(&self.heal_command)
+            .for_each(|command| passwords.add_from_command(command));
         passwords
     }
 
     /// Refuses plans that no system can carry out.
     pub(crate) fn check(&self) -> Result<(), Error> {
         let refuse = |what: &str| Err(Error::Plan(what.to_owned()));
-        if !(1..=9).contains(&self.nodes) {
-            return refuse("the number of nodes must be from 1 to 9");
+        if !(1..=MOST_NODES).contains(&self.nodes) {
+            return refuse(&format!("the number of nodes must be from 1 to {MOST_NODES}"));
         }
-        if self.clients == 0 || self.clients > 512 {
-            return refuse("the number of clients must be from 1 to 512");
+        if self.clients == 0 || self.clients > MOST_CLIENTS {
+            return refuse(&format!("the number of clients must be from 1 to {MOST_CLIENTS}"));
         }
-        if self.rate == 0 || self.rate > 1_000_000 {
-            return refuse("the rate must be from 1 to 1000000 operations per second");
+        if self.rate == 0 || self.rate > HIGHEST_RATE {
+            return refuse(&format!(
+                "the rate must be from 1 to {HIGHEST_RATE} operations per second"
+            ));
         }
         if self.sessions == Sessions::Split && self.clients < 3 {
             return refuse("--sessions split needs at least 3 clients, of which one writes");

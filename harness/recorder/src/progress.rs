@@ -10,7 +10,7 @@ use crate::Error;
 
 /// Progress of a recording, for a caller who shows it and may stop the recording.
 #[derive(Debug, Default)]
-pub struct Watch {
+pub struct Progress {
     /// Set this to stop the recording. Everything that was recorded until then is kept.
     pub stop: AtomicBool,
     pub(crate) ok: AtomicU64,
@@ -19,14 +19,14 @@ pub struct Watch {
     pub(crate) faults: AtomicU64,
     /// Time since the clients began to call, in nanoseconds.
     elapsed: AtomicU64,
-    now: Mutex<String>,
+    status: Mutex<String>,
     /// Number of operations that were never executed, because the cluster refused them or did not answer when
     /// a client connected. They are part of `failed`, like compare-and-sets that found another value.
     pub(crate) refused: AtomicU64,
     /// Errors that clients received instead of an answer, each with the number of times that it occurred.
-    complaints: Mutex<BTreeMap<String, u64>>,
+    errors: Mutex<BTreeMap<String, u64>>,
     /// Lines for the user about faults and other events, which the caller has not fetched yet.
-    news: Mutex<VecDeque<String>>,
+    events: Mutex<VecDeque<String>>,
     /// Number of writes that have succeeded.
     pub(crate) acknowledged: AtomicU64,
     pub(crate) final_reads: OnceLock<FinalReads>,
@@ -35,6 +35,15 @@ pub struct Watch {
     writer: Mutex<Option<usize>>,
     /// The first file that could not be written, with the problem.
     failed_write: OnceLock<(PathBuf, String)>,
+}
+
+/// The operations that were never executed.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Refusals {
+    /// Their number.
+    pub count: u64,
+    /// The error that clients have received most often.
+    pub error: String,
 }
 
 /// The result of reading all written keys at each node, after the faults. A search also tests whether the cluster has
@@ -56,13 +65,13 @@ pub struct FinalReads {
     pub refused_write: Option<String>,
 }
 
-/// Maximum number of lines in `news`. Without this limit, the memory would grow if the caller never fetched
+/// Maximum number of lines in `events`. Without this limit, the memory would grow if the caller never fetched
 /// the lines.
-const MOST_NEWS: usize = 1000;
+const MOST_EVENTS: usize = 1000;
 
-/// Maximum number of different errors in `complaints`. Without this limit, the memory could grow forever,
+/// Maximum number of different errors in `errors`. Without this limit, the memory could grow forever,
 /// because the errors of some systems contain a changing number.
-const MOST_COMPLAINTS: usize = 100;
+const MOST_ERRORS: usize = 100;
 
 /// Numbers of operations and faults in a recording.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
@@ -79,17 +88,17 @@ pub struct Counts {
     pub faults: u64,
 }
 
-/// The progress of a recording, on its way to the [`Watch`] of another process.
+/// The progress of a recording, on its way to the [`Progress`] of another process.
 #[derive(serde::Serialize, serde::Deserialize)]
 pub(crate) struct Snapshot {
     numbers: [u64; 7],
-    now: String,
-    news: Vec<String>,
+    status: String,
+    events: Vec<String>,
     most_common_error: Option<String>,
     final_reads: Option<FinalReads>,
 }
 
-impl Watch {
+impl Progress {
     fn numbers(&self) -> [&AtomicU64; 7] {
         [
             &self.ok,
@@ -105,9 +114,9 @@ impl Watch {
     pub(crate) fn snapshot(&self) -> Snapshot {
         Snapshot {
             numbers: self.numbers().map(|number| number.load(Ordering::Relaxed)),
-            now: self.now(),
-            news: self.news(),
-            most_common_error: self.refusals().map(|(_, error)| error),
+            status: self.status(),
+            events: self.take_events(),
+            most_common_error: self.refusals().map(|refusals| refusals.error),
             final_reads: self.final_reads().cloned(),
         }
     }
@@ -116,12 +125,10 @@ impl Watch {
         for (own, number) in self.numbers().into_iter().zip(snapshot.numbers) {
             own.store(number, Ordering::Relaxed);
         }
-        self.say(snapshot.now);
-        snapshot.news.into_iter().for_each(|line| self.report(line));
-        if let (Ok(mut complaints), Some(error)) =
-            (self.complaints.lock(), snapshot.most_common_error)
-        {
-            *complaints = BTreeMap::from([(error, 1)]);
+        self.set_status(snapshot.status);
+        snapshot.events.into_iter().for_each(|line| self.report(line));
+        if let (Ok(mut errors), Some(error)) = (self.errors.lock(), snapshot.most_common_error) {
+            *errors = BTreeMap::from([(error, 1)]);
         }
         if let Some(reads) = snapshot.final_reads {
             self.final_reads.get_or_init(|| reads);
@@ -158,36 +165,36 @@ impl Watch {
     /// Returns a short text for the user about the current event of the recording, for example `pause n1` or
     /// `starting the cluster`. The text is empty if nothing special happens.
     #[must_use]
-    pub fn now(&self) -> String {
-        self.now.lock().map(|now| now.clone()).unwrap_or_default()
+    pub fn status(&self) -> String {
+        self.status.lock().map(|status| status.clone()).unwrap_or_default()
     }
 
     /// Returns a line for the user about each event since the last call of this method, such as the beginning
-    /// of a fault or the end of a session. If there were more than `MOST_NEWS` events, the oldest ones are
+    /// of a fault or the end of a session. If there were more than `MOST_EVENTS` events, the oldest ones are
     /// missing.
     #[must_use]
-    pub fn news(&self) -> Vec<String> {
-        self.news.lock().map(|mut news| news.drain(..).collect()).unwrap_or_default()
+    pub fn take_events(&self) -> Vec<String> {
+        self.events.lock().map(|mut events| events.drain(..).collect()).unwrap_or_default()
     }
 
     pub(crate) fn report(&self, what: String) {
-        let Ok(mut news) = self.news.lock() else { return };
-        if news.len() == MOST_NEWS {
-            news.pop_front();
+        let Ok(mut events) = self.events.lock() else { return };
+        if events.len() == MOST_EVENTS {
+            events.pop_front();
         }
-        news.push_back(what);
+        events.push_back(what);
     }
 
     /// Returns the reason why no operation was executed, or `None` if at least one was. A failed
     /// compare-and-set counts as executed, because the cluster has compared the values. Also returns `None`
     /// if the user stopped the recording before any client received an answer or an error.
     #[must_use]
-    pub fn obstacle(&self) -> Option<String> {
+    pub fn why_nothing_succeeded(&self) -> Option<String> {
         let (counts, refused) = (self.counts(), self.refused.load(Ordering::Relaxed));
         if counts.ok + counts.failed > refused {
             return None;
         }
-        let Some((_, most)) = self.refusals() else {
+        let Some(Refusals { error: most, .. }) = self.refusals() else {
             let why = "no operation succeeded: the recording ended before any client called one";
             return (!self.is_stopped()).then(|| why.to_owned());
         };
@@ -203,19 +210,19 @@ impl Watch {
     /// Returns the number of operations that were never executed, with the most common error. `None` if no client has
     /// received an error.
     #[must_use]
-    pub fn refusals(&self) -> Option<(u64, String)> {
-        let complaints = self.complaints.lock().ok()?;
-        let (most, _) = complaints.iter().max_by_key(|(_, times)| **times)?;
-        Some((self.refused.load(Ordering::Relaxed), most.clone()))
+    pub fn refusals(&self) -> Option<Refusals> {
+        let errors = self.errors.lock().ok()?;
+        let (most, _) = errors.iter().max_by_key(|(_, times)| **times)?;
+        Some(Refusals { count: self.refused.load(Ordering::Relaxed), error: most.clone() })
     }
 
     /// Counts an error that a client received instead of an answer.
-    pub(crate) fn complain(&self, what: &str) {
-        let Ok(mut complaints) = self.complaints.lock() else { return };
-        if let Some(times) = complaints.get_mut(what) {
+    pub(crate) fn count_error(&self, what: &str) {
+        let Ok(mut errors) = self.errors.lock() else { return };
+        if let Some(times) = errors.get_mut(what) {
             *times += 1;
-        } else if complaints.len() < MOST_COMPLAINTS {
-            complaints.insert(what.to_owned(), 1);
+        } else if errors.len() < MOST_ERRORS {
+            errors.insert(what.to_owned(), 1);
         }
     }
 
@@ -230,9 +237,9 @@ impl Watch {
         }
     }
 
-    pub(crate) fn say(&self, what: impl Into<String>) {
-        if let Ok(mut now) = self.now.lock() {
-            *now = what.into();
+    pub(crate) fn set_status(&self, what: impl Into<String>) {
+        if let Ok(mut status) = self.status.lock() {
+            *status = what.into();
         }
     }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::journal::{Called, Header};
 use crate::live::Clock;
-use crate::{Call, Error, Journal, Outcome, Request, Returned, Watch};
+use crate::{Call, Error, Journal, Outcome, Progress, Request, Returned};
 
 /// Number of readings of the clock from which its speed and resolution are computed.
 const READINGS: usize = 1_000_000;
@@ -99,10 +99,10 @@ fn records_of(
     clients: usize,
     buffered: bool,
 ) -> Result<RecordCost, Error> {
-    let watch = std::sync::Arc::default();
-    let journal = Journal::open(directory, Header::default(), buffered, &watch)?;
+    let progress = std::sync::Arc::default();
+    let journal = Journal::open(directory, Header::default(), buffered, &progress)?;
     let mut times: Vec<u64> = std::thread::scope(|scope| {
-        let of = |_| scope.spawn(|| write(&journal, &watch, clock));
+        let of = |_| scope.spawn(|| write(&journal, &progress, clock));
         let all: Vec<_> = (0..clients).map(of).collect();
         all.into_iter().flat_map(|client| client.join().unwrap_or_default()).collect()
     });
@@ -124,7 +124,7 @@ fn records_of(
 
 /// Writes `RECORDS` operations as one client would. Returns the time that each operation took, for the line
 /// of its call and the line of its result together.
-fn write(journal: &Journal, watch: &Watch, clock: Clock) -> Vec<u64> {
+fn write(journal: &Journal, progress: &Progress, clock: Clock) -> Vec<u64> {
     let process = journal.process();
     let outcome = Outcome::Ok(Returned::Nothing, Some(1_234_567));
     let mut times = Vec::with_capacity(RECORDS);
@@ -132,7 +132,7 @@ fn write(journal: &Journal, watch: &Watch, clock: Clock) -> Vec<u64> {
         let request = Request { key: value as u64 / 200, call: Call::Write(value as i64) };
         let called = Called { process, node: 1, request, at: clock.now(), revision: None };
         journal.called(&called);
-        journal.returned(&called, called.at, &outcome, watch);
+        journal.returned(&called, called.at, &outcome, progress);
         times.push(clock.now() - called.at);
         // A short pause, because real clients also wait for their cluster between two operations.
         std::thread::sleep(Duration::from_micros(20));

@@ -12,7 +12,7 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::credentials::{command_line, masked_command_line};
-use crate::{Counts, Error, Plan, Watch};
+use crate::{Counts, Error, Plan, Progress};
 
 /// Name of the file that says how a recording was made.
 pub const RUN: &str = "run.json";
@@ -58,7 +58,7 @@ pub struct Recorded {
     /// Directory with the files of the recording.
     pub directory: PathBuf,
     /// The cluster that was recorded.
-    pub ran: RecordedCluster,
+    pub cluster: RecordedCluster,
     /// Numbers of operations and faults.
     pub counts: Counts,
     /// Time in seconds during which clients called operations. For a simulated cluster, this is virtual time.
@@ -139,13 +139,13 @@ impl RunDescription {
     }
 
     /// Adds the facts about the cluster that was started.
-    pub(crate) fn started(&self, ran: &RecordedCluster) -> &RunDescription {
+    pub(crate) fn started(&self, cluster: &RecordedCluster) -> &RunDescription {
         self.with(json!({
-            "version": ran.version,
-            "node_commands": ran.commands,
-            "endpoints": ran.endpoints,
-            "prefix": ran.prefix,
-            "start_seconds": ran.start_seconds,
+            "version": cluster.version,
+            "node_commands": cluster.commands,
+            "endpoints": cluster.endpoints,
+            "prefix": cluster.prefix,
+            "start_seconds": cluster.start_seconds,
         }))
     }
 
@@ -156,16 +156,16 @@ impl RunDescription {
     }
 
     /// Adds the results.
-    pub(crate) fn finished(&self, recorded: &Recorded, watch: &Watch) -> &RunDescription {
-        let description = self.started(&recorded.ran).with(json!({
+    pub(crate) fn finished(&self, recorded: &Recorded, progress: &Progress) -> &RunDescription {
+        let description = self.started(&recorded.cluster).with(json!({
             "finished": true,
             "seconds": recorded.seconds,
             "wall_seconds": recorded.wall_seconds,
             "interrupted": recorded.is_interrupted,
             "counts": recorded.counts,
-            "final_reads": watch.final_reads(),
+            "final_reads": progress.final_reads(),
         }));
-        match watch.obstacle() {
+        match progress.why_nothing_succeeded() {
             Some(why) => description.with(json!({ "error": why })),
             None => description,
         }

@@ -11,7 +11,7 @@ use crate::environment::{Environment, RealTime, SlowDisk};
 use crate::journal::{CALLS, FAULTS, HISTORY, Header, WATCHES};
 use crate::run_json::{RUN, Recorded, RunDescription};
 
-use crate::{Error, Fault, Journal, Output, Plan, PlannedFault, System, TRANSACTIONS, Watch};
+use crate::{Error, Fault, Journal, Output, Plan, PlannedFault, Progress, System, TRANSACTIONS};
 
 /// Name of the file with the schedule of faults.
 pub const SCHEDULE: &str = "schedule.json";
@@ -65,7 +65,7 @@ impl<'a> Prepared<'a> {
     ///
     /// # Errors
     /// The cluster does not start, or a file cannot be written.
-    pub fn record(self, watch: &Arc<Watch>) -> Result<Recorded, Error> {
+    pub fn record(self, progress: &Arc<Progress>) -> Result<Recorded, Error> {
         let Prepared { system, plan, directory, environment } = self;
         let command_line = environment.command_line();
         let (began, passwords) = (Instant::now(), secrets(plan, &command_line));
@@ -90,7 +90,7 @@ impl<'a> Prepared<'a> {
         let begin = || -> Result<Journal, Error> {
             description.write()?;
             plan.schedule.write(&directory.join(SCHEDULE))?;
-            let mut journal = Journal::open(&directory, header, is_buffered, watch)?;
+            let mut journal = Journal::open(&directory, header, is_buffered, progress)?;
             if !plan.watchers.is_empty() {
                 journal.open_watches(&directory)?;
             }
@@ -103,26 +103,26 @@ impl<'a> Prepared<'a> {
             description,
             environment,
             passwords,
-            watch: watch.clone(),
+            progress: progress.clone(),
         };
-        let ran = system.record(plan, &output);
-        let ran = ran
-            .map(|ran| ran.masked(&output.passwords))
+        let cluster = system.record(plan, &output);
+        let cluster = cluster
+            .map(|cluster| cluster.masked(&output.passwords))
             .map_err(|error| error.masked(&output.passwords));
         // A failed write comes first, because other errors may only follow from it.
-        let ran = output.journal.finish(&directory).and(ran).inspect_err(|error| {
+        let cluster = output.journal.finish(&directory).and(cluster).inspect_err(|error| {
             drop(output.description.failed(error).write());
-            remove_if_useless(&output.directory, watch.counts().operations);
+            remove_if_useless(&output.directory, progress.counts().operations);
         })?;
         let recorded = Recorded {
             directory,
-            ran,
-            counts: watch.counts(),
-            seconds: watch.elapsed() as f64 / 1e9,
+            cluster,
+            counts: progress.counts(),
+            seconds: progress.elapsed() as f64 / 1e9,
             wall_seconds: began.elapsed().as_secs_f64(),
-            is_interrupted: watch.is_stopped(),
+            is_interrupted: progress.is_stopped(),
         };
-        output.description.finished(&recorded, watch).write()?;
+        output.description.finished(&recorded, progress).write()?;
         Ok(recorded)
     }
 }

@@ -10,8 +10,8 @@ use crate::environment::Environment;
 use crate::run_json::{RecordedCluster, RunDescription};
 
 use crate::{
-    Credentials, Demonstration, Error, Fault, FaultPattern, Journal, Object, Pace, Plan, ReadMode,
-    Schedule, Sessions, TransactionKeys, Watch,
+    Credentials, Demonstration, Error, Fault, FaultPattern, Journal, Object, Pace, Plan, Progress,
+    ReadMode, Schedule, Sessions, TransactionKeys,
 };
 
 /// The faults that can happen to nodes that the recorder runs as processes.
@@ -100,8 +100,8 @@ pub trait System: Sync {
 
     /// Returns what a search may draw. Only for built-in systems.
     #[doc(hidden)]
-    fn promises(&self) -> Promises {
-        Promises::UNKNOWN
+    fn guarantees(&self) -> Guarantees {
+        Guarantees::UNKNOWN
     }
 
     /// Returns `revision` or `zxid` if the versions of all keys come from one counter, which `validate` then checks.
@@ -127,7 +127,7 @@ pub trait System: Sync {
             rate: 300,
             clients: 9,
             timeout_ms: 5000,
-            pace: Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) },
+            pace: Pace { first_ms: 1500, gap_ms: (1000, 2000), length_ms: (500, 2500) },
             faults: if starts_nodes { &[Fault::Kill, Fault::Pause, Fault::Partition] } else { &[] },
         }
     }
@@ -148,7 +148,8 @@ pub trait System: Sync {
             schedule: Schedule::default(),
             bug: None,
             endpoints: Vec::new(),
-            commands: [None, None],
+            fault_command: None,
+            heal_command: None,
             base_port: None,
             keep_data: false,
             keeps_server_logs: true,
@@ -219,12 +220,12 @@ pub struct Output {
     /// Passwords that are masked in everything that is written.
     pub(crate) passwords: Passwords,
     /// Progress of the recording, and the switch that stops it.
-    pub watch: Arc<Watch>,
+    pub progress: Arc<Progress>,
 }
 
 /// The conditions under which a system is meant to stay correct.
 #[doc(hidden)]
-pub struct Promises {
+pub struct Guarantees {
     /// The faults that it need not survive, beside a wipe.
     pub(crate) excepted: &'static [Fault],
     /// Whether its clients know all of [`System::objects`], and not only the first.
@@ -241,8 +242,8 @@ pub struct Promises {
     pub(crate) backlog: u32,
 }
 
-impl Promises {
-    pub(crate) const UNKNOWN: Promises = Promises {
+impl Guarantees {
+    pub(crate) const UNKNOWN: Guarantees = Guarantees {
         excepted: &[Fault::Compact, Fault::Defragment],
         has_all_objects: false,
         nodes: &[],
@@ -252,8 +253,12 @@ impl Promises {
         backlog: 1000,
     };
 
-    pub(crate) const DURABLE: Promises =
-        Promises { excepted: &[], has_all_objects: true, time_scales: &[1], ..Promises::UNKNOWN };
+    pub(crate) const DURABLE: Guarantees = Guarantees {
+        excepted: &[],
+        has_all_objects: true,
+        time_scales: &[1],
+        ..Guarantees::UNKNOWN
+    };
 }
 
 /// A seeded bug: a deliberate mistake in a system, which the user can switch on.

@@ -6,15 +6,17 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::Object;
+use crate::streams;
 use crate::transaction::{STEPS, Step, Transaction, TransactionKeys};
 
 /// Time in nanoseconds after which a key is replaced by a new one. Otherwise, a key would have too many
 /// operations to check whether they are linearizable.
 const LIFE_OF_A_KEY: u64 = 5_000_000_000;
 
-/// Approximate number of operations on a key. Queues have fewer, because it takes longer to check whether
-/// their operations are linearizable.
+/// Approximate number of operations on a register or a set. Many more would be hard to check.
 const OPERATIONS_OF_A_KEY: u64 = 200;
+
+/// The same for a queue, for which operations with unknown outcomes make the check much harder.
 const OPERATIONS_OF_A_QUEUE: u64 = 50;
 
 /// An operation and the key on which it is called.
@@ -148,7 +150,7 @@ impl From<Option<i64>> for Returned {
 
 /// The operations that a client calls: only reads, only writes, or both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Part {
+pub(crate) enum Role {
     Both,
     Reads,
     Writes,
@@ -159,7 +161,7 @@ pub(crate) enum Part {
 pub(crate) struct Workload {
     random: fastrand::Rng,
     object: Object,
-    part: Part,
+    role: Role,
     pub(crate) reads_in_ten: u8,
     pub(crate) has_cas: bool,
     /// Number of keys that are in use at the same time.
@@ -176,15 +178,15 @@ pub(crate) struct Workload {
 impl Workload {
     pub(crate) fn new(
         object: Object,
-        part: Part,
+        role: Role,
         (client, clients): (usize, usize),
         rate: u32,
         seed: u64,
     ) -> Workload {
         Workload {
-            random: stream(seed, 1000 + client as u64),
+            random: stream(seed, streams::WORKLOADS + client as u64),
             object,
-            part,
+            role,
             reads_in_ten: 5,
             has_cas: true,
             keys: keys_at_a_time(object, rate),
@@ -199,7 +201,7 @@ impl Workload {
         let crate::Plan { object, clients, rate, seed, .. } = *plan;
         // An operation that is still open is not counted yet, and a transaction takes a value for each step.
         let used = (earlier + 1) * clients as u64 * STEPS as u64;
-        let workload = Workload::new(object, Part::Writes, (clients, 1), rate, seed);
+        let workload = Workload::new(object, Role::Writes, (clients, 1), rate, seed);
         Workload { has_cas: false, next: used as i64 + 1, ..workload }
     }
 
@@ -213,12 +215,12 @@ impl Workload {
         if self.seen.len() as u64 > 4 * self.keys {
             self.seen.retain(|known, _| *known + self.keys >= key);
         }
-        let die = self.random.u8(0..10);
-        let is_read = self.reads_if(die < self.reads_in_ten);
+        let roll = self.random.u8(0..10);
+        let is_read = self.reads_if(roll < self.reads_in_ten);
         let call = match self.object {
             Object::Register if is_read => Call::Read,
             Object::Register => match self.seen.get(&key).copied() {
-                Some(expected) if die >= 8 && self.has_cas => Call::Cas(expected, self.value()),
+                Some(expected) if roll >= 8 && self.has_cas => Call::Cas(expected, self.value()),
                 _ => Call::Write(self.value()),
             },
             Object::Set if is_read => Call::Elements,
@@ -254,7 +256,7 @@ impl Workload {
 
     /// Whether the next operation is a read. `is_wanted` decides for a client that both reads and writes.
     fn reads_if(&self, is_wanted: bool) -> bool {
-        self.part == Part::Reads || self.part == Part::Both && is_wanted
+        self.role == Role::Reads || self.role == Role::Both && is_wanted
     }
 
     /// Remembers the value of a key, so that a later compare-and-set expects a value that the key may still
@@ -326,7 +328,7 @@ mod tests {
         let (clients, rate) = (4, 400);
         for client in 0..clients {
             let mut workload =
-                Workload::new(Object::Register, Part::Both, (client, clients), rate, 7);
+                Workload::new(Object::Register, Role::Both, (client, clients), rate, 7);
             for index in 0..5_000_u64 {
                 let now = index * 1_000_000_000 * clients as u64 / u64::from(rate);
                 let request = workload.next(None, now);

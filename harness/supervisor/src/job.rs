@@ -20,7 +20,6 @@ pub(crate) const ARGUMENT: &str = "--be-the-supervisor";
 
 /// Everything that decides a run, beside the files that its programs read.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Job {
     /// A program that calls [`serve_if_asked`](crate::serve_if_asked).
     pub host: PathBuf,
@@ -39,12 +38,11 @@ pub struct Job {
     /// Whether an early end kills all processes at once. Otherwise, the first one learns of it, and ends the run.
     pub is_disposable: bool,
     /// Processor time after which a thread without a system call counts as spinning.
-    pub patience: Duration,
+    pub spin_timeout: Duration,
 }
 
 /// A run that has ended with its first process.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Report {
     /// Exit code of the first process, or 128 plus its fatal signal.
     pub exit_code: i32,
@@ -57,7 +55,7 @@ pub struct Report {
     /// Number of times that a thread has stopped.
     pub stops: u64,
     /// Whether a fault of a network or a disk, or a stall, has hit any call.
-    pub has_hindered: bool,
+    pub has_hit_a_call: bool,
     /// For each virtual second in which a thread ran, a hash of the order of all calls until its end.
     pub digests: BTreeMap<u64, u64>,
     /// The programs, libraries and other files from outside the run that it has read.
@@ -68,7 +66,6 @@ pub struct Report {
 
 /// Why a run could not begin or go on. None of these says that a program is wrong.
 #[derive(Debug, Clone, Serialize, Deserialize, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     /// This machine cannot run the supervisor. The text has the cause and the cure.
     #[error("deterministic runs are not possible here: {0}")]
@@ -90,8 +87,11 @@ impl From<io::Error> for Error {
 /// A line of the supervisor's output.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Event {
-    Told(String),
-    Digest(u64, u64),
+    /// The text of an order, or an empty one as a sign of life.
+    Message(String),
+    /// The hash of all calls until the end of a virtual second.
+    Digest { second: u64, digest: u64 },
+    /// The last line.
     Ended(Result<Report, Error>),
 }
 
@@ -108,7 +108,7 @@ impl Job {
             seed: 0,
             follows_disks: false,
             is_disposable: false,
-            patience: Duration::from_secs(10),
+            spin_timeout: Duration::from_secs(10),
         }
     }
 
@@ -147,12 +147,12 @@ impl Job {
         let mut digests = BTreeMap::new();
         for line in BufReader::new(output).lines() {
             match serde_json::from_str(&line?)? {
-                Event::Told(text) if listen(&text).is_continue() => {}
-                Event::Told(_) if self.is_disposable => {
+                Event::Message(text) if listen(&text).is_continue() => {}
+                Event::Message(_) if self.is_disposable => {
                     return Err(io::Error::other("it was stopped"));
                 }
-                Event::Told(_) => drop(writeln!(input)),
-                Event::Digest(second, digest) => drop(digests.insert(second, digest)),
+                Event::Message(_) => drop(writeln!(input)),
+                Event::Digest { second, digest } => drop(digests.insert(second, digest)),
                 Event::Ended(end) => return Ok(end.map(|report| Report { digests, ..report })),
             }
         }

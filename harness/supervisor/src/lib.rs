@@ -4,7 +4,7 @@
 //! kernel: the thread stays at its stop, and its call is tried again when something has changed. When all threads wait,
 //! the clock jumps to the next deadline. Files and sockets are real, in namespaces of their own.
 //!
-//! [`Job::run`] starts a run from the outside. Its first process causes faults with [`Order::give`].
+//! [`Job::run`] starts a run from the outside. Its first process causes faults with [`Order::send`].
 //! The crate knows no protocol. It builds everywhere, and works on Linux for x86-64.
 
 mod job;
@@ -14,7 +14,7 @@ mod order;
 mod process_handle;
 
 pub use job::{DIRECTORY, Error, Job, Report};
-pub use order::{CRASH_SIGNALS, Crash, Cue, Order, STOP};
+pub use order::{CRASH_SIGNALS, CallKind, Crash, Order, STOP};
 pub use process_handle::ProcessHandle;
 
 /// If [`Job::run`] has started this process, becomes the supervisor and never returns. Call it first in `main`, because

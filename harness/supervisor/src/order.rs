@@ -16,31 +16,40 @@ pub const STOP: &str = "stop";
 /// An order to the supervisor. Nodes are numbered from 0. An order replaces the last one of its kind for its nodes.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
+#[allow(missing_docs, reason = "the sentence of a variant explains its fields")]
 pub enum Order {
-    /// The next process that this thread starts belongs to a node, whose data is in this directory. The file `log`
-    /// beside it is no part of its disk.
-    Start(usize, PathBuf),
-    /// Whether nothing gets from the first node to the second.
-    Cut(usize, usize, bool),
-    /// Delays the messages between a node and the others by so many milliseconds.
-    Delay(usize, u64),
+    /// Says that the next process which this thread starts belongs to a node.
+    Start {
+        node: usize,
+        /// The node's data. The file `log` beside it is no part of its disk.
+        directory: PathBuf,
+    },
+    /// Blocks all messages from one node to another, or lets them pass again.
+    Cut { from: usize, to: usize, is_cut: bool },
+    /// Delays the messages between a node and the others.
+    Delay { node: usize, delay_ms: u64 },
     /// Resets the connections between a node and the others.
-    Disconnect(usize),
-    /// Delays each write and sync on the disk of a node by so many milliseconds.
-    SlowDisk(usize, u64),
-    /// Now and then holds a thread of a node for up to so many milliseconds.
-    Stall(usize, u64),
-    /// Sets a node's wall clock ahead by so many milliseconds, and makes its clocks faster by so many millionths.
-    Clock(usize, i64, i64),
+    Disconnect { node: usize },
+    /// Delays each write and sync on the disk of a node.
+    SlowDisk { node: usize, delay_ms: u64 },
+    /// Now and then holds a thread of a node for a random time.
+    Stall { node: usize, longest_ms: u64 },
+    /// Sets the clocks of a node wrong.
+    Clock {
+        node: usize,
+        /// How far its wall clock is ahead.
+        offset_ms: i64,
+        /// How much faster its clocks run, in parts per million.
+        drift_ppm: i64,
+    },
     /// Kills the processes of a node, loses some of what they have not synced, and reboots its machine. The answer says
     /// what was lost.
-    PowerLoss(usize),
+    PowerLoss { node: usize },
     /// Makes everything on the disk of a node durable.
-    Sync(usize),
-    /// Waits until a node is about to make so many calls of these kinds, but at most for so many milliseconds. If it
-    /// does, the answer is not empty, and the node stands still until this thread waits again.
-    Await(usize, Vec<Cue>, u32, u64),
+    Sync { node: usize },
+    /// Waits until a node is about to make the last of `count` system calls of these `kinds`. If that happens in time,
+    /// the answer is not empty, and the node stands still until this thread waits again.
+    Await { node: usize, kinds: Vec<CallKind>, count: u32, timeout_ms: u64 },
     /// Answers with a list of each [`Crash`] since the last such order, in JSON.
     Crashes,
     /// Draws all further choices from another seed.
@@ -67,8 +76,8 @@ pub const CRASH_SIGNALS: [i32; 7] = [4, 5, 6, 7, 8, 11, 31];
 /// A kind of system call for which [`Order::Await`] waits.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Cue {
+
+pub enum CallKind {
     /// Any call at which a thread stops.
     Call,
     /// A write or a sync on the node's disk.
@@ -84,7 +93,7 @@ impl Order {
     ///
     /// # Errors
     /// This process is not the first one of a run.
-    pub fn give(&self) -> io::Result<String> {
+    pub fn send(&self) -> io::Result<String> {
         static OPENED: Mutex<Option<File>> = Mutex::new(None);
         let mut opened = OPENED.lock().unwrap_or_else(PoisonError::into_inner);
         let control = match &mut *opened {

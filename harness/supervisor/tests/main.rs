@@ -112,7 +112,7 @@ fn what_cannot_be_controlled_ends_the_run_with_its_name() {
         ("is_refused", "`semget`"),
     ] {
         let end =
-            supervised(&[&program.path, case], |job| job.patience = Duration::from_millis(400));
+            supervised(&[&program.path, case], |job| job.spin_timeout = Duration::from_millis(400));
         assert!(matches!(&end, Err(Error::Unsupported(why)) if why.contains(words)), "{end:?}");
     }
 }

@@ -17,9 +17,11 @@ use crate::traces::args::JudgingArgs;
 const HIDDEN: [&str; 7] =
     ["input_format", "nil_read", "failed_cas", "put_returns", "op_numbers", "keys", "clock"];
 
+/// The help text of `--time-limit`, which means more here than in `validate`.
 const TIME_LIMIT: &str =
     "Stop a search after this time, or else the check [default: a minute for each check]";
 
+// The options of `record`. A doc comment would replace the description of the command in `--help`.
 #[derive(Clone, Debug, Args)]
 #[command(mut_args(|arg| if HIDDEN.contains(&arg.get_id().as_str()) { arg.hide(true) } else { arg }))]
 #[command(mut_arg("time_limit", |arg| arg.help(TIME_LIMIT)))]
@@ -159,6 +161,7 @@ pub(crate) struct FindingArgs {
     pub(crate) skip: Vec<String>,
 }
 
+/// The options of `record --search`.
 #[derive(Clone, Debug, Args)]
 #[command(mut_arg("threads", |arg| arg.requires("search").help("Runs at the same time [default: one per core]")))]
 pub(crate) struct ClusterSearchArgs {

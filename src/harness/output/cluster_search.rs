@@ -15,12 +15,16 @@ use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::output::style::one_line;
 use crate::shared::runtime::error::Exit;
 
+/// The name of the suite in JUnit's XML.
 const SUITE: &str = "search";
 
+/// Limit of the supervisor's remarks in a report, because each run can add others.
 const MOST_REMARKS: usize = 10;
 
-/// A search says little unless one in so many operations has succeeded, and one in so many of those was a write.
+/// A search says little unless one in so many operations has succeeded.
 const LEAST_SUCCESSES: u64 = 5;
+
+/// Likewise, one in so many successes has to be a write, or there was little data to lose.
 const LEAST_WRITES: u64 = 20;
 
 /// It also needs so many successes in an average run.
@@ -41,6 +45,7 @@ pub(crate) struct RecordedFault {
     pub(crate) note: String,
 }
 
+/// A line of a node's log, with its number from 1.
 #[derive(Serialize)]
 pub(crate) struct LogLine {
     pub(crate) node: String,
@@ -89,6 +94,7 @@ pub(crate) struct Origin {
     pub(crate) needs: Option<Vec<Need>>,
 }
 
+/// A distinct failure that a search has found, with the smallest run that shows it.
 #[derive(Default, Serialize)]
 pub(crate) struct Finding {
     pub(crate) name: String,
@@ -110,6 +116,7 @@ pub(crate) struct Finding {
     pub(crate) history: Outcome,
 }
 
+/// The result of a search, from which its text, JSON, JUnit XML and page are made.
 #[derive(Default, Serialize)]
 pub(crate) struct SearchReport {
     pub(crate) system: &'static str,
@@ -144,7 +151,7 @@ pub(crate) struct SearchReport {
     pub(crate) has_reads: bool,
     /// The largest number of refusals in a run, with its most common error.
     #[serde(skip)]
-    pub(crate) refusals: Option<(u64, String)>,
+    pub(crate) refusals: Option<recorder::Refusals>,
     /// The number of runs in which a node has not answered all final reads, with the first such node and its error.
     #[serde(skip)]
     pub(crate) unread: Option<(u64, String)>,
@@ -255,7 +262,7 @@ impl Finding {
 }
 
 impl SearchReport {
-    pub(crate) fn note_refusals(&mut self, of_run: Option<(u64, String)>) {
+    pub(crate) fn note_refusals(&mut self, of_run: Option<recorder::Refusals>) {
         self.refusals = self.refusals.take().max(of_run);
     }
 
@@ -275,7 +282,7 @@ impl SearchReport {
     }
 
     /// Says why the absence of findings means little.
-    fn doubt(&self) -> Option<String> {
+    fn why_inconclusive(&self) -> Option<String> {
         let has_few_successes = self.ok * LEAST_SUCCESSES < self.operations
             || self.acknowledged_writes * LEAST_WRITES < self.ok
             || self.ok < self.runs * SUCCESSES_OF_A_RUN;
@@ -283,7 +290,7 @@ impl SearchReport {
             Some(format!("{why} before run {} of {}", self.runs + 1, thousands(self.needed_runs)))
         } else if has_few_successes {
             let error =
-                self.refusals.as_ref().map(|(_, error)| format!("; a common error was `{error}`"));
+                self.refusals.as_ref().map(|all| format!("; a common error was `{}`", all.error));
             Some(format!("few operations succeeded{}", error.unwrap_or_default()))
         } else if self.undecided > 0 {
             Some(format!("{} had no verdict", counted(self.undecided, "run")))
@@ -354,7 +361,7 @@ impl SearchReport {
         outcome.not_checked = self.not_checked();
         if self.findings.is_empty() {
             let other = if self.skipped.values().any(|runs| *runs > 0) { "other " } else { "" };
-            let (verdict, words) = match self.doubt() {
+            let (verdict, words) = match self.why_inconclusive() {
                 Some(why) => (Exit::Inconclusive, format!("inconclusive: {why}")),
                 None => (Exit::Holds, format!("no {other}finding in {runs}")),
             };

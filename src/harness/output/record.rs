@@ -5,7 +5,7 @@ use std::path::Path;
 
 use recorder::seeded::SeededRun;
 use recorder::{
-    Cost, Demonstration, Expectation, Fault, FinalReads, Plan, ReadMode, Recorded, System, Watch,
+    Cost, Demonstration, Expectation, Fault, FinalReads, Plan, Progress, ReadMode, Recorded, System,
 };
 use serde_json::json;
 
@@ -31,7 +31,7 @@ pub(crate) struct RecordReport<'a> {
     pub(crate) recorded: &'a Recorded,
     pub(crate) seeded: Option<&'a SeededRun>,
     /// Number of operations that were refused, with the most common error, if there was any error.
-    pub(crate) refusals: Option<(u64, String)>,
+    pub(crate) refusals: Option<recorder::Refusals>,
     pub(crate) final_reads: Option<&'a FinalReads>,
     /// Whether the report of `validate` follows.
     pub(crate) is_validated: bool,
@@ -98,8 +98,8 @@ pub(crate) fn print_line(line: &str) {
 }
 
 /// Returns a line with the time and the numbers of operations so far. `what` stands before the numbers.
-pub(crate) fn counts_line(watch: &Watch, what: &str) -> String {
-    let (counts, at) = (watch.counts(), watch.elapsed() as f64 / 1e9);
+pub(crate) fn counts_line(progress: &Progress, what: &str) -> String {
+    let (counts, at) = (progress.counts(), progress.elapsed() as f64 / 1e9);
     format!(
         "{at:6.1} s  {what}{}, {} failed, {} of unknown outcome",
         counted(counts.operations, "operation"),
@@ -123,7 +123,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     };
     let bug = plan.bug.map(|bug| format!(", with the bug `{bug}`")).unwrap_or_default();
     let nodes = counted(plan.nodes as u64, "node");
-    line("system", format!("{}, {nodes}{bug}", recorded.ran.version));
+    line("system", format!("{}, {nodes}{bug}", recorded.cluster.version));
     let clients = format!(
         "{}, sessions {}, object {}, reads {}",
         plan.clients,
@@ -146,7 +146,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     // Leaves the warning to the report of `validate`, if there is one, which begins with it.
     let refusals = shown.refusals.as_ref().filter(|_| !shown.is_validated);
     if let Some(warning) =
-        refusals.and_then(|(refused, error)| mostly_refused(*refused, counts.operations, error))
+        refusals.and_then(|all| mostly_refused(all.count, counts.operations, &all.error))
     {
         line("warning", warning);
     }
@@ -158,7 +158,7 @@ pub(crate) fn human(shown: &RecordReport<'_>) -> String {
     line("seed", plan.seed.to_string());
     line("took", seconds(recorded.wall_seconds));
     of_seeded_run(shown).into_iter().for_each(|(name, said)| line(name, said));
-    if let (Some(prefix), Some(why)) = (&recorded.ran.prefix, &recorded.ran.left_behind) {
+    if let (Some(prefix), Some(why)) = (&recorded.cluster.prefix, &recorded.cluster.left_behind) {
         line(
             "left behind",
             format!("the keys that begin with {prefix}/ could not be deleted: {why}"),
@@ -208,7 +208,7 @@ pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
     let mut report = json!({
         "schema": 1,
         "system": system.name(),
-        "version": recorded.ran.version,
+        "version": recorded.cluster.version,
         "directory": recorded.directory,
         "nodes": plan.nodes,
         "reads": plan.reads.name,
@@ -220,15 +220,15 @@ pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
         "operations": recorded.counts.operations,
         "ok": recorded.counts.ok,
         "failed": recorded.counts.failed,
-        "refused": shown.refusals.as_ref().map_or(0, |(refused, _)| *refused),
+        "refused": shown.refusals.as_ref().map_or(0, |refusals| refusals.count),
         "pending": recorded.counts.pending,
         "faults": recorded.counts.faults,
         "final_reads": shown.final_reads,
         "seconds": recorded.seconds,
         "total_seconds": recorded.wall_seconds,
         "interrupted": recorded.is_interrupted,
-        "prefix": recorded.ran.prefix,
-        "left_behind": recorded.ran.left_behind,
+        "prefix": recorded.cluster.prefix,
+        "left_behind": recorded.cluster.left_behind,
         "validation": null,
     });
     if let Some(run) = shown.seeded {

@@ -1,12 +1,12 @@
-//! `record --demonstrations`: records and judges every demonstration several times, and prints a table of the
+//! `record --demonstrations`: records and checks every demonstration several times, and prints a table of the
 //! results.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use recorder::{Demonstration, Plan, System, Watch};
+use recorder::{Demonstration, Plan, Progress, System};
 
-use super::{judging, plan, progress};
+use super::{plan, progress, validation_plan};
 use crate::harness::args::RecordArgs;
 use crate::harness::output::record::DemonstrationRow;
 use crate::shared::output;
@@ -19,7 +19,7 @@ pub(super) fn run(
     args: &RecordArgs,
     systems: &[&dyn System],
     times: u32,
-    watch: &Arc<Watch>,
+    progress: &Arc<Progress>,
 ) -> Result<Exit, Failure> {
     let mut rows = Vec::new();
     let mut absent = Vec::new();
@@ -33,8 +33,8 @@ pub(super) fn run(
         }
         for demonstration in system.demonstrations() {
             let wanted = args.demo.as_deref().is_none_or(|name| name == demonstration.name);
-            if wanted && !is_stopped(watch) {
-                rows.push(repeat(context, args, system, demonstration, times, watch)?);
+            if wanted && !is_stopped(progress) {
+                rows.push(repeat(context, args, system, demonstration, times, progress)?);
             }
         }
     }
@@ -49,15 +49,15 @@ pub(super) fn run(
     };
     output::print(&text)?;
     let is_shown = rows.iter().all(|row| row.runs() == times && row.confirmed() == times);
-    let is_complete = !rows.is_empty() && !is_stopped(watch);
+    let is_complete = !rows.is_empty() && !is_stopped(progress);
     Ok(if is_shown && is_complete { Exit::Holds } else { Exit::Inconclusive })
 }
 
-fn is_stopped(watch: &Watch) -> bool {
-    watch.stop.load(std::sync::atomic::Ordering::Relaxed)
+fn is_stopped(progress: &Progress) -> bool {
+    progress.stop.load(std::sync::atomic::Ordering::Relaxed)
 }
 
-/// Records and judges one demonstration `times` times, each time with another seed. Returns its row of the
+/// Records and checks one demonstration `times` times, each time with another seed. Returns its row of the
 /// table.
 fn repeat(
     context: &Context,
@@ -65,7 +65,7 @@ fn repeat(
     system: &dyn System,
     demonstration: &'static Demonstration,
     times: u32,
-    interrupted: &Arc<Watch>,
+    interrupted: &Arc<Progress>,
 ) -> Result<DemonstrationRow, Failure> {
     let mut row = DemonstrationRow {
         system: system.name(),
@@ -89,19 +89,19 @@ fn repeat(
         let folder = tempfile::tempdir().map_err(|error| {
             Failure::new(Kind::File, format!("no temporary directory can be created: {error}"))
         })?;
-        let watch = Arc::new(Watch::default());
+        let progress = Arc::new(Progress::default());
         let directory = folder.path().join("recording");
         let prepared = recorder::prepare(system, &plan, &directory)?;
         let recorded = progress::with_bar_only(
             || interrupted.stop.load(Ordering::Relaxed),
-            &watch,
+            &progress,
             plan.duration,
-            || prepared.record(&watch),
+            || prepared.record(&progress),
         )?;
         if recorded.is_interrupted {
             break;
         }
-        let (outcome, _) = validate(&judging(context, args, &directory)?)?.report();
+        let (outcome, _) = validate(&validation_plan(context, args, &directory)?)?.report();
         let place = match outcome.exit() {
             Exit::Holds => 0,
             Exit::Violated => 1,
@@ -112,7 +112,7 @@ fn repeat(
         row.pending += recorded.counts.pending;
         let rate = recorded.counts.operations as f64 / recorded.seconds.max(0.001);
         row.rates = [row.rates[0].min(rate), row.rates[1].max(rate)];
-        row.version.clone_from(&recorded.ran.version);
+        row.version.clone_from(&recorded.cluster.version);
         crate::harness::output::record::print_round(&row, round, times);
     }
     Ok(row)

@@ -1,4 +1,4 @@
-//! Judges deterministic runs, by their histories and their nodes.
+//! Checks deterministic runs, by their histories and their nodes.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use linearize::Attention;
 use recorder::seeded::{Recipe, SeededRun};
-use recorder::{Recorded, Watch};
+use recorder::{Progress, Recorded};
 use serde_json::json;
 use tempfile::TempDir;
 
-use super::node_symptoms::{Manner, Nodes};
+use super::node_symptoms::{Nodes, RunMode};
 use super::runner::{Run, Runner};
 use super::symptoms::{self, Symptom};
-use super::{JUDGING_TIME_LIMIT, judging};
+use super::{JUDGING_TIME_LIMIT, validation_plan};
 use crate::harness::args::RecordArgs;
 use crate::harness::output::cluster_search::RecordedFault;
 use crate::shared::args::Format;
@@ -26,17 +26,17 @@ use crate::traces::validate::{self, validate};
 const LEAST_JUDGING_TIME: Duration = Duration::from_secs(2);
 
 /// What the files of a run show.
-pub(super) struct Judgement {
+pub(super) struct Diagnosis {
     pub(super) faults: Vec<RecordedFault>,
     /// Those that are certain, or that the user skips.
     pub(super) symptoms: Vec<Symptom>,
     /// The nodes that have not answered all final reads, each with its error.
     pub(super) unread: Vec<String>,
     /// Why the run has no verdict, unless it has a symptom.
-    pub(super) doubt: Option<String>,
+    pub(super) why_inconclusive: Option<String>,
 }
 
-impl Judgement {
+impl Diagnosis {
     pub(super) fn symptom(&self, name: &str) -> Option<&Symptom> {
         self.symptoms.iter().find(|symptom| symptom.name == name)
     }
@@ -55,13 +55,13 @@ pub(super) struct Examined {
     /// The place of its files, which are deleted with it unless they have been moved.
     pub(super) directory: PathBuf,
     _folder: TempDir,
-    pub(super) watch: Arc<Watch>,
+    pub(super) progress: Arc<Progress>,
     pub(super) recorded: Recorded,
     pub(super) seeded: SeededRun,
-    pub(super) judgement: Judgement,
+    pub(super) diagnosis: Diagnosis,
 }
 
-/// Judges runs by the options of `record`.
+/// Checks runs by the options of `record`.
 pub(super) struct Examiner<'a> {
     pub(super) context: &'a Context,
     pub(super) args: &'a RecordArgs,
@@ -71,7 +71,7 @@ pub(super) struct Examiner<'a> {
 
 impl Examiner<'_> {
     pub(super) fn plan(&self, directory: &Path) -> Result<validate::Plan, Failure> {
-        let mut plan = judging(self.context, self.args, directory)?;
+        let mut plan = validation_plan(self.context, self.args, directory)?;
         plan.format = Format::Json;
         plan.time_limit = Some(waiting::at_most(JUDGING_TIME_LIMIT).max(LEAST_JUDGING_TIME));
         Ok(plan)
@@ -79,43 +79,43 @@ impl Examiner<'_> {
 
     /// Returns the error and the files of a run that has not reached its end.
     pub(super) fn examine(&self, run: Run) -> Result<Examined, (Failure, TempDir)> {
-        let Run { recipe, folder, watch, end } = run;
+        let Run { recipe, folder, progress, end } = run;
         let (recorded, seeded) = match end {
             Ok(end) => end,
             Err(error) => return Err((error.into(), folder)),
         };
         let directory = folder.path().to_owned();
-        let judgement = self.judge(&directory, &recipe, &seeded.log_sizes);
-        Ok(Examined { recipe, directory, _folder: folder, watch, recorded, seeded, judgement })
+        let diagnosis = self.check(&directory, &recipe, &seeded.log_sizes);
+        Ok(Examined { recipe, directory, _folder: folder, progress, recorded, seeded, diagnosis })
     }
 
-    /// Judges the recording of a recipe. `log_sizes` has times, each with the length of each log.
-    pub(super) fn judge(
+    /// Checks the recording of a recipe. `log_sizes` has times, each with the length of each log.
+    pub(super) fn check(
         &self,
         directory: &Path,
         recipe: &Recipe,
-        log_sizes: &[(u64, Vec<u64>)],
-    ) -> Judgement {
-        let judged = self.runner.without_bar(|| self.judge_history(directory));
-        let (mut symptoms, mut doubt) =
+        log_sizes: &[recorder::seeded::LogSizes],
+    ) -> Diagnosis {
+        let judged = self.runner.without_bar(|| self.check_history(directory));
+        let (mut symptoms, mut why_inconclusive) =
             judged.unwrap_or_else(|failure| (Vec::new(), Some(failure.message)));
-        let manner = if recipe.is_of_search() { Manner::Search } else { Manner::Deterministic };
-        let (nodes, wanted) = (Nodes::read(directory, manner, log_sizes), &self.args.findings);
+        let mode = if recipe.is_of_search() { RunMode::Search } else { RunMode::Deterministic };
+        let (nodes, wanted) = (Nodes::read(directory, mode, log_sizes), &self.args.findings);
         if let Some(why) =
-            nodes.why_none_was_read().filter(|_| manner == Manner::Search && !nodes.has_abort())
+            nodes.why_none_was_read().filter(|_| mode == RunMode::Search && !nodes.has_abort())
         {
-            doubt = Some(format!("no node has served all keys in the end ({why})"));
+            why_inconclusive = Some(format!("no node has served all keys in the end ({why})"));
         }
         for symptom in nodes.symptoms(&wanted.alarm) {
             match symptom.is_certain || symptom.is_among(&wanted.skip) {
                 true => symptoms.push(symptom),
-                false => doubt = Some(format!("{}: {}", symptom.name, symptom.summary)),
+                false => why_inconclusive = Some(format!("{}: {}", symptom.name, symptom.summary)),
             }
         }
-        Judgement { unread: nodes.unread(), faults: nodes.faults, symptoms, doubt }
+        Diagnosis { unread: nodes.unread(), faults: nodes.faults, symptoms, why_inconclusive }
     }
 
-    fn judge_history(&self, directory: &Path) -> Result<(Vec<Symptom>, Option<String>), Failure> {
+    fn check_history(&self, directory: &Path) -> Result<(Vec<Symptom>, Option<String>), Failure> {
         let mut plan = self.plan(directory)?;
         plan.attention = Arc::clone(&self.attention);
         let validation = validate(&plan)?;

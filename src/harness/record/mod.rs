@@ -18,9 +18,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use linearize::Attention;
-use recorder::{Program, System, Watch};
+use recorder::{Program, Progress, System};
 
-use self::node_symptoms::{Manner, Nodes};
+use self::node_symptoms::{Nodes, RunMode};
 use crate::harness::args::{FindingArgs, RecordArgs, all_systems};
 use crate::harness::output::record::RecordReport;
 use crate::shared::output;
@@ -31,18 +31,18 @@ use crate::shared::telling::Teller;
 use crate::traces::args::JudgingArgs;
 use crate::traces::validate;
 
-/// Time limit for judging the recording, unless the user sets one.
+/// Time limit for checking the recording, unless the user sets one.
 const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
 
 pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure> {
-    let is_judged = args.validate || args.search.is_wanted;
-    if args.judging != JudgingArgs::default() && (!is_judged || args.demonstrations.is_some()) {
+    let is_checked = args.validate || args.search.is_wanted;
+    if args.judging != JudgingArgs::default() && (!is_checked || args.demonstrations.is_some()) {
         let message = "the options of `validate` need --validate, and a single recording";
         let hint =
             args.judging.time.limit.map_or("add --validate", |_| "did you mean `--seconds`?");
         return Err(Failure::new(Kind::Usage, message).hint(hint));
     }
-    if args.findings != FindingArgs::default() && (!is_judged || args.demonstrations.is_some()) {
+    if args.findings != FindingArgs::default() && (!is_checked || args.demonstrations.is_some()) {
         return Err(Failure::new(Kind::Usage, "--alarm and --skip need --validate or --search"));
     }
     if args.env.iter().any(|name| name.contains('=')) {
@@ -66,7 +66,7 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
                 args,
                 &systems,
                 times.unwrap_or(1),
-                &watch_until_ctrl_c(Arc::default())?,
+                &progress_until_ctrl_c(Arc::default())?,
             )
         }
     }
@@ -94,14 +94,14 @@ fn check_own_servers(args: &RecordArgs, system: Option<&dyn System>) -> Result<(
 }
 
 /// Returns a watch that the first Ctrl-C stops, as it stops `judging`.
-fn watch_until_ctrl_c(judging: Arc<Attention>) -> Result<Arc<Watch>, Failure> {
-    let watch = Arc::new(Watch::default());
-    let interrupted = Arc::clone(&watch);
+fn progress_until_ctrl_c(judging: Arc<Attention>) -> Result<Arc<Progress>, Failure> {
+    let progress = Arc::new(Progress::default());
+    let interrupted = Arc::clone(&progress);
     interrupt::on_first_ctrl_c(move || {
         judging.interrupt.store(true, Ordering::Relaxed);
         interrupted.stop.store(true, Ordering::Relaxed);
     })?;
-    Ok(watch)
+    Ok(progress)
 }
 
 /// Makes one recording, and prints its report.
@@ -111,7 +111,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     plan.credentials = credentials::credentials(system, args)?;
     let default = || PathBuf::from(format!("recording-{}-{}", system.name(), plan.seed));
     let directory = args.out.clone().unwrap_or_else(default);
-    let mut judging = judging(context, args, &directory)?;
+    let mut judging = validation_plan(context, args, &directory)?;
     // The reports may go into the directory of the recording. If it cannot be made, preparing says so.
     let is_new = !directory.exists() && std::fs::create_dir_all(&directory).is_ok();
     let teller = validate::teller(judging.format, &args.judging);
@@ -119,18 +119,19 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         drop(std::fs::remove_dir(&directory));
     }
     let teller = teller?;
-    let watch = watch_until_ctrl_c(Arc::clone(&judging.attention))?;
+    let progress = progress_until_ctrl_c(Arc::clone(&judging.attention))?;
     let run: Box<dyn FnOnce() -> _> = if args.deterministic {
-        let (recipe, directory, watch) = (plan::recipe(system, &plan, args)?, &directory, &watch);
+        let (recipe, directory, progress) =
+            (plan::recipe(system, &plan, args)?, &directory, &progress);
         recipe.prepare(system, directory)?;
-        Box::new(move || recipe.record(directory, watch).map(|(all, run)| (all, Some(run))))
+        Box::new(move || recipe.record(directory, progress).map(|(all, run)| (all, Some(run))))
     } else {
         let prepared = recorder::prepare(system, &plan, &directory)?;
-        Box::new(|| prepared.record(&watch).map(|all| (all, None)))
+        Box::new(|| prepared.record(&progress).map(|all| (all, None)))
     };
     crate::harness::output::record::print_beginning(system, &plan, &left_out, &directory);
-    let (recorded, seeded) = progress::with_faults_and_bar(&watch, system, &plan, run)?;
-    got_through(&watch, &directory)?;
+    let (recorded, seeded) = progress::with_faults_and_bar(&progress, system, &plan, run)?;
+    check_any_success(&progress, &directory)?;
     if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
         return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
     }
@@ -140,8 +141,8 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
         plan: &plan,
         recorded: &recorded,
         seeded: seeded.as_ref(),
-        refusals: watch.refusals(),
-        final_reads: watch.final_reads(),
+        refusals: progress.refusals(),
+        final_reads: progress.final_reads(),
         is_validated: args.validate,
     };
     let json = crate::harness::output::record::json(&shown);
@@ -156,16 +157,16 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     // A Ctrl-C that has ended the recording leaves its part to be checked.
     judging.was_interrupted = recorded.is_interrupted;
     judging.attention.interrupt.store(false, Ordering::Relaxed);
-    let manner = if seeded.is_some() || system.is_embedded() {
-        Manner::Deterministic
+    let mode = if seeded.is_some() || system.is_embedded() {
+        RunMode::Deterministic
     } else {
-        Manner::RealTime
+        RunMode::RealTime
     };
-    judge(&judging, teller, json, &Nodes::read(&directory, manner, &[]), &args.findings)
+    check(&judging, teller, json, &Nodes::read(&directory, mode, &[]), &args.findings)
 }
 
 /// Checks the history and the nodes of a recording, and adds the result to its report `json`.
-fn judge(
+fn check(
     plan: &validate::Plan,
     mut teller: Teller<'_>,
     mut json: serde_json::Value,
@@ -184,8 +185,8 @@ fn judge(
 }
 
 /// Fails if no operation was executed, because such a recording says nothing about the system.
-fn got_through(watch: &Watch, directory: &Path) -> Result<(), Failure> {
-    match watch.obstacle() {
+fn check_any_success(progress: &Progress, directory: &Path) -> Result<(), Failure> {
+    match progress.why_nothing_succeeded() {
         None => Ok(()),
         Some(why) => {
             let place = directory.display();
@@ -209,7 +210,7 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
 }
 
 /// Returns the plan for checking the recording in a directory.
-fn judging(
+fn validation_plan(
     context: &Context,
     args: &RecordArgs,
     directory: &Path,

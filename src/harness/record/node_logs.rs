@@ -6,6 +6,7 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
 use recorder::Plan;
+use recorder::seeded::LogSizes;
 
 use crate::harness::output::cluster_search::LogLine;
 
@@ -25,10 +26,11 @@ const CAUSES: [&str; 6] =
 /// How common formats of logs mark an error.
 const ERROR_LEVELS: [&str; 4] = ["ERROR", "FATAL", "level=error", "level=fatal"];
 
+/// The logs of all nodes of a recording.
 pub(super) struct NodeLogs<'a> {
     pub(super) directory: &'a Path,
-    /// Times, each with the length of each log.
-    pub(super) sizes: &'a [(u64, Vec<u64>)],
+    /// Their lengths at many moments, if these were measured.
+    pub(super) sizes: &'a [LogSizes],
 }
 
 /// A line, with a time by which it was written, if the log was measured.
@@ -36,7 +38,7 @@ pub(super) type Timed = (Option<u64>, LogLine);
 
 /// The line that says best why a node has ended.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct LastWords {
+pub(super) struct ExitMessage {
     /// Whether it is the message of a crash, and not merely the last line.
     pub(super) names_cause: bool,
     /// Whether it is logged as an error, after which many servers still say goodbye.
@@ -55,8 +57,8 @@ impl NodeLogs<'_> {
             file.as_mut()?.take(LONGEST_LINE).read_until(b'\n', &mut bytes).ok()?;
             next += usize::from(*bytes.last()? == b'\n');
             offset += bytes.len() as u64;
-            let later = self.sizes.partition_point(|(_, sizes)| sizes[node] < offset);
-            let at = self.sizes.get(later).or(self.sizes.last()).map(|(at, _)| *at);
+            let later = self.sizes.partition_point(|sizes| sizes.bytes[node] < offset);
+            let at = self.sizes.get(later).or(self.sizes.last()).map(|sizes| sizes.at_ns);
             let text = String::from_utf8_lossy(&bytes).trim_end().to_owned();
             Some((at, LogLine { node: name.clone(), line, text }))
         });
@@ -65,19 +67,20 @@ impl NodeLogs<'_> {
 
     /// Returns the lines up to the first measurement after a moment.
     fn until(&self, node: usize, moment: u64) -> impl Iterator<Item = Timed> {
-        let end = self.sizes.iter().map(|(at, _)| *at).find(|at| *at >= moment).unwrap_or(u64::MAX);
+        let end =
+            self.sizes.iter().map(|sizes| sizes.at_ns).find(|at| *at >= moment).unwrap_or(u64::MAX);
         self.lines(node).take_while(move |(at, _)| *at <= Some(end))
     }
 
     /// Returns why a node has ended shortly before a moment.
-    pub(super) fn last_words(&self, node: usize, moment: u64) -> Option<LastWords> {
+    pub(super) fn last_lines(&self, node: usize, moment: u64) -> Option<ExitMessage> {
         let recent =
             self.until(node, moment).filter(|(at, _)| at.is_none_or(|at| at + NOTICE >= moment));
         let ranked = recent.map(|(_, LogLine { line, text, .. })| {
             let (crash, has) = (conformance::crash_in(&text), |words: &&str| text.contains(words));
             let names_cause = crash.is_some() || CAUSES.iter().any(has);
             let is_error = !names_cause && ERROR_LEVELS.iter().any(has);
-            LastWords { names_cause, is_error, line, text: crash.unwrap_or(text) }
+            ExitMessage { names_cause, is_error, line, text: crash.unwrap_or(text) }
         });
         ranked.max()
     }

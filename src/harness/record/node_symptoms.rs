@@ -6,16 +6,24 @@ use recorder::{ABORT, DIED_OF, FinalReads, Plan};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::node_logs::{LastWords, NodeLogs};
+use super::node_logs::{ExitMessage, NodeLogs};
 use super::symptoms::{ALARM, Symptom, lines};
 use crate::harness::output::cluster_search::RecordedFault;
 
 /// Number of a message's words that its name has.
 const WORDS_IN_NAME: usize = 6;
 
+/// Words that say nothing about a crash: the beginnings of messages in Java and Go, and the month in which the virtual
+/// clock stands.
+const FILLERS: [&str; 4] = ["Caused", "by", "panic", "Jan"];
+
+/// Number of characters that a summary keeps at each end of a long line: the beginning has the place, and the end the
+/// cause.
+const KEPT_AT_EACH_END: usize = 130;
+
 /// How a recording was made, which decides what its symptoms prove.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Manner {
+pub(super) enum RunMode {
     /// The machine can make a node fail, for example by giving its port away.
     RealTime,
     Deterministic,
@@ -36,7 +44,7 @@ struct Description {
 /// What the directory of a recording says about its nodes.
 pub(super) struct Nodes<'a> {
     logs: NodeLogs<'a>,
-    manner: Manner,
+    mode: RunMode,
     description: Description,
     /// The faults, and the ends of nodes, in the order of their beginnings.
     pub(super) faults: Vec<RecordedFault>,
@@ -46,8 +54,8 @@ impl<'a> Nodes<'a> {
     /// `log_sizes` has times, each with the length of each log.
     pub(super) fn read(
         directory: &'a Path,
-        manner: Manner,
-        log_sizes: &'a [(u64, Vec<u64>)],
+        mode: RunMode,
+        log_sizes: &'a [recorder::seeded::LogSizes],
     ) -> Nodes<'a> {
         let text = std::fs::read(directory.join(recorder::RUN)).unwrap_or_default();
         let faults = lines(&directory.join(recorder::FAULTS));
@@ -56,7 +64,7 @@ impl<'a> Nodes<'a> {
         faults.sort_by_key(|fault| fault.from_ns);
         Nodes {
             logs: NodeLogs { directory, sizes: log_sizes },
-            manner,
+            mode,
             description: serde_json::from_slice(&text).unwrap_or_default(),
             faults,
         }
@@ -96,7 +104,7 @@ impl<'a> Nodes<'a> {
     /// Says which crashes the recorder could not have noticed.
     pub(super) fn not_checked(&self) -> Option<&'static str> {
         let has_started_nodes = !self.description.node_commands.is_empty();
-        (self.manner == Manner::RealTime && has_started_nodes).then_some(
+        (self.mode == RunMode::RealTime && has_started_nodes).then_some(
             "crashes of child processes that live for under 0.2 s, or of any before Linux 6.15; \
              --deterministic notices them",
         )
@@ -109,10 +117,12 @@ impl<'a> Nodes<'a> {
         let how = fault.note.split(';').next().unwrap_or_default();
         let signal = how.split_once(DIED_OF).map(|(_, signal)| signal);
         // After a signal, an ordinary last line has nothing to do with it.
-        let last = self.logs.last_words(node, fault.from_ns);
+        let last = self.logs.last_lines(node, fault.from_ns);
         let last = last.filter(|last| last.names_cause || signal.is_none());
         let is_crash = signal.is_some() || last.as_ref().is_some_and(|last| last.names_cause);
-        let words = last.as_ref().map(|last| base::terminal::without_middle(&last.text, 130, 130));
+        let words = last.as_ref().map(|last| {
+            base::terminal::without_middle(&last.text, KEPT_AT_EACH_END, KEPT_AT_EACH_END)
+        });
         let summary = match (&words, signal) {
             (Some(words), _) => format!("{} {how}: {words}", fault.nodes),
             (None, Some(_)) => format!("{}: {how}", fault.nodes),
@@ -122,8 +132,8 @@ impl<'a> Nodes<'a> {
             name: name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing")),
             summary,
             at: Some(fault.from_ns),
-            line: last.map(|LastWords { line, .. }| (node, line)),
-            is_certain: is_crash || self.manner != Manner::RealTime,
+            line: last.map(|ExitMessage { line, .. }| (node, line)),
+            is_certain: is_crash || self.mode != RunMode::RealTime,
         }
     }
 
@@ -137,7 +147,8 @@ impl<'a> Nodes<'a> {
             let known = conformance::alarm_in(&line.text)
                 .map(|(problem, words)| (format!("{ALARM}-{problem}"), format!("reports {words}")));
             let own = texts.iter().filter(|text| line.text.contains(*text)).map(|text| {
-                let shown = base::terminal::without_middle(&line.text, 130, 130);
+                let shown =
+                    base::terminal::without_middle(&line.text, KEPT_AT_EACH_END, KEPT_AT_EACH_END);
                 (name_of(ALARM, text), format!("logs `{shown}`"))
             });
             for (name, what) in own.chain(known) {
@@ -152,7 +163,7 @@ impl<'a> Nodes<'a> {
 
     fn lack_of_service(&self) -> Vec<Symptom> {
         let Some(reads) = &self.description.final_reads else { return Vec::new() };
-        let is_search = self.manner == Manner::Search;
+        let is_search = self.mode == RunMode::Search;
         let when = if is_search { "within two minutes after the last fault" } else { "at the end" };
         let mut all = Vec::new();
         // In a correct store whose keys have different owners, no node answers all reads, but some succeed.
@@ -200,8 +211,7 @@ fn name_of(kind: &str, message: &str) -> String {
         Some((_, class)) if class.ends_with("Exception") || class.ends_with("Error") => class,
         _ => word,
     });
-    let words =
-        words.filter(is_plain).filter(|word| !["Caused", "by", "panic", "Jan"].contains(word));
+    let words = words.filter(is_plain).filter(|word| !FILLERS.contains(word));
     let name = Vec::from_iter(words.take(WORDS_IN_NAME)).join("-").to_lowercase();
     format!("{kind}-{:.100}", if name.is_empty() { "unnamed" } else { &name })
 }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use recorder::seeded::{Choice, Recipe, Space};
+use recorder::seeded::{Parameter, Recipe, SearchSpace};
 use recorder::{
     Demonstration, Fault, FaultPattern, Object, Plan, ReadMode, Schedule, Sessions, System,
     TRANSACTIONS, Target, TransactionKeys, Watcher,
@@ -68,22 +68,22 @@ pub(super) fn space<'a>(
     system: &'a dyn System,
     args: &RecordArgs,
     recipe: Recipe,
-) -> Result<Space<'a>, Failure> {
+) -> Result<SearchSpace<'a>, Failure> {
     let has_schedule = args.schedule.is_some() || args.network.is_some();
     let choices = [
-        (Choice::Nodes, args.nodes.is_some() || has_schedule),
-        (Choice::Seconds, args.seconds.is_some()),
-        (Choice::Rate, args.rate.is_some()),
-        (Choice::Clients, args.clients.is_some()),
-        (Choice::Object, args.object.is_some() || args.judging.level.is_some()),
-        (Choice::Sessions, has_fixed_sessions(args)),
-        (Choice::Timeout, args.timeout.is_some()),
-        (Choice::Watchers, !args.watch.is_empty()),
-        (Choice::Settings, false),
-        (Choice::Schedule, has_schedule),
+        (Parameter::Nodes, args.nodes.is_some() || has_schedule),
+        (Parameter::Seconds, args.seconds.is_some()),
+        (Parameter::Rate, args.rate.is_some()),
+        (Parameter::Clients, args.clients.is_some()),
+        (Parameter::Object, args.object.is_some() || args.judging.level.is_some()),
+        (Parameter::Sessions, has_fixed_sessions(args)),
+        (Parameter::Timeout, args.timeout.is_some()),
+        (Parameter::Watchers, !args.watch.is_empty()),
+        (Parameter::Settings, false),
+        (Parameter::Schedule, has_schedule),
     ];
     let is_ready_made = args.demo.is_some() || args.bug.is_some();
-    let mut space = Space::new(system, recipe);
+    let mut space = SearchSpace::new(system, recipe);
     space.fixed.extend(
         choices.iter().filter(|(_, is_set)| *is_set || is_ready_made).map(|(choice, _)| choice),
     );
@@ -197,7 +197,8 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         schedule,
         bug: bug.map(|bug| bug.name).or(demo.and_then(|demo| demo.bug)),
         endpoints,
-        commands: [args.fault_command.clone(), args.heal_command.clone()],
+        fault_command: args.fault_command.clone(),
+        heal_command: args.heal_command.clone(),
         base_port: args.base_port,
         keep_data: args.keep_data,
         transactions: transactions(system, args, demo),
@@ -360,7 +361,7 @@ fn check_supported(system: &dyn System, plan: &Plan) -> Result<(), Failure> {
 }
 
 fn check_fault(system: &dyn System, plan: &Plan, fault: Fault) -> Result<(), Failure> {
-    if fault == Fault::Command && plan.commands[0].is_none() {
+    if fault == Fault::Command && plan.fault_command.is_none() {
         return Err(usage("a fault of the kind `command` needs a --fault-command"));
     }
     if (!plan.endpoints.is_empty() || system.faults().is_empty()) && fault != Fault::Command {

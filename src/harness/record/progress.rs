@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
-use recorder::{Plan, System, Watch};
+use recorder::{Plan, Progress, System};
 
 use crate::harness::output::record::{counts_line, print_line};
 use crate::shared::output::formatting::{rounded, thousands};
@@ -21,22 +21,24 @@ const MOST_VIRTUAL_FAULTS: u64 = 40;
 
 /// Makes a recording with `record`, and shows the faults and a progress bar meanwhile.
 pub(super) fn with_faults_and_bar<T, E>(
-    watch: &Watch,
+    progress: &Progress,
     system: &dyn System,
     plan: &Plan,
     record: impl FnOnce() -> Result<T, E>,
 ) -> Result<T, E> {
     let most = if system.is_embedded() { MOST_VIRTUAL_FAULTS } else { u64::MAX };
-    let recorded =
-        run_beside(|finished| FaultPrinter { watch, most, shown: 0 }.run(plan, finished), record);
-    recorded.inspect(|_| print_line(&counts_line(watch, "the end: ")))
+    let recorded = run_beside(
+        |finished| FaultPrinter { progress, most, shown: 0 }.run(plan, finished),
+        record,
+    );
+    recorded.inspect(|_| print_line(&counts_line(progress, "the end: ")))
 }
 
-/// Makes a recording with `record`, and shows only a progress bar meanwhile. Stops `watch` once the whole command
+/// Makes a recording with `record`, and shows only a progress bar meanwhile. Stops `progress` once the whole command
 /// `is_over`.
 pub(super) fn with_bar_only<T>(
     is_over: impl Fn() -> bool + Sync,
-    watch: &Watch,
+    progress: &Progress,
     duration: Duration,
     record: impl FnOnce() -> T,
 ) -> T {
@@ -44,9 +46,9 @@ pub(super) fn with_bar_only<T>(
         let mut bar = Bar::new(duration);
         while finished.recv_timeout(REFRESH) == Err(RecvTimeoutError::Timeout) {
             if is_over() {
-                watch.stop.store(true, Ordering::Relaxed);
+                progress.stop.store(true, Ordering::Relaxed);
             }
-            bar.update(watch);
+            bar.update(progress);
         }
         bar.clear();
     };
@@ -67,7 +69,7 @@ fn run_beside<T>(beside: impl FnOnce(&Receiver<()>) + Send, run: impl FnOnce() -
 
 /// Prints the faults of a recording, one per line.
 struct FaultPrinter<'a> {
-    watch: &'a Watch,
+    progress: &'a Progress,
     most: u64,
     shown: u64,
 }
@@ -78,9 +80,9 @@ impl FaultPrinter<'_> {
         let mut last = Instant::now();
         while finished.recv_timeout(REFRESH) == Err(RecvTimeoutError::Timeout) {
             bar.suspend(|| self.show());
-            bar.update(self.watch);
+            bar.update(self.progress);
             if !bar.is_shown() && last.elapsed() >= LINE_EVERY {
-                print_line(&counts_line(self.watch, ""));
+                print_line(&counts_line(self.progress, ""));
                 last = Instant::now();
             }
         }
@@ -93,7 +95,7 @@ impl FaultPrinter<'_> {
     }
 
     fn show(&mut self) {
-        for line in self.watch.news() {
+        for line in self.progress.take_events() {
             self.shown += 1;
             if self.shown <= self.most {
                 print_line(&line);
@@ -137,9 +139,9 @@ impl Bar {
         }
     }
 
-    fn update(&mut self, watch: &Watch) {
+    fn update(&mut self, progress: &Progress) {
         let Some(bar) = &self.bar else { return };
-        let (counts, elapsed) = (watch.counts(), watch.elapsed());
+        let (counts, elapsed) = (progress.counts(), progress.elapsed());
         // The rate is that of the last second, and not the average since the beginning.
         if elapsed >= self.since + 1_000_000_000 {
             self.rate = (counts.operations - self.before) * 1_000_000_000 / (elapsed - self.since);
@@ -152,7 +154,7 @@ impl Bar {
             rounded(self.rate),
             rounded(counts.failed),
             rounded(counts.pending),
-            watch.now(),
+            progress.status(),
         ));
     }
 

@@ -8,7 +8,7 @@ use recorder::seeded::{Recipe, Replayed, SeededRun};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::examiner::{Examined, Examiner, Judgement};
+use super::examiner::{Diagnosis, Examined, Examiner};
 use super::runner::Runner;
 use super::symptoms::Symptom;
 use crate::harness::args::RecordArgs;
@@ -22,7 +22,10 @@ use crate::shared::runtime::error::{Exit, Failure, Kind};
 use crate::shared::runtime::{interrupt, waiting};
 use crate::shared::telling::Teller;
 
+/// Number of changed files that the text names. An upgrade can change hundreds, and the JSON has all.
 const MOST_INPUTS: usize = 10;
+
+/// Number of characters that the text shows of a line that differs. They suffice for a line of a history.
 const LONGEST_LINE: usize = 300;
 
 /// Number of further seeds for the faults of a violation that a changed server no longer shows. They miss a bug that
@@ -43,9 +46,9 @@ struct Runs {
 impl Runs {
     fn add(&mut self, run: &Examined, args: &RecordArgs) {
         self.runs += 1;
-        self.findings = findings(&run.judgement, args);
-        self.undecided = self.undecided.take().or(run.judgement.doubt.clone());
-        self.acknowledged_writes += run.watch.acknowledged_writes();
+        self.findings = findings(&run.diagnosis, args);
+        self.undecided = self.undecided.take().or(run.diagnosis.why_inconclusive.clone());
+        self.acknowledged_writes += run.progress.acknowledged_writes();
     }
 
     /// Runs the same faults with other seeds, until one has a finding.
@@ -66,8 +69,8 @@ impl Runs {
     }
 }
 
-fn findings(judgement: &Judgement, args: &RecordArgs) -> Vec<Symptom> {
-    judgement
+fn findings(diagnosis: &Diagnosis, args: &RecordArgs) -> Vec<Symptom> {
+    diagnosis
         .symptoms
         .iter()
         .filter(|symptom| !symptom.is_among(&args.findings.skip))
@@ -99,7 +102,7 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
     runs.add(&again, &options);
     let may_be_repaired = runs.findings.is_empty()
         && !replayed.is_same()
-        && !findings(&examiner.judge(&args.file, &recipe, &[]), &options).is_empty();
+        && !findings(&examiner.check(&args.file, &recipe, &[]), &options).is_empty();
     if may_be_repaired {
         runs.add_other_seeds(&examiner, &recipe)?;
         if !has_other_server(context, &replayed) {

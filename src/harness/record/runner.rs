@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
 use recorder::seeded::{Recipe, SeededRun};
-use recorder::{Recorded, Watch};
+use recorder::{Progress, Recorded};
 use tempfile::TempDir;
 
 use crate::harness::output::record::print_line;
@@ -30,10 +30,11 @@ const MOST_WAITING: usize = 16;
 pub(super) struct Run {
     pub(super) recipe: Recipe,
     pub(super) folder: TempDir,
-    pub(super) watch: Arc<Watch>,
+    pub(super) progress: Arc<Progress>,
     pub(super) end: Result<(Recorded, SeededRun), recorder::Error>,
 }
 
+/// Records recipes in parallel, each in a temporary folder, and shows the progress.
 pub(super) struct Runner<'a> {
     directory: &'a Path,
     threads: usize,
@@ -104,11 +105,11 @@ impl Runner<'_> {
                 {
                     let folder = TempDir::with_prefix_in(".run-", self.directory)
                         .map_err(|error| files::unwritable(self.directory, error))?;
-                    let (watch, sender) =
+                    let (progress, sender) =
                         (Arc::clone(running.0.entry(number).or_default()), &sender);
                     scope.spawn(move || {
-                        let end = recipe.record(folder.path(), &watch);
-                        drop(sender.send((number, Run { recipe, folder, watch, end })));
+                        let end = recipe.record(folder.path(), &progress);
+                        drop(sender.send((number, Run { recipe, folder, progress, end })));
                     });
                 } else if running.0.is_empty() {
                     break;
@@ -130,10 +131,10 @@ impl Runner<'_> {
 
 /// The runs that have begun, by their numbers. They are stopped once nobody waits for them.
 #[derive(Default)]
-struct Running(BTreeMap<usize, Arc<Watch>>);
+struct Running(BTreeMap<usize, Arc<Progress>>);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        self.0.values().for_each(|watch| watch.stop.store(true, Relaxed));
+        self.0.values().for_each(|progress| progress.stop.store(true, Relaxed));
     }
 }

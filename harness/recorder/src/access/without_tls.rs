@@ -5,9 +5,11 @@ use std::net::TcpStream;
 
 use crate::{Credentials, Error, RequestError};
 
+/// Stands for the settings of TLS in a build without it. It has no values.
 #[derive(Clone)]
 pub(super) enum Tls {}
 
+/// Stands for a connection with TLS in such a build.
 pub(super) enum TlsSession {}
 
 impl Tls {

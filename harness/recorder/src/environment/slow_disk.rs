@@ -9,6 +9,7 @@ use std::process::{Child, Command, Stdio};
 use super::process_table;
 use crate::Error;
 
+/// The system calls that strace holds back.
 const CALLS: &str = "write,writev,pwrite64,pwritev,pwritev2,fsync,fdatasync";
 
 /// A running strace. The disk is fast again when it is dropped.

@@ -35,7 +35,7 @@ impl Environment for Supervised {
 
     fn order(&self, order: &Order) -> String {
         // To go on would record a fault that has not happened.
-        order.give().expect("the supervisor takes orders from its first process")
+        order.send().expect("the supervisor takes orders from its first process")
     }
 
     fn slow_disk(
@@ -45,7 +45,7 @@ impl Environment for Supervised {
         _folder: &Path,
         _process: &mut dyn FnMut() -> Option<u32>,
     ) -> io::Result<()> {
-        self.order(&Order::SlowDisk(node, delay_ms.unwrap_or(0)));
+        self.order(&Order::SlowDisk { node, delay_ms: delay_ms.unwrap_or(0) });
         Ok(())
     }
 

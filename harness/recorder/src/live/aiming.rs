@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use fastrand::Rng;
-use supervisor::{Cue, Order};
+use supervisor::{CallKind, Order};
 
 use super::fault_injection::FaultInjector;
 use crate::fault_kinds::Aim;
+use crate::streams;
 use crate::workload::{of_any_magnitude, stream};
 use crate::{PlannedFault, Target};
 
@@ -16,11 +17,14 @@ const LEAST_PATIENCE_MS: u64 = 1000;
 /// Time for which it then waits for a few further calls.
 const BRIEF_MS: u64 = 100;
 
-/// Longest time for which a disk hangs before the fault.
+/// Longest time for which a disk hangs before the fault. It is below usual election timeouts, so the node keeps its
+/// role.
 const LONGEST_HANG_MS: u64 = 300;
 
-/// Nanoseconds between two looks at whether a cluster serves again, and for all of them.
+/// Nanoseconds between two polls of whether a cluster serves again.
 const POSTPONEMENT: u64 = 200_000_000;
+
+/// Nanoseconds after which the next fault begins anyway. They leave room for an election.
 const LONGEST_POSTPONEMENT: u64 = 3_000_000_000;
 
 impl FaultInjector<'_> {
@@ -28,7 +32,7 @@ impl FaultInjector<'_> {
     pub(super) fn own_stream(&self, step: &PlannedFault) -> Option<Rng> {
         let mut reseeds = self.plan.variation.as_ref()?.reseeds.iter();
         let last = reseeds.rfind(|(at_ms, _)| *at_ms <= step.at_ms);
-        Some(stream(last.map_or(self.plan.seed, |(_, seed)| *seed), 20_000 + step.at_ms))
+        Some(stream(last.map_or(self.plan.seed, |(_, seed)| *seed), streams::FAULTS + step.at_ms))
     }
 
     /// Gives the supervisor the seeds that are due at this time of the schedule.
@@ -43,11 +47,12 @@ impl FaultInjector<'_> {
     /// In a search, waits for a write after the last fault, unless `step` is meant to follow at once. A cluster that never
     /// gets to serve would show nothing. Returns the time by which all later faults are postponed, or `None` at the end.
     pub(super) fn await_service(&mut self, step: PlannedFault) -> Option<u64> {
-        let is_sequel = step.aim == Some(Aim::Recovery) || self.active.iter().any(Option::is_some);
+        let is_follow_up =
+            step.aim == Some(Aim::Recovery) || self.active.iter().any(Option::is_some);
         let mut waited = 0;
         while self.plan.variation.is_some()
-            && !is_sequel
-            && self.output.watch.acknowledged_writes() == self.writes_at_healing
+            && !is_follow_up
+            && self.output.progress.acknowledged_writes() == self.writes_at_healing
             && waited < LONGEST_POSTPONEMENT
         {
             self.wait(self.clock.now() + POSTPONEMENT).then_some(())?;
@@ -81,22 +86,28 @@ impl FaultInjector<'_> {
         node: usize,
         random: &mut Rng,
     ) -> Option<&'static str> {
-        let mut await_up_to = |most, cues: &[Cue], patience| {
+        let mut await_up_to = |most, cues: &[CallKind], patience| {
             let calls = of_any_magnitude(random, 1..=most) as u32;
             (!self
                 .output
                 .environment
-                .order(&Order::Await(node, cues.to_vec(), calls, patience))
+                .order(&Order::Await {
+                    node,
+                    kinds: cues.to_vec(),
+                    count: calls,
+                    timeout_ms: patience,
+                })
                 .is_empty())
             .then_some(())
         };
         let patience = LEAST_PATIENCE_MS.max(step.for_ms / 2);
+        // The limits of calls grow with how frequent such calls are, so that a fault can fall anywhere in a burst.
         match step.aim? {
-            Aim::Busy => await_up_to(200, &[Cue::Call], patience).map(|()| "was busy"),
+            Aim::Busy => await_up_to(200, &[CallKind::Call], patience).map(|()| "was busy"),
             Aim::Unsynced => {
-                await_up_to(20, &[Cue::Disk], patience)?;
+                await_up_to(20, &[CallKind::Disk], patience)?;
                 // The beginning of the fault gives the disk its speed again.
-                self.output.environment.order(&Order::SlowDisk(node, LONGEST_HANG_MS));
+                self.output.environment.order(&Order::SlowDisk { node, delay_ms: LONGEST_HANG_MS });
                 std::thread::sleep(Duration::from_millis(of_any_magnitude(
                     random,
                     1..=LONGEST_HANG_MS,
@@ -104,22 +115,22 @@ impl FaultInjector<'_> {
                 Some("was waiting for its disk")
             }
             Aim::Event => {
-                await_up_to(3, &[Cue::Log], patience)?;
-                await_up_to(40, &[Cue::Disk, Cue::Log], BRIEF_MS);
+                await_up_to(3, &[CallKind::Log], patience)?;
+                await_up_to(40, &[CallKind::Disk, CallKind::Log], BRIEF_MS);
                 Some("had just logged an event")
             }
             Aim::Election => {
-                let peers = self.healthy().filter(|other| *other != node).map(Cue::Message);
+                let peers = self.healthy().filter(|other| *other != node).map(CallKind::Message);
                 await_up_to(
                     3,
-                    &Vec::from_iter(peers.chain([Cue::Disk])),
+                    &Vec::from_iter(peers.chain([CallKind::Disk])),
                     self.rest_of_faults_ms(),
                 )?;
-                await_up_to(30, &[Cue::Call], BRIEF_MS);
+                await_up_to(30, &[CallKind::Call], BRIEF_MS);
                 Some("seemed to take part in an election")
             }
             Aim::Recovery => {
-                await_up_to(30, &[Cue::Disk], patience)?;
+                await_up_to(30, &[CallKind::Disk], patience)?;
                 Some(if self.last_healed.contains(&node) {
                     "was recovering"
                 } else {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::fault_injection::FaultyNodes;
 use super::{Clock, Setup};
 use crate::fault_schedule::moment;
+use crate::streams;
 use crate::watchers::Notification;
 use crate::workload::stream;
 use crate::{Fault, Output, Plan, RequestError, Watcher};
@@ -26,14 +27,14 @@ pub(crate) trait Store: Sync {
     /// response could not be understood.
     fn watch(
         &self,
-        watch: &Watching,
+        watch: &WatchRequest,
         setup: &Setup,
         receive: &mut dyn FnMut(Notification),
     ) -> Result<(), RequestError>;
 }
 
 /// The request for one watch.
-pub(crate) struct Watching {
+pub(crate) struct WatchRequest {
     pub(crate) node: usize,
     /// First revision whose events are wanted, or 0 for the next one.
     pub(crate) from: u64,
@@ -65,7 +66,7 @@ impl Background<'_> {
         }
         for (number, &kind) in (0..).zip(&self.plan.watchers) {
             for node in 0..self.plan.nodes {
-                let random = stream(self.plan.seed, 9000 + 10 * number + node as u64);
+                let random = stream(self.plan.seed, streams::WATCHERS + 10 * number + node as u64);
                 scope.spawn(move || self.watch(kind, node, random));
             }
         }
@@ -73,7 +74,7 @@ impl Background<'_> {
 
     /// Repeats a kind of maintenance at the nodes whose fault it is.
     fn maintain(&self, fault: Fault) {
-        let (mut random, mut best) = (stream(self.plan.seed, 4), None);
+        let (mut random, mut best) = (stream(self.plan.seed, streams::MAINTENANCE), None);
         while !self.is_over.load(Ordering::Relaxed) {
             for node in self.faulty_nodes.with(fault) {
                 let done = self.store.maintain(fault, node, self.setup);
@@ -104,11 +105,17 @@ impl Background<'_> {
         home: usize,
         next: u64,
         random: &mut fastrand::Rng,
-    ) -> Watching {
+    ) -> WatchRequest {
         let is_over = Arc::clone(&self.is_over);
         if kind == Watcher::Steady {
             let length = self.plan.duration + Duration::from_secs(60);
-            return Watching { node: home, from: next, asks_for_progress: false, length, is_over };
+            return WatchRequest {
+                node: home,
+                from: next,
+                asks_for_progress: false,
+                length,
+                is_over,
+            };
         }
         let from = match random.u8(..4) {
             0 => next.saturating_sub(random.u64(..LONGEST_JUMP)).max(1),
@@ -119,11 +126,11 @@ impl Background<'_> {
         };
         let (node, length) =
             (random.usize(..self.plan.nodes), Duration::from_millis(random.u64(50..600)));
-        Watching { node, from, asks_for_progress: kind == Watcher::Progress, length, is_over }
+        WatchRequest { node, from, asks_for_progress: kind == Watcher::Progress, length, is_over }
     }
 
     /// Records the responses of one watch, and sets `next` to the revision at which another one would resume.
-    fn receive_all(&self, watching: &Watching, next: &mut u64) -> Result<(), RequestError> {
+    fn receive_all(&self, watching: &WatchRequest, next: &mut u64) -> Result<(), RequestError> {
         let number = self.watches.fetch_add(1, Ordering::Relaxed);
         self.store.watch(watching, self.setup, &mut |notification| {
             *next = match &notification {
@@ -146,7 +153,7 @@ impl Background<'_> {
     fn report_failure(&self, what: &str, best: Option<Result<(), RequestError>>) {
         if let Some(Err(why)) = best {
             let line = format!("{}  {what} has never succeeded: {why}", moment(self.clock.now()));
-            self.output.watch.report(self.output.passwords.masked(&line));
+            self.output.progress.report(self.output.passwords.masked(&line));
         }
     }
 }

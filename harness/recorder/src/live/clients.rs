@@ -6,13 +6,14 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use super::detours::Detours;
+use super::failover::Failover;
 use super::fault_injection::FaultyNodes;
 use super::{Clock, Server, Session, Setup};
 use crate::fault_schedule::moment;
 use crate::final_reads::{self, Reader};
 use crate::journal::Called;
-use crate::workload::{Part, Workload, stream};
+use crate::streams;
+use crate::workload::{Role, Workload, stream};
 use crate::{Call, Error, Fault, Outcome, Output, Plan, Request, RequestError, Sessions};
 
 /// Time that a client waits before it tries again to open a session.
@@ -35,17 +36,17 @@ pub(crate) struct Client<'a> {
 }
 
 impl Client<'_> {
-    fn part(&self) -> Part {
+    fn role(&self) -> Role {
         match self.plan.sessions {
-            Sessions::Split if self.number % 3 == 2 => Part::Writes,
-            Sessions::Split => Part::Reads,
-            _ => Part::Both,
+            Sessions::Split if self.number % 3 == 2 => Role::Writes,
+            Sessions::Split => Role::Reads,
+            _ => Role::Both,
         }
     }
 
     fn workload(&self) -> Workload {
         let Plan { object, clients, rate, seed, .. } = *self.plan;
-        let mut workload = Workload::new(object, self.part(), (self.number, clients), rate, seed);
+        let mut workload = Workload::new(object, self.role(), (self.number, clients), rate, seed);
         workload.has_cas = self.server.has_cas();
         if let Some(variation) = &self.plan.variation {
             workload.reads_in_ten = variation.reads_in_ten;
@@ -62,7 +63,7 @@ impl Client<'_> {
         match self.plan.sessions {
             Sessions::Pinned => self.number % nodes,
             Sessions::Roaming => random.usize(..nodes),
-            Sessions::Split if self.part() == Part::Writes => {
+            Sessions::Split if self.role() == Role::Writes => {
                 let well: Vec<usize> =
                     (0..nodes).filter(|node| !self.faulty_nodes.contains(*node)).collect();
                 well.get(random.usize(..well.len().max(1))).copied().unwrap_or(0)
@@ -78,8 +79,9 @@ impl Client<'_> {
     pub(crate) fn run(&self) -> Result<(), Error> {
         let Client { plan, output, clock, .. } = self;
         let mut workload = self.workload();
-        let mut detours = Detours::new(plan.nodes, stream(plan.seed, 6000 + self.number as u64));
-        let mut random = stream(plan.seed, 5000 + self.number as u64);
+        let mut failover =
+            Failover::new(plan.nodes, stream(plan.seed, streams::FAILOVER + self.number as u64));
+        let mut random = stream(plan.seed, streams::CLIENTS + self.number as u64);
         let mut open: Open = (0..plan.nodes).map(|_| None).collect();
         let mut process = output.journal.process();
         let interval = 1_000_000_000 * plan.clients as u64 / u64::from(plan.rate);
@@ -89,9 +91,9 @@ impl Client<'_> {
             && (!plan.watchers.is_empty() || plan.may_have(Fault::Compact));
         let mut next = random.u64(0..=interval);
         // Computing takes no virtual time, so operations overlap only if they begin together.
-        let beat = if output.environment.has_virtual_time() { interval } else { 1 };
-        while self.wait(next.next_multiple_of(beat).min(end), &mut open) && clock.now() < end {
-            let earliest = clock.now() / beat * beat;
+        let tick = if output.environment.has_virtual_time() { interval } else { 1 };
+        while self.wait(next.next_multiple_of(tick).min(end), &mut open) && clock.now() < end {
+            let earliest = clock.now() / tick * tick;
             next = (next + interval / 2 + random.u64(0..=interval)).max(earliest);
             let preferred = self.choose(&mut random);
             let mut request = workload.next(plan.transactions, clock.now());
@@ -99,14 +101,14 @@ impl Client<'_> {
                 request.call = Call::Delete;
             }
             let own = self.server.route(&request, preferred, plan);
-            let node = detours.choose(&request, own);
+            let node = failover.choose(&request, own);
             let answer = self.call(process, node, request, &mut open[node]);
             if plan.clients_move {
-                detours.learn(&request, [own, node], answer.as_ref().err());
+                failover.learn(&request, [own, node], answer.as_ref().err());
                 let served =
                     open[node].as_ref().and_then(|one| one.redirected_to()).unwrap_or(node);
                 if served != own && answer.is_ok() && !request.call.is_read() {
-                    output.watch.note_writer(served);
+                    output.progress.note_writer(served);
                 }
             }
             match answer {
@@ -172,7 +174,7 @@ impl Client<'_> {
         request: Request,
         session: &mut Option<Box<dyn Session>>,
     ) -> Result<Outcome, RequestError> {
-        let Client { output: Output { journal, watch, passwords, .. }, clock, .. } = self;
+        let Client { output: Output { journal, progress, passwords, .. }, clock, .. } = self;
         let mut called = Called { process, node, request, at: clock.now(), revision: None };
         let session = match session {
             Some(session) => session,
@@ -181,7 +183,7 @@ impl Client<'_> {
                 // The session could not be opened, so the request was never sent and has no effect.
                 Err(error) => {
                     let why = passwords.masked(&error.into_text());
-                    journal.refused(&called, clock.now(), &why, watch);
+                    journal.refused(&called, clock.now(), &why, progress);
                     return Err(RequestError::Refused(why));
                 }
             },
@@ -194,10 +196,10 @@ impl Client<'_> {
         called.revision = session.revision();
         let answer = answer.map_err(|error| error.reworded(|why| passwords.masked(&why)));
         match &answer {
-            Ok(reply) => journal.returned(&called, end, reply, watch),
-            Err(RequestError::Refused(why)) => journal.refused(&called, end, why, watch),
+            Ok(reply) => journal.returned(&called, end, reply, progress),
+            Err(RequestError::Refused(why)) => journal.refused(&called, end, why, progress),
             Err(RequestError::UnknownOutcome(why) | RequestError::Fatal(why)) => {
-                journal.returned(&called, end, &Outcome::Unknown(why.clone()), watch);
+                journal.returned(&called, end, &Outcome::Unknown(why.clone()), progress);
             }
         }
         answer
@@ -212,7 +214,7 @@ impl Client<'_> {
                 Duration::from_nanos(left).min(self.output.environment.poll_interval(50)),
             );
             self.keep_alive(open);
-            if self.output.watch.is_stopped() {
+            if self.output.progress.is_stopped() {
                 return false;
             }
             if self.clock.now() >= until {
@@ -235,12 +237,13 @@ impl Client<'_> {
                 let (at, client) = (moment(self.clock.now()), self.number + 1);
                 let node = Plan::node_name(node);
                 let what = format!("{at}  the session of client {client} with {node} ended: {why}");
-                self.output.watch.report(self.output.passwords.masked(&what));
+                self.output.progress.report(self.output.passwords.masked(&what));
             }
         }
     }
 }
 
+/// A client during the final reads, which stays at one node.
 struct FinalReader<'a> {
     client: &'a Client<'a>,
     process: u32,

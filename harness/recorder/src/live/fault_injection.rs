@@ -11,8 +11,9 @@ use super::log::Log;
 use super::{Clock, Cluster, Server, Setup};
 use crate::fault_schedule::{Moment, RECORDING_ENDED, moment, named, resolve};
 use crate::final_reads::RECOVERY;
-use crate::links::{Damage, described};
+use crate::links::{NetworkFault, described};
 use crate::live::process::shell;
+use crate::streams;
 use crate::workload::stream;
 use crate::{Fault, Output, Plan, PlannedFault};
 
@@ -58,7 +59,7 @@ pub(super) struct ActiveFault {
     pub(super) nodes: Vec<usize>,
     pub(super) since: u64,
     /// What the fault of a network has broken.
-    damage: Vec<Damage>,
+    damage: Vec<NetworkFault>,
     /// Nodes whose data this fault has deleted, and that are not back yet. Empty until the end of the fault,
     /// because the nodes stay down until then.
     pub(super) away: Vec<usize>,
@@ -168,7 +169,7 @@ impl<'a> FaultInjector<'a> {
     /// Carries out the schedule until the recording ends or is stopped. Then it ends all faults
     /// that are still active.
     pub(crate) fn run(&mut self) {
-        let mut random = stream(self.plan.seed, 3);
+        let mut random = stream(self.plan.seed, streams::TARGETS);
         for Moment { at_ms, is_begin, step } in self.plan.schedule.moments() {
             // Lets a fault that began late, for example after a search for the leader, last its whole time.
             let length = self.steps[step].for_ms * 1_000_000;
@@ -186,13 +187,15 @@ impl<'a> FaultInjector<'a> {
         let is_away = |active: &ActiveFault| !active.away.is_empty();
         self.wait(u64::MAX);
         for step in 0..self.active.len() {
-            if !self.output.watch.is_stopped() && !self.active[step].as_ref().is_some_and(is_away) {
+            if !self.output.progress.is_stopped()
+                && !self.active[step].as_ref().is_some_and(is_away)
+            {
                 self.end(step);
             }
         }
         let until = self.clock.now() + RECOVERY;
         while self.active.iter().flatten().any(is_away)
-            && !self.output.watch.is_stopped()
+            && !self.output.progress.is_stopped()
             && self.clock.now() < until
         {
             std::thread::sleep(CHECK_INTERVAL);
@@ -211,7 +214,7 @@ impl<'a> FaultInjector<'a> {
             }
             self.close(step);
         }
-        self.output.watch.say("");
+        self.output.progress.set_status("");
     }
 
     /// Waits until the nodes of a wipe that has ended are back, because another fault could otherwise take the quorum
@@ -224,7 +227,7 @@ impl<'a> FaultInjector<'a> {
             return Some(0);
         }
         let since = self.clock.now();
-        self.output.watch.report(format!(
+        self.output.progress.report(format!(
             "{}  the next fault waits for the return of {}",
             moment(since),
             named(&away)
@@ -253,8 +256,8 @@ impl<'a> FaultInjector<'a> {
         // A kill would hide that its node has just ended by itself.
         self.notice_aborts();
         let since = self.clock.now();
-        self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
-        self.output.watch.report(step.begun(since, &nodes, leader));
+        self.output.progress.set_status(format!("{} {}", step.fault.name(), named(&nodes)));
+        self.output.progress.report(step.begun(since, &nodes, leader));
         if step.fault == Fault::Wipe {
             self.forget(&nodes);
         }
@@ -271,11 +274,11 @@ impl<'a> FaultInjector<'a> {
 
     /// Returns whether a client has just received the acknowledgement of a write.
     fn await_acknowledgement(&self) -> bool {
-        let count = || self.output.watch.acknowledged.load(Ordering::Relaxed);
+        let count = || self.output.progress.acknowledged.load(Ordering::Relaxed);
         let (before, began) = (count(), Instant::now());
         while count() == before
             && began.elapsed() < ACKNOWLEDGEMENT_WAIT
-            && !self.output.watch.is_stopped()
+            && !self.output.progress.is_stopped()
         {
             std::thread::sleep(Duration::from_micros(50));
         }
@@ -298,9 +301,9 @@ impl<'a> FaultInjector<'a> {
             return;
         };
         let (name, now) = (self.steps[index].fault.name(), self.clock.now());
-        let Output { journal, watch, .. } = self.output;
-        journal.fault(name, &named(&nodes), (since, now), &note, watch);
-        watch.say("");
+        let Output { journal, progress, .. } = self.output;
+        journal.fault(name, &named(&nodes), (since, now), &note, progress);
+        progress.set_status("");
         self.mark();
         self.adjust(index, &nodes);
         if let PlannedFault { fault: Fault::Clock, by_ms: Some(jump_ms), .. } = self.steps[index] {
@@ -313,7 +316,7 @@ impl<'a> FaultInjector<'a> {
     pub(super) fn note_healing(&mut self, nodes: Vec<usize>, now: u64) {
         self.recovered = now + RECOVERY;
         self.last_healed = nodes;
-        self.writes_at_healing = self.output.watch.acknowledged_writes();
+        self.writes_at_healing = self.output.progress.acknowledged_writes();
     }
 
     fn mark(&self) {
@@ -332,7 +335,7 @@ impl<'a> FaultInjector<'a> {
         let mut next_check = self.clock.now();
         loop {
             let now = self.clock.now();
-            if self.output.watch.is_stopped() || now >= self.plan.duration.as_nanos() as u64 {
+            if self.output.progress.is_stopped() || now >= self.plan.duration.as_nanos() as u64 {
                 return false;
             }
             self.reseed(now.saturating_sub(self.late));
@@ -353,12 +356,12 @@ impl<'a> FaultInjector<'a> {
 
     fn leader(&self, step: &PlannedFault) -> Option<usize> {
         if !step.needs_leader() || !self.server.has_leader() {
-            return self.output.watch.writer();
+            return self.output.progress.writer();
         }
         let until = self.clock.now() + LEADER_WAIT.as_nanos() as u64;
         loop {
             let leader = self.server.leader(self.setup);
-            if leader.is_some() || self.clock.now() > until || self.output.watch.is_stopped() {
+            if leader.is_some() || self.clock.now() > until || self.output.progress.is_stopped() {
                 return leader;
             }
             std::thread::sleep(self.output.environment.poll_interval(20));
@@ -369,18 +372,19 @@ impl<'a> FaultInjector<'a> {
     fn apply(&mut self, index: usize, is_begin: bool) {
         let step = self.steps[index];
         if step.fault == Fault::Command {
-            if let Some(command) = &self.plan.commands[usize::from(!is_begin)] {
+            let command = if is_begin { &self.plan.fault_command } else { &self.plan.heal_command };
+            if let Some(command) = command {
                 let open = || {
                     Log::open(
                         &self.output.directory.join("commands.log"),
                         &self.output.passwords,
-                        &self.output.watch,
+                        &self.output.progress,
                     )
                     .ok()
                 };
                 self.log = self.log.take().or_else(open);
                 // A command that heals must not fail because it prints to a full disk.
-                let log = self.log.as_mut().filter(|_| self.output.watch.written().is_ok());
+                let log = self.log.as_mut().filter(|_| self.output.progress.written().is_ok());
                 // The recording continues even if the command cannot be run. The log has the output of the
                 // command.
                 let began = Instant::now();
@@ -402,7 +406,7 @@ impl<'a> FaultInjector<'a> {
     }
 
     fn lose_power(&mut self, index: usize, node: usize) {
-        let answer = self.output.environment.order(&Order::PowerLoss(node));
+        let answer = self.output.environment.order(&Order::PowerLoss { node });
         let losses = match &Vec::from_iter(answer.lines())[..] {
             [] => "nothing".to_owned(),
             all if all.len() > MOST_LOSSES => all[..MOST_LOSSES].join(", ") + ", and more",
@@ -418,11 +422,11 @@ impl<'a> FaultInjector<'a> {
         }
     }
 
-    fn apply_damage(&mut self, damage: &[Damage], lags: bool, is_begin: bool) {
+    fn apply_damage(&mut self, damage: &[NetworkFault], lags: bool, is_begin: bool) {
         for (place, damage) in damage.iter().enumerate() {
             match *damage {
-                Damage::Down(node) => self.keep_down(node, is_begin),
-                Damage::Cut(one, other) => {
+                NetworkFault::Down(node) => self.keep_down(node, is_begin),
+                NetworkFault::Cut(one, other) => {
                     self.cluster.network.cut(one, other, is_begin);
                     self.cluster.network.cut(other, one, is_begin);
                 }
@@ -454,7 +458,7 @@ impl<'a> FaultInjector<'a> {
         let process = &mut self.cluster.nodes[node];
         match kind {
             Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
-            Fault::Disconnect => drop(self.output.environment.order(&Order::Disconnect(node))),
+            Fault::Disconnect => drop(self.output.environment.order(&Order::Disconnect { node })),
             Fault::Wipe if is_begin => {
                 process.kill();
                 let _ = process.wipe();

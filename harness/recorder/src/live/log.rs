@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use formats::passwords::Passwords;
 
-use crate::Watch;
+use crate::Progress;
 
 /// Length in bytes at which a line is broken, so that output without line breaks cannot fill the memory.
 const LONGEST_LINE: usize = 16 << 20;
@@ -27,6 +27,7 @@ pub(crate) struct Log {
     unmasked: Option<Unmasked>,
 }
 
+/// The file without a name to which processes write, and what is needed to mask its lines.
 struct Unmasked {
     writer: File,
     reader: BufReader<File>,
@@ -34,16 +35,20 @@ struct Unmasked {
     line: Vec<u8>,
     passwords: Passwords,
     path: PathBuf,
-    watch: Arc<Watch>,
+    progress: Arc<Progress>,
 }
 
 impl Log {
     /// Opens a log. Any failure to write it, now or later, ends the recording.
-    pub(crate) fn open(path: &Path, passwords: &Passwords, watch: &Arc<Watch>) -> io::Result<Log> {
-        Log::create(path, passwords, watch).inspect_err(|error| watch.fail(path, error))
+    pub(crate) fn open(
+        path: &Path,
+        passwords: &Passwords,
+        progress: &Arc<Progress>,
+    ) -> io::Result<Log> {
+        Log::create(path, passwords, progress).inspect_err(|error| progress.fail(path, error))
     }
 
-    fn create(path: &Path, passwords: &Passwords, watch: &Arc<Watch>) -> io::Result<Log> {
+    fn create(path: &Path, passwords: &Passwords, progress: &Arc<Progress>) -> io::Result<Log> {
         let file = OpenOptions::new().create(true).append(true).open(path)?;
         if passwords.is_empty() {
             return Ok(Log { file, unmasked: None });
@@ -59,7 +64,7 @@ impl Log {
                 line: Vec::new(),
                 passwords: passwords.clone(),
                 path: path.to_owned(),
-                watch: Arc::clone(watch),
+                progress: Arc::clone(progress),
             }),
         })
     }
@@ -106,10 +111,10 @@ impl Unmasked {
     /// Masks the line and writes it, unless a write has failed: a gap in a log could accuse its server.
     fn write_line(&mut self, file: &mut File) {
         let masked = self.passwords.masked(&String::from_utf8_lossy(&self.line));
-        if self.watch.written().is_ok()
+        if self.progress.written().is_ok()
             && let Err(error) = file.write_all(masked.as_bytes())
         {
-            self.watch.fail(&self.path, &error);
+            self.progress.fail(&self.path, &error);
         }
         self.line.clear();
     }

@@ -12,7 +12,7 @@ pub(crate) mod background;
 
 mod clients;
 mod clock_stops;
-mod detours;
+mod failover;
 mod fault_injection;
 mod kept_logs;
 pub(crate) mod log;
@@ -20,11 +20,11 @@ pub(crate) mod network;
 mod node_ends;
 mod overlapping_faults;
 pub(crate) mod own_nodes;
+pub(crate) mod preflight;
 pub(crate) mod process;
 mod readmission;
 mod recovery;
 mod starting;
-pub(crate) mod trial;
 
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, RandomState};
@@ -299,7 +299,7 @@ pub(crate) fn record(
 ) -> Result<RecordedCluster, Error> {
     let began = Instant::now();
     let is_ours = plan.endpoints.is_empty() && server.can_start_nodes();
-    output.watch.say(if is_ours { "starting the cluster" } else { "trying the nodes" });
+    output.progress.set_status(if is_ours { "starting the cluster" } else { "trying the nodes" });
     let mut cluster = if is_ours {
         starting::start(own_nodes::launcher(server, plan), plan, output)?
     } else {
@@ -310,7 +310,7 @@ pub(crate) fn record(
     };
     let keys = workload::keys(plan.object, plan.rate, plan.duration);
     let setup = Setup { endpoints: cluster.endpoints.clone(), prefix: prefix(), keys };
-    let mut ran = RecordedCluster {
+    let mut recorded = RecordedCluster {
         commands: cluster.nodes.iter().map(|node| own_nodes::masked(&node.command)).collect(),
         endpoints: if is_ours { &cluster.endpoints } else { &plan.endpoints }.clone(),
         prefix: (!is_ours).then(|| setup.prefix.clone()),
@@ -318,34 +318,39 @@ pub(crate) fn record(
     };
     // Writes the file `run.json` before any client writes a key. If the recorder is killed, it cannot delete
     // its keys from the cluster. But the user can delete them, because the file contains their common prefix.
-    let describe =
-        |ran: &RecordedCluster| output.description.started(&ran.masked(&output.passwords)).write();
-    describe(&ran)?;
-    cluster.roles.silent = trial::try_nodes(server, &setup, plan, is_ours, output)?;
+    let describe = |recorded: &RecordedCluster| {
+        output.description.started(&recorded.masked(&output.passwords)).write()
+    };
+    describe(&recorded)?;
+    cluster.roles.silent = preflight::try_nodes(server, &setup, plan, is_ours, output)?;
     if plan.variation.is_some() && server.has_leader() {
         cluster.roles.leader = server.leader(&setup);
     }
-    ran.start_seconds = began.elapsed().as_secs_f64();
-    ran.version = version(server, &setup);
-    describe(&ran)?;
-    output.watch.say("");
+    recorded.start_seconds = began.elapsed().as_secs_f64();
+    recorded.version = version(server, &setup);
+    describe(&recorded)?;
+    output.progress.set_status("");
     let fatal = run(server, plan, output, &mut cluster, &setup);
     if !is_ours {
-        output.watch.say("deleting the keys of this recording");
+        output.progress.set_status("deleting the keys of this recording");
         // A cluster that has refused every operation will probably refuse to delete keys, too. In this case,
         // the recorder gives up sooner.
-        let patience =
-            if output.watch.obstacle().is_some() { CLEANING_TIMEOUT / 5 } else { CLEANING_TIMEOUT };
-        let cleaned = trial::retry(patience, None, || server.clean(&setup));
-        ran.left_behind = cleaned.err().map(RequestError::into_text);
-        output.watch.say("");
+        let patience = if output.progress.why_nothing_succeeded().is_some() {
+            CLEANING_TIMEOUT / 5
+        } else {
+            CLEANING_TIMEOUT
+        };
+        let cleaned = preflight::retry(patience, None, || server.clean(&setup));
+        recorded.left_behind = cleaned.err().map(RequestError::into_text);
+        output.progress.set_status("");
     }
-    fatal.map_or(Ok(ran), Err)
+    fatal.map_or(Ok(recorded), Err)
 }
 
 /// Returns the version of the cluster, or a list if the nodes have different versions.
 fn version(server: &dyn Server, setup: &Setup) -> String {
-    let versions = trial::at_each_node(setup.endpoints.len(), |node| server.version(node, setup));
+    let versions =
+        preflight::at_each_node(setup.endpoints.len(), |node| server.version(node, setup));
     let versions = Vec::from_iter(BTreeSet::from_iter(versions.into_iter().flatten()));
     if versions.is_empty() {
         format!("{} (unknown version)", server.name())
@@ -371,7 +376,7 @@ fn run(
     setup: &Setup,
 ) -> Option<Error> {
     let (clock, fatal) = (Clock::start(), OnceLock::new());
-    output.watch.zero.get_or_init(|| clock.0);
+    output.progress.zero.get_or_init(|| clock.0);
     if let Err(error) = output.description.began(SystemTime::now()).write() {
         return Some(error);
     }
@@ -392,7 +397,7 @@ fn run(
                 scope.spawn(move || {
                     if let Err(error) = client.run() {
                         let _ = fatal.set(error);
-                        output.watch.stop.store(true, Ordering::Relaxed);
+                        output.progress.stop.store(true, Ordering::Relaxed);
                     }
                 })
             })
@@ -401,7 +406,7 @@ fn run(
             while !are_done.load(Ordering::Relaxed) {
                 std::thread::sleep(output.environment.poll_interval(20));
                 let end = plan.duration.as_nanos() as u64;
-                output.watch.set_elapsed(clock.now().min(end));
+                output.progress.set_elapsed(clock.now().min(end));
             }
         });
         let mut injector =

@@ -66,7 +66,7 @@ impl Network {
             let less = |cuts: u32| Some(cuts.saturating_sub(1));
             let _ = cuts.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
         }
-        self.environment.order(&Order::Cut(from, to, self.is_cut(from, to)));
+        self.environment.order(&Order::Cut { from, to, is_cut: self.is_cut(from, to) });
     }
 
     /// Adds a delay to all messages from and to a node, or removes this delay if `is_late` is false.
@@ -76,7 +76,8 @@ impl Network {
         } else {
             self.late[node].fetch_sub(by_ms, Ordering::Relaxed);
         }
-        self.environment.order(&Order::Delay(node, self.late[node].load(Ordering::Relaxed)));
+        self.environment
+            .order(&Order::Delay { node, delay_ms: self.late[node].load(Ordering::Relaxed) });
     }
 
     /// Ends all proxies.
@@ -261,6 +262,7 @@ impl Proxy {
 /// Time for which a proxy tries to reach a node that refuses connections.
 const CONNECT_RETRY_TIME: Duration = Duration::from_secs(1);
 
+/// Stands for the node that has opened a connection until its first bytes identify it.
 const UNKNOWN: u32 = u32::MAX;
 
 /// Forwards one direction of one connection.

@@ -57,11 +57,12 @@ impl FaultInjector<'_> {
     /// had to wait.
     pub(super) fn await_right_clocks(&mut self) -> bool {
         let began = self.clock.now();
-        while self.clock.now() < self.clock_stops.settled_at() && !self.output.watch.is_stopped() {
+        while self.clock.now() < self.clock_stops.settled_at() && !self.output.progress.is_stopped()
+        {
             std::thread::sleep(Duration::from_nanos(RESTART_INTERVAL / 2));
             self.notice_aborts();
         }
-        began < self.clock_stops.settled_at() && !self.output.watch.is_stopped()
+        began < self.clock_stops.settled_at() && !self.output.progress.is_stopped()
     }
 
     fn is_any_clock_wrong(&self) -> bool {
@@ -69,7 +70,7 @@ impl FaultInjector<'_> {
     }
 
     fn may_stop_at_clock(&self, node: usize) -> bool {
-        self.is_any_clock_wrong() || self.clock.now() < self.clock_stops.excused_until[node]
+        self.is_any_clock_wrong() || self.clock.now() < self.clock_stops.tolerated_until[node]
     }
 
     fn restart_if_due(&mut self, node: usize) {
@@ -91,7 +92,7 @@ impl FaultInjector<'_> {
             &Plan::node_name(node),
             (now, now),
             &with_log(how, node),
-            &output.watch,
+            &output.progress,
         );
     }
 }

@@ -4,9 +4,11 @@ use supervisor::Order;
 
 use super::fault_injection::FaultInjector;
 use crate::Fault;
+use crate::streams;
 use crate::workload::stream;
 
-/// Largest drift of a faulty clock, in millionths.
+/// Largest drift of a faulty clock, in parts per million. It is far beyond that of real clocks, so that it shows
+/// within a short run.
 const MOST_DRIFT: i64 = 10_000;
 
 impl FaultInjector<'_> {
@@ -16,7 +18,7 @@ impl FaultInjector<'_> {
             match self.steps[index].fault {
                 Fault::Stall => {
                     let longest = self.largest(Fault::Stall, node).map_or(0, |(by_ms, _)| by_ms);
-                    self.output.environment.order(&Order::Stall(node, longest));
+                    self.output.environment.order(&Order::Stall { node, longest_ms: longest });
                 }
                 Fault::Clock => self.skew_clock(index, node),
                 _ => {}
@@ -41,12 +43,13 @@ impl FaultInjector<'_> {
     fn skew_clock(&mut self, index: usize, node: usize) {
         let (mut jump, mut drift) = (0, 0);
         for (by_ms, other) in self.in_force(Fault::Clock, node) {
-            let mut random = stream(self.plan.seed ^ self.steps[other].at_ms, 7000 + node as u64);
+            let mut random =
+                stream(self.plan.seed ^ self.steps[other].at_ms, streams::CLOCKS + node as u64);
             let is_ahead = self.steps[other].ahead.unwrap_or(random.bool());
             jump += by_ms as i64 * if is_ahead { 1 } else { -1 };
             drift += random.i64(-MOST_DRIFT..=MOST_DRIFT);
         }
-        self.output.environment.order(&Order::Clock(node, jump, drift));
+        self.output.environment.order(&Order::Clock { node, offset_ms: jump, drift_ppm: drift });
         self.note(index, node, &format!("is off by {jump:+} ms, and drifts by {drift:+} ppm"));
     }
 

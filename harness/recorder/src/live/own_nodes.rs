@@ -18,6 +18,7 @@ const ADDRESSES: &str = "QUORATE_ADDRESSES";
 /// The variable with the directory of a node. It is the last one before the user's command.
 const DATA: &str = "QUORATE_DATA";
 
+/// Time after which `--join-command` is killed. It is as long as a node may take to start.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Returns what starts the nodes: the user's command if the plan has one, and otherwise the system.
@@ -96,11 +97,11 @@ pub(super) fn join(endpoints: &[String], plan: &Plan, output: &Output) -> Result
     let path = output.directory.join("commands.log");
     let command = format!("export {ADDRESSES}={}; {command}", endpoints.join(","));
     let began = Instant::now();
-    let gives_up = || output.watch.is_stopped() || began.elapsed() > JOIN_TIMEOUT;
-    let log = Log::open(&path, &output.passwords, &output.watch);
+    let gives_up = || output.progress.is_stopped() || began.elapsed() > JOIN_TIMEOUT;
+    let log = Log::open(&path, &output.passwords, &output.progress);
     let what = match log.and_then(|mut log| shell(&command, Some(&mut log), gives_up)) {
         Ok(status) if status.success() => return Ok(()),
-        Ok(_) if output.watch.is_stopped() => "was interrupted".to_owned(),
+        Ok(_) if output.progress.is_stopped() => "was interrupted".to_owned(),
         Ok(_) if gives_up() => format!("has not ended after {} seconds", JOIN_TIMEOUT.as_secs()),
         Ok(status) => format!("ended with {status}"),
         Err(error) => format!("cannot run: {error}"),

@@ -24,13 +24,13 @@ use supervisor::{CRASH_SIGNALS, Order};
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
 use crate::environment::Environment;
-use crate::{DIED_OF, Error, Output, Plan, Watch};
+use crate::{DIED_OF, Error, Output, Plan, Progress};
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
 /// The node runs in the background, so that Ctrl-C in the terminal does not reach it. The shell exits with
 /// the exit code of the node. Its standard error becomes the output of the node. If the node has made a process group
 /// of its own, the whole group is killed.
-const SUPERVISOR: &str = r#"
+const WRAPPER_SCRIPT: &str = r#"
 exec 3<&0 4>&2 2>/dev/null
 "$@" >&4 2>&4 </dev/null 3<&- 4>&- &
 node=$!
@@ -55,10 +55,11 @@ pub(crate) struct Node {
     pub(crate) write_ahead_log: Option<&'static str>,
     environment: Arc<dyn Environment>,
     passwords: Passwords,
-    watch: Arc<Watch>,
+    progress: Arc<Progress>,
     running: Option<Running>,
 }
 
+/// The process of a node, with the shell that has started it.
 struct Running {
     shell: Child,
     /// Input of the shell. The shell kills the node when this input is closed, so it stays open as long as
@@ -114,7 +115,7 @@ impl Node {
             write_ahead_log: None,
             environment: Arc::clone(&output.environment),
             passwords: output.passwords.clone(),
-            watch: Arc::clone(&output.watch),
+            progress: Arc::clone(&output.progress),
             running: None,
         }
     }
@@ -137,12 +138,13 @@ impl Node {
         };
         let spawn = || -> std::io::Result<(Child, Log)> {
             let (log, mut command) =
-                (Log::open(&self.log(), &self.passwords, &self.watch)?, Command::new("sh"));
-            command.args(["-c", SUPERVISOR, "sh"]).args(&self.command);
+                (Log::open(&self.log(), &self.passwords, &self.progress)?, Command::new("sh"));
+            command.args(["-c", WRAPPER_SCRIPT, "sh"]).args(&self.command);
             // Many logs name no zone, and only in UTC do their times fit `zero_unix_seconds`.
             command.env("TZ", "UTC");
             command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log.stream()?);
-            self.environment.order(&Order::Start(self.index, Node::data(&self.directory)));
+            self.environment
+                .order(&Order::Start { node: self.index, directory: Node::data(&self.directory) });
             Ok((command.process_group(0).spawn()?, log))
         };
         let (mut shell, log) = spawn().map_err(|error| failed(format!("cannot run: {error}")))?;
@@ -208,11 +210,11 @@ impl Node {
     /// Deletes the data of the node, apart from a copy of its write-ahead log.
     pub(crate) fn wipe(&self) -> std::io::Result<()> {
         // A later loss of power must not bring back any of it.
-        self.environment.order(&Order::Sync(self.index));
+        self.environment.order(&Order::Sync { node: self.index });
         let data = Node::data(&self.directory);
         let kept =
             self.write_ahead_log.map_or(Ok(()), |folder| keep(&data.join(folder), &self.directory));
-        let kept = kept.inspect_err(|error| self.watch.fail(&self.directory.join("wal"), error));
+        let kept = kept.inspect_err(|error| self.progress.fail(&self.directory.join("wal"), error));
         if data.exists() { std::fs::remove_dir_all(data).and(kept) } else { Ok(()) }
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::clients::Client;
 use super::fault_injection::FaultInjector;
-use super::trial::at_each_node;
+use super::preflight::at_each_node;
 use crate::workload::Workload;
 use crate::{FinalReads, Plan, ReadMode, final_reads};
 
@@ -43,7 +43,7 @@ pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
     if !final_reads::are_due(output) {
         return injector.notice_aborts();
     }
-    output.watch.say("reading all keys");
+    output.progress.set_status("reading all keys");
     let is_search = injector.plan.variation.is_some();
     if is_search || *injector.plan.reads == ReadMode::FINAL {
         let healed = injector.recovered.saturating_sub(final_reads::RECOVERY);
@@ -59,9 +59,9 @@ pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
     if final_reads::are_due(output) {
         let errors =
             errors.into_iter().zip(&injector.aborted).map(|(error, end)| end.clone().or(error));
-        output.journal.read_finally(errors.collect(), result, &output.watch);
+        output.journal.read_finally(errors.collect(), result, &output.progress);
     }
-    output.watch.say("");
+    output.progress.set_status("");
 }
 
 /// A cluster whose faults have healed, with a client for each node.
@@ -76,11 +76,11 @@ impl Recovery<'_, '_> {
     }
 
     fn acknowledged(&self) -> u64 {
-        self.injector.output.watch.acknowledged_writes()
+        self.injector.output.progress.acknowledged_writes()
     }
 
     fn is_before(&self, deadline: u64) -> bool {
-        self.injector.clock.now() < deadline && !self.injector.output.watch.is_stopped()
+        self.injector.clock.now() < deadline && !self.injector.output.progress.is_stopped()
     }
 
     /// Reads all keys at each node, and does so again if a late acknowledgement or a wrong clock has come in between.
@@ -162,7 +162,7 @@ impl Recovery<'_, '_> {
             return Ok(());
         }
         let FaultInjector { plan, output, clock, .. } = *self.injector;
-        let mut workload = Workload::of_final_writes(plan, output.watch.counts().operations);
+        let mut workload = Workload::of_final_writes(plan, output.progress.counts().operations);
         let (deadline, mut rounds) = (clock.now() + LONG_RECOVERY, 0);
         loop {
             let mut errors = Vec::new();

@@ -28,7 +28,9 @@ pub(super) fn start(
             // If a port was in use, tries again with other ports. If the user has chosen the ports, fails
             // instead.
             Err(error)
-                if plan.base_port.is_none() && tries < MOST_START_ATTEMPTS && is_taken(&error) =>
+                if plan.base_port.is_none()
+                    && tries < MOST_START_ATTEMPTS
+                    && is_port_in_use(&error) =>
             {
                 tries += 1;
             }
@@ -38,7 +40,7 @@ pub(super) fn start(
 }
 
 /// Whether an error at the start of a cluster means that a port was in use.
-fn is_taken(error: &Error) -> bool {
+fn is_port_in_use(error: &Error) -> bool {
     match error {
         Error::Port { .. } => true,
         Error::Start { log, .. } => log.to_ascii_lowercase().contains("address already in use"),
@@ -102,7 +104,7 @@ fn await_ready(
                 return Err(node.failure(end.to_string()));
             }
         }
-        if output.watch.is_stopped() {
+        if output.progress.is_stopped() {
             return Err(Error::Plan(
                 "the recording was interrupted before the cluster was ready".to_owned(),
             ));

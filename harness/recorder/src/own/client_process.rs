@@ -17,6 +17,7 @@ const LOG: &str = "clients.log";
 /// Time that a process gets to end by itself, for example to close its session, before it is killed.
 const GRACE: Duration = Duration::from_millis(500);
 
+/// A running client program, and the log with its standard error.
 pub(super) struct ClientProcess {
     process: LineProcess,
     log: Option<Log>,
@@ -34,7 +35,7 @@ impl ClientProcess {
         let (program, log_path) =
             (command.first().cloned().unwrap_or_default(), output.directory.join(LOG));
         let spawn = || -> std::io::Result<(LineProcess, Log)> {
-            let log = Log::open(&log_path, &output.passwords, &output.watch)?;
+            let log = Log::open(&log_path, &output.passwords, &output.progress)?;
             Ok((LineProcess::start(command, log.stream()?, GRACE)?, log))
         };
         let (process, log) = spawn().map_err(|error| {
@@ -74,7 +75,7 @@ impl ClientProcess {
     }
 
     /// Returns the last lines that clients have printed to their standard error, as an addition to a message.
-    pub(super) fn last_words(&mut self) -> String {
+    pub(super) fn last_lines(&mut self) -> String {
         self.log = None;
         let lines = end_of(&self.log_path);
         if lines.is_empty() { lines } else { format!("; its last lines:\n{}", lines.trim_end()) }

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 pub use self::program::Program;
-use crate::live::trial::at_each_node;
+use crate::live::preflight::at_each_node;
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup, own_nodes};
 use crate::{
     Call, Credentials, Error, Object, Outcome, Output, Plan, RecordedCluster, Request,
@@ -84,12 +84,14 @@ pub fn record_with<C: Client + 'static>(
     let connect = &|contact: &Contact<'_>| Ok(Box::new(connect(contact)?) as Box<dyn Client>);
 
     let (has_leader, has_cas) = (AtomicBool::new(false), AtomicBool::new(true));
-    live::record(&Own { system, plan, connect, has_leader, has_cas }, plan, output)
+    live::record(&OwnSystem { system, plan, connect, has_leader, has_cas }, plan, output)
 }
 
+/// The user's function that opens a connection.
 type Connect<'a> = dyn Fn(&Contact<'_>) -> Result<Box<dyn Client>, RequestError> + Sync + 'a;
 
-struct Own<'a> {
+/// Adapts a system of the user to [`Server`], which the built-in systems implement directly.
+struct OwnSystem<'a> {
     system: &'a dyn System,
     plan: &'a Plan,
     connect: &'a Connect<'a>,
@@ -98,7 +100,7 @@ struct Own<'a> {
     has_cas: AtomicBool,
 }
 
-impl Own<'_> {
+impl OwnSystem<'_> {
     fn open(
         &self,
         node: usize,
@@ -136,7 +138,7 @@ fn without_panic<T>(run: impl FnOnce() -> Result<T, RequestError>) -> Result<T, 
     })
 }
 
-impl Launcher for Own<'_> {
+impl Launcher for OwnSystem<'_> {
     fn members(&self, layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
         own_nodes::members(&self.system.node_command().unwrap_or_default(), layout)
     }
@@ -146,7 +148,7 @@ impl Launcher for Own<'_> {
     }
 }
 
-impl Server for Own<'_> {
+impl Server for OwnSystem<'_> {
     fn name(&self) -> &'static str {
         self.system.name()
     }

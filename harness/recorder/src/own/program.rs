@@ -117,7 +117,7 @@ impl Conversation {
         let process = &mut conversation.process;
         let line = process.ask(&question).map_err(silent)?;
         let line =
-            line.ok_or_else(|| RequestError::Fatal(process.end() + &process.last_words()))?;
+            line.ok_or_else(|| RequestError::Fatal(process.end() + &process.last_lines()))?;
         conversation.opened = conversation.parse("open", &line)?;
         match success(&conversation.opened) {
             Ok(()) => Ok(conversation),

@@ -5,11 +5,19 @@ use fastrand::Rng;
 use super::drawing_faults::{Episodes, can_hit, in_turns_of_families};
 use super::recipe::Recipe;
 
+use crate::streams;
 use crate::workload::{pick, stream};
-use crate::{Fault, Promises, ReadMode, Sessions, System, Target, Variation, Watcher};
+use crate::{Fault, Guarantees, ReadMode, Sessions, System, Target, Variation, Watcher};
 
 /// One in so many runs lets a node fall far behind, which takes several times as long as another run.
 const BACKLOG_PERIOD: u64 = 32;
+
+/// Writes that such a run plans for each thousand that the node has to miss. Only about half of them happen during the
+/// partition and at the other nodes, and the rest is a margin.
+const WRITES_FOR_BACKLOG: u32 = 2400;
+
+/// Clients of such a run. Each waits for its answer, so a high rate needs many.
+const CLIENTS_FOR_BACKLOG: usize = 36;
 
 /// The kinds of faults of the first run. Tests without a supervisor cannot cause them, so few servers have met them.
 const FIRST_KINDS: [Fault; 2] = [Fault::PowerLoss, Fault::Clock];
@@ -20,7 +28,7 @@ const KINDS_OF_A_FIRST_RUN: usize = 4;
 /// A part of a recipe that a search can draw.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the options of `record` have these names")]
-pub enum Choice {
+pub enum Parameter {
     Nodes,
     Seconds,
     Rate,
@@ -34,12 +42,12 @@ pub enum Choice {
 }
 
 /// The runs from which a search draws.
-pub struct Space<'a> {
+pub struct SearchSpace<'a> {
     system: &'a dyn System,
-    promises: Promises,
+    guarantees: Guarantees,
     base: Recipe,
     /// The parts that stay as the first recipe has them.
-    pub fixed: Vec<Choice>,
+    pub fixed: Vec<Parameter>,
     /// The kinds of faults. At first, those that the system promises to survive.
     pub faults: Vec<Fault>,
     /// The kinds of faults that never hit a majority of the nodes at once.
@@ -48,21 +56,21 @@ pub struct Space<'a> {
     pub target: Option<Target>,
 }
 
-impl<'a> Space<'a> {
+impl<'a> SearchSpace<'a> {
     /// Returns the variants of a recipe.
     #[must_use]
-    pub fn new(system: &'a dyn System, base: Recipe) -> Space<'a> {
-        let promises =
-            if base.node_command.is_some() { Promises::UNKNOWN } else { system.promises() };
+    pub fn new(system: &'a dyn System, base: Recipe) -> SearchSpace<'a> {
+        let guarantees =
+            if base.node_command.is_some() { Guarantees::UNKNOWN } else { system.guarantees() };
         let is_promised = |fault: &Fault| match fault {
             Fault::Command => base.fault_commands[0].is_some(),
             Fault::Wipe => false,
-            _ => system.supports(*fault) && !promises.excepted.contains(fault),
+            _ => system.supports(*fault) && !guarantees.excepted.contains(fault),
         };
         let faults = Fault::all().filter(is_promised).collect();
-        Space {
+        SearchSpace {
             system,
-            promises,
+            guarantees,
             base,
             fixed: Vec::new(),
             faults,
@@ -77,7 +85,7 @@ impl<'a> Space<'a> {
         self.base.reads != ReadMode::FINAL.name
     }
 
-    fn is_free(&self, choice: Choice) -> bool {
+    fn is_free(&self, choice: Parameter) -> bool {
         !self.fixed.contains(&choice)
     }
 
@@ -85,13 +93,16 @@ impl<'a> Space<'a> {
     #[must_use]
     pub fn draw(&self, number: u64) -> Recipe {
         let mut recipe = self.base.with_other_seed(number);
-        let random = &mut stream(recipe.seed, 2);
+        let random = &mut stream(recipe.seed, streams::RECIPE);
         let dealt = self.first_runs().into_iter().nth(number as usize);
         let is_backlog = number % BACKLOG_PERIOD == BACKLOG_PERIOD / 2 && self.allows_backlog();
         let mut scale = 1;
         if !is_backlog {
-            if self.is_free(Choice::Seconds) && self.is_free(Choice::Schedule) && dealt.is_none() {
-                scale = pick(random, self.promises.time_scales);
+            if self.is_free(Parameter::Seconds)
+                && self.is_free(Parameter::Schedule)
+                && dealt.is_none()
+            {
+                scale = pick(random, self.guarantees.time_scales);
             }
             recipe.duration_ms *= scale as u32;
             self.draw_nodes(&mut recipe, dealt.as_deref().unwrap_or_default(), random);
@@ -109,7 +120,7 @@ impl<'a> Space<'a> {
             self.fill_backlog(&mut recipe);
         } else if let Some(kinds) = dealt {
             recipe.schedule = episodes.of_each(&kinds);
-        } else if self.is_free(Choice::Schedule) {
+        } else if self.is_free(Parameter::Schedule) {
             recipe.schedule = episodes.of_some(&self.faults);
         }
         recipe
@@ -118,11 +129,11 @@ impl<'a> Space<'a> {
     /// Deals all kinds of faults to the first runs, so that even a short search has tried each. The very first run has
     /// those that servers most often fail to survive.
     fn first_runs(&self) -> Vec<Vec<Fault>> {
-        if !self.is_free(Choice::Schedule) || self.faults.len() < 2 {
+        if !self.is_free(Parameter::Schedule) || self.faults.len() < 2 {
             return Vec::new();
         }
-        let sizes = match self.is_free(Choice::Nodes) && !self.promises.nodes.is_empty() {
-            true => self.promises.nodes,
+        let sizes = match self.is_free(Parameter::Nodes) && !self.guarantees.nodes.is_empty() {
+            true => self.guarantees.nodes,
             false => &[self.base.nodes][..],
         };
         let can_share_a_run = |kinds: &[Fault]| {
@@ -152,26 +163,27 @@ impl<'a> Space<'a> {
     /// Returns another run with this number of nodes, if they are fewer, and a search could draw them.
     #[must_use]
     pub fn with_nodes(&self, recipe: &Recipe, nodes: usize, attempt: u64) -> Option<Recipe> {
-        let is_possible = self.is_free(Choice::Nodes)
+        let is_possible = self.is_free(Parameter::Nodes)
             && nodes < recipe.nodes
-            && self.promises.nodes.contains(&nodes);
+            && self.guarantees.nodes.contains(&nodes);
         let faults =
             recipe.schedule.faults().iter().copied().filter(|step| self.fits(step.fault, nodes));
         is_possible.then(|| Recipe { nodes, ..recipe.with_faults(faults) }.reseeded(0, attempt))
     }
 
     fn allows_backlog(&self) -> bool {
-        let needed = [Choice::Schedule, Choice::Rate, Choice::Clients, Choice::Sessions];
+        let needed =
+            [Parameter::Schedule, Parameter::Rate, Parameter::Clients, Parameter::Sessions];
         needed.into_iter().all(|choice| self.is_free(choice))
             && self.faults.contains(&Fault::Partition)
             && self.base.nodes > 1
     }
 
-    /// About half of the planned writes happen during the partition, and at the other nodes.
+    /// Lets the clients write so much that the node which is cut off needs a snapshot.
     fn fill_backlog(&self, recipe: &mut Recipe) {
-        recipe.rate = (self.promises.backlog * 2400 / recipe.duration_ms).max(1);
-        (recipe.clients, recipe.sessions) = (36, Sessions::Pinned);
-        if self.is_free(Choice::Object) {
+        recipe.rate = (self.guarantees.backlog * WRITES_FOR_BACKLOG / recipe.duration_ms).max(1);
+        (recipe.clients, recipe.sessions) = (CLIENTS_FOR_BACKLOG, Sessions::Pinned);
+        if self.is_free(Parameter::Object) {
             (recipe.object, recipe.transactions) = (self.base.object, false);
         }
         if self.draws_watchers() {
@@ -180,7 +192,7 @@ impl<'a> Space<'a> {
     }
 
     fn draws_watchers(&self) -> bool {
-        self.is_free(Choice::Watchers)
+        self.is_free(Parameter::Watchers)
             && self.system.has_watches()
             && self.base.node_command.is_none()
     }
@@ -196,27 +208,27 @@ impl<'a> Space<'a> {
                 && has_faults
                 && Recipe { nodes: **nodes, ..recipe.clone() }.plan(self.system).is_ok()
         };
-        let sizes = Vec::from_iter(self.promises.nodes.iter().filter(fits));
-        if let Some(nodes) = random.choice(sizes).filter(|_| self.is_free(Choice::Nodes)) {
+        let sizes = Vec::from_iter(self.guarantees.nodes.iter().filter(fits));
+        if let Some(nodes) = random.choice(sizes).filter(|_| self.is_free(Parameter::Nodes)) {
             recipe.nodes = *nodes;
         }
     }
 
     fn draw_clients(&self, recipe: &mut Recipe, scale: u32, random: &mut Rng) {
-        if self.is_free(Choice::Rate) {
+        if self.is_free(Parameter::Rate) {
             recipe.rate = pick(random, &[10, 20, 20, 40, 80_u32]).div_ceil(scale);
         }
-        if self.is_free(Choice::Clients) {
+        if self.is_free(Parameter::Clients) {
             recipe.clients = pick(random, &[3, 6, 9]).max(recipe.nodes);
         }
-        if self.is_free(Choice::Sessions) {
+        if self.is_free(Parameter::Sessions) {
             let can_split = self.has_reads() && recipe.clients >= 3;
             recipe.sessions = pick(random, &Sessions::ALL[..2 + usize::from(can_split)]);
         }
-        if self.is_free(Choice::Timeout) && random.bool() {
+        if self.is_free(Parameter::Timeout) && random.bool() {
             recipe.timeout_ms /= 4;
         }
-        if self.is_free(Choice::Object) && self.promises.has_all_objects {
+        if self.is_free(Parameter::Object) && self.guarantees.has_all_objects {
             // Without reads, later writes would hide a lost one in a register.
             let least = usize::from(!self.has_reads());
             recipe.object = pick(random, &self.system.objects()[least..]);
@@ -234,10 +246,10 @@ impl<'a> Space<'a> {
 
     fn draw_settings(&self, recipe: &mut Recipe, takes_all: bool, random: &mut Rng) {
         for (name, values) in
-            self.promises.settings.iter().filter(|_| self.is_free(Choice::Settings))
+            self.guarantees.settings.iter().filter(|_| self.is_free(Parameter::Settings))
         {
             let fixes =
-                |own: &str| own == *name || self.promises.tied_settings.contains(&[name, own]);
+                |own: &str| own == *name || self.guarantees.tied_settings.contains(&[name, own]);
             let is_set = self.base.settings.iter().any(|(own, _)| fixes(own));
             if (random.u8(..3) > 0 || takes_all) && !is_set {
                 // The user's come last, and so also win under another spelling.
@@ -254,9 +266,9 @@ mod tests {
     use super::*;
     use crate::{Object, Plan, SYSTEMS};
 
-    fn space(system: &dyn System) -> Space<'_> {
+    fn space(system: &dyn System) -> SearchSpace<'_> {
         let plan = Plan { rate: 7, clients: 2, ..system.default_plan() };
-        Space::new(system, Recipe::new(system, &plan))
+        SearchSpace::new(system, Recipe::new(system, &plan))
     }
 
     fn servers() -> impl Iterator<Item = &'static dyn System> {
@@ -278,7 +290,7 @@ mod tests {
                     aims.extend(step.aim.map(|aim| aim as u8));
                 }
             }
-            let sizes = space.promises.nodes;
+            let sizes = space.guarantees.nodes;
             let possible =
                 space.faults.iter().filter(|fault| sizes.iter().any(|nodes| fault.fits(*nodes)));
             assert_eq!(kinds, possible.map(|fault| fault.name()).collect());
@@ -300,7 +312,7 @@ mod tests {
                 };
                 assert!(BTreeSet::from_iter(kinds_of(0)).iter().eq(&["clock", "power-loss"]));
                 let sizes =
-                    if space.promises.nodes.is_empty() { &[3] } else { space.promises.nodes };
+                    if space.guarantees.nodes.is_empty() { &[3] } else { space.guarantees.nodes };
                 let possible = space
                     .faults
                     .iter()
@@ -340,7 +352,7 @@ mod tests {
     #[test]
     fn no_election_timeout_is_drawn_beside_the_heartbeat_of_the_user() {
         let mut space = space(servers().find(|system| system.name() == "etcd").unwrap());
-        let is_drawn = |space: &Space<'_>| {
+        let is_drawn = |space: &SearchSpace<'_>| {
             (0..9)
                 .flat_map(|number| space.draw(number).settings)
                 .any(|one| one.0 == "election-timeout")
@@ -353,9 +365,9 @@ mod tests {
     #[test]
     fn what_the_user_sets_stays_fixed() {
         for mut space in servers().map(space) {
-            let setting = (space.promises.settings[0].0.to_owned(), "77".to_owned());
+            let setting = (space.guarantees.settings[0].0.to_owned(), "77".to_owned());
             space.base.settings.push(setting.clone());
-            space.fixed = vec![Choice::Rate, Choice::Clients, Choice::Object];
+            space.fixed = vec![Parameter::Rate, Parameter::Clients, Parameter::Object];
             (space.faults, space.target) = (vec![Fault::PowerLoss], Some(Target::Node(2)));
             for recipe in (0..200).map(|number| space.draw(number)) {
                 assert_eq!((recipe.rate, recipe.clients, recipe.object), (7, 2, Object::Register));

@@ -6,6 +6,7 @@ use fastrand::Rng;
 
 use super::recipe::Recipe;
 use crate::fault_kinds::Aim;
+use crate::streams;
 use crate::workload::{of_any_magnitude, pick, stream};
 use crate::{Fault, PlannedFault, Schedule, Target};
 
@@ -18,16 +19,43 @@ const QUIET_MS: u64 = 120;
 /// Time between two faults of one of the first runs, which has to find room for each of its kinds.
 const SHORT_GAP_MS: Range<u64> = 300..900;
 
-/// Returns the family of a fault, and in how many of six runs that family has a member. Without families, the many
-/// faults of networks would crowd out the others.
-fn family(fault: Fault) -> (u8, u8) {
+/// Share of a run before its first fault, in which clients write some data that can be lost.
+const FIRST_PERCENT: u64 = 5;
+
+/// Share of a run after which no episode begins, so that clients also meet the consequences of the last one.
+const LAST_PERCENT: u64 = 85;
+
+/// Kinds of faults that have similar effects. Without families, the many faults of networks would crowd out the others.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Family {
+    Kill,
+    Network,
+    Pause,
+    SlowDisk,
+    Compaction,
+    Other,
+}
+
+impl Family {
+    /// Returns in how many of six runs this family has a member.
+    fn runs_in_six(&self) -> u8 {
+        match self {
+            Family::Kill => 4,
+            Family::Network | Family::Compaction => 3,
+            Family::Pause | Family::SlowDisk => 2,
+            Family::Other => 1,
+        }
+    }
+}
+
+fn family(fault: Fault) -> Family {
     match fault {
-        _ if fault.is_kill() => (0, 4),
-        _ if fault.is_of_network() => (1, 3),
-        Fault::Pause | Fault::Stall => (2, 2),
-        Fault::SlowDisk => (3, 2),
-        Fault::Compact => (4, 3),
-        _ => (5, 1),
+        _ if fault.is_kill() => Family::Kill,
+        _ if fault.is_of_network() => Family::Network,
+        Fault::Pause | Fault::Stall => Family::Pause,
+        Fault::SlowDisk => Family::SlowDisk,
+        Fault::Compact => Family::Compaction,
+        _ => Family::Other,
     }
 }
 
@@ -61,6 +89,7 @@ pub(super) fn can_hit(
         && !(is_too_wide && only_on_minority.contains(&kind))
 }
 
+/// Generator of the schedule of one run.
 pub(super) struct Episodes<'a> {
     random: Rng,
     nodes: usize,
@@ -80,7 +109,8 @@ impl<'a> Episodes<'a> {
         only_on_minority: &'a [Fault],
         scale: u64,
     ) -> Episodes<'a> {
-        let (random, duration_ms) = (stream(recipe.seed, 1), recipe.duration_ms.into());
+        let (random, duration_ms) =
+            (stream(recipe.seed, streams::SCHEDULE), recipe.duration_ms.into());
         Episodes {
             random,
             nodes: recipe.nodes,
@@ -104,11 +134,11 @@ impl<'a> Episodes<'a> {
         let (kinds, mut schedule) = (self.few_of(allowed), Schedule::default());
         // A single node has no election to wait for.
         self.is_dense = self.nodes == 1 || self.random.u8(..6) == 0;
-        let mut at_ms = self.duration_ms / 20;
-        while at_ms < self.duration_ms * 85 / 100 && !kinds.is_empty() {
+        let mut at_ms = self.duration_ms * FIRST_PERCENT / 100;
+        while at_ms < self.duration_ms * LAST_PERCENT / 100 && !kinds.is_empty() {
             let kind = pick(&mut self.random, &kinds);
             let first = self.one(kind, at_ms);
-            for step in [Some(first), self.sequel(&first, &kinds)].into_iter().flatten() {
+            for step in [Some(first), self.follow_up(&first, &kinds)].into_iter().flatten() {
                 at_ms = at_ms.max(step.at_ms + step.for_ms);
                 if step.at_ms < self.duration_ms {
                     schedule
@@ -122,9 +152,10 @@ impl<'a> Episodes<'a> {
 
     /// Returns a schedule in which these kinds take turns, each alone.
     pub(super) fn of_each(mut self, kinds: &[Fault]) -> Schedule {
-        let (mut schedule, mut at_ms) = (Schedule::default(), self.duration_ms / 20);
+        let (mut schedule, mut at_ms) =
+            (Schedule::default(), self.duration_ms * FIRST_PERCENT / 100);
         for (round, kind) in (0..).flat_map(|round| kinds.iter().map(move |kind| (round, *kind))) {
-            if at_ms >= self.duration_ms * 85 / 100 {
+            if at_ms >= self.duration_ms * LAST_PERCENT / 100 {
                 break;
             }
             let step = self.one(kind, at_ms);
@@ -165,7 +196,7 @@ impl<'a> Episodes<'a> {
         let mut kinds = Vec::new();
         while kinds.is_empty() && !possible.is_empty() {
             for members in possible.chunk_by(|one, other| family(*one) == family(*other)) {
-                if self.random.u8(..6) < family(members[0]).1 {
+                if self.random.u8(..6) < family(members[0]).runs_in_six() {
                     // The first member is the plainest, and gets a larger share.
                     let any = pick(&mut self.random, members);
                     kinds.push(pick(&mut self.random, &[members[0], any, any, any]));
@@ -212,7 +243,7 @@ impl<'a> Episodes<'a> {
     }
 
     /// Returns a second fault: amid the work that the `first` causes, in the election after it, or in its recovery.
-    fn sequel(&mut self, first: &PlannedFault, kinds: &[Fault]) -> Option<PlannedFault> {
+    fn follow_up(&mut self, first: &PlannedFault, kinds: &[Fault]) -> Option<PlannedFault> {
         let mut sudden = Vec::from_iter(kinds.iter().copied().filter(|kind| is_sudden(*kind)));
         sudden.retain(|kind| *kind != first.fault || !self.only_on_minority.contains(kind));
         let stays_alone = self.random.u8(..3) == 0 && !first.fault.is_of_disk();

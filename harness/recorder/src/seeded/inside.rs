@@ -13,20 +13,35 @@ use supervisor::{DIRECTORY, Order, STOP};
 use super::recipe::Recipe;
 use crate::environment::{Environment, Supervised};
 use crate::progress::Snapshot;
-use crate::{Error, Plan, Prepared, Recorded, RecordedCluster, System, Watch};
+use crate::{Error, Plan, Prepared, Progress, Recorded, RecordedCluster, System};
 
 /// The argument before the parts of a recipe in JSON.
 pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
 
-/// Virtual time between two reports of progress, and that of a search, which also gets the sizes of the logs.
+/// Virtual time between two reports of progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The same in a search. It decides how exactly a finding can name the lines of the logs at its moment.
 const INTERVAL_IN_SEARCH: Duration = Duration::from_millis(250);
 
+/// First port of the nodes. A run has its own network, in which all ports are free.
+const FIRST_PORT: u16 = 12_000;
+
+/// The lengths of the logs of all nodes at one moment.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct LogSizes {
+    /// Time of the history.
+    pub at_ns: u64,
+    /// Length of the log of each node.
+    pub bytes: Vec<u64>,
+}
+
+/// What the recorder under the supervisor sends to the outside: its progress, and then its result or its error.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Message {
     Progress(Snapshot),
-    LogSizes(u64, Vec<u64>),
-    Recorded { ran: RecordedCluster, is_interrupted: bool },
+    LogSizes(LogSizes),
+    Recorded { cluster: RecordedCluster, is_interrupted: bool },
     File { path: PathBuf, what: String },
     Start { node: String, what: String, path: PathBuf, log: String },
     Endpoint { endpoint: String, what: String },
@@ -44,24 +59,26 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
         &serde_json::from_str(&String::from_iter(arguments.flat_map(|part| part.into_string())))
             .ok()?;
 
-    let watch = &Arc::new(Watch::default());
+    let progress = &Arc::new(Progress::default());
     let interval = if recipe.variation.is_some() { INTERVAL_IN_SEARCH } else { PROGRESS_INTERVAL };
     let recorded = std::thread::scope(|scope| {
         let (_recording, ended) = channel::<()>();
         scope.spawn(move || {
             while ended.recv_timeout(interval) == Err(RecvTimeoutError::Timeout) {
-                watch.stop.fetch_or(
-                    tell(&Message::Progress(watch.snapshot())) == STOP,
+                progress.stop.fetch_or(
+                    tell(&Message::Progress(progress.snapshot())) == STOP,
                     Ordering::Relaxed,
                 );
-                tell_log_sizes(recipe, watch);
+                tell_log_sizes(recipe, progress);
             }
         });
-        record(recipe, own, watch)
+        record(recipe, own, progress)
     });
-    tell(&Message::Progress(watch.snapshot()));
+    tell(&Message::Progress(progress.snapshot()));
     tell(&match recorded {
-        Ok(Recorded { ran, is_interrupted, .. }) => Message::Recorded { ran, is_interrupted },
+        Ok(Recorded { cluster, is_interrupted, .. }) => {
+            Message::Recorded { cluster, is_interrupted }
+        }
         Err(Error::File { path, what }) => Message::File { path, what },
         Err(Error::Start { node, what, path, log }) => Message::Start { node, what, path, log },
         Err(Error::Endpoint { endpoint, what }) => Message::Endpoint { endpoint, what },
@@ -71,22 +88,28 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
 }
 
 /// Lets a search find the lines of a moment, whatever times the logs have.
-fn tell_log_sizes(recipe: &Recipe, watch: &Watch) {
-    let Some(zero) = watch.zero.get().filter(|_| recipe.variation.is_some()) else { return };
+fn tell_log_sizes(recipe: &Recipe, progress: &Progress) {
+    let Some(zero) = progress.zero.get().filter(|_| recipe.variation.is_some()) else { return };
     let log = |node| Path::new(DIRECTORY).join(Plan::node_name(node)).join("log");
     let sizes = (0..recipe.nodes).map(|node| log(node).metadata().map_or(0, |about| about.len()));
-    tell(&Message::LogSizes(zero.elapsed().as_nanos() as u64, sizes.collect()));
+    tell(&Message::LogSizes(LogSizes {
+        at_ns: zero.elapsed().as_nanos() as u64,
+        bytes: sizes.collect(),
+    }));
 }
 
 fn tell(message: &Message) -> String {
     Supervised.order(&Order::Tell(serde_json::to_string(message).unwrap_or_default()))
 }
 
-fn record(recipe: &Recipe, own: &[&dyn System], watch: &Arc<Watch>) -> Result<Recorded, Error> {
+fn record(
+    recipe: &Recipe,
+    own: &[&dyn System],
+    progress: &Arc<Progress>,
+) -> Result<Recorded, Error> {
     let program = recipe.program();
     let system = recipe.system(own, &program)?;
     let mut plan = recipe.plan(system)?;
-    // All ports are free here.
-    plan.base_port.get_or_insert(12_000);
-    Prepared::new(system, &plan, Path::new(DIRECTORY), Arc::new(Supervised))?.record(watch)
+    plan.base_port.get_or_insert(FIRST_PORT);
+    Prepared::new(system, &plan, Path::new(DIRECTORY), Arc::new(Supervised))?.record(progress)
 }

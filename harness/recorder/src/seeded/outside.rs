@@ -12,15 +12,16 @@ use std::time::{Instant, SystemTime};
 use serde::{Deserialize, Serialize};
 use supervisor::{DIRECTORY, Job, Report};
 
-use super::inside::{ARGUMENT, Message};
+use super::inside::{ARGUMENT, LogSizes, Message};
 use super::recipe::Recipe;
 use crate::run_json::RunDescription;
 use crate::run_recording::make_directory;
-use crate::{Error, Fault, Recorded, System, Watch};
+use crate::{Error, Fault, Progress, Recorded, System};
 
 /// Name of the file from which a deterministic recording is replayed.
 pub const REPLAY: &str = "replay.json";
 
+/// Version of the format of [`REPLAY`].
 pub(super) const SCHEMA: u32 = 1;
 
 /// Number of characters that certainly fit into one argument of a program.
@@ -41,12 +42,12 @@ pub struct SeededRun {
     /// The checksum of each program and other file that it has read.
     pub(super) inputs: BTreeMap<String, Option<u32>>,
     pub(super) digests: BTreeMap<u64, String>,
-    /// In a search, times of the history, each with the length of each node's log.
+    /// In a search, the lengths of the logs at many moments, in their order.
     #[serde(skip)]
-    pub log_sizes: Vec<(u64, Vec<u64>)>,
+    pub log_sizes: Vec<LogSizes>,
     /// Whether a fault of a network or a disk, or a stall, has hit any call.
     #[serde(skip)]
-    pub has_hindered: bool,
+    pub has_hit_a_call: bool,
 }
 
 impl SeededRun {
@@ -80,17 +81,21 @@ impl Recipe {
     ///
     /// # Errors
     /// The machine does not permit the supervisor, a program does what it cannot control, or the recording fails.
-    pub fn record(&self, directory: &Path, watch: &Watch) -> Result<(Recorded, SeededRun), Error> {
+    pub fn record(
+        &self,
+        directory: &Path,
+        progress: &Progress,
+    ) -> Result<(Recorded, SeededRun), Error> {
         let (began, mut last, mut log_sizes) = (Instant::now(), None, Vec::new());
         let job = self.job(directory).map_err(|error| Error::file(directory, error))?;
         let report = job.run(&mut |text| {
             match serde_json::from_str(text) {
-                Ok(Message::Progress(snapshot)) => watch.follow(snapshot),
-                Ok(Message::LogSizes(at, sizes)) => log_sizes.push((at, sizes)),
+                Ok(Message::Progress(snapshot)) => progress.follow(snapshot),
+                Ok(Message::LogSizes(sizes)) => log_sizes.push(sizes),
                 Ok(other) => last = Some(other),
                 Err(_) => {}
             }
-            match watch.is_stopped() || self.full_logs(directory).next().is_some() {
+            match progress.is_stopped() || self.full_logs(directory).next().is_some() {
                 true => ControlFlow::Break(()),
                 false => ControlFlow::Continue(()),
             }
@@ -100,10 +105,12 @@ impl Recipe {
             .and(report.map_err(|error| Error::Plan(error.to_string())));
         let description = RunDescription::of_supervised(directory, began.elapsed());
         let end = report.and_then(|report| match last {
-            Some(Message::Recorded { ran, is_interrupted }) => Ok((report, ran, is_interrupted)),
+            Some(Message::Recorded { cluster, is_interrupted }) => {
+                Ok((report, cluster, is_interrupted))
+            }
             other => Err(error_of(other, &report, directory)),
         });
-        let (report, ran, is_interrupted) = end.inspect_err(|error| match &description {
+        let (report, cluster, is_interrupted) = end.inspect_err(|error| match &description {
             Some(description) => drop(description.failed(error).write()),
             None => drop(std::fs::remove_dir(directory)),
         })?;
@@ -115,7 +122,7 @@ impl Recipe {
             virtual_seconds: report.virtual_time.as_secs_f64(),
             processor_seconds: report.processor_time.as_secs_f64(),
             log_sizes,
-            has_hindered: report.has_hindered,
+            has_hit_a_call: report.has_hit_a_call,
             remarks: report.remarks,
             inputs: report.inputs.iter().map(|path| (path.clone(), checksum(path))).collect(),
             digests: report
@@ -127,9 +134,9 @@ impl Recipe {
         run.write(&directory.join(REPLAY))?;
         let recorded = Recorded {
             directory: directory.to_owned(),
-            ran,
-            counts: watch.counts(),
-            seconds: watch.elapsed() as f64 / 1e9,
+            cluster,
+            counts: progress.counts(),
+            seconds: progress.elapsed() as f64 / 1e9,
             wall_seconds: began.elapsed().as_secs_f64(),
             is_interrupted,
         };

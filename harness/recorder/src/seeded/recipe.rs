@@ -12,6 +12,9 @@ use crate::run_recording::is_secret;
 use crate::workload::stream;
 use crate::{Error, Object, Plan, Program, Schedule, Sessions, System, Variation, Watcher};
 
+/// Bound of drawn seeds. They are saved as numbers in JSON, of which many readers keep only 53 bits.
+pub(super) const SEED_LIMIT: u64 = 1 << 48;
+
 /// The variables by which programs are found. Others would let the terminal change a run, or be secret.
 const INHERITED: [&str; 9] = [
     "CLASSPATH",
@@ -61,6 +64,7 @@ pub struct Recipe {
     /// Size in bytes at which any log ends the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_limit: Option<u64>,
+    /// The commands that begin and that end a fault.
     pub(super) fault_commands: [Option<String>; 2],
     pub(super) working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
@@ -97,7 +101,7 @@ impl Recipe {
             clients_move: plan.clients_move,
             client: Vec::new(),
             log_limit: None,
-            fault_commands: plan.commands.clone(),
+            fault_commands: [plan.fault_command.clone(), plan.heal_command.clone()],
             working_directory: PathBuf::new(),
             environment: BTreeMap::new(),
             schedule: plan.schedule.clone(),
@@ -169,7 +173,8 @@ impl Recipe {
             schedule: self.schedule.clone(),
             bug: self.bug.as_deref().map(bug).transpose()?.map(|bug| bug.name),
 
-            commands: self.fault_commands.clone(),
+            fault_command: self.fault_commands[0].clone(),
+            heal_command: self.fault_commands[1].clone(),
             base_port: self.base_port,
             keep_data: self.keep_data,
             transactions: system.transaction_keys().filter(|_| self.transactions),
@@ -215,9 +220,8 @@ impl Recipe {
     /// Returns the same faults in another run.
     #[must_use]
     pub fn with_other_seed(&self, number: u64) -> Recipe {
-        // Readers of JSON keep only 53 bits.
         let mut recipe =
-            Recipe { seed: stream(self.seed, number + 1).u64(..1 << 48), ..self.clone() };
+            Recipe { seed: stream(self.seed, number + 1).u64(..SEED_LIMIT), ..self.clone() };
         recipe.variation.iter_mut().for_each(|variation| variation.reseeds.clear());
         recipe
     }
@@ -242,7 +246,7 @@ impl Recipe {
         let commands =
             options.iter().filter_map(|(name, value)| Some(format!("{name} {}", value.as_ref()?)));
         let is_foreign = |(name, value): &&(String, String)| {
-            let mut drawn = system.promises().settings.iter();
+            let mut drawn = system.guarantees().settings.iter();
             !drawn.any(|(known, values)| known == name && values.contains(&value.as_str()))
                 && !system
                     .demonstrations()

@@ -6,13 +6,13 @@ use syscalls::Sysno;
 use super::descriptors::Kind;
 use super::machine::{Aim, Machine};
 use super::threads::Thread;
-use crate::order::Cue;
+use crate::order::CallKind;
 
 impl Machine {
     /// Counts the call before which a thread stands. Returns whether its node has to stand still now.
     pub fn meets_aim(&mut self, thread: &Thread) -> bool {
         let Some(mut aim) = self.aim.take_if(|aim| aim.node == thread.node) else { return false };
-        aim.calls_left -= u32::from(aim.cues.iter().any(|cue| self.is_cue(*cue, thread)));
+        aim.calls_left -= u32::from(aim.kinds.iter().any(|kind| self.is_of_kind(*kind, thread)));
         let is_met = aim.calls_left == 0;
         if is_met {
             self.wake(aim.waiter);
@@ -21,21 +21,21 @@ impl Machine {
         is_met
     }
 
-    fn is_cue(&mut self, cue: Cue, thread: &Thread) -> bool {
+    fn is_of_kind(&mut self, kind: CallKind, thread: &Thread) -> bool {
         use Sysno::*;
-        match (cue, Sysno::new(thread.tracee.registers.number())) {
-            (Cue::Call, _) | (Cue::Disk, Some(msync | copy_file_range)) => return true,
+        match (kind, Sysno::new(thread.tracee.registers.number())) {
+            (CallKind::Call, _) | (CallKind::Disk, Some(msync | copy_file_range)) => return true,
             (_, Some(write | writev | pwrite64 | pwritev | pwritev2 | fsync | fdatasync)) => {}
             (_, Some(sendto | sendmsg | sendmmsg)) => {}
             _ => return false,
         }
         let Ok(file) = self.descriptor(thread.pid, thread.arguments()[0]) else { return false };
         let is_on_disk = self.nodes[thread.node].disk.has(&file.path);
-        match (cue, file.kind) {
-            (Cue::Disk, Kind::File) => is_on_disk,
-            (Cue::Log, Kind::File) => !is_on_disk,
-            (Cue::Message(_), Kind::Udp) => true,
-            (Cue::Message(node), Kind::Tcp) => self.network.peer(&file) == node.checked_add(1),
+        match (kind, file.kind) {
+            (CallKind::Disk, Kind::File) => is_on_disk,
+            (CallKind::Log, Kind::File) => !is_on_disk,
+            (CallKind::Message(_), Kind::Udp) => true,
+            (CallKind::Message(node), Kind::Tcp) => self.network.peer(&file) == node.checked_add(1),
             _ => false,
         }
     }

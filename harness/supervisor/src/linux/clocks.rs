@@ -12,6 +12,7 @@ use nix::unistd::Pid;
 use super::x86_64::{SYSCALL, clock_image};
 use super::{procfs, raw};
 
+/// A moment or a duration of virtual time, in nanoseconds.
 pub(super) type Time = i64;
 
 pub(super) const MICROSECOND: Time = 1_000;
@@ -33,8 +34,10 @@ const COST_OF_A_READ: Time = 100;
 /// Number of reads without a stop after which a thread seems to wait for the clock.
 const MOST_READS: i64 = 2_000;
 
+/// The file that each program maps: the page with the time, the code that reads it, and a patched vDSO.
 pub(super) const IMAGE: &str = "/tmp/.supervisor/clock";
 
+/// One of the two clocks of a node. Only the wall clock can jump.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Clock {
     Monotonic,
@@ -66,7 +69,7 @@ pub(super) struct Clocks {
     /// The last change, and what the clocks had gained until then.
     since: Time,
     gained: Time,
-    millionths: i64,
+    drift_ppm: i64,
     jump: Time,
     /// How far the clocks had run when the machine last booted.
     booted: Time,
@@ -74,11 +77,11 @@ pub(super) struct Clocks {
 
 impl Clocks {
     fn gain(&self, now: Time) -> Time {
-        if self.millionths == 0 {
+        if self.drift_ppm == 0 {
             return self.gained;
         }
         self.gained
-            + (i128::from(now - self.since) * i128::from(self.millionths) / 1_000_000) as Time
+            + (i128::from(now - self.since) * i128::from(self.drift_ppm) / 1_000_000) as Time
     }
 
     pub fn read(&self, clock: Clock, now: Time) -> Time {
@@ -115,13 +118,13 @@ impl Clocks {
     pub fn when(&self, deadline: Deadline, now: Time) -> Option<Time> {
         let left = self.left(deadline, now) as u128;
         (left > 0).then(|| {
-            now + (left * 1_000_000).div_ceil((1_000_000 + self.millionths) as u128) as Time
+            now + (left * 1_000_000).div_ceil((1_000_000 + self.drift_ppm) as u128) as Time
         })
     }
 
-    pub fn set(&mut self, jump: Time, millionths: i64, now: Time) {
-        let (jump, millionths) = (jump.clamp(-EPOCH, EPOCH), millionths.clamp(-250_000, 250_000));
-        *self = Clocks { since: now, gained: self.gain(now), millionths, jump, ..*self };
+    pub fn set(&mut self, jump: Time, drift_ppm: i64, now: Time) {
+        let (jump, drift_ppm) = (jump.clamp(-EPOCH, EPOCH), drift_ppm.clamp(-250_000, 250_000));
+        *self = Clocks { since: now, gained: self.gain(now), drift_ppm, jump, ..*self };
     }
 }
 

@@ -22,6 +22,7 @@ use super::procfs::{self, FileId};
 use super::raw;
 use crate::order::CONTROL;
 
+/// What a descriptor refers to, as far as it decides how its calls are answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Kind {
     /// A regular file or a directory.
@@ -36,6 +37,7 @@ pub(super) enum Kind {
     Other,
 }
 
+/// The supervisor's duplicate of a descriptor, with what it has learned about the file.
 pub(super) struct Descriptor {
     pub file: File,
     pub kind: Kind,
@@ -43,7 +45,7 @@ pub(super) struct Descriptor {
     /// The path that a file had at its first use.
     pub path: PathBuf,
     /// What a file shows in place of its contents, known from the first read on.
-    pub steady: OnceCell<Option<String>>,
+    pub virtual_contents: OnceCell<Option<String>>,
     /// The node at the other end of a TCP connection, once it is known.
     pub peer: Cell<Option<usize>>,
     /// The events for which the supervisor's epoll has it.
@@ -84,7 +86,7 @@ impl Descriptor {
             kind,
             id,
             path,
-            steady: OnceCell::new(),
+            virtual_contents: OnceCell::new(),
             peer: Cell::new(None),
             watched: Cell::new(None),
             identity: OnceCell::new(),

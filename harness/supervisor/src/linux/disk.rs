@@ -13,18 +13,21 @@ use super::clocks::{SECOND, Time};
 use super::descriptors::{link, path_of};
 use super::procfs::FileId;
 use super::removed::Removed;
-use super::unsynced::{Fate, Unsynced};
+use super::unsynced::{Fault, Unsynced};
 
 /// Age at which Linux writes data back by default.
 const WRITEBACK_AGE: Time = 30 * SECOND;
 
-/// Amounts at which everything is written back sooner.
+/// Saved bytes at which everything is written back sooner. This bounds the supervisor's memory.
 const MOST_BYTES: usize = 256 << 20;
+
+/// Followed files and changes at which everything is written back sooner. Each file takes a descriptor.
 const MOST_ENTRIES: usize = 500;
 
 /// Largest mapped file that is followed. Each sync copies it, because stores cannot be seen.
 const LARGEST_MAPPED: u64 = 16 << 20;
 
+/// An entry in the journal: a change of a name or a size that a loss of power can still undo.
 pub(super) enum Change {
     Created(PathBuf),
     Removed(PathBuf, Removed),
@@ -42,19 +45,25 @@ impl Change {
     }
 }
 
+/// The way in which a program changes a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Access {
+    /// Only by system calls.
     Calls,
+    /// Also through a mapping, so all its old contents are saved.
     Mapped,
+    /// Through a mapping that is too large to save, so all changes count as durable.
     Unseen,
 }
 
+/// A file with changes that are not durable yet.
 struct Followed {
     id: FileId,
     data: Unsynced,
     access: Access,
 }
 
+/// Everything on the disk of one node that is not durable yet.
 #[derive(Default)]
 pub(super) struct Disk {
     pub directory: PathBuf,
@@ -178,12 +187,12 @@ impl Disk {
         for Followed { id, data, access } in std::mem::take(&mut self.files) {
             let is_resize =
                 |change: &Change| matches!(change, Change::Resized(other, _) if *other == id);
-            let fate = match access {
-                Access::Unseen => Fate::Kept,
-                _ if loses_all || undone.iter().any(is_resize) => Fate::Lost,
-                _ => [Fate::Kept, Fate::Lost, Fate::Torn, Fate::Torn][random.usize(..4)],
+            let fault = match access {
+                Access::Unseen => Fault::None,
+                _ if loses_all || undone.iter().any(is_resize) => Fault::Lost,
+                _ => [Fault::None, Fault::Lost, Fault::Torn, Fault::Torn][random.usize(..4)],
             };
-            if let bytes @ 1.. = data.suffer(fate, random)? {
+            if let bytes @ 1.. = data.inject(fault, random)? {
                 losses.push(format!("{bytes} bytes of {}", self.name(&path_of(&data.file)?)));
             }
         }

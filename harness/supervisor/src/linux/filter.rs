@@ -43,6 +43,7 @@ const HARMLESS: &[Sysno] = {
 /// The index of an argument, and its comparison with a value.
 type Condition = (u8, SeccompCmpOp, i32);
 
+/// Compares the flags of `open` by which it can create or truncate a file.
 const CHANGES_NOTHING: SeccompCmpOp = MaskedEq((libc::O_CREAT | libc::O_TRUNC) as u64);
 
 /// Calls that are harmless if all their conditions hold.

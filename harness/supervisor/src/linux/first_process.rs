@@ -17,6 +17,7 @@ use super::tracee::{Stop, Tracee};
 use super::{filter, outside, raw};
 use crate::job::{Error, Job};
 
+/// The file with the standard output and the standard error of the first process.
 const OUTPUT: &str = "/tmp/.supervisor/output";
 
 /// Number of bytes of the output that a report has.
@@ -67,7 +68,7 @@ pub(super) fn start(job: &Job) -> Result<Pid, Error> {
 fn prepare() -> io::Result<()> {
     // A signal to the process group would otherwise reach the host, outside the namespace.
     setsid()?;
-    raw::disinherit()?;
+    raw::reset_inherited_state()?;
     SigSet::empty().thread_set_mask()?;
     umask(Mode::S_IWGRP | Mode::S_IWOTH);
     for (resource, wanted) in [

@@ -18,7 +18,7 @@ use super::machine::Machine;
 use super::network::{Message, OUTSIDE};
 use super::raw::IMAGE_ADDRESS;
 use super::threads::{Process, Shortcuts, Thread};
-use super::timers::Bell;
+use super::timers::Expiry;
 use super::tracee::{Stop, Tracee};
 use super::waiting::Futex;
 use super::x86_64::VDSO_OFFSET;
@@ -26,10 +26,11 @@ use super::{clocks, procfs, raw};
 use crate::job::Error;
 use crate::order::{CRASH_SIGNALS, Crash};
 
+/// Stands for any child in waitpid(2).
 const ANY: Pid = Pid::from_raw(-1);
 
 /// Time on the processor in which a process can report an error and end. It stands for 50 system calls.
-const LAST_WORDS: Time = 50 * MICROSECOND;
+const TIME_TO_EXIT: Time = 50 * MICROSECOND;
 
 /// Bounds the memory for a program that crashes in a loop.
 const MOST_CRASHES: usize = 100;
@@ -53,7 +54,7 @@ impl Machine {
             descriptors: BTreeMap::new(),
             shortcuts: Shortcuts::default(),
             paused: None,
-            lender: None,
+            vfork_parent: None,
             fault_handler: self.processes.get(&parent).and_then(|parent| parent.fault_handler),
             used: 0,
             denied: None,
@@ -77,7 +78,7 @@ impl Machine {
         if !Path::new(&format!("/proc/{}/task/{tid}", parent.pid)).exists() {
             (child.pid, child.node) = (tid, parent.node_of_child.take().unwrap_or(parent.node));
             self.add_process(tid, parent.pid, child.node)?;
-            self.process(tid)?.lender = is_vfork.then_some(parent.tracee.tid);
+            self.process(tid)?.vfork_parent = is_vfork.then_some(parent.tracee.tid);
         }
         child.is_signalled = parent.is_signalled;
         self.add_thread(child)
@@ -99,13 +100,13 @@ impl Machine {
         let process = self.process(pid)?;
         process.fault_handler = None;
         process.shortcuts = Shortcuts::default();
-        let (threads, lender) =
-            (std::mem::replace(&mut process.threads, vec![pid]), process.lender.take());
+        let (threads, vfork_parent) =
+            (std::mem::replace(&mut process.threads, vec![pid]), process.vfork_parent.take());
         for descriptor in std::mem::take(&mut process.descriptors).values() {
             self.waiting.forget(descriptor);
         }
         threads.into_iter().for_each(|tid| self.forget_thread(tid));
-        lender.into_iter().for_each(|tid| self.wake(tid));
+        vfork_parent.into_iter().for_each(|tid| self.wake(tid));
         thread.tracee.tid = pid;
         self.begin_program(thread)
     }
@@ -126,7 +127,7 @@ impl Machine {
         tracee.write(random, &self.nodes[thread.node].entropy.u128(..).to_ne_bytes())?;
         let vdso = auxiliary(tracee, libc::AT_SYSINFO_EHDR)?;
         let from = tracee.words::<1>(vdso)?[0] + self.page.syscall_offset;
-        tracee.give(vdso, [IMAGE_ADDRESS + VDSO_OFFSET as u64])?;
+        tracee.write_words(vdso, [IMAGE_ADDRESS + VDSO_OFFSET as u64])?;
 
         let mask = raw::swap_signal_mask(tracee.tid, u64::MAX)?;
         let name = tracee.registers.stack() - 256;
@@ -197,9 +198,9 @@ impl Machine {
             }
         }
         process.descriptors.values().for_each(|one| self.release(one, process.node));
-        self.timers.retain(|timer| !matches!(timer.bell, Bell::Alarm(owner) if owner == pid));
+        self.timers.retain(|timer| !matches!(timer.expiry, Expiry::Alarm(owner) if owner == pid));
         self.drop_closed_counters(process.node, None);
-        process.lender.into_iter().for_each(|tid| self.wake(tid));
+        process.vfork_parent.into_iter().for_each(|tid| self.wake(tid));
         self.wake_after_exit(pid);
         // Children can have asked for a signal at the end of their parent.
         let children = self.processes.iter().filter(|(_, child)| child.parent == pid);
@@ -218,7 +219,7 @@ impl Machine {
             return;
         }
         let program = process.program.clone();
-        if let Some((call, _)) = process.denied.filter(|(_, at)| process.used - at < LAST_WORDS) {
+        if let Some((call, _)) = process.denied.filter(|(_, at)| process.used - at < TIME_TO_EXIT) {
             let call = call.name();
             let why =
                 format!("{program} has ended after its call of `{call}`, which is not supported");
@@ -234,7 +235,7 @@ impl Machine {
         if descriptor.kind == Kind::Udp {
             // Held datagrams would keep the port from its next owner.
             self.network.discard(descriptor);
-        } else if let Some(link) = self.network.hindered(descriptor, node) {
+        } else if let Some(link) = self.network.faulty_link(descriptor, node) {
             self.network.hold(descriptor, link, Message::Close, self.now);
         }
     }

@@ -10,6 +10,7 @@ use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 /// Largest number of connections that wait to be accepted. The kernel would try a further one again in real time.
 pub(super) const BACKLOG: u64 = 4096;
 
+/// Settings of TCP that switch off its timers, and its tuning by measured times.
 const SETTINGS: [(&str, &str); 12] = [
     ("tcp_autocorking", "0"),
     ("tcp_comp_sack_nr", "0"),
@@ -25,8 +26,13 @@ const SETTINGS: [(&str, &str); 12] = [
     ("tcp_wmem", "4096 2097152 2097152"),
 ];
 
+/// The index of the loopback interface.
 const INDEX: [u8; 4] = 1_u32.to_ne_bytes();
+
+/// Netlink's number for the first congestion window of a route.
 const RTAX_INITCWND: u16 = 11;
+
+/// Netlink's number for a route without delayed acknowledgements.
 const RTAX_QUICKACK: u16 = 15;
 
 pub(super) fn set_up() -> io::Result<()> {

@@ -21,19 +21,25 @@ use super::threads::{Process, Thread};
 use super::timers::Timer;
 use super::waiting::Waiting;
 use crate::job::{DIRECTORY, Error, Job, Report};
-use crate::order::{Crash, Cue};
+use crate::order::{CallKind, Crash};
 
+/// Number of nodes that orders can name. Each takes its generators from the seed, so another number changes all runs.
 const MOST_NODES: usize = 64;
+
+/// Limit of remarks in a report. Some name a file, so a run could produce any number.
 const MOST_REMARKS: usize = 20;
+
+/// Limit of input files in a report, for a program that reads a whole tree of files.
 const MOST_INPUTS: usize = 20_000;
 
+/// The virtual computer of one node: its clocks, its disk, and its present faults.
 pub(super) struct Node {
     pub clocks: Clocks,
     pub disk: Disk,
     /// What its programs get as random bytes.
     pub entropy: Rng,
     /// Decides what faults do to it, so that these change no other draw.
-    pub luck: Rng,
+    pub random: Rng,
     /// The files that it has created in memory since its machine has booted.
     pub in_memory: Vec<PathBuf>,
     /// Differs between machines, and changes at each boot.
@@ -51,7 +57,7 @@ impl Node {
             drop(std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir(&path)));
         }
         self.disk.write_back_if_due(now);
-        self.disk.lose_power(&mut self.luck)
+        self.disk.lose_power(&mut self.random)
     }
 }
 
@@ -68,12 +74,13 @@ pub(super) struct SignalFile {
 pub(super) struct Aim {
     pub waiter: Pid,
     pub node: usize,
-    pub cues: Vec<Cue>,
+    pub kinds: Vec<CallKind>,
     pub calls_left: u32,
     /// Once no calls are left, the threads of the node that would run.
     pub held: Vec<Pid>,
 }
 
+/// The whole state of a run. The other modules add their methods to it.
 pub(super) struct Machine {
     pub now: Time,
     pub page: ClockPage,
@@ -99,7 +106,7 @@ pub(super) struct Machine {
     /// The wall clock at the last write to each file.
     pub modified: FxHashMap<FileId, Time>,
     /// The real time of the beginning, in seconds and nanoseconds, as files have it.
-    pub began: [u64; 2],
+    pub real_start: [u64; 2],
     /// The device of the run's own /tmp.
     temporary: u64,
     pub host_files: HostFiles,
@@ -118,7 +125,7 @@ impl Machine {
             clocks: Clocks::default(),
             disk: Disk::default(),
             entropy: random.fork(),
-            luck: random.fork(),
+            random: random.fork(),
             in_memory: Vec::new(),
             boot_id: (number as u128) << 96,
             disk_delay: 0,
@@ -144,7 +151,7 @@ impl Machine {
             aim: None,
             follows_disks: job.follows_disks,
             modified: FxHashMap::default(),
-            began: [image.mtime() as u64, image.mtime_nsec() as u64],
+            real_start: [image.mtime() as u64, image.mtime_nsec() as u64],
             temporary: image.dev(),
             host_files: HostFiles::default(),
             crashes: Vec::new(),

@@ -22,12 +22,12 @@ pub(crate) mod raw;
 mod removed;
 mod scheduler;
 mod shortcuts;
-mod steady_files;
 mod threads;
 mod timers;
 mod tracee;
 mod traps;
 mod unsynced;
+mod virtual_files;
 mod waiting;
 mod x86_64;
 
@@ -45,7 +45,7 @@ fn supervise() -> Result<Report, Error> {
     let mut machine = machine::Machine::new(&job)?;
     machine.host_files.visible = visible;
     machine.adopt_first(first_process::start(&job)?)?;
-    outside::watch(job.patience);
+    outside::watch(job.spin_timeout);
     raw::silence_stops()?;
     x86_64::speed_up_switches()?;
     let report = machine.run()?;

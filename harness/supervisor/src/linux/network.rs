@@ -26,6 +26,7 @@ const MOST_HELD: usize = 64 << 20;
 /// From one node to another.
 pub(super) type Link = (usize, usize);
 
+/// What a socket has sent while a fault holds its link.
 pub(super) enum Message {
     Bytes(Vec<u8>),
     Datagram(Vec<u8>, SocketAddr),
@@ -44,6 +45,7 @@ impl Message {
     }
 }
 
+/// The held messages of one socket on one link, each with the time at which it is due.
 struct Queue {
     socket: Rc<Descriptor>,
     link: Link,
@@ -51,6 +53,7 @@ struct Queue {
     size: usize,
 }
 
+/// The owners of addresses, the faults of links, and the messages that these faults hold.
 #[derive(Default)]
 pub(super) struct Network {
     /// An address of `None` stands for all.
@@ -123,7 +126,7 @@ impl Network {
     }
 
     /// Returns the link of a TCP connection, if what `node` sends through it must be held.
-    pub fn hindered(&self, socket: &Descriptor, node: usize) -> Option<Link> {
+    pub fn faulty_link(&self, socket: &Descriptor, node: usize) -> Option<Link> {
         if self.is_healthy() {
             return None;
         }

@@ -10,6 +10,7 @@ use nix::unistd::Pid;
 use super::{procfs, raw};
 use crate::job::{Error, Event, Job, Report};
 
+/// Real time between two signs of life. It bounds how long a request to stop goes unnoticed.
 const INTERVAL: Duration = Duration::from_millis(200);
 
 static IS_STOP_REQUESTED: AtomicBool = AtomicBool::new(false);
@@ -54,7 +55,7 @@ pub(super) fn while_running<T>(tid: Pid, wait: impl FnOnce() -> T) -> T {
 }
 
 /// Ends the run when its caller has ended, or when a thread does not come back.
-pub(super) fn watch(patience: Duration) {
+pub(super) fn watch(spin_timeout: Duration) {
     std::thread::spawn(|| {
         io::stdin()
             .lines()
@@ -64,7 +65,7 @@ pub(super) fn watch(patience: Duration) {
     });
     std::thread::spawn(move || {
         loop {
-            if let Some(what) = watch_one_turn(patience) {
+            if let Some(what) = watch_one_turn(spin_timeout) {
                 end(Err(Error::Unsupported(what)));
             }
         }
@@ -72,23 +73,23 @@ pub(super) fn watch(patience: Duration) {
 }
 
 /// Counts only the time in which the thread computes or sleeps, so that a busy machine ends no run.
-fn watch_one_turn(patience: Duration) -> Option<String> {
+fn watch_one_turn(spin_timeout: Duration) -> Option<String> {
     let turn = || (stops(), Pid::from_raw(RUNNING.load(Relaxed)));
     let first @ (_, tid) = turn();
     let (mut before, mut asleep) = (None, Duration::ZERO);
     loop {
         std::thread::sleep(INTERVAL);
-        tell(&Event::Told(String::new()));
+        tell(&Event::Message(String::new()));
         let (state, used) = procfs::activity(tid).filter(|_| turn() == first)?;
         asleep += INTERVAL * u32::from(state == 'S');
-        if used - *before.get_or_insert(used) >= patience {
+        if used - *before.get_or_insert(used) >= spin_timeout {
             return Some(format!(
-                "{} has computed for {patience:?} without a system call that lets other threads run; if it \
+                "{} has computed for {spin_timeout:?} without a system call that lets other threads run; if it \
                  spins, let it yield or sleep",
                 procfs::name(tid)
             ));
         }
-        if asleep >= patience {
+        if asleep >= spin_timeout {
             let (name, call) = (procfs::name(tid), procfs::current_call(tid));
             return Some(format!("{name} blocks in `{call}` in a way that is not supported"));
         }

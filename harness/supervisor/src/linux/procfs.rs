@@ -79,6 +79,7 @@ pub(super) fn signals(tid: Pid) -> Signals {
     }
 }
 
+/// A line of `/proc/PID/maps`.
 pub(super) struct Mapping {
     pub addresses: Range<u64>,
     pub offset: u64,

@@ -54,6 +54,7 @@ pub(super) fn trap_time_stamps(is_trapped: bool) -> nix::Result<()> {
     with_numbers(libc::SYS_prctl, [libc::PR_SET_TSC.into(), mode.into(), 0, 0]).map(drop)
 }
 
+/// The request of arch_prctl(2) that lets `cpuid` fault.
 pub(super) const ARCH_SET_CPUID: i64 = 0x1012;
 
 /// Sets whether `cpuid` faults in this thread, if the processor can do that.
@@ -81,7 +82,7 @@ pub(super) fn silence_stops() -> nix::Result<()> {
 }
 
 /// Keeps the descriptors and the ignored signals of the user's shell from the next program.
-pub(super) fn disinherit() -> nix::Result<()> {
+pub(super) fn reset_inherited_state() -> nix::Result<()> {
     for signal in 1..=libc::SIGRTMAX() {
         // SAFETY: the default action runs no code of this process.
         unsafe { libc::signal(signal, libc::SIG_DFL) };

@@ -12,25 +12,30 @@ use super::clocks::{FAR, MICROSECOND, SECOND, Time};
 use super::descriptors::Kind;
 use super::machine::Machine;
 use super::threads::{Next, Progress, Thread};
-use super::timers::Bell;
+use super::timers::Expiry;
 use super::tracee::Stop;
 use super::waiting::{OnSignal, Wait};
 use super::{outside, procfs};
 use crate::job::{Error, Event, Report};
 
-/// Largest number of calls in a turn.
+/// Largest number of calls in a turn, whose length is drawn from 1 up to this. Short turns interleave threads finely,
+/// and long ones let a thread get far ahead of the others.
 const LONGEST_TURN: u32 = 64;
 
+/// Virtual time that a call takes: about that of a real one.
 const COST_OF_A_CALL: Time = MICROSECOND;
 
 /// After so many calls without waiting, a thread seems to poll. Its calls then cost more, or time would hardly pass.
 const BUSY_CALLS: u32 = 20_000;
+
+/// The same for a thread that polls, so that a virtual second takes 20,000 calls and not a million.
 const COST_OF_A_BUSY_CALL: Time = 50 * MICROSECOND;
 
-/// While threads are ready, files and timers are looked at before one in so many turns.
-const LOOK_ODDS: u32 = 16;
+/// While threads are ready, files and timers are polled before one in so many turns. Each poll costs a system call,
+/// but without any, busy threads would starve the waiting ones.
+const POLL_ODDS: u32 = 16;
 
-/// At a stalling node, one in so many calls is held.
+/// At a stalling node, one in so many calls is held. That is rare enough for the node to work in between.
 const STALL_ODDS: u32 = 100;
 
 /// How a turn ends.
@@ -47,7 +52,7 @@ impl Machine {
         while self.processes.contains_key(&self.first) {
             let chosen = self.choose()?;
             if self.now / SECOND > second {
-                outside::tell(&Event::Digest(second as u64, self.digest));
+                outside::tell(&Event::Digest { second: second as u64, digest: self.digest });
                 second = self.now / SECOND;
             }
             chosen.map_or(Ok(()), |tid| self.give_turn(tid))?;
@@ -57,7 +62,7 @@ impl Machine {
             }
             self.failure.take().map_or(Ok(()), Err)?;
         }
-        outside::tell(&Event::Digest(second as u64, self.digest));
+        outside::tell(&Event::Digest { second: second as u64, digest: self.digest });
         self.end_all();
         for who in [UsageWho::RUSAGE_SELF, UsageWho::RUSAGE_CHILDREN] {
             let usage = getrusage(who)?;
@@ -76,8 +81,8 @@ impl Machine {
         while let Some((_, tid)) = self.waiting.earliest().filter(|(time, _)| *time <= self.now) {
             self.wake(tid);
         }
-        if self.ready.is_empty() || self.random.u32(..LOOK_ODDS) == 0 {
-            let next = self.look_around();
+        if self.ready.is_empty() || self.random.u32(..POLL_ODDS) == 0 {
+            let next = self.poll_events();
             if !self.signalled.is_empty() {
                 return Ok(None);
             }
@@ -91,11 +96,11 @@ impl Machine {
     }
 
     /// Delivers messages, fires timers, and wakes the threads whose files are ready. Returns the next deadline.
-    fn look_around(&mut self) -> Option<Time> {
+    fn poll_events(&mut self) -> Option<Time> {
         let mut next = self.network.deliver(self.now).unwrap_or(FAR);
         for timer in &mut self.timers {
             let clocks = &self.nodes[timer.node].clocks;
-            if let (true, Bell::Alarm(pid)) = (timer.fire(clocks, self.now), &timer.bell) {
+            if let (true, Expiry::Alarm(pid)) = (timer.fire(clocks, self.now), &timer.expiry) {
                 self.signalled.push((*pid, None));
             }
             next = next.min(timer.deadline.and_then(|at| clocks.when(at, self.now)).unwrap_or(FAR));
@@ -163,7 +168,7 @@ impl Machine {
                 thread.tracee.load()?;
                 (thread.next, thread.progress) = (Next::Attempt, Progress::default());
                 if let Some(length) = thread.stall.take() {
-                    self.report.has_hindered = true;
+                    self.report.has_hit_a_call = true;
                     return Ok(Some(End::Waits(Wait::until(self.now + length))));
                 }
                 return Ok((self.meets_aim(thread) || *calls_left == 0).then_some(End::Ready));
@@ -250,8 +255,8 @@ impl Machine {
         self.digest = (self.digest.rotate_left(5) ^ call ^ (self.now as u64) << 24)
             .wrapping_mul(0x100_0000_01b3);
         let node = &mut self.nodes[thread.node];
-        let stalls = node.longest_stall > 0 && node.luck.u32(..STALL_ODDS) == 0;
-        thread.stall = stalls.then(|| node.luck.i64(0..=node.longest_stall));
+        let stalls = node.longest_stall > 0 && node.random.u32(..STALL_ODDS) == 0;
+        thread.stall = stalls.then(|| node.random.i64(0..=node.longest_stall));
     }
 
     fn charge(&mut self, thread: &Thread) -> nix::Result<()> {

@@ -29,6 +29,7 @@ pub(super) struct Progress {
     pub bytes: usize,
 }
 
+/// A supervised thread, with the state of its present system call.
 pub(super) struct Thread {
     pub tracee: Tracee,
     pub pid: Pid,
@@ -68,6 +69,7 @@ impl Thread {
     }
 }
 
+/// A supervised process, with what its threads share.
 pub(super) struct Process {
     pub handle: OwnedFd,
     pub parent: Pid,
@@ -82,7 +84,7 @@ pub(super) struct Process {
     /// After `SIGSTOP`, the threads that would run.
     pub paused: Option<Vec<Pid>>,
     /// The thread that waits in `vfork` until this process executes a program or ends.
-    pub lender: Option<Pid>,
+    pub vfork_parent: Option<Pid>,
     /// Its `sigaction` for `SIGSEGV`, if that has a handler.
     pub fault_handler: Option<[u64; 4]>,
     /// Virtual time of its turns, which it sees as its time on the processor.

@@ -8,13 +8,17 @@ use nix::unistd::Pid;
 use super::clocks::{Clock, Clocks, Deadline, Time};
 use super::descriptors::Descriptor;
 
-pub(super) enum Bell {
+/// What happens when a timer expires.
+pub(super) enum Expiry {
+    /// Adds to the eventfd that stands in for a timerfd.
     Counter(Rc<Descriptor>),
+    /// Sends `SIGALRM` to a process.
     Alarm(Pid),
 }
 
+/// A timer of a node. It repeats unless its `interval` is 0.
 pub(super) struct Timer {
-    pub bell: Bell,
+    pub expiry: Expiry,
     pub node: usize,
     pub clock: Clock,
     pub deadline: Option<Deadline>,
@@ -22,12 +26,12 @@ pub(super) struct Timer {
 }
 
 impl Timer {
-    pub fn new(bell: Bell, node: usize, clock: Clock) -> Timer {
-        Timer { bell, node, clock, deadline: None, interval: 0 }
+    pub fn new(expiry: Expiry, node: usize, clock: Clock) -> Timer {
+        Timer { expiry, node, clock, deadline: None, interval: 0 }
     }
 
     pub fn counter(&self) -> Option<&Descriptor> {
-        if let Bell::Counter(counter) = &self.bell { Some(counter) } else { None }
+        if let Expiry::Counter(counter) = &self.expiry { Some(counter) } else { None }
     }
 
     /// Fires if it is due, and returns whether it was.
@@ -38,9 +42,9 @@ impl Timer {
         };
         let count = 1 + (clocks.read(clock, now) - due).checked_div(self.interval).unwrap_or(0);
         self.deadline = (self.interval > 0).then_some(Deadline(clock, due + count * self.interval));
-        match &self.bell {
-            Bell::Counter(counter) => counter.count(count),
-            Bell::Alarm(pid) => drop(kill(*pid, Signal::SIGALRM)),
+        match &self.expiry {
+            Expiry::Counter(counter) => counter.count(count),
+            Expiry::Alarm(pid) => drop(kill(*pid, Signal::SIGALRM)),
         }
         true
     }

@@ -15,6 +15,7 @@ use syscalls::Sysno;
 use super::x86_64::{PAGE, Registers, SYSCALL};
 use super::{outside, raw};
 
+/// The reason why ptrace has stopped a thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stop {
     /// Before a system call that the filter traces.
@@ -44,6 +45,7 @@ impl Stop {
     }
 }
 
+/// A stopped thread, with a copy of its registers.
 pub(super) struct Tracee {
     pub tid: Pid,
     pub registers: Registers,
@@ -158,7 +160,7 @@ impl Tracee {
     }
 
     /// Writes an optional result, whose address is null if the caller does not want it.
-    pub fn give<const N: usize>(&self, address: u64, words: [u64; N]) -> Result<()> {
+    pub fn write_words<const N: usize>(&self, address: u64, words: [u64; N]) -> Result<()> {
         if address == 0 {
             return Ok(());
         }

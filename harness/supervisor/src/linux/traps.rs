@@ -27,9 +27,9 @@ impl Machine {
             let (mask, place) =
                 (raw::swap_signal_mask(tracee.tid, u64::MAX)?, tracee.registers.stack());
             let saved = tracee.words::<4>(place)?;
-            tracee.give(place, action)?;
+            tracee.write_words(place, action)?;
             tracee.inject(SYSCALL_IN_IMAGE, Sysno::rt_sigaction, &[SIGSEGV as u64, place, 0, 8])?;
-            tracee.give(place, saved)?;
+            tracee.write_words(place, saved)?;
             raw::swap_signal_mask(tracee.tid, mask | bit(SIGSEGV))?;
         }
         tracee.store().map(|()| true)

@@ -7,18 +7,24 @@ use std::io;
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
 
+/// The unit in which old contents are saved, as the page cache has it.
 const PAGE: u64 = 4096;
 
 /// A disk writes so many bytes wholly or not at all.
 const SECTOR: u64 = 512;
 
+/// What a loss of power does to the changes of a file that were not synced.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
-    Kept,
+pub(super) enum Fault {
+    /// All changes have reached the disk in time.
+    None,
+    /// No change has.
     Lost,
+    /// Some pages or sectors have.
     Torn,
 }
 
+/// What is needed to undo the changes of a file since its last sync.
 pub(super) struct Unsynced {
     pub file: File,
     size: u64,
@@ -54,14 +60,14 @@ impl Unsynced {
     }
 
     /// Changes the file as a loss of power does. Returns the number of bytes that were cut off or changed.
-    pub fn suffer(&self, fate: Fate, random: &mut fastrand::Rng) -> io::Result<u64> {
+    pub fn inject(&self, fault: Fault, random: &mut fastrand::Rng) -> io::Result<u64> {
         let present = self.file.metadata()?.len();
-        let size = match fate {
-            Fate::Kept => return Ok(0),
-            Fate::Torn if present > self.size => {
+        let size = match fault {
+            Fault::None => return Ok(0),
+            Fault::Torn if present > self.size => {
                 (random.u64(self.size..present + PAGE) / PAGE * PAGE).clamp(self.size, present)
             }
-            Fate::Lost | Fate::Torn => self.size,
+            Fault::Lost | Fault::Torn => self.size,
         };
         self.file.set_len(size)?;
         // Appended data reaches the disk before the size that covers it.
@@ -74,7 +80,7 @@ impl Unsynced {
             let mut old = old.clone();
             old.resize(page.len(), 0);
             for (new, old) in page.chunks_mut(unit).zip(old.chunks(unit)) {
-                if new != old && (fate == Fate::Lost || random.bool()) {
+                if new != old && (fault == Fault::Lost || random.bool()) {
                     lost += new.iter().zip(old).filter(|(new, old)| new != old).count() as u64;
                     new.copy_from_slice(old);
                 }

@@ -12,9 +12,12 @@ use super::clocks::Time;
 use super::descriptors::Descriptor;
 use super::procfs::{FileId, Signals};
 
+/// The identity of a futex.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Futex {
+    /// An address in a process.
     Private(Pid, u64),
+    /// An offset in a mapped file.
     Shared(FileId, u64),
 }
 
@@ -28,6 +31,7 @@ pub(super) enum OnSignal {
     Return(i64),
 }
 
+/// The events that wake one waiting thread.
 #[derive(Default)]
 pub(super) struct Wait {
     pub until: Option<Time>,
@@ -55,6 +59,7 @@ impl Wait {
     }
 }
 
+/// All waiting threads, with an index for each kind of event.
 pub(super) struct Waiting {
     waits: FxHashMap<Pid, Wait>,
     deadlines: BTreeSet<(Time, Pid)>,

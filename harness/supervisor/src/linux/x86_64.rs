@@ -15,6 +15,7 @@ pub(super) const ARCHITECTURE: seccompiler::TargetArch = seccompiler::TargetArch
 
 pub(super) const PAGE: usize = 4096;
 
+/// The machine code of the instruction `syscall`.
 pub(super) const SYSCALL: [u8; 2] = [0x0f, 0x05];
 
 /// The image has a page of data and a page of code before its vDSO.
@@ -23,9 +24,11 @@ pub(super) const VDSO_OFFSET: usize = 2 * PAGE;
 /// The instruction of `clock_getres` in x86_64.s.
 pub(super) const SYSCALL_IN_IMAGE: u64 = IMAGE_ADDRESS + PAGE as u64 + 512 + 5;
 
+/// The functions of the vDSO that are replaced, in the order of their code in x86_64.s.
 const FUNCTIONS: [&str; 6] =
     ["clock_gettime", "gettimeofday", "time", "getcpu", "clock_getres", "getrandom"];
 
+/// The registers of a thread, with accessors for the calling convention of system calls.
 #[derive(Clone, Copy)]
 pub(super) struct Registers(pub user_regs_struct);
 

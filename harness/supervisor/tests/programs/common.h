@@ -98,7 +98,7 @@ void order(const char *format, ...) {
 }
 
 int start(int node, void (*run)(void)) {
-    order("{\"start\":[%d,\"/tmp/quorate-run/data\"]}", node);
+    order("{\"start\":{\"node\":%d,\"directory\":\"/tmp/quorate-run/data\"}}", node);
     int child = fork();
     if (child) return child;
     run();

@@ -38,11 +38,11 @@ static void with_fault(void (*first)(void), void (*second)(void), const char *be
 }
 
 static void with_cut(void (*first)(void), void (*second)(void)) {
-    with_fault(first, second, "{\"cut\":[0,1,true]}", "{\"cut\":[0,1,false]}");
+    with_fault(first, second, "{\"cut\":{\"from\":0,\"to\":1,\"is_cut\":true}}", "{\"cut\":{\"from\":0,\"to\":1,\"is_cut\":false}}");
 }
 
 static void with_delay(void (*first)(void), void (*second)(void)) {
-    with_fault(first, second, "{\"delay\":[1,40]}", "{\"delay\":[1,0]}");
+    with_fault(first, second, "{\"delay\":{\"node\":1,\"delay_ms\":40}}", "{\"delay\":{\"node\":1,\"delay_ms\":0}}");
 }
 
 static void send_and_close(void) {
@@ -118,7 +118,7 @@ static void reset_server(void) { expect_reset(serve()); }
 
 static void reset_client(void) { expect_reset(dial()); }
 
-CASE(both_ends_see_a_reset) { with_fault(reset_server, reset_client, "{\"disconnect\":0}", "{\"disconnect\":0}"); }
+CASE(both_ends_see_a_reset) { with_fault(reset_server, reset_client, "{\"disconnect\":{\"node\":0}}", "{\"disconnect\":{\"node\":0}}"); }
 
 static void skewed(void) {
     long wall = reading(CLOCK_REALTIME), lead = wall - now();
@@ -134,7 +134,7 @@ static void steady(void) {
     assert(reading(CLOCK_REALTIME) - wall < 210 * MS);
 }
 
-CASE(clocks_jump_and_drift) { with_fault(skewed, steady, "{\"clock\":[0,5000,-200000]}", "{\"clock\":[0,0,0]}"); }
+CASE(clocks_jump_and_drift) { with_fault(skewed, steady, "{\"clock\":{\"node\":0,\"offset_ms\":5000,\"drift_ppm\":-200000}}", "{\"clock\":{\"node\":0,\"offset_ms\":0,\"drift_ppm\":0}}"); }
 
 static void store(void) {
     mkdir("data", 0700);
@@ -145,7 +145,7 @@ static void store(void) {
     assert(is_at(350));
 }
 
-CASE(a_disk_is_slow) { with_fault(store, nothing, "{\"slow-disk\":[0,50]}", "{\"slow-disk\":[0,0]}"); }
+CASE(a_disk_is_slow) { with_fault(store, nothing, "{\"slow-disk\":{\"node\":0,\"delay_ms\":50}}", "{\"slow-disk\":{\"node\":0,\"delay_ms\":0}}"); }
 
 static void store_with_shortcuts(void) {
     mkdir("data", 0700);
@@ -156,7 +156,7 @@ static void store_with_shortcuts(void) {
 }
 
 CASE(a_slow_disk_closes_shortcuts) {
-    with_fault(store_with_shortcuts, nothing, "{\"slow-disk\":[0,50]}", "{\"slow-disk\":[0,0]}");
+    with_fault(store_with_shortcuts, nothing, "{\"slow-disk\":{\"node\":0,\"delay_ms\":50}}", "{\"slow-disk\":{\"node\":0,\"delay_ms\":0}}");
 }
 
 static void store_after_mprotect(void) {
@@ -169,7 +169,7 @@ static void store_after_mprotect(void) {
 
 CASE(an_unfollowed_mapping_keeps_its_data) {
     start(0, store_after_mprotect);
-    rest(10), order("{\"power-loss\":0}");
+    rest(10), order("{\"power-loss\":{\"node\":0}}");
     assert(read(open("data/a", O_RDONLY), text, 1) == 1 && *text == 'n');
 }
 
@@ -188,7 +188,7 @@ static void stalled(void) { spawn(tick), tick(NULL), assert(most_missed > 10); }
 
 static void fluent(void) { spawn(tick), tick(NULL), assert(most_missed < 4); }
 
-CASE(a_stall_holds_one_thread) { with_fault(stalled, fluent, "{\"stall\":[0,10]}", "{\"stall\":[0,0]}"); }
+CASE(a_stall_holds_one_thread) { with_fault(stalled, fluent, "{\"stall\":{\"node\":0,\"longest_ms\":10}}", "{\"stall\":{\"node\":0,\"longest_ms\":0}}"); }
 
 static void work(void) {
     mkdir("data", 0700);
@@ -205,10 +205,10 @@ static long stored(void) { return lseek(open("data/file", O_RDONLY), 0, SEEK_END
 CASE(a_node_stands_still_at_its_cue_until_the_next_wait) {
     began = now();
     start(1, serve_and_rest), start(0, work);
-    order("{\"await\":[0,[\"disk\"],1,25]}"), assert(is_at(25));
-    order("{\"await\":[0,[\"log\"],1,900]}"), assert(is_at(50));
-    order("{\"await\":[0,[{\"message\":1}],1,900]}"), assert(is_at(100));
-    order("{\"await\":[0,[\"disk\"],3,900]}"), assert(is_at(150));
+    order("{\"await\":{\"node\":0,\"kinds\":[\"disk\"],\"count\":1,\"timeout_ms\":25}}"), assert(is_at(25));
+    order("{\"await\":{\"node\":0,\"kinds\":[\"log\"],\"count\":1,\"timeout_ms\":900}}"), assert(is_at(50));
+    order("{\"await\":{\"node\":0,\"kinds\":[{\"message\":1}],\"count\":1,\"timeout_ms\":900}}"), assert(is_at(100));
+    order("{\"await\":{\"node\":0,\"kinds\":[\"disk\"],\"count\":3,\"timeout_ms\":900}}"), assert(is_at(150));
     for (int turn = 0; turn < 500; turn++) poll(NULL, 0, 0);
     assert(stored() == 1);
     rest(1), assert(stored() == 2);

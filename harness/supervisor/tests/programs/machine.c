@@ -5,7 +5,7 @@
 
 static void run(void (*life)(void)) { assert(!status_of(start(0, life))); }
 
-static void lose_power(void) { order("{\"power-loss\":0}"); }
+static void lose_power(void) { order("{\"power-loss\":{\"node\":0}}"); }
 
 static void put(const char *path, const char *text) {
     int file = open(path, O_CREAT | O_WRONLY | O_APPEND, 0600);

@@ -30,7 +30,7 @@ static void lose_power_after(void (*change)(void)) {
         file = open("a", O_CREAT | O_RDWR, 0600);
         put(file, "o"), lseek(file, 0, SEEK_SET);
         assert(!status_of(start(0, change)));
-        order("{\"power-loss\":0}");
+        order("{\"power-loss\":{\"node\":0}}");
         close(file);
         show_and_remove("a"), show_and_remove("b/c"), show_and_remove("b"), puts("");
     }

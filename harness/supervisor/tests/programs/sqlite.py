@@ -37,14 +37,14 @@ acknowledged = failures = 0
 for _ in range(int(rounds)):
     data.mkdir(exist_ok=True)
     reader, writer = os.pipe()
-    order(start=[0, str(data)])
+    order(start={"node": 0, "directory": str(data)})
     if not os.fork():
         with contextlib.suppress(sqlite3.DatabaseError):
             commit_for_ever(acknowledged, writer)
         os._exit(1)
     os.close(writer)
     time.sleep(random.uniform(0.001, 0.012))
-    order(power_loss=0)
+    order(power_loss={"node": 0})
     with open(reader) as numbers:
         acknowledged = max([acknowledged, *map(int, numbers.read().split())])
     if os.WIFEXITED(os.wait()[1]):

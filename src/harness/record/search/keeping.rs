@@ -16,13 +16,13 @@ use crate::shared::runtime::error::Failure;
 use crate::traces::validate::{self, validate};
 
 /// The directory of a search.
-pub(super) struct Keeper<'a> {
+pub(super) struct FindingStore<'a> {
     pub(super) examiner: &'a Examiner<'a>,
     pub(super) system: &'a dyn System,
     pub(super) directory: &'a Path,
 }
 
-impl Keeper<'_> {
+impl FindingStore<'_> {
     /// Gives the files of a run a lasting name, in place of another run of that name.
     pub(super) fn save(&self, folder: &Path, name: &str) -> Result<PathBuf, Failure> {
         let path = self.directory.join(name);
@@ -66,7 +66,7 @@ impl Keeper<'_> {
             logs.excerpt(node, symptom.at.unwrap_or(u64::MAX), around)
         };
         let mut also =
-            Vec::from_iter(run.judgement.symptoms.iter().map(|other| other.name.clone()));
+            Vec::from_iter(run.diagnosis.symptoms.iter().map(|other| other.name.clone()));
         also.retain(|name| *name != symptom.name);
         also.sort();
         also.dedup();
@@ -80,7 +80,7 @@ impl Keeper<'_> {
             origin,
             setup: run.recipe.summary(),
             operations: run.recorded.counts.operations,
-            faults: run.judgement.injected().cloned().collect(),
+            faults: run.diagnosis.injected().cloned().collect(),
             logs: (0..run.recipe.nodes).flat_map(excerpt).collect(),
             replay: format!("{} replay {place}{trust}", self.examiner.context.program()),
             page: run.directory.join("report.html"),

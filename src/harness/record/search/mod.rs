@@ -1,4 +1,4 @@
-//! `record --search`: makes many deterministic runs, judges each, and shrinks those that fail.
+//! `record --search`: makes many deterministic runs, checks each, and shrinks those that fail.
 
 mod keeping;
 mod needs;
@@ -8,15 +8,15 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use recorder::seeded::{Choice, Space};
+use recorder::seeded::{Parameter, SearchSpace};
 use recorder::{Fault, System};
 
-use self::keeping::Keeper;
+use self::keeping::FindingStore;
 use self::shrinking::Shrinker;
 use super::examiner::{Examined, Examiner};
 use super::runner::{Run, Runner};
 use super::symptoms::Symptom;
-use super::{judging, plan};
+use super::{plan, validation_plan};
 use crate::harness::args::{RecordArgs, fault_names};
 use crate::harness::output::cluster_search::{Finding, Origin, SearchReport};
 use crate::harness::output::record::print_line;
@@ -47,7 +47,7 @@ pub(super) fn run(
     let directory = &args.out.clone().unwrap_or_else(default);
     let is_new = !directory.exists();
     recipe.prepare(system, directory)?;
-    let has_faults = match space.fixed.contains(&Choice::Schedule) {
+    let has_faults = match space.fixed.contains(&Parameter::Schedule) {
         true => recipe.fault_count() > 0,
         false => !space.faults.is_empty(),
     };
@@ -63,9 +63,9 @@ pub(super) fn run(
     };
     let runner = Runner::new(directory, args.search.threads.or_all_cores());
     let examiner = Examiner { context, args, attention: Arc::default(), runner };
-    let keeper = Keeper { examiner: &examiner, system, directory };
+    let store = FindingStore { examiner: &examiner, system, directory };
     let exit =
-        Search { examiner: &examiner, keeper, space: &space, report, known: Vec::new() }.run();
+        Search { examiner: &examiner, store, space: &space, report, known: Vec::new() }.run();
     if is_new {
         // Succeeds only if nothing was kept.
         drop(std::fs::remove_dir(directory));
@@ -73,10 +73,11 @@ pub(super) fn run(
     exit
 }
 
+/// A search in progress.
 struct Search<'a> {
     examiner: &'a Examiner<'a>,
-    keeper: Keeper<'a>,
-    space: &'a Space<'a>,
+    store: FindingStore<'a>,
+    space: &'a SearchSpace<'a>,
     report: SearchReport,
     /// For each finding, the names of the symptoms that have come with it.
     known: Vec<Vec<String>>,
@@ -85,9 +86,9 @@ struct Search<'a> {
 impl Search<'_> {
     fn run(mut self) -> Result<Exit, Failure> {
         let Examiner { context, args, runner, attention } = self.examiner;
-        let (space, directory) = (self.space, self.keeper.directory);
+        let (space, directory) = (self.space, self.store.directory);
         let mut teller =
-            validate::teller(judging(context, args, directory)?.format, &args.judging)?;
+            validate::teller(validation_plan(context, args, directory)?.format, &args.judging)?;
         interrupt::end_judging_on_ctrl_c(attention)?;
         waiting::limit_to(args.judging.time.limit);
         let is_open_ended = args.search.runs.is_none() && args.judging.time.limit.is_some();
@@ -126,23 +127,23 @@ impl Search<'_> {
         if let Some(folder) =
             runner.stopped.take().filter(|folder| has_no_verdict && folder.path().exists())
         {
-            let saved = self.keeper.save(folder.path(), STOPPED);
+            let saved = self.store.save(folder.path(), STOPPED);
             teller.wrote(Some(saved.map(|path| self.report.stopped_run = Some(path))));
         }
-        let page = || self.keeper.page(self.report.findings.first());
+        let page = || self.store.page(self.report.findings.first());
         Ok(teller.tell(self.report.outcome(), &self.report.json(), page))
     }
 
     /// Counts a run, and returns it if it has a new symptom.
     fn take(&mut self, run: Run) -> Result<Option<(Examined, Symptom)>, Failure> {
         let run = match self.examiner.examine(run) {
-            Ok(run) if run.judgement.symptoms.is_empty() && waiting::why_over().is_some() => {
+            Ok(run) if run.diagnosis.symptoms.is_empty() && waiting::why_over().is_some() => {
                 return Ok(None);
             }
             Ok(run) => run,
             Err((failure, folder)) => {
                 let message = self.leave_undecided(folder.path(), &failure.message)?;
-                let kept = Some(self.keeper.directory.join(UNDECIDED)).filter(|path| path.exists());
+                let kept = Some(self.store.directory.join(UNDECIDED)).filter(|path| path.exists());
                 let hint =
                     kept.map(|path| format!("the logs of this run are in {}", path.display()));
                 self.report.runs += 1;
@@ -156,11 +157,11 @@ impl Search<'_> {
         };
         self.count(&run);
         self.examiner.runner.show(self.report.progress());
-        match (self.new_symptom(&run), &run.judgement.doubt) {
+        match (self.new_symptom(&run), &run.diagnosis.why_inconclusive) {
             (Some(symptom), _) => Ok(Some((run, symptom))),
             // A run without writes counts towards too few successes.
-            (None, Some(doubt)) if run.watch.acknowledged_writes() > 0 => {
-                self.leave_undecided(&run.directory, doubt).map(|_| None)
+            (None, Some(why_inconclusive)) if run.progress.acknowledged_writes() > 0 => {
+                self.leave_undecided(&run.directory, why_inconclusive).map(|_| None)
             }
             (None, _) => Ok(None),
         }
@@ -171,7 +172,7 @@ impl Search<'_> {
         let mut reason = reason.to_owned();
         self.report.undecided += 1;
         if self.report.undecided == 1 && folder.exists() {
-            let path = self.keeper.save(folder, UNDECIDED)?;
+            let path = self.store.save(folder, UNDECIDED)?;
             reason = reason.replace(&*folder.to_string_lossy(), &path.to_string_lossy());
         }
         self.report.why_undecided.get_or_insert_with(|| reason.clone());
@@ -181,39 +182,39 @@ impl Search<'_> {
     fn count(&mut self, run: &Examined) {
         let report = &mut self.report;
         report.runs += 1;
-        report.version.clone_from(&run.recorded.ran.version);
+        report.version.clone_from(&run.recorded.cluster.version);
         report.operations += run.recorded.counts.operations;
         report.ok += run.recorded.counts.ok;
-        report.acknowledged_writes += run.watch.acknowledged_writes();
+        report.acknowledged_writes += run.progress.acknowledged_writes();
         report.virtual_seconds += run.seeded.virtual_seconds;
         report.processor_seconds += run.seeded.processor_seconds;
-        report.note_refusals(run.watch.refusals());
+        report.note_refusals(run.progress.refusals());
         report.note_remarks(&run.seeded.remarks);
-        if let Some(node) = run.judgement.unread.first() {
+        if let Some(node) = run.diagnosis.unread.first() {
             report.unread.get_or_insert_with(|| (0, node.clone())).0 += 1;
         }
-        let has = |kind| run.judgement.faults.iter().any(|fault| fault.fault == kind);
+        let has = |kind| run.diagnosis.faults.iter().any(|fault| fault.fault == kind);
         if has(recorder::STOP) && !has(recorder::ABORT) {
             report.remarks.insert(
                 "a node has stopped while a clock was wrong, and was started again".to_owned(),
             );
         }
-        for fault in run.judgement.injected() {
+        for fault in run.diagnosis.injected() {
             *report.faults.entry(fault.fault.clone()).or_default() += 1;
-            report.has_effect |= run.seeded.has_hindered
+            report.has_effect |= run.seeded.has_hit_a_call
                 || Fault::parse(&fault.fault).is_some_and(|kind| !kind.can_miss());
         }
     }
 
     /// A symptom is not new if it is skipped, or if it has come with a finding that this run has, too.
     fn new_symptom(&mut self, run: &Examined) -> Option<Symptom> {
-        let mut new = run.judgement.symptoms.clone();
+        let mut new = run.diagnosis.symptoms.clone();
         for (name, runs) in &mut self.report.skipped {
-            *runs += u64::from(run.judgement.symptoms.iter().any(|symptom| symptom.is_named(name)));
+            *runs += u64::from(run.diagnosis.symptoms.iter().any(|symptom| symptom.is_named(name)));
             new.retain(|symptom| !symptom.is_named(name));
         }
         for (finding, names) in self.report.findings.iter_mut().zip(&self.known) {
-            if run.judgement.symptom(&finding.name).is_some() {
+            if run.diagnosis.symptom(&finding.name).is_some() {
                 finding.origin.runs_with_it += 1;
                 new.retain(|symptom| !names.contains(&symptom.name));
             }
@@ -227,13 +228,13 @@ impl Search<'_> {
             run: self.report.runs,
             processor_seconds: self.report.processor_seconds,
             runs_with_it: 1,
-            faults_at_first: run.judgement.injected().count(),
+            faults_at_first: run.diagnosis.injected().count(),
             operations_at_first: run.recorded.counts.operations,
             ..Origin::default()
         };
         let mut names =
-            Vec::from_iter(run.judgement.symptoms.iter().map(|symptom| symptom.name.clone()));
-        let first = self.keeper.keep(&mut run, &symptom, origin.clone())?;
+            Vec::from_iter(run.diagnosis.symptoms.iter().map(|symptom| symptom.name.clone()));
+        let first = self.store.keep(&mut run, &symptom, origin.clone())?;
         let place = first.directory.display();
         self.examiner
             .runner
@@ -262,6 +263,6 @@ impl Search<'_> {
             needs,
             ..origin
         };
-        self.keeper.keep(&mut shrinker.best, &shrinker.symptom, origin)
+        self.store.keep(&mut shrinker.best, &shrinker.symptom, origin)
     }
 }

@@ -1,16 +1,16 @@
 //! Says which faults a finding needs, and how a search leaves them out.
 
 use recorder::Fault;
-use recorder::seeded::{Choice, Space};
+use recorder::seeded::{Parameter, SearchSpace};
 
 use crate::harness::output::cluster_search::Need;
 use crate::harness::record::examiner::Examined;
 use crate::harness::record::plan::ON_ALL_NODES;
 
 /// Returns the kinds of faults of a shrunk run, each with the most nodes that it has hit at once.
-pub(super) fn of(run: &Examined, space: &Space<'_>) -> Vec<Need> {
+pub(super) fn of(run: &Examined, space: &SearchSpace<'_>) -> Vec<Need> {
     let mut needs: Vec<Need> = Vec::new();
-    for fault in run.judgement.injected() {
+    for fault in run.diagnosis.injected() {
         let nodes = fault.nodes.split(',').count();
         match needs.iter_mut().find(|need| need.fault == fault.fault) {
             Some(need) => need.nodes = need.nodes.max(nodes),
@@ -22,14 +22,14 @@ pub(super) fn of(run: &Examined, space: &Space<'_>) -> Vec<Need> {
             }),
         }
     }
-    if !space.fixed.contains(&Choice::Schedule) {
+    if !space.fixed.contains(&Parameter::Schedule) {
         needs.iter_mut().for_each(|need| need.without = without(need, space));
     }
     needs
 }
 
 /// Returns the value of `--without` after which no run has such a fault.
-fn without(need: &Need, space: &Space<'_>) -> Option<String> {
+fn without(need: &Need, space: &SearchSpace<'_>) -> Option<String> {
     let needed = Fault::parse(&need.fault)?;
     // Each of the other kills does all that a plain one does.
     let is_alike = |kind: &&Fault| {

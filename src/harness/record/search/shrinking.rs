@@ -1,7 +1,7 @@
 //! Shrinks a finding: an earlier end, and fewer faults, nodes and clients. Each candidate must show the same symptom.
 
 use base::shrink::leave_out_steps;
-use recorder::seeded::{Recipe, Space};
+use recorder::seeded::{Recipe, SearchSpace};
 
 use crate::harness::record::examiner::{Examined, Examiner};
 use crate::harness::record::symptoms::Symptom;
@@ -9,11 +9,13 @@ use crate::shared::output::formatting::counted;
 use crate::shared::runtime::error::Failure;
 use crate::shared::runtime::waiting;
 
-/// Number of seeds for what follows a change.
+/// Number of seeds for what follows a change. One other seed gives a candidate a second chance at twice the cost.
 const SEEDS: u64 = 2;
+
+/// The same for a run with only the last faults, which is cheap and misses more often.
 const SEEDS_OF_SHORT_RUNS: u64 = 6;
 
-/// Number of runs after which shrinking ends.
+/// Number of runs after which shrinking ends, so that it takes less time than a default search.
 const MOST_RUNS: u64 = 60;
 
 /// Number of operations that count as one more run.
@@ -22,6 +24,7 @@ const OPERATIONS_OF_A_RUN: u64 = 500;
 /// Time in milliseconds that a run goes on after its symptom or its last fault.
 const MARGIN_MS: u64 = 500;
 
+/// The smallest run so far that shows a symptom, and the effort that was spent on it.
 pub(super) struct Shrinker<'a> {
     examiner: &'a Examiner<'a>,
     pub(super) best: Examined,
@@ -51,7 +54,7 @@ impl<'a> Shrinker<'a> {
         })
     }
 
-    pub(super) fn shrink(&mut self, space: &Space<'_>) -> Result<(), Failure> {
+    pub(super) fn shrink(&mut self, space: &SearchSpace<'_>) -> Result<(), Failure> {
         // This makes all further runs cheaper. It changes the whole run, so it needs all chances of the faults.
         for few in [1, 3] {
             self.attempt(SEEDS, |recipe, attempt| space.with_nodes(recipe, few, attempt))?;
@@ -86,7 +89,7 @@ impl<'a> Shrinker<'a> {
     fn leave_out_faults(&mut self) -> Result<(), Failure> {
         let shown_at = self.symptom.at.unwrap_or(u64::MAX);
         for kept in
-            [self.best.judgement.injected().filter(|fault| fault.from_ns <= shown_at).count(), 0]
+            [self.best.diagnosis.injected().filter(|fault| fault.from_ns <= shown_at).count(), 0]
         {
             let all = self.best.recipe.fault_count();
             self.attempt(1, |recipe, _| {
@@ -144,9 +147,9 @@ impl<'a> Shrinker<'a> {
         let candidates = (0..seeds).filter_map(|attempt| change(recipe, attempt));
         let smaller = examiner.runner.first(candidates, |run| {
             self.runs += 1;
-            self.spent += 1 + run.watch.counts().operations / OPERATIONS_OF_A_RUN;
+            self.spent += 1 + run.progress.counts().operations / OPERATIONS_OF_A_RUN;
             let examined = examiner.examine(run).ok();
-            Ok(examined.and_then(|run| Some((run.judgement.symptom(name)?.clone(), run))))
+            Ok(examined.and_then(|run| Some((run.diagnosis.symptom(name)?.clone(), run))))
         })?;
         let Some(smaller) = smaller else { return Ok(false) };
         (self.symptom, self.best) = smaller;

@@ -15,6 +15,7 @@ use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, Sign
 use super::files;
 use crate::Credentials;
 
+/// Checks the certificate of a node against the trusted ones, unless the user accepts all.
 #[derive(Debug)]
 pub(super) struct Verifier {
     roots: RootCertStore,

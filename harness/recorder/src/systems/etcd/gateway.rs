@@ -78,6 +78,7 @@ pub(super) struct Gateway {
     token: Token,
 }
 
+/// What a member says about its identity, its leader and its term.
 pub(super) struct Status {
     pub(super) member: String,
     pub(super) leader: String,

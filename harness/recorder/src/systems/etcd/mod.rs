@@ -29,7 +29,7 @@ use crate::live::process::{is_installed, printed};
 use crate::live::{self, Launcher, Layout, Member, NodeWithoutData, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
+    Defaults, Demonstration, Error, Fault, Guarantees, Object, Output, Pace, Plan, ReadMode,
     RecordedCluster, RequestError, System, TransactionKeys,
 };
 
@@ -92,8 +92,8 @@ impl System for Etcd {
         true
     }
 
-    fn promises(&self) -> Promises {
-        Promises {
+    fn guarantees(&self) -> Guarantees {
+        Guarantees {
             nodes: &[1, 1, 1, 1, 3, 3, 3, 5],
             settings: &[
                 ("snapshot-count", &["10", "100"]),
@@ -103,7 +103,7 @@ impl System for Etcd {
             ],
             tied_settings: &[["election-timeout", "heartbeat-interval"]],
             backlog: 5000,
-            ..Promises::DURABLE
+            ..Guarantees::DURABLE
         }
     }
 
@@ -121,7 +121,7 @@ impl System for Etcd {
             rate: 300,
             clients: 9,
             timeout_ms: 5000,
-            pace: Pace { first: 1500, gap: (1000, 2000), length: (500, 2500) },
+            pace: Pace { first_ms: 1500, gap_ms: (1000, 2000), length_ms: (500, 2500) },
             faults: &[Fault::Kill, Fault::Pause, Fault::Partition],
         }
     }

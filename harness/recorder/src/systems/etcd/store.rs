@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::client::{below, coded, decoded, number, revision};
 use super::{Members, REQUEST_TIMEOUT};
 use crate::live::Setup;
-use crate::live::background::{Store, Watching};
+use crate::live::background::{Store, WatchRequest};
 use crate::watchers::Notification;
 use crate::{Fault, RequestError};
 
@@ -29,7 +29,7 @@ impl Store for Members {
 
     fn watch(
         &self,
-        watch: &Watching,
+        watch: &WatchRequest,
         setup: &Setup,
         receive: &mut dyn FnMut(Notification),
     ) -> Result<(), RequestError> {

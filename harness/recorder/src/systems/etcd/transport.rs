@@ -66,6 +66,7 @@ impl Resolver for NoResolver {
     }
 }
 
+/// Opens the connections of the HTTP library to one member.
 struct Member {
     endpoint: Endpoint,
     timeout: Duration,
@@ -98,6 +99,7 @@ impl Connector for Member {
     }
 }
 
+/// One of our own streams, in the form that the HTTP library needs.
 struct Connection {
     stream: Stream,
     buffers: LazyBuffers,

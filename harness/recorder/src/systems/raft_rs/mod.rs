@@ -119,7 +119,7 @@ impl System for RaftRs {
             rate: 1000,
             clients: 12,
             timeout_ms: 250,
-            pace: Pace { first: 500, gap: (100, 600), length: (50, 900) },
+            pace: Pace { first_ms: 500, gap_ms: (100, 600), length_ms: (50, 900) },
             faults: &[
                 Fault::Kill,
                 Fault::Pause,
@@ -156,7 +156,7 @@ impl System for RaftRs {
         let path = output.directory.join(server_log::FILE);
         let failed = |error| Error::file(&path, format!("cannot be written: {error}"));
         let log = if plan.keeps_server_logs {
-            ServerLog::create(&path, &output.watch).map_err(failed)?
+            ServerLog::create(&path, &output.progress).map_err(failed)?
         } else {
             ServerLog::default()
         };

@@ -16,7 +16,7 @@ use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message, Messa
 use raft::storage::MemStorage;
 use raft::{Raft, StateRole};
 
-use crate::Watch;
+use crate::Progress;
 
 /// Name of the file in the directory of a recording.
 pub(super) const FILE: &str = "servers.jsonl.gz";
@@ -28,6 +28,7 @@ const PIECE: usize = 64 << 10;
 #[derive(Clone, Default)]
 pub(super) struct ServerLog(Option<Rc<RefCell<Writer>>>);
 
+/// The compressed log, with the text that is not written yet.
 struct Writer {
     file: GzEncoder<Watched>,
     text: String,
@@ -46,7 +47,7 @@ impl Writer {
 struct Watched {
     file: File,
     path: PathBuf,
-    watch: Arc<Watch>,
+    progress: Arc<Progress>,
     has_failed: bool,
 }
 
@@ -56,7 +57,7 @@ impl io::Write for Watched {
             && let Err(error) = self.file.write_all(bytes)
         {
             self.has_failed = true;
-            self.watch.fail(&self.path, &error);
+            self.progress.fail(&self.path, &error);
         }
         Ok(bytes.len())
     }
@@ -67,11 +68,11 @@ impl io::Write for Watched {
 }
 
 impl ServerLog {
-    pub(super) fn create(path: &Path, watch: &Arc<Watch>) -> io::Result<ServerLog> {
+    pub(super) fn create(path: &Path, progress: &Arc<Progress>) -> io::Result<ServerLog> {
         let file = Watched {
             file: File::create(path)?,
             path: path.to_owned(),
-            watch: Arc::clone(watch),
+            progress: Arc::clone(progress),
             has_failed: false,
         };
         let file = GzEncoder::new(file, Compression::fast());

@@ -15,8 +15,8 @@ use super::server_log::ServerLog;
 use super::{REUSED_CONTEXT, SeededBug};
 use crate::fault_schedule::Moment;
 use crate::journal::Called;
-use crate::links::Damage;
-use crate::workload::{Part, Workload, stream};
+use crate::links::NetworkFault;
+use crate::workload::{Role, Workload, stream};
 use crate::{Fault, Outcome, Output, Plan, PlannedFault, Request, Sessions};
 
 const MICROSECOND: u64 = 1_000;
@@ -64,7 +64,7 @@ enum Event {
     /// Breaks the rest of the network of the fault `step`.
     Break {
         step: usize,
-        damage: Vec<Damage>,
+        damage: Vec<NetworkFault>,
     },
     /// Tries to bring back the nodes whose disks the fault `step` of the schedule has deleted.
     Readmit {
@@ -83,6 +83,7 @@ enum Event {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Due(u64, u64);
 
+/// An operation that a simulated client has called.
 struct Operation {
     client: usize,
     process: u32,
@@ -91,9 +92,10 @@ struct Operation {
     is_over: bool,
 }
 
+/// The state of a simulated client.
 struct Client {
     process: u32,
-    part: Part,
+    role: Role,
     workload: Workload,
     /// Time at which the client should call next to keep its rate. The call is later if the last operation
     /// took longer.
@@ -116,6 +118,7 @@ struct NodeFaults {
     is_in_new_cluster: bool,
 }
 
+/// The whole simulated cluster: its nodes, its clients, its faults, and the queue of events.
 struct Simulation<'a> {
     plan: &'a Plan,
     output: &'a Output,
@@ -129,7 +132,7 @@ struct Simulation<'a> {
     events: Vec<Option<Event>>,
     free: Vec<usize>,
     network: fastrand::Rng,
-    chance: fastrand::Rng,
+    random: fastrand::Rng,
     nodes: Vec<Node>,
     node_faults: Vec<NodeFaults>,
     /// Events that each paused node handles when it resumes.
@@ -143,7 +146,7 @@ struct Simulation<'a> {
     /// The faults that begin when the next write is acknowledged.
     waiting_kills: Vec<usize>,
     /// For each fault of a network, what it has broken.
-    damage: Vec<Vec<Damage>>,
+    damage: Vec<Vec<NetworkFault>>,
     /// For each fault of the schedule that is active: its nodes, and the time at which it began.
     targets: Vec<Option<(Vec<usize>, u64)>>,
     /// For each fault that has deleted disks and has ended: the nodes that are not back yet.
@@ -167,8 +170,8 @@ pub(super) fn run(plan: &Plan, bug: Option<SeededBug>, output: &Output, log: &Se
         simulation.happen(event);
         count = count.wrapping_add(1);
         if count.is_multiple_of(1024) {
-            output.watch.set_elapsed(simulation.now);
-            if output.watch.is_stopped() {
+            output.progress.set_elapsed(simulation.now);
+            if output.progress.is_stopped() {
                 break;
             }
         }
@@ -188,14 +191,14 @@ impl<'a> Simulation<'a> {
             Node::new(node as u64 + 1, nodes as u64, bug, stream(plan.seed, 100 + node as u64))
         };
         let client = |client: usize| {
-            let part = match plan.sessions {
-                Sessions::Split if client % 3 == 2 => Part::Writes,
-                Sessions::Split => Part::Reads,
-                _ => Part::Both,
+            let role = match plan.sessions {
+                Sessions::Split if client % 3 == 2 => Role::Writes,
+                Sessions::Split => Role::Reads,
+                _ => Role::Both,
             };
             let of = (client, plan.clients);
-            let workload = Workload::new(plan.object, part, of, plan.rate, plan.seed);
-            Client { process: output.journal.process(), part, workload, next: 0 }
+            let workload = Workload::new(plan.object, role, of, plan.rate, plan.seed);
+            Client { process: output.journal.process(), role, workload, next: 0 }
         };
         Simulation {
             plan,
@@ -209,7 +212,7 @@ impl<'a> Simulation<'a> {
             events: Vec::new(),
             free: Vec::new(),
             network: stream(plan.seed, 2),
-            chance: stream(plan.seed, 3),
+            random: stream(plan.seed, 3),
             nodes: (0..nodes).map(node).collect(),
             node_faults: vec![NodeFaults::default(); nodes],
             backlogs: (0..nodes).map(|_| Vec::new()).collect(),
@@ -232,7 +235,7 @@ impl<'a> Simulation<'a> {
             self.start(node);
         }
         for client in 0..self.clients.len() {
-            let first = self.chance.u64(0..self.interval());
+            let first = self.random.u64(0..self.interval());
             self.clients[client].next = first;
             self.after(first, Event::Call { client });
         }
@@ -267,7 +270,7 @@ impl<'a> Simulation<'a> {
         match event {
             Event::Tick { node, life } => {
                 if life == self.node_faults[node].life && self.nodes[node].is_up() {
-                    let late = self.chance.u64(0..TICK / 5);
+                    let late = self.random.u64(0..TICK / 5);
                     self.after(TICK - TICK / 10 + late, Event::Tick { node, life });
                     if self.node_faults[node].paused == 0 {
                         self.give(node, Input::Tick);
@@ -332,14 +335,14 @@ impl<'a> Simulation<'a> {
 
     fn choose(&mut self, client: usize) -> usize {
         let nodes = self.nodes.len();
-        let is_writer = self.clients[client].part == Part::Writes;
+        let is_writer = self.clients[client].role == Role::Writes;
         match self.plan.sessions {
-            Sessions::Roaming => self.chance.usize(..nodes),
+            Sessions::Roaming => self.random.usize(..nodes),
             Sessions::Split if is_writer => {
                 let faulty: Vec<usize> =
                     self.targets.iter().flatten().flat_map(|(nodes, _)| nodes.clone()).collect();
                 let well: Vec<usize> = (0..nodes).filter(|node| !faulty.contains(node)).collect();
-                well.get(self.chance.usize(..well.len().max(1))).copied().unwrap_or(0)
+                well.get(self.random.usize(..well.len().max(1))).copied().unwrap_or(0)
             }
             Sessions::Split => (client / 3 * 2 + client % 3) % nodes,
             Sessions::Pinned => client % nodes,
@@ -366,11 +369,11 @@ impl<'a> Simulation<'a> {
         match outcome {
             Some(outcome) => self.close(id, &outcome),
             None => {
-                self.output.watch.complain("the node is down, or knows no leader");
+                self.output.progress.count_error("the node is down, or knows no leader");
                 let operation = &mut self.operations[id as usize];
                 operation.is_over = true;
                 let client = operation.client;
-                let patience = self.chance.u64(5 * MILLISECOND..20 * MILLISECOND);
+                let patience = self.random.u64(5 * MILLISECOND..20 * MILLISECOND);
                 self.after(patience, Event::Call { client });
             }
         }
@@ -382,13 +385,13 @@ impl<'a> Simulation<'a> {
         operation.is_over = true;
         let Operation { client, process, node, call: at, .. } = *operation;
         let called = Called { process, node, request, at, revision: None };
-        self.output.journal.returned(&called, self.now, reply, &self.output.watch);
+        self.output.journal.returned(&called, self.now, reply, &self.output.progress);
         if request.is_acknowledged_by(reply) {
             std::mem::take(&mut self.waiting_kills)
                 .into_iter()
                 .for_each(|step| self.begin_step(step));
         }
-        let jitter = self.interval() / 2 + self.chance.u64(0..self.interval());
+        let jitter = self.interval() / 2 + self.random.u64(0..self.interval());
         let caller = &mut self.clients[client];
         caller.workload.learn(&request, reply);
         if let Outcome::Unknown(_) = reply {
@@ -407,7 +410,7 @@ impl<'a> Simulation<'a> {
         if let Err(what) = self.nodes[node].start() {
             return self.abort(node, &what);
         }
-        let first = self.chance.u64(0..TICK);
+        let first = self.random.u64(0..TICK);
         self.after(first, Event::Tick { node, life });
     }
 
@@ -415,7 +418,7 @@ impl<'a> Simulation<'a> {
     fn abort(&mut self, node: usize, what: &str) {
         self.nodes[node].crash(self.now);
         self.node_faults[node].down += 1;
-        self.output.watch.say(format!("n{}: {what}", node + 1));
+        self.output.progress.set_status(format!("n{}: {what}", node + 1));
         self.after(RESTART_DELAY, Event::Return { node, what: crate::ABORT, since: self.now });
     }
 
@@ -475,12 +478,12 @@ impl<'a> Simulation<'a> {
 
     fn send(&mut self, from: usize, message: Message) {
         let Some(to) = self.nodes.iter().position(|node| node.id() == message.to) else { return };
-        let chance = |random: &mut fastrand::Rng, percent: u8| random.u8(0..100) < percent;
-        let copies = 1 + usize::from(chance(&mut self.network, DUPLICATED));
-        let is_lost = chance(&mut self.network, LOST);
+        let happens = |random: &mut fastrand::Rng, percent: u8| random.u8(0..100) < percent;
+        let copies = 1 + usize::from(happens(&mut self.network, DUPLICATED));
+        let is_lost = happens(&mut self.network, LOST);
         for _ in 0..copies {
             let mut travel = self.network.u64(200 * MICROSECOND..2 * MILLISECOND);
-            if chance(&mut self.network, LATE) {
+            if happens(&mut self.network, LATE) {
                 travel += self.network.u64(0..20 * MILLISECOND);
             }
             travel += self.node_faults[from].late_by + self.node_faults[to].late_by;

@@ -12,6 +12,7 @@ const CAS: &str = "local found = redis.call('GET', KEYS[1]) \
                    if found == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return {1, found} end \
                    return {0, found}";
 
+/// A session with Redis.
 pub(super) struct Client {
     pub(super) router: Router,
     pub(super) prefix: String,

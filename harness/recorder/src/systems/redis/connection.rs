@@ -52,6 +52,7 @@ pub(super) struct Connection {
     stream: BufReader<Stream>,
 }
 
+/// An answer in RESP that is no error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Reply {
     Number(i64),

@@ -21,7 +21,7 @@ use crate::live::process::{Node, is_installed};
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
+    Defaults, Demonstration, Error, Fault, Guarantees, Object, Output, Pace, Plan, ReadMode,
     RecordedCluster, Request, RequestError, System,
 };
 
@@ -89,7 +89,7 @@ impl System for Redis {
             rate: 400,
             clients: 9,
             timeout_ms: 5000,
-            pace: Pace { first: 1500, gap: (700, 1500), length: (300, 1500) },
+            pace: Pace { first_ms: 1500, gap_ms: (700, 1500), length_ms: (300, 1500) },
             faults: &[Fault::Pause, Fault::Partition, Fault::Delay],
         }
     }
@@ -102,8 +102,8 @@ impl System for Redis {
         true
     }
 
-    fn promises(&self) -> Promises {
-        Promises {
+    fn guarantees(&self) -> Guarantees {
+        Guarantees {
             nodes: &[1, 2, 3],
             settings: &[
                 ("auto-aof-rewrite-min-size", &["1kb"]),
@@ -111,7 +111,7 @@ impl System for Redis {
                 ("repl-diskless-sync", &["no"]),
                 ("repl-timeout", &["2"]),
             ],
-            ..Promises::DURABLE
+            ..Guarantees::DURABLE
         }
     }
 

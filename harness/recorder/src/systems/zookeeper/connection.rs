@@ -25,6 +25,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
 /// Number of pings that a client sends within the session time-out.
 const PINGS: u32 = 3;
 
+/// A session with one server, in ZooKeeper's binary protocol.
 pub(super) struct Connection {
     stream: Stream,
     /// Bytes that were received and not decoded yet: complete answers, and perhaps the beginning of another

@@ -26,7 +26,7 @@ use crate::live::process::{Node, is_installed};
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup};
 use crate::system::PROCESS_FAULTS;
 use crate::{
-    Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, Promises, ReadMode,
+    Defaults, Demonstration, Error, Fault, Guarantees, Object, Output, Pace, Plan, ReadMode,
     RecordedCluster, RequestError, System,
 };
 
@@ -94,7 +94,7 @@ impl System for ZooKeeper {
             rate: 300,
             clients: 9,
             timeout_ms: 5000,
-            pace: Pace { first: 1500, gap: (1500, 2500), length: (500, 2500) },
+            pace: Pace { first_ms: 1500, gap_ms: (1500, 2500), length_ms: (500, 2500) },
             faults: &[Fault::Kill, Fault::Pause, Fault::Partition],
         }
     }
@@ -103,12 +103,12 @@ impl System for ZooKeeper {
         true
     }
 
-    fn promises(&self) -> Promises {
-        Promises {
+    fn guarantees(&self) -> Guarantees {
+        Guarantees {
             nodes: &[3, 3, 3, 3, 3, 5],
             settings: &[("snapCount", &["10", "100"]), ("preAllocSize", &["8"])],
             backlog: 500,
-            ..Promises::DURABLE
+            ..Guarantees::DURABLE
         }
     }
 

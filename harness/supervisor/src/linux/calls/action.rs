@@ -8,6 +8,7 @@ use crate::linux::machine::Machine;
 use crate::linux::threads::Thread;
 use crate::linux::waiting::{OnSignal, Wait};
 
+/// What the scheduler does with a thread after an attempt at its system call.
 pub(in crate::linux) enum Action {
     /// The kernel executes the call, which cannot block now.
     Pass,
@@ -27,8 +28,10 @@ pub(in crate::linux) enum Action {
 /// An error becomes the result of the call.
 pub(super) type Answer = nix::Result<Action>;
 
+/// The answer of a call that succeeds with 0.
 pub(super) const DONE: Answer = Ok(Action::Return(0));
 
+/// Lets a signal end a wait with `EINTR`.
 pub(super) const INTERRUPTED: OnSignal = OnSignal::Return(-(Errno::EINTR as i64));
 
 /// Returns a quiet answer, also for an error.
@@ -63,7 +66,7 @@ impl Machine {
     }
 
     /// Lets the current call take some time. Returns `None` once that is over.
-    pub(super) fn take(&self, thread: &mut Thread, length: Time) -> Option<Action> {
+    pub(super) fn spend_time(&self, thread: &mut Thread, length: Time) -> Option<Action> {
         self.limit(thread, Some(length));
         self.wait(thread, Wait::default())
     }

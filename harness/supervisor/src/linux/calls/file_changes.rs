@@ -22,6 +22,7 @@ use crate::linux::procfs::{self, FileId};
 use crate::linux::removed::Removed;
 use crate::linux::threads::Thread;
 
+/// Time that a sync takes: about that of an SSD, and long enough for other threads to run meanwhile.
 const SYNC_TIME: Range<Time> = 100 * MICROSECOND..900 * MICROSECOND;
 
 /// Number of files whose times are kept. Files without a name would add to them for ever.
@@ -145,9 +146,9 @@ impl Machine {
         );
         let is_synced =
             flags.contains(OFlag::O_DSYNC) || own & (libc::RWF_SYNC | libc::RWF_DSYNC) != 0;
-        self.report.has_hindered |= node.disk_delay > 0;
+        self.report.has_hit_a_call |= node.disk_delay > 0;
         let length = node.disk_delay + if is_synced { self.random.i64(SYNC_TIME) } else { 0 };
-        if let Some(wait) = self.take(thread, length) {
+        if let Some(wait) = self.spend_time(thread, length) {
             return Ok(wait);
         }
         if !self.follows_disks {
@@ -211,9 +212,9 @@ impl Machine {
                 Some(vec![descriptor.id.1])
             }
         };
-        self.report.has_hindered |= self.nodes[thread.node].disk_delay > 0;
+        self.report.has_hit_a_call |= self.nodes[thread.node].disk_delay > 0;
         let length = self.nodes[thread.node].disk_delay + self.random.i64(SYNC_TIME);
-        if let Some(wait) = self.take(thread, length) {
+        if let Some(wait) = self.spend_time(thread, length) {
             return Ok(wait);
         }
         self.nodes[thread.node]

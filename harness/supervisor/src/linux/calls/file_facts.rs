@@ -19,7 +19,7 @@ impl Machine {
             self.replace_times(id, &mut words[offset_of!(stat, st_atime) / 8..][..6], 1);
             let links = &mut words[offset_of!(stat, st_nlink) / 8];
             *links = links.saturating_sub(self.nodes[thread.node].disk.hidden_links(id));
-            thread.tracee.give(address, words).map(|()| 0)
+            thread.tracee.write_words(address, words).map(|()| 0)
         }))
     }
 
@@ -35,7 +35,7 @@ impl Machine {
             // The number of links is the lower half of its word.
             let links = &mut words[offset_of!(statx, stx_nlink) / 8];
             *links -= self.nodes[thread.node].disk.hidden_links(id).min(*links & 0xffff_ffff);
-            thread.tracee.give(address, words).map(|()| 0)
+            thread.tracee.write_words(address, words).map(|()| 0)
         }))
     }
 
@@ -44,7 +44,7 @@ impl Machine {
     fn replace_times(&self, id: FileId, times: &mut [u64], index: usize) {
         let (times, _) = times.as_chunks_mut::<2>();
         // The third time is that of the last change, which is always real.
-        let is_real = (self.began..=times[2]).contains(&times[index]);
+        let is_real = (self.real_start..=times[2]).contains(&times[index]);
         let own = || split(self.modified.get(&id).copied().unwrap_or(EPOCH), 1);
         times.fill(if is_real { own() } else { times[index] });
     }
@@ -54,7 +54,7 @@ pub(super) fn statfs(thread: &mut Thread, address: u64) -> Answer {
     quietly(thread.tracee.execute().and_then(|_| {
         thread
             .tracee
-            .give(address + offset_of!(libc::statfs, f_blocks) as u64, [1 << 26; 5])
+            .write_words(address + offset_of!(libc::statfs, f_blocks) as u64, [1 << 26; 5])
             .map(|()| 0)
     }))
 }

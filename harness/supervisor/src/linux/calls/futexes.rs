@@ -10,6 +10,7 @@ use crate::linux::procfs;
 use crate::linux::threads::{Next, Thread};
 use crate::linux::waiting::{Futex, OnSignal, Wait};
 
+/// The mask of a wait or a wake that names none.
 const ALL_BITS: u32 = u32::MAX;
 
 impl Machine {

@@ -58,7 +58,7 @@ impl Machine {
                 self.socket_call(thread, call)
             }
             nanosleep | clock_nanosleep => self.sleep(thread, call),
-            sched_yield => self.give_way(thread),
+            sched_yield => self.yield_processor(thread),
             clock_gettime | gettimeofday | time => self.read_clock(thread, call),
             timerfd_create => self.create_timer(thread),
             timerfd_settime | timerfd_gettime => self.use_timer(thread, call),

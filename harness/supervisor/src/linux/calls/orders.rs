@@ -18,28 +18,28 @@ use crate::linux::{outside, procfs};
 use crate::order::{Order, STOP};
 
 impl Machine {
-    pub(super) fn obey(&mut self, thread: &mut Thread, control: &Descriptor) -> Answer {
+    pub(super) fn execute_order(&mut self, thread: &mut Thread, control: &Descriptor) -> Answer {
         if thread.pid != self.first {
             return Err(Errno::EPERM);
         }
         let text = Buffers::of(thread, Sysno::write)?.gather(thread)?;
         let order = serde_json::from_slice(&text).or(Err(Errno::EINVAL))?;
         // This order is carried out at the second attempt, after its wait.
-        if let (Order::Await(node, cues, calls, patience), None) =
+        if let (Order::Await { node, kinds, count, timeout_ms }, None) =
             (&order, thread.progress.deadline)
         {
             self.replace_aim(Some(Aim {
                 waiter: thread.tracee.tid,
                 node: node.saturating_add(1),
-                cues: cues.clone(),
-                calls_left: (*calls).max(1),
+                kinds: kinds.clone(),
+                calls_left: (*count).max(1),
                 held: Vec::new(),
             }));
-            if let Some(wait) = self.take(thread, length(*patience)) {
+            if let Some(wait) = self.spend_time(thread, length(*timeout_ms)) {
                 return Ok(wait);
             }
         }
-        match self.carry_out(thread, order) {
+        match self.apply_order(thread, order) {
             Ok(answer) => {
                 let position = (&control.file).stream_position().map_err(errno)?;
                 control.file.write_all_at(answer.as_bytes(), position).map_err(errno)?;
@@ -54,58 +54,61 @@ impl Machine {
         Ok(Action::Return(text.len() as i64))
     }
 
-    fn carry_out(&mut self, thread: &mut Thread, order: Order) -> io::Result<String> {
+    fn apply_order(&mut self, thread: &mut Thread, order: Order) -> io::Result<String> {
         let count = self.nodes.len() - 1;
+        // The index 0 is the outside.
         let place = |node| {
             (node < count)
                 .then(|| node + 1)
                 .ok_or_else(|| io::Error::other("there is no such node"))
         };
         match order {
-            Order::Start(node, directory) => {
+            Order::Start { node, directory } => {
                 thread.node_of_child = Some(place(node)?);
                 self.nodes[place(node)?].disk.directory = directory;
             }
-            Order::Cut(from, to, true) => {
+            Order::Cut { from, to, is_cut: true } => {
                 self.close_shortcuts(Descriptor::is_internet);
                 self.network.cuts.insert((place(from)?, place(to)?));
             }
-            Order::Cut(from, to, false) => {
+            Order::Cut { from, to, is_cut: false } => {
                 self.network.cuts.remove(&(place(from)?, place(to)?));
             }
-            Order::Delay(node, 0) => drop(self.network.delays.remove(&place(node)?)),
-            Order::Delay(node, by) => {
+            Order::Delay { node, delay_ms: 0 } => drop(self.network.delays.remove(&place(node)?)),
+            Order::Delay { node, delay_ms } => {
                 self.close_shortcuts(Descriptor::is_internet);
-                self.network.delays.insert(place(node)?, length(by));
+                self.network.delays.insert(place(node)?, length(delay_ms));
             }
-            Order::Disconnect(node) => self.disconnect(place(node)?)?,
-            Order::SlowDisk(node, by) => {
+            Order::Disconnect { node } => self.disconnect(place(node)?)?,
+            Order::SlowDisk { node, delay_ms } => {
                 self.close_shortcuts(|one| one.kind == Kind::File);
-                self.nodes[place(node)?].disk_delay = length(by);
+                self.nodes[place(node)?].disk_delay = length(delay_ms);
             }
-            Order::Stall(node, most) => self.nodes[place(node)?].longest_stall = length(most),
-            Order::Clock(node, jump, millionths) => {
-                self.set_clocks(place(node)?, jump.saturating_mul(MILLISECOND), millionths);
+            Order::Stall { node, longest_ms } => {
+                self.nodes[place(node)?].longest_stall = length(longest_ms)
             }
-            Order::PowerLoss(node) => {
+            Order::Clock { node, offset_ms, drift_ppm } => {
+                self.set_clocks(place(node)?, offset_ms.saturating_mul(MILLISECOND), drift_ppm);
+            }
+            Order::PowerLoss { node } => {
                 self.remark_unfollowed_mappings(place(node)?);
                 self.processes_of(place(node)?).into_iter().for_each(|pid| self.kill_process(pid));
                 return Ok(self.nodes[place(node)?].reboot(self.now)?.join("\n"));
             }
-            Order::Sync(node) => self.nodes[place(node)?].disk.sync(|_| true),
-            Order::Await(node, ..) if self.met_aim(place(node)?).is_some() => {
+            Order::Sync { node } => self.nodes[place(node)?].disk.sync(|_| true),
+            Order::Await { node, .. } if self.met_aim(place(node)?).is_some() => {
                 return Ok("met".to_owned());
             }
-            Order::Await(..) => self.replace_aim(None),
+            Order::Await { .. } => self.replace_aim(None),
             Order::Crashes => {
                 return Ok(serde_json::to_string(&std::mem::take(&mut self.crashes))?);
             }
             Order::Reseed(seed) => {
                 self.random.seed(seed);
-                self.nodes.iter_mut().for_each(|node| node.luck = self.random.fork());
+                self.nodes.iter_mut().for_each(|node| node.random = self.random.fork());
             }
             Order::Tell(text) => {
-                outside::tell(&Event::Told(text));
+                outside::tell(&Event::Message(text));
                 return Ok(if outside::is_stop_requested() { STOP } else { "" }.to_owned());
             }
         }
@@ -118,7 +121,7 @@ impl Machine {
                 let socket = self.descriptor(pid, number as u64)?;
                 if self.network.peer(&socket).is_some_and(|peer| peer != node && peer != OUTSIDE) {
                     self.network.discard(&socket);
-                    self.report.has_hindered = true;
+                    self.report.has_hit_a_call = true;
                 }
             }
         }
@@ -126,8 +129,8 @@ impl Machine {
     }
 
     /// Also moves the deadlines of the node's waiting threads.
-    fn set_clocks(&mut self, node: usize, jump: Time, millionths: i64) {
-        self.nodes[node].clocks.set(jump, millionths, self.now);
+    fn set_clocks(&mut self, node: usize, jump: Time, drift_ppm: i64) {
+        self.nodes[node].clocks.set(jump, drift_ppm, self.now);
         for tid in self.waiting.all(|tid, _| self.threads[&tid].node == node) {
             if let Some(deadline) = self.threads[&tid].progress.deadline
                 && let Some(mut wait) = self.waiting.remove(tid)
@@ -139,6 +142,7 @@ impl Machine {
     }
 }
 
+/// Converts a time of an order. The limit of about two years keeps sums from overflowing.
 fn length(milliseconds: u64) -> Time {
     milliseconds.min(1 << 36) as Time * MILLISECOND
 }

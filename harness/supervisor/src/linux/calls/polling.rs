@@ -16,8 +16,10 @@ use crate::linux::procfs;
 use crate::linux::threads::Thread;
 use crate::linux::waiting::{OnSignal, Wait};
 
+/// Limit of descriptors in one call, which bounds the memory for it. It is Linux's default for `fs.nr_open`.
 const MOST_DESCRIPTORS: u64 = 1 << 20;
 
+/// The descriptors for which a call waits, each with its events of poll(2).
 type Files = Vec<(Rc<Descriptor>, i16)>;
 
 impl Machine {
@@ -114,7 +116,7 @@ impl Machine {
     /// Limits the call by a timeout in which the kernel leaves the remaining time, if it is writable.
     fn count_down(&self, thread: &mut Thread, address: u64, unit: Time) -> nix::Result<()> {
         self.limit(thread, timeout(thread, address, unit)?);
-        thread.tracee.give(address, split(self.time_left(thread), unit)).or(Ok(()))
+        thread.tracee.write_words(address, split(self.time_left(thread), unit)).or(Ok(()))
     }
 
     /// Returns `None` at the timeout. `mask_address` has the signals that are blocked meanwhile, or is null.

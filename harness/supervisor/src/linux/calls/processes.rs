@@ -10,19 +10,23 @@ use syscalls::Sysno;
 use super::action::{Action, Answer, DONE};
 use crate::linux::clocks::{Clock, MICROSECOND, MILLISECOND, SECOND, Time, split};
 use crate::linux::machine::Machine;
-use crate::linux::steady_files::MEMORY;
 use crate::linux::threads::Thread;
+use crate::linux::virtual_files::MEMORY;
 use crate::linux::waiting::{OnSignal, Wait};
 
 /// Time between two attempts at the lock of a file, whose release is not traced.
 const LOCK_INTERVAL: Time = 2 * MILLISECOND;
 
+/// The unit of times(2).
 const TICK: Time = 10 * MILLISECOND;
 
+/// A `rusage` of zeros, because real usage differs between runs.
 const NO_USAGE: [u64; size_of::<libc::rusage>() / 8] = [0; size_of::<libc::rusage>() / 8];
 
-/// Offsets in a `siginfo_t` about a child.
+/// Offset of the child's process id in a `siginfo_t`.
 const CHILD: u64 = 16;
+
+/// Offset of the child's times on the processor in a `siginfo_t`.
 const TIMES_OF_CHILD: u64 = 32;
 
 impl Machine {
@@ -51,9 +55,9 @@ impl Machine {
             }));
         }
         if call == Sysno::waitid {
-            tracee.give(arguments[2] + TIMES_OF_CHILD, [0; 2])?;
+            tracee.write_words(arguments[2] + TIMES_OF_CHILD, [0; 2])?;
         }
-        tracee.give(arguments[options + 1], NO_USAGE).map(|()| Action::Return(result))
+        tracee.write_words(arguments[options + 1], NO_USAGE).map(|()| Action::Return(result))
     }
 
     /// The first thread stays until it is the last, because the supervisor reaches descriptors only through it.
@@ -91,11 +95,11 @@ impl Machine {
         let uptime = self.clocks(thread).read(Clock::Monotonic, self.now);
         match call {
             Sysno::getrusage => tracee
-                .give(second, NO_USAGE)
-                .and(tracee.give(second, split(used, MICROSECOND)))
+                .write_words(second, NO_USAGE)
+                .and(tracee.write_words(second, split(used, MICROSECOND)))
                 .and(DONE),
             Sysno::times => tracee
-                .give(first, [(used / TICK) as u64, 0, 0, 0])
+                .write_words(first, [(used / TICK) as u64, 0, 0, 0])
                 .map(|()| Action::Return(uptime / TICK)),
             Sysno::sysinfo => {
                 let mut words = [0; size_of::<libc::sysinfo>() / 8];
@@ -103,14 +107,14 @@ impl Machine {
                 words[offset_of!(libc::sysinfo, totalram) / 8] = MEMORY;
                 words[offset_of!(libc::sysinfo, freeram) / 8] = MEMORY;
                 words[offset_of!(libc::sysinfo, mem_unit) / 8] = 1;
-                tracee.give(first, words).and(DONE)
+                tracee.write_words(first, words).and(DONE)
             }
             Sysno::getcpu => {
                 let mut wanted = [first, second].into_iter().filter(|address| *address != 0);
                 wanted.try_for_each(|address| tracee.write(address, &[0; 4])).and(DONE)
             }
             _ if (second as u32) < 8 => Err(Errno::EINVAL),
-            _ => tracee.give(third, [1]).map(|()| Action::Return(8)),
+            _ => tracee.write_words(third, [1]).map(|()| Action::Return(8)),
         }
     }
 }

@@ -15,8 +15,8 @@ use super::buffers::{Buffers, CHUNK, message_flags, offset};
 use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::machine::Machine;
 use crate::linux::places::Use;
-use crate::linux::steady_files;
 use crate::linux::threads::Thread;
+use crate::linux::virtual_files;
 
 impl Machine {
     pub(super) fn read(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
@@ -71,12 +71,12 @@ impl Machine {
     }
 
     fn read_file(&mut self, thread: &Thread, call: Sysno, descriptor: &Descriptor) -> Answer {
-        let steady = descriptor.steady.get_or_init(|| {
+        let virtual_contents = descriptor.virtual_contents.get_or_init(|| {
             self.note_input(&descriptor.path);
             self.note_use(thread, &descriptor.path, Use::Read);
-            steady_files::contents(descriptor, &mut self.nodes[thread.node], self.now)
+            virtual_files::contents(descriptor, &mut self.nodes[thread.node], self.now)
         });
-        let Some(text) = steady else { return Ok(Action::Quiet(None)) };
+        let Some(text) = virtual_contents else { return Ok(Action::Quiet(None)) };
         let (mut file, own_offset) = (&descriptor.file, offset(thread, call));
         let start = own_offset.map_or_else(|| file.stream_position().map_err(errno), Ok)?;
         let rest = text.as_bytes().get(start as usize..).unwrap_or_default();

@@ -18,13 +18,14 @@ use crate::linux::machine::Machine;
 use crate::linux::network::{Link, Message, peer_address};
 use crate::linux::threads::Thread;
 
+/// Largest payload of UDP over IPv4. The kernel answers for larger ones.
 const LARGEST_DATAGRAM: usize = 65_507;
 
 impl Machine {
     pub(super) fn write(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
         let descriptor = self.descriptor(thread.pid, thread.arguments()[0])?;
         match descriptor.kind {
-            Kind::Control => self.obey(thread, &descriptor),
+            Kind::Control => self.execute_order(thread, &descriptor),
             // The answer of old kernels, upon which callers read and write.
             Kind::Udp if call == Sysno::sendfile => self.deny(thread, call, Errno::EINVAL),
             Kind::File if call == Sysno::sendfile => {
@@ -35,7 +36,7 @@ impl Machine {
             _ if offset(thread, call).is_some() => Ok(Action::Pass),
             Kind::Udp => self.send_datagram(thread, call, &descriptor),
             _ if message_flags(thread, call) & libc::MSG_FASTOPEN != 0 => Err(Errno::EOPNOTSUPP),
-            _ => match self.network.hindered(&descriptor, thread.node) {
+            _ => match self.network.faulty_link(&descriptor, thread.node) {
                 Some(link) => self.hold(thread, call, &descriptor, link),
                 None => self.send(thread, call, descriptor),
             },
@@ -77,7 +78,7 @@ impl Machine {
         socket: &Rc<Descriptor>,
         link: Link,
     ) -> Answer {
-        self.report.has_hindered = true;
+        self.report.has_hit_a_call = true;
         loop {
             let bytes = match call {
                 Sysno::sendfile => self.take_from_file(thread)?,
@@ -107,7 +108,7 @@ impl Machine {
         if offset == 0 {
             file.seek(SeekFrom::Current(count as i64)).map_err(errno)?;
         }
-        thread.tracee.give(offset, [start + count as u64]).map(|()| bytes)
+        thread.tracee.write_words(offset, [start + count as u64]).map(|()| bytes)
     }
 
     /// A datagram never waits on the loopback. Of several, only the first is sent during a fault, as the kernel may.
@@ -141,7 +142,7 @@ impl Machine {
             (_, 0, _) => return Ok(Action::Pass),
             _ => self.network.hold(socket, link, Message::Datagram(bytes, to), self.now),
         }
-        self.report.has_hindered = true;
+        self.report.has_hit_a_call = true;
         sent(thread, call, count)
     }
 }

@@ -15,6 +15,7 @@ use crate::linux::machine::{Machine, SignalFile};
 use crate::linux::procfs;
 use crate::linux::threads::Thread;
 
+/// Number of bytes that a signalfd returns for each signal.
 const SIZE: usize = size_of::<signalfd_siginfo>();
 
 impl Machine {
@@ -67,7 +68,7 @@ impl Machine {
         let file =
             self.signal_file(&descriptor).filter(|_| length >= SIZE as u64).ok_or(Errno::EINVAL)?;
         file.reader = thread.pid;
-        thread.tracee.give(buffer, [file.mask, 0, 0])?;
+        thread.tracee.write_words(buffer, [file.mask, 0, 0])?;
         let taken = thread.tracee.probe(Sysno::rt_sigtimedwait, &[buffer, buffer, buffer + 8, 8]);
         descriptor.reset_count();
         self.show_signals(thread.pid, thread.tracee.tid);

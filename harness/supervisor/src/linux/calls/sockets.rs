@@ -60,7 +60,7 @@ impl Machine {
                 None => Ok(Action::Pass),
             },
             (Sysno::shutdown, how @ (libc::SHUT_WR | libc::SHUT_RDWR)) => {
-                let Some(link) = self.network.hindered(&socket, thread.node) else {
+                let Some(link) = self.network.faulty_link(&socket, thread.node) else {
                     return Ok(Action::Pass);
                 };
                 self.network.hold(&socket, link, Message::Shutdown(Shutdown::Write), self.now);
@@ -79,7 +79,7 @@ impl Machine {
             if self.network.cuts.contains(&(own, other))
                 || self.network.cuts.contains(&(other, own))
             {
-                self.report.has_hindered = true;
+                self.report.has_hit_a_call = true;
                 return Err(Errno::EHOSTUNREACH);
             }
             socket.peer.set(Some(other));

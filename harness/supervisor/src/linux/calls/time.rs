@@ -10,7 +10,7 @@ use crate::linux::descriptors::{Descriptor, Kind};
 use crate::linux::machine::Machine;
 use crate::linux::procfs;
 use crate::linux::threads::Thread;
-use crate::linux::timers::{Bell, Timer};
+use crate::linux::timers::{Expiry, Timer};
 use crate::linux::waiting::Wait;
 
 /// Go's monitor polls with `nanosleep` every 20 µs, which would be most of a run. The C library uses another call.
@@ -20,7 +20,7 @@ const SHORTEST_NANOSLEEP: Time = MILLISECOND;
 const SLACK: Time = 50 * MICROSECOND;
 
 /// Longest time that passes at once for a thread that yields or reads the clock in a loop.
-const LONGEST_REST: Time = 2 * MILLISECOND;
+const LONGEST_BACKOFF: Time = 2 * MILLISECOND;
 
 impl Machine {
     pub(super) fn sleep(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
@@ -45,35 +45,37 @@ impl Machine {
             && !is_absolute
             && wait.is_ended_by(&procfs::signals(thread.tracee.tid))
         {
-            thread.tracee.give(rest, split(self.time_left(thread), 1))?;
+            thread.tracee.write_words(rest, split(self.time_left(thread), 1))?;
         }
         self.wait(thread, wait).map_or(DONE, Ok)
     }
 
     /// Each further yield in a row takes longer.
-    pub(super) fn give_way(&mut self, thread: &mut Thread) -> Answer {
+    pub(super) fn yield_processor(&mut self, thread: &mut Thread) -> Answer {
         if thread.progress.deadline.is_none() {
             thread.yields =
                 if thread.busy_calls <= 1 { thread.yields.saturating_add(1) } else { 1 };
         }
-        let length = (Time::from(thread.yields) * 10 * MICROSECOND).min(LONGEST_REST);
-        self.take(thread, length).map_or(DONE, Ok)
+        let length = (Time::from(thread.yields) * 10 * MICROSECOND).min(LONGEST_BACKOFF);
+        self.spend_time(thread, length).map_or(DONE, Ok)
     }
 
     pub(super) fn read_clock(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
-        if let Some(rest) = self.take(thread, if self.page.is_used_up() { LONGEST_REST } else { 0 })
+        if let Some(rest) =
+            self.spend_time(thread, if self.page.is_used_up() { LONGEST_BACKOFF } else { 0 })
         {
             return Ok(rest);
         }
         let [first, second, ..] = thread.arguments();
         let (tracee, wall) = (&thread.tracee, self.clocks(thread).read(Clock::Wall, self.now));
         match call {
-            Sysno::time => {
-                tracee.give(first, [(wall / SECOND) as u64]).map(|()| Action::Return(wall / SECOND))
-            }
-            Sysno::gettimeofday => {
-                tracee.give(first, split(wall, MICROSECOND)).and(tracee.give(second, [0])).and(DONE)
-            }
+            Sysno::time => tracee
+                .write_words(first, [(wall / SECOND) as u64])
+                .map(|()| Action::Return(wall / SECOND)),
+            Sysno::gettimeofday => tracee
+                .write_words(first, split(wall, MICROSECOND))
+                .and(tracee.write_words(second, [0]))
+                .and(DONE),
             _ => {
                 let reading = match Clock::of(first) {
                     Some(clock) => self.clocks(thread).read(clock, self.now),
@@ -82,7 +84,7 @@ impl Machine {
                     }
                     None => return Err(Errno::EINVAL),
                 };
-                tracee.give(second, split(reading, 1)).and(DONE)
+                tracee.write_words(second, split(reading, 1)).and(DONE)
             }
         }
     }
@@ -91,8 +93,8 @@ impl Machine {
         let [clock, flags, ..] = thread.arguments();
         let clock = Clock::of(clock).ok_or(Errno::EINVAL)?;
         let number = thread.tracee.execute_as(Sysno::eventfd2, &[0, flags])?;
-        let bell = Bell::Counter(self.descriptor(thread.pid, number as u64)?);
-        self.timers.push(Timer::new(bell, thread.node, clock));
+        let expiry = Expiry::Counter(self.descriptor(thread.pid, number as u64)?);
+        self.timers.push(Timer::new(expiry, thread.node, clock));
         Ok(Action::Return(number))
     }
 
@@ -108,10 +110,10 @@ impl Machine {
         let counter = self.descriptor(thread.pid, number)?;
         let place = self.timer_of(&counter).ok_or(Errno::EINVAL)?;
         if call == Sysno::timerfd_gettime {
-            return thread.tracee.give(second, self.setting(place, 1)).and(DONE);
+            return thread.tracee.write_words(second, self.setting(place, 1)).and(DONE);
         }
         let new = thread.tracee.words(new)?;
-        thread.tracee.give(old, self.setting(place, 1))?;
+        thread.tracee.write_words(old, self.setting(place, 1))?;
         counter.reset_count();
         self.set_timer(place, new, 1, second as i32 & libc::TFD_TIMER_ABSTIME != 0).and(DONE)
     }
@@ -121,15 +123,15 @@ impl Machine {
         let (new, old) = if call == Sysno::getitimer { (0, second) } else { (second, third) };
         if call != Sysno::alarm && first as i32 != libc::ITIMER_REAL {
             // Computing takes no virtual time, so the timers of profilers never fire.
-            return thread.tracee.give(old, [0; 4]).and(DONE);
+            return thread.tracee.write_words(old, [0; 4]).and(DONE);
         }
         let known = self
             .timers
             .iter()
-            .position(|one| matches!(one.bell, Bell::Alarm(pid) if pid == thread.pid));
+            .position(|one| matches!(one.expiry, Expiry::Alarm(pid) if pid == thread.pid));
         let place = known.unwrap_or(self.timers.len());
         if known.is_none() {
-            self.timers.push(Timer::new(Bell::Alarm(thread.pid), thread.node, Clock::Monotonic));
+            self.timers.push(Timer::new(Expiry::Alarm(thread.pid), thread.node, Clock::Monotonic));
         }
         let before @ [.., seconds, rest] = self.setting(place, MICROSECOND);
         if call == Sysno::alarm {
@@ -141,7 +143,7 @@ impl Machine {
         if new != 0 {
             self.set_timer(place, thread.tracee.words(new)?, MICROSECOND, false)?;
         }
-        thread.tracee.give(old, before).and(DONE)
+        thread.tracee.write_words(old, before).and(DONE)
     }
 
     /// Returns the interval of a timer and the time that is left, as in an `itimerspec`.

@@ -10,7 +10,7 @@ const RECOVERY: u64 = final_reads::RECOVERY / 10;
 impl Simulation<'_> {
     /// Ends the recording. Pending operations get an unknown outcome, and active faults end.
     pub(super) fn finish(&mut self) {
-        self.output.watch.set_elapsed(self.now);
+        self.output.progress.set_elapsed(self.now);
         for id in 0..self.operations.len() {
             if !self.operations[id].is_over {
                 self.close(id as u64, &Outcome::Unknown("the recording ended".to_owned()));
@@ -29,12 +29,13 @@ impl Simulation<'_> {
                 final_reads::read_all(&mut AtNode(self, node), plan, output, recovered).err()
             };
             let errors = (0..plan.nodes).map(read).collect();
-            output.journal.read_finally(errors, crate::FinalReads::default(), &output.watch);
+            output.journal.read_finally(errors, crate::FinalReads::default(), &output.progress);
         }
         (0..self.steps.len()).for_each(|step| self.give_up(step));
     }
 }
 
+/// Does the final reads at the node with this index.
 struct AtNode<'a, 'b>(&'a mut Simulation<'b>, usize);
 
 impl Reader for AtNode<'_, '_> {

@@ -2,7 +2,7 @@
 
 use super::{Event, MILLISECOND, Simulation};
 use crate::fault_schedule::{named, resolve};
-use crate::links::{Damage, described};
+use crate::links::{NetworkFault, described};
 use crate::{Fault, Output, PlannedFault, Target};
 
 /// Time in which a node that is cut off from the leader falls behind. Shorter than an election timeout.
@@ -24,9 +24,9 @@ impl Simulation<'_> {
             return;
         }
         let leader = self.leader();
-        let nodes = resolve(step.target, self.nodes.len(), leader, &mut self.chance);
-        self.output.watch.say(format!("{} {}", step.fault.name(), named(&nodes)));
-        self.output.watch.report(step.begun(self.now, &nodes, leader));
+        let nodes = resolve(step.target, self.nodes.len(), leader, &mut self.random);
+        self.output.progress.set_status(format!("{} {}", step.fault.name(), named(&nodes)));
+        self.output.progress.report(step.begun(self.now, &nodes, leader));
         if step.fault == Fault::Wipe {
             self.forget(&nodes);
         }
@@ -43,19 +43,19 @@ impl Simulation<'_> {
     }
 
     /// Breaks more of the network, unless its fault `index` has ended.
-    pub(super) fn add_damage(&mut self, index: usize, damage: Vec<Damage>) {
+    pub(super) fn add_damage(&mut self, index: usize, damage: Vec<NetworkFault>) {
         if self.targets[index].is_some() {
             self.apply_damage(&damage, true);
             self.damage[index].extend(damage);
         }
     }
 
-    fn apply_damage(&mut self, damage: &[Damage], is_begin: bool) {
+    fn apply_damage(&mut self, damage: &[NetworkFault], is_begin: bool) {
         for damage in damage {
             match *damage {
-                Damage::Down(node) if is_begin => self.kill(node),
-                Damage::Down(node) => self.revive(node),
-                Damage::Cut(one, other) => {
+                NetworkFault::Down(node) if is_begin => self.kill(node),
+                NetworkFault::Down(node) => self.revive(node),
+                NetworkFault::Cut(one, other) => {
                     self.cut_link(one, other, is_begin);
                     self.cut_link(other, one, is_begin);
                 }
@@ -86,12 +86,12 @@ impl Simulation<'_> {
     pub(super) fn close_step(&mut self, index: usize, note: &str) {
         let Some((nodes, since)) = self.targets[index].take() else { return };
         self.log(self.steps[index].fault.name(), &nodes, since, note);
-        self.output.watch.say("");
+        self.output.progress.set_status("");
     }
 
     pub(super) fn log(&mut self, what: &str, nodes: &[usize], since: u64, note: &str) {
-        let Output { journal, watch, .. } = self.output;
-        journal.fault(what, &named(nodes), (since, self.now), note, watch);
+        let Output { journal, progress, .. } = self.output;
+        journal.fault(what, &named(nodes), (since, self.now), note, progress);
     }
 
     fn apply(&mut self, step: &PlannedFault, nodes: &[usize], is_begin: bool) {

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use super::{Server, Setup};
-use crate::{Error, Output, Plan, RequestError, Watch};
+use crate::{Error, Output, Plan, Progress, RequestError};
 
 /// Time in which all nodes of a cluster that already runs have to answer, unless clients wait longer than usual.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
@@ -36,7 +36,7 @@ pub(super) fn try_nodes(
     // Begins no attempt in the second half of the time, because its time-out would hide the earlier error.
     let last_attempt = if is_ours { SETTLING_TIMEOUT } else { timeout / 2 };
     let attempts = |step: &dyn Fn(Duration) -> Result<(), RequestError>| {
-        retry(last_attempt.saturating_sub(began.elapsed()), Some(&output.watch), || {
+        retry(last_attempt.saturating_sub(began.elapsed()), Some(&output.progress), || {
             let left = timeout.saturating_sub(began.elapsed()).max(timeout / 8);
             step(if is_ours { ATTEMPT_TIMEOUT } else { left })
         })
@@ -83,18 +83,18 @@ pub(crate) fn at_each_node<T: Send>(
     })
 }
 
-/// Calls `attempt` until it succeeds, its error is fatal, or the time `patience` is over. If `watch` is given, also
+/// Calls `attempt` until it succeeds, its error is fatal, or the time `patience` is over. If `progress` is given, also
 /// gives up when the user stops the recording.
 pub(super) fn retry(
     patience: Duration,
-    watch: Option<&Watch>,
+    progress: Option<&Progress>,
     mut attempt: impl FnMut() -> Result<(), RequestError>,
 ) -> Result<(), RequestError> {
     let began = Instant::now();
     loop {
         match attempt() {
             Err(error @ RequestError::Fatal(_)) => return Err(error),
-            Err(error) if watch.is_some_and(Watch::is_stopped) => {
+            Err(error) if progress.is_some_and(Progress::is_stopped) => {
                 return Err(
                     error.reworded(|what| format!("interrupted; the last error was: {what}"))
                 );

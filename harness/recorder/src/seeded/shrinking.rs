@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::recipe::Recipe;
+use super::recipe::{Recipe, SEED_LIMIT};
 use crate::workload::stream;
 use crate::{Fault, PlannedFault, Sessions, Target};
 
@@ -129,7 +129,9 @@ impl Recipe {
     pub(super) fn reseeded(mut self, from_ms: u64, attempt: u64) -> Recipe {
         if let Some(variation) = self.variation.as_mut().filter(|_| attempt > 0) {
             variation.reseeds.retain(|(at_ms, _)| *at_ms < from_ms);
-            variation.reseeds.push((from_ms, stream(self.seed ^ from_ms, attempt).u64(..1 << 48)));
+            variation
+                .reseeds
+                .push((from_ms, stream(self.seed ^ from_ms, attempt).u64(..SEED_LIMIT)));
         }
         self
     }

@@ -7,20 +7,20 @@ const RETURN_ODDS: u32 = 20;
 
 /// The nodes that a client uses in place of its own. Reads and writes move separately, so that reads stay at a node
 /// that refuses only writes.
-pub(super) struct Detours {
+pub(super) struct Failover {
     nodes: usize,
     of_writes_and_reads: [Option<usize>; 2],
     random: fastrand::Rng,
 }
 
-impl Detours {
-    pub(super) fn new(nodes: usize, random: fastrand::Rng) -> Detours {
-        Detours { nodes, of_writes_and_reads: [None; 2], random }
+impl Failover {
+    pub(super) fn new(nodes: usize, random: fastrand::Rng) -> Failover {
+        Failover { nodes, of_writes_and_reads: [None; 2], random }
     }
 
     pub(super) fn choose(&mut self, request: &Request, own: usize) -> usize {
-        let detour = self.of_writes_and_reads[usize::from(request.call.is_read())];
-        detour.filter(|_| self.random.u32(..RETURN_ODDS) > 0).unwrap_or(own)
+        let substitute = self.of_writes_and_reads[usize::from(request.call.is_read())];
+        substitute.filter(|_| self.random.u32(..RETURN_ODDS) > 0).unwrap_or(own)
     }
 
     /// Takes the result of an operation at `node`.
@@ -37,11 +37,11 @@ impl Detours {
             // Some clients stay, and so are the first to ask a leader that wakes up.
             Some(_) => self.random.bool(),
         };
-        let detour = &mut self.of_writes_and_reads[usize::from(request.call.is_read())];
-        if moves && detour.unwrap_or(own) == node {
-            *detour = Some((node + 1) % self.nodes);
+        let substitute = &mut self.of_writes_and_reads[usize::from(request.call.is_read())];
+        if moves && substitute.unwrap_or(own) == node {
+            *substitute = Some((node + 1) % self.nodes);
         } else if error.is_none() && node == own {
-            *detour = None;
+            *substitute = None;
         }
     }
 }
