@@ -10,6 +10,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 
+use serde::Serialize;
+
 use crate::fault_schedule::moment;
 use crate::watchers::Notification;
 use crate::{Call, Error, FinalReads, Outcome, Plan, Progress, Request, Returned};
@@ -116,6 +118,30 @@ pub(crate) struct Called {
     pub(crate) revision: Option<u64>,
 }
 
+/// A line of [`FAULTS`], in the form of an operation of Jepsen's nemesis.
+#[derive(Serialize)]
+struct FaultLine<'a> {
+    process: &'a str,
+    f: &'a str,
+    value: &'a str,
+    r#type: &'a str,
+    invoke: u64,
+    r#return: u64,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    note: &'a str,
+}
+
+/// A line of [`WATCHES`].
+#[derive(Serialize)]
+struct WatchLine<'a> {
+    watch: u64,
+    from: u64,
+    node: String,
+    at: u64,
+    #[serde(flatten)]
+    response: &'a Notification,
+}
+
 /// The fields of a history's first line that differ between recordings.
 #[derive(Clone, Copy)]
 pub(crate) struct Header {
@@ -178,13 +204,9 @@ impl Journal {
         at: u64,
         response: &Notification,
     ) {
-        let (node, response) = (Plan::node_name(node), serde_json::json!(response).to_string());
-        let line = format!(
-            r#"{{"watch":{watch},"from":{from},"node":"{node}","at":{at},{}"#,
-            &response[1..]
-        );
+        let line = WatchLine { watch, from, node: Plan::node_name(node), at, response };
         if let Some(watches) = &self.watches {
-            add(watches, &(line + "\n"));
+            add(watches, &(serde_json::to_string(&line).unwrap_or_default() + "\n"));
         }
     }
 
@@ -286,15 +308,19 @@ impl Journal {
         progress: &Progress,
     ) {
         progress.faults.fetch_add(1, Ordering::Relaxed);
-        let mut line = serde_json::json!({
-            "process": "nemesis", "f": what, "value": whom, "type": "info",
-            "invoke": from, "return": to,
-        });
         if !note.is_empty() {
-            line["note"] = note.into();
             progress.report(format!("{}  {what} {whom}: {note}", moment(to)));
         }
-        add(&self.faults, &format!("{line}\n"));
+        let line = FaultLine {
+            process: "nemesis",
+            f: what,
+            value: whom,
+            r#type: "info",
+            invoke: from,
+            r#return: to,
+            note,
+        };
+        add(&self.faults, &(serde_json::to_string(&line).unwrap_or_default() + "\n"));
     }
 
     /// Writes all waiting lines, the calls first. Fails if any write of the recording has failed.

@@ -74,7 +74,7 @@ const MOST_EVENTS: usize = 1000;
 const MOST_ERRORS: usize = 100;
 
 /// Numbers of operations and faults in a recording.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Counts {
     /// Number of all operations.
     pub operations: u64,

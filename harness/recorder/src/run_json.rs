@@ -6,13 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 
-use serde_json::{Value, json};
-
 use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::credentials::{command_line, masked_command_line};
-use crate::{Counts, Error, Plan, Progress};
+use crate::{Counts, Error, FinalReads, Plan, Progress};
 
 /// Name of the file that says how a recording was made.
 pub const RUN: &str = "run.json";
@@ -69,11 +67,58 @@ pub struct Recorded {
     pub is_interrupted: bool,
 }
 
-/// Contents of `run.json`, as far as they are known.
+/// Version of the format of [`RUN`].
+const SCHEMA: u32 = 1;
+
+/// The fields of [`RUN`], in their order. Those after `finished` are absent until they are known.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Fields {
+    schema: u32,
+    quorate: String,
+    system: String,
+    version: Option<String>,
+    command: Vec<String>,
+    began_unix_seconds: u64,
+    seed: u64,
+    nodes: usize,
+    planned_seconds: f64,
+    reads: String,
+    object: String,
+    sessions: String,
+    rate: u32,
+    clients: usize,
+    timeout_ms: u64,
+    bug: Option<String>,
+    node_commands: Vec<Vec<String>>,
+    endpoints: Vec<String>,
+    prefix: Option<String>,
+    start_seconds: Option<f64>,
+    clock: String,
+    finished: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    zero_unix_seconds: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seconds: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    wall_seconds: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    interrupted: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    counts: Option<Counts>,
+    /// Null if the recording has finished without them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    final_reads: Option<Option<FinalReads>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    error: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deterministic: Option<bool>,
+}
+
+/// The file [`RUN`] of a recording in progress.
 #[derive(Debug)]
 pub(crate) struct RunDescription {
     path: PathBuf,
-    fields: Mutex<Value>,
+    fields: Mutex<Fields>,
 }
 
 impl RunDescription {
@@ -86,105 +131,99 @@ impl RunDescription {
         command_line: Vec<String>,
         passwords: &Passwords,
     ) -> RunDescription {
-        let at = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        let fields = json!({
-            "schema": 1,
-            "quorate": env!("CARGO_PKG_VERSION"),
-            "system": system,
-            "version": null,
-            "command": masked(&masked_command_line(command_line), passwords),
-            "began_unix_seconds": at.as_secs(),
-            "seed": plan.seed,
-            "nodes": plan.nodes,
-            "planned_seconds": plan.duration.as_secs_f64(),
-            "reads": plan.reads.name,
-            "object": plan.object_name(),
-            "sessions": plan.sessions,
-            "rate": plan.rate,
-            "clients": plan.clients,
-            "timeout_ms": plan.timeout.as_millis() as u64,
-            "bug": plan.bug,
-            "node_commands": [],
-            "endpoints": masked(&plan.endpoints, passwords),
-            "prefix": null,
-            "start_seconds": null,
-            "clock": if is_embedded { "virtual" } else { "monotonic" },
-            "finished": false,
-        });
+        let fields = Fields {
+            schema: SCHEMA,
+            quorate: env!("CARGO_PKG_VERSION").to_owned(),
+            system: system.to_owned(),
+            command: masked(&masked_command_line(command_line), passwords),
+            began_unix_seconds: since_1970(SystemTime::now()).as_secs(),
+            seed: plan.seed,
+            nodes: plan.nodes,
+            planned_seconds: plan.duration.as_secs_f64(),
+            reads: plan.reads.name.to_owned(),
+            object: plan.object_name().to_owned(),
+            sessions: plan.sessions.name().to_owned(),
+            rate: plan.rate,
+            clients: plan.clients,
+            timeout_ms: plan.timeout.as_millis() as u64,
+            bug: plan.bug.map(str::to_owned),
+            endpoints: masked(&plan.endpoints, passwords),
+            clock: if is_embedded { "virtual" } else { "monotonic" }.to_owned(),
+            ..Fields::default()
+        };
         RunDescription { path: directory.join(RUN), fields: Mutex::new(fields) }
     }
 
     /// Reads what a recorder under the supervisor has written, and adds what only the outside knows.
     pub(crate) fn of_supervised(directory: &Path, took: Duration) -> Option<RunDescription> {
         let path = directory.join(RUN);
-        let fields = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
-        let description = RunDescription { path, fields: Mutex::new(fields) };
-        description.with(json!({
-            "command": masked_command_line(command_line()),
-            "wall_seconds": took.as_secs_f64(),
-            "deterministic": true,
-        }));
-        Some(description)
+        let inside: Fields = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
+        let fields = Fields {
+            command: masked_command_line(command_line()),
+            wall_seconds: Some(took.as_secs_f64()),
+            // Serde reads a null as an absent field.
+            final_reads: inside.finished.then_some(inside.final_reads.flatten()),
+            deterministic: Some(true),
+            ..inside
+        };
+        Some(RunDescription { path, fields: Mutex::new(fields) })
     }
 
-    fn fields(&self) -> MutexGuard<'_, Value> {
+    fn fields(&self) -> MutexGuard<'_, Fields> {
         self.fields.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn with(&self, more: Value) -> &RunDescription {
-        if let (Value::Object(fields), Value::Object(more)) = (&mut *self.fields(), more) {
-            fields.extend(more);
-        }
-        self
     }
 
     /// Adds the facts about the cluster that was started.
     pub(crate) fn started(&self, cluster: &RecordedCluster) -> &RunDescription {
-        self.with(json!({
-            "version": cluster.version,
-            "node_commands": cluster.commands,
-            "endpoints": cluster.endpoints,
-            "prefix": cluster.prefix,
-            "start_seconds": cluster.start_seconds,
-        }))
+        let mut fields = self.fields();
+        fields.version = Some(cluster.version.clone());
+        fields.node_commands.clone_from(&cluster.commands);
+        fields.endpoints.clone_from(&cluster.endpoints);
+        fields.prefix.clone_from(&cluster.prefix);
+        fields.start_seconds = Some(cluster.start_seconds);
+        self
     }
 
     /// Adds the time of the wall clock at which the history has the time 0.
     pub(crate) fn began(&self, zero: SystemTime) -> &RunDescription {
-        let zero = zero.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        self.with(json!({ "zero_unix_seconds": zero.as_secs_f64() }))
+        self.fields().zero_unix_seconds = Some(since_1970(zero).as_secs_f64());
+        self
     }
 
     /// Adds the results.
     pub(crate) fn finished(&self, recorded: &Recorded, progress: &Progress) -> &RunDescription {
-        let description = self.started(&recorded.cluster).with(json!({
-            "finished": true,
-            "seconds": recorded.seconds,
-            "wall_seconds": recorded.wall_seconds,
-            "interrupted": recorded.is_interrupted,
-            "counts": recorded.counts,
-            "final_reads": progress.final_reads(),
-        }));
-        match progress.why_nothing_succeeded() {
-            Some(why) => description.with(json!({ "error": why })),
-            None => description,
-        }
+        let mut fields = self.started(&recorded.cluster).fields();
+        fields.finished = true;
+        fields.seconds = Some(recorded.seconds);
+        fields.wall_seconds = Some(recorded.wall_seconds);
+        fields.interrupted = Some(recorded.is_interrupted);
+        fields.counts = Some(recorded.counts);
+        fields.final_reads = Some(progress.final_reads().cloned());
+        fields.error = progress.why_nothing_succeeded();
+        self
     }
 
     /// Adds the error that ended the recording.
     pub(crate) fn failed(&self, error: &Error) -> &RunDescription {
-        self.with(json!({ "error": error.to_string() }))
+        self.fields().error = Some(error.to_string());
+        self
     }
 
     /// Writes the file under another name first and renames it, so that readers never see half of a file.
     pub(crate) fn write(&self) -> Result<(), Error> {
         let failed =
             |error: std::io::Error| Error::file(&self.path, format!("cannot be written: {error}"));
-        let text = format!("{:#}\n", *self.fields());
+        let text = serde_json::to_string_pretty(&*self.fields())
+            .map_err(|error| failed(error.into()))?
+            + "\n";
         let new = self.path.with_extension("json.new");
         std::fs::write(&new, text)
             .inspect_err(|_| drop(std::fs::remove_file(&new)))
             .map_err(failed)?;
         std::fs::rename(&new, &self.path).map_err(failed)
     }
+}
+
+fn since_1970(time: SystemTime) -> Duration {
+    time.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default()
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::record::{NOT_EXPLORED, UNREAD};
 use crate::shared::output::formatting::{
@@ -111,6 +111,7 @@ pub(crate) struct Finding {
     pub(crate) directory: PathBuf,
     pub page: PathBuf,
     pub(crate) replay: String,
+    /// The report of `validate`. It borrows from its history, so it is kept in serialised form, and never read.
     pub(crate) validation: Value,
     #[serde(skip)]
     pub(crate) history: Outcome,
@@ -119,6 +120,7 @@ pub(crate) struct Finding {
 /// The result of a search, from which its text, JSON, JUnit XML and page are made.
 #[derive(Default, Serialize)]
 pub(crate) struct SearchReport {
+    pub(crate) schema: u32,
     pub(crate) system: &'static str,
     pub(crate) version: String,
     pub(crate) seed: u64,
@@ -152,9 +154,15 @@ pub(crate) struct SearchReport {
     /// The largest number of refusals in a run, with its most common error.
     #[serde(skip)]
     pub(crate) refusals: Option<recorder::Refusals>,
-    /// The number of runs in which a node has not answered all final reads, with the first such node and its error.
     #[serde(skip)]
-    pub(crate) unread: Option<(u64, String)>,
+    pub(crate) unread: Option<Unread>,
+}
+
+/// The runs in which a node has not answered all final reads.
+pub(crate) struct Unread {
+    pub(crate) runs: u64,
+    /// The first such node, with its error.
+    pub(crate) first: String,
 }
 
 impl Finding {
@@ -305,7 +313,7 @@ impl SearchReport {
         let faults =
             (!absent.is_empty()).then(|| format!("faults that no run had: {}", and(&absent)));
         let reads = (!self.has_reads).then(|| UNREAD.to_owned());
-        let unread = self.unread.as_ref().map(|(runs, first)| {
+        let unread = self.unread.as_ref().map(|Unread { runs, first }| {
             format!(
                 "the final state of some nodes, in {} ({})",
                 counted(*runs, "run"),
@@ -391,13 +399,5 @@ impl SearchReport {
         outcome.details +=
             &next_steps::commands("To search for others, use another --out, and", &[skip]);
         outcome
-    }
-
-    pub(crate) fn json(&self) -> Value {
-        let mut report = json!({ "schema": 1 });
-        if let (Some(all), Value::Object(fields)) = (report.as_object_mut(), json!(self)) {
-            all.extend(fields);
-        }
-        report
     }
 }

@@ -1,72 +1,22 @@
-//! The results of `record` as text and as JSON: a recording, a table of demonstrations, or the time that it
-//! takes to record an operation.
+//! What `record` prints beside the report of a recording: its progress, the table of demonstrations, and the time that
+//! it takes to record an operation.
 
 use std::path::Path;
 
-use recorder::seeded::SeededRun;
-use recorder::{
-    Cost, Demonstration, Expectation, Fault, FinalReads, Plan, Progress, ReadMode, Recorded, System,
-};
-use serde_json::json;
+use recorder::{Cost, Demonstration, Expectation, Fault, Plan, Progress, Recorded, System};
+use serde::Serialize;
 
-use crate::shared::output::formatting::{
-    BAD, BOLD, counted, paragraph, seconds, shell_word, table as columns, thousands, width,
-};
-use crate::shared::output::json::text;
-use crate::shared::runtime::command_context::Context;
-use crate::shared::runtime::error::Failure;
-use crate::traces::output::mostly_refused;
+use crate::shared::output::formatting::{BAD, BOLD, counted, seconds, table as columns, thousands};
+use crate::shared::runtime::error::Exit;
+
+/// Version of the JSON of all reports of `record`.
+pub(crate) const SCHEMA: u32 = 1;
 
 /// What no deterministic run can show.
-pub(super) const NOT_EXPLORED: [&str; 2] = ["races between two system calls", "several processors"];
+pub(crate) const NOT_EXPLORED: [&str; 2] = ["races between two system calls", "several processors"];
 
 /// What a recording with only final reads cannot show.
-pub(super) const UNREAD: &str = "reads during faults, which may be stale; --reads adds them";
-
-/// A completed recording, with everything that its report needs.
-pub(crate) struct RecordReport<'a> {
-    pub(crate) context: &'a Context,
-    pub(crate) system: &'a dyn System,
-    pub(crate) plan: &'a Plan,
-    pub(crate) recorded: &'a Recorded,
-    pub(crate) seeded: Option<&'a SeededRun>,
-    /// Number of operations that were refused, with the most common error, if there was any error.
-    pub(crate) refusals: Option<recorder::Refusals>,
-    pub(crate) final_reads: Option<&'a FinalReads>,
-    /// Whether the report of `validate` follows.
-    pub(crate) is_validated: bool,
-}
-
-/// Row of the table of demonstrations: the results of one demonstration that was recorded several times.
-pub(crate) struct DemonstrationRow {
-    pub(crate) system: &'static str,
-    pub(crate) version: String,
-    pub(crate) demonstration: &'static Demonstration,
-    pub(crate) has_transactions: bool,
-
-    /// Numbers of recordings that were linearizable or strictly serializable, that were not, and that were undecided.
-    pub(crate) verdicts: [u32; 3],
-    pub(crate) operations: u64,
-    pub(crate) pending: u64,
-    /// The lowest and the highest rate of all recordings, in operations per second.
-    pub(crate) rates: [f64; 2],
-}
-
-impl DemonstrationRow {
-    /// Returns the number of recordings with the expected verdict.
-    pub(crate) fn confirmed(&self) -> u32 {
-        self.verdicts[usize::from(self.violates())]
-    }
-
-    /// Whether a violation is expected of the version that was recorded.
-    fn violates(&self) -> bool {
-        self.demonstration.expected.is_violation_in(&self.version)
-    }
-
-    pub(crate) fn runs(&self) -> u32 {
-        self.verdicts.iter().sum()
-    }
-}
+pub(crate) const UNREAD: &str = "reads during faults, which may be stale; --reads adds them";
 
 /// Prints what is recorded and where, and which kinds of faults the recording is too short for.
 pub(crate) fn print_beginning(
@@ -108,140 +58,6 @@ pub(crate) fn counts_line(progress: &Progress, what: &str) -> String {
     )
 }
 
-pub(crate) fn human(shown: &RecordReport<'_>) -> String {
-    let RecordReport { context, system, plan, recorded, .. } = shown;
-    let counts = recorded.counts;
-    let place = recorded.directory.display();
-    let ended = if recorded.is_interrupted { ", interrupted" } else { "" };
-    let mut text = format!(
-        "{BOLD}{}: {} recorded in {place}{ended}{BOLD:#}\n\n",
-        system.name(),
-        counted(counts.operations, "operation"),
-    );
-    let mut line = |name: &str, said: String| {
-        text += &paragraph(&format!("  {name:11} "), &said, width());
-    };
-    let bug = plan.bug.map(|bug| format!(", with the bug `{bug}`")).unwrap_or_default();
-    let nodes = counted(plan.nodes as u64, "node");
-    line("system", format!("{}, {nodes}{bug}", recorded.cluster.version));
-    let clients = format!(
-        "{}, sessions {}, object {}, reads {}",
-        plan.clients,
-        plan.sessions.name(),
-        plan.object_name(),
-        plan.reads.name,
-    );
-    line("clients", clients);
-    let rate = (counts.operations as f64 / recorded.seconds.max(0.001)) as u64;
-    let kind = if system.is_embedded() || shown.seeded.is_some() { " of virtual time" } else { "" };
-    let operations = format!(
-        "{} ok, {} failed, {} of unknown outcome; {}/s for {}{kind}",
-        thousands(counts.ok),
-        thousands(counts.failed),
-        thousands(counts.pending),
-        thousands(rate),
-        seconds(recorded.seconds),
-    );
-    line("operations", operations);
-    // Leaves the warning to the report of `validate`, if there is one, which begins with it.
-    let refusals = shown.refusals.as_ref().filter(|_| !shown.is_validated);
-    if let Some(warning) =
-        refusals.and_then(|all| mostly_refused(all.count, counts.operations, &all.error))
-    {
-        line("warning", warning);
-    }
-    line("faults", format!("{}, in {place}/{}", thousands(counts.faults), recorder::FAULTS));
-    line("final reads", final_reads(shown.final_reads, plan.nodes));
-    if *plan.reads == ReadMode::FINAL {
-        line("not checked", UNREAD.to_owned());
-    }
-    line("seed", plan.seed.to_string());
-    line("took", seconds(recorded.wall_seconds));
-    of_seeded_run(shown).into_iter().for_each(|(name, said)| line(name, said));
-    if let (Some(prefix), Some(why)) = (&recorded.cluster.prefix, &recorded.cluster.left_behind) {
-        line(
-            "left behind",
-            format!("the keys that begin with {prefix}/ could not be deleted: {why}"),
-        );
-    }
-    if shown.is_validated {
-        return text + "\n";
-    }
-    let place = shell_word(&place.to_string());
-    let command = format!("{} validate", context.program());
-    text += &format!("\n{BOLD}To check it:{BOLD:#}\n  {command} {place}\n");
-    if let Some(protocol) = system.protocol().filter(|_| plan.endpoints.is_empty()) {
-        text += &format!("\n{BOLD}To check what its servers did, too:{BOLD:#}\n");
-        text += &format!("  {command} --protocol {protocol} {place}\n");
-    }
-    text
-}
-
-fn of_seeded_run(shown: &RecordReport<'_>) -> Vec<(&'static str, String)> {
-    let Some(run) = shown.seeded else { return Vec::new() };
-    let mut lines = vec![("unexplored", NOT_EXPLORED.join(", and "))];
-    lines.extend(run.remarks.iter().map(|remark| ("remark", remark.clone())));
-    if !shown.recorded.is_interrupted {
-        let place = shell_word(&shown.recorded.directory.to_string_lossy());
-        let trust = if run.needs_trust(shown.system) { " --trust" } else { "" };
-        lines.push(("repeat it", format!("{} replay {place}{trust}", shown.context.program())));
-    }
-    lines
-}
-
-fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
-    let Some(FinalReads { keys, unread, .. }) = reads else {
-        return "none, because the recording was interrupted".to_owned();
-    };
-    let keys = counted(*keys as u64, "key");
-    let reasons: Vec<_> = unread.iter().map(|(node, why)| format!("{node}: {why}")).collect();
-    match nodes - unread.len() {
-        all if all == nodes => format!("{keys} at each node"),
-        some => {
-            format!("{keys} at {some} of {}; {}", counted(nodes as u64, "node"), reasons.join("; "))
-        }
-    }
-}
-
-pub(crate) fn json(shown: &RecordReport<'_>) -> serde_json::Value {
-    let RecordReport { system, plan, recorded, .. } = shown;
-    let mut report = json!({
-        "schema": 1,
-        "system": system.name(),
-        "version": recorded.cluster.version,
-        "directory": recorded.directory,
-        "nodes": plan.nodes,
-        "reads": plan.reads.name,
-        "object": plan.object_name(),
-        "sessions": plan.sessions,
-        "clients": plan.clients,
-        "bug": plan.bug,
-        "seed": plan.seed,
-        "operations": recorded.counts.operations,
-        "ok": recorded.counts.ok,
-        "failed": recorded.counts.failed,
-        "refused": shown.refusals.as_ref().map_or(0, |refusals| refusals.count),
-        "pending": recorded.counts.pending,
-        "faults": recorded.counts.faults,
-        "final_reads": shown.final_reads,
-        "seconds": recorded.seconds,
-        "total_seconds": recorded.wall_seconds,
-        "interrupted": recorded.is_interrupted,
-        "prefix": recorded.cluster.prefix,
-        "left_behind": recorded.cluster.left_behind,
-        "validation": null,
-    });
-    if let Some(run) = shown.seeded {
-        report["deterministic"] = json!({
-            "virtual_seconds": run.virtual_seconds,
-            "processor_seconds": run.processor_seconds,
-            "not_explored": NOT_EXPLORED,
-            "remarks": run.remarks,
-        });
-    }
-    report
-}
-
 // ---- Time to record an operation ---------------------------------------------------------------
 
 pub(crate) fn cost(cost: &Cost) -> String {
@@ -269,26 +85,115 @@ fn micros(nanoseconds: u64) -> String {
     format!("{:.1} µs", nanoseconds as f64 / 1000.0)
 }
 
-pub(crate) fn cost_json(cost: &Cost) -> Result<String, Failure> {
-    text(&json!({ "schema": 1, "clock": cost.clock, "records": cost.records }))
+/// The result of `record --cost`.
+#[derive(Serialize)]
+pub(crate) struct CostReport {
+    pub(crate) schema: u32,
+    #[serde(flatten)]
+    pub(crate) cost: Cost,
 }
 
 // ---- Demonstrations ----------------------------------------------------------------------------
 
-/// Prints after each recording of a demonstration how many of its recordings had the expected verdict so far.
-pub(crate) fn print_round(row: &DemonstrationRow, round: u32, times: u32) {
-    crate::shared::output::note(&format!(
-        "{} {}, recording {round} of {times}: {} had the expected verdict",
-        row.system,
-        row.demonstration.name,
-        row.confirmed()
-    ));
+/// The result of `record --demonstrations`.
+#[derive(Serialize)]
+pub(crate) struct DemonstrationsReport {
+    pub(crate) schema: u32,
+    pub(crate) demonstrations: Vec<DemonstrationRow>,
+    pub(crate) absent: Vec<AbsentSystem>,
 }
 
-/// Returns the verdict that the demonstration should have.
-fn expected_verdict(row: &DemonstrationRow) -> &'static str {
-    match (row.has_transactions, row.violates()) {
-        (_, true) if matches!(row.demonstration.expected, Expectation::ViolationUntil(_)) => {
+/// A system that is not installed.
+#[derive(Serialize)]
+pub(crate) struct AbsentSystem {
+    pub(crate) system: &'static str,
+    pub(crate) why: String,
+}
+
+/// The results of one demonstration that was recorded several times.
+#[derive(Default, Serialize)]
+pub(crate) struct DemonstrationRow {
+    system: &'static str,
+    version: String,
+    demonstration: &'static str,
+    summary: &'static str,
+    #[serde(serialize_with = "with_hyphens")]
+    expected: &'static str,
+    pub(crate) runs: u32,
+    /// Number of runs with the expected verdict.
+    #[serde(rename = "shown")]
+    pub(crate) confirmed: u32,
+    linearizable: u32,
+    not_linearizable: u32,
+    unknown: u32,
+    operations: u64,
+    pending: u64,
+    seconds: u64,
+    /// The lowest and the highest rate of all runs, in operations per second.
+    rate_least: f64,
+    rate_most: f64,
+}
+
+fn with_hyphens<S: serde::Serializer>(words: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&words.replace(' ', "-"))
+}
+
+impl DemonstrationRow {
+    pub(crate) fn new(system: &dyn System, demo: &Demonstration) -> DemonstrationRow {
+        DemonstrationRow {
+            system: system.name(),
+            demonstration: demo.name,
+            summary: demo.summary,
+            expected: expected_verdict(demo, demo.has_transactions, ""),
+            seconds: demo.seconds,
+            rate_least: f64::INFINITY,
+            ..DemonstrationRow::default()
+        }
+    }
+
+    /// Counts a recording with its verdict. Only a recording tells the version, on which the expectation can depend.
+    pub(crate) fn add(
+        &mut self,
+        demo: &Demonstration,
+        plan: &Plan,
+        recorded: &Recorded,
+        verdict: Exit,
+    ) {
+        self.version.clone_from(&recorded.cluster.version);
+        self.expected = expected_verdict(demo, plan.transactions.is_some(), &self.version);
+        self.runs += 1;
+        match verdict {
+            Exit::Holds => self.linearizable += 1,
+            Exit::Violated => self.not_linearizable += 1,
+            _ => self.unknown += 1,
+        }
+        let should_fail = demo.expected.is_violation_in(&self.version);
+        self.confirmed = if should_fail { self.not_linearizable } else { self.linearizable };
+        self.operations += recorded.counts.operations;
+        self.pending += recorded.counts.pending;
+        let rate = rate(recorded.counts.operations, recorded.seconds);
+        self.rate_least = self.rate_least.min(rate);
+        self.rate_most = self.rate_most.max(rate);
+    }
+
+    /// Prints how many recordings have had the expected verdict so far.
+    pub(crate) fn print_progress(&self, planned_runs: u32) {
+        let DemonstrationRow { system, demonstration, runs, confirmed, .. } = self;
+        crate::shared::output::note(&format!(
+            "{system} {demonstration}, recording {runs} of {planned_runs}: {confirmed} had the expected verdict"
+        ));
+    }
+}
+
+/// Returns operations per second. A recording that was interrupted at once counts as one of a millisecond.
+pub(crate) fn rate(operations: u64, seconds: f64) -> f64 {
+    operations as f64 / seconds.max(0.001)
+}
+
+/// Returns the verdict that a demonstration should have with this version of its system.
+fn expected_verdict(demo: &Demonstration, has_transactions: bool, version: &str) -> &'static str {
+    match (has_transactions, demo.expected.is_violation_in(version)) {
+        (_, true) if matches!(demo.expected, Expectation::ViolationUntil(_)) => {
             "breaks a guarantee"
         }
         (false, false) => "linearizable",
@@ -298,55 +203,33 @@ fn expected_verdict(row: &DemonstrationRow) -> &'static str {
     }
 }
 
-pub(crate) fn demonstrations(rows: &[DemonstrationRow], absent: &[(&str, String)]) -> String {
-    let head =
-        ["system", "demonstration", "expected", "confirmed", "operations", "unknown", "per second"];
-    let mut lines = vec![head.map(str::to_owned).to_vec()];
-    for row in rows {
-        lines.push(vec![
-            row.version.clone(),
-            row.demonstration.name.to_owned(),
-            expected_verdict(row).to_owned(),
-            format!("{} of {}", row.confirmed(), row.runs()),
-            thousands(row.operations),
-            thousands(row.pending),
-            format!("{:.0} to {:.0}", row.rates[0], row.rates[1]),
-        ]);
+impl DemonstrationsReport {
+    pub(crate) fn text(&self) -> String {
+        let head = [
+            "system",
+            "demonstration",
+            "expected",
+            "confirmed",
+            "operations",
+            "unknown",
+            "per second",
+        ];
+        let mut lines = vec![head.map(str::to_owned).to_vec()];
+        for row in &self.demonstrations {
+            lines.push(vec![
+                row.version.clone(),
+                row.demonstration.to_owned(),
+                row.expected.to_owned(),
+                format!("{} of {}", row.confirmed, row.runs),
+                thousands(row.operations),
+                thousands(row.pending),
+                format!("{:.0} to {:.0}", row.rate_least, row.rate_most),
+            ]);
+        }
+        let mut text = columns(&lines);
+        for AbsentSystem { system, why } in &self.absent {
+            text += &format!("  {BAD}{system} was left out:{BAD:#} {why}\n");
+        }
+        text
     }
-    let mut text = columns(&lines);
-    for (system, why) in absent {
-        text += &format!("  {BAD}{system} was left out:{BAD:#} {why}\n");
-    }
-    text
-}
-
-pub(crate) fn demonstrations_json(
-    rows: &[DemonstrationRow],
-    absent: &[(&str, String)],
-) -> Result<String, Failure> {
-    let row = |row: &DemonstrationRow| {
-        json!({
-            "system": row.system,
-            "version": row.version,
-            "demonstration": row.demonstration.name,
-            "summary": row.demonstration.summary,
-            "expected": expected_verdict(row).replace(' ', "-"),
-            "runs": row.runs(),
-            "shown": row.confirmed(),
-            "linearizable": row.verdicts[0],
-            "not_linearizable": row.verdicts[1],
-            "unknown": row.verdicts[2],
-            "operations": row.operations,
-            "pending": row.pending,
-            "seconds": row.demonstration.seconds,
-            "rate_least": row.rates[0],
-            "rate_most": row.rates[1],
-        })
-    };
-    let absent = absent.iter().map(|(system, why)| json!({ "system": system, "why": why }));
-    text(&json!({
-        "schema": 1,
-        "demonstrations": rows.iter().map(row).collect::<Vec<_>>(),
-        "absent": absent.collect::<Vec<_>>(),
-    }))
 }

@@ -8,7 +8,9 @@ use recorder::{Demonstration, Plan, Progress, System};
 
 use super::{plan, progress, validation_plan};
 use crate::harness::args::RecordArgs;
-use crate::harness::output::record::DemonstrationRow;
+use crate::harness::output::record::{
+    AbsentSystem, DemonstrationRow, DemonstrationsReport, SCHEMA,
+};
 use crate::shared::output;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure, Kind};
@@ -28,7 +30,7 @@ pub(super) fn run(
             if args.system.is_some() {
                 return Err(error.into());
             }
-            absent.push((system.name(), error.to_string()));
+            absent.push(AbsentSystem { system: system.name(), why: error.to_string() });
             continue;
         }
         for demonstration in system.demonstrations() {
@@ -42,14 +44,14 @@ pub(super) fn run(
         let name = args.demo.as_deref().map(|name| format!(" `{name}`")).unwrap_or_default();
         return Err(Failure::new(Kind::UnknownName, format!("there is no demonstration{name}")));
     }
-    let text = if args.output.format.is_json() {
-        crate::harness::output::record::demonstrations_json(&rows, &absent)?
-    } else {
-        crate::harness::output::record::demonstrations(&rows, &absent)
-    };
-    output::print(&text)?;
-    let is_shown = rows.iter().all(|row| row.runs() == times && row.confirmed() == times);
+    let is_shown = rows.iter().all(|row| row.runs == times && row.confirmed == times);
     let is_complete = !rows.is_empty() && !is_stopped(progress);
+    let report = DemonstrationsReport { schema: SCHEMA, demonstrations: rows, absent };
+    output::print(&if args.output.format.is_json() {
+        output::json::text(&report)?
+    } else {
+        report.text()
+    })?;
     Ok(if is_shown && is_complete { Exit::Holds } else { Exit::Inconclusive })
 }
 
@@ -67,17 +69,7 @@ fn repeat(
     times: u32,
     interrupted: &Arc<Progress>,
 ) -> Result<DemonstrationRow, Failure> {
-    let mut row = DemonstrationRow {
-        system: system.name(),
-        version: String::new(),
-        demonstration,
-        has_transactions: false,
-
-        verdicts: [0; 3],
-        operations: 0,
-        pending: 0,
-        rates: [f64::INFINITY, 0.0],
-    };
+    let mut row = DemonstrationRow::new(system, demonstration);
     for round in 1..=times {
         if is_stopped(interrupted) {
             break;
@@ -85,7 +77,7 @@ fn repeat(
         let name = Some(demonstration.name.to_owned());
         let of_round = args.of_round(system.name(), name, args.seed + u64::from(round));
         let plan = Plan { keeps_server_logs: false, ..plan::plan(system, &of_round)?.0 };
-        row.has_transactions = plan.transactions.is_some();
+
         let folder = tempfile::tempdir().map_err(|error| {
             Failure::new(Kind::File, format!("no temporary directory can be created: {error}"))
         })?;
@@ -102,18 +94,8 @@ fn repeat(
             break;
         }
         let (outcome, _) = validate(&validation_plan(context, args, &directory)?)?.report();
-        let place = match outcome.exit() {
-            Exit::Holds => 0,
-            Exit::Violated => 1,
-            _ => 2,
-        };
-        row.verdicts[place] += 1;
-        row.operations += recorded.counts.operations;
-        row.pending += recorded.counts.pending;
-        let rate = recorded.counts.operations as f64 / recorded.seconds.max(0.001);
-        row.rates = [row.rates[0].min(rate), row.rates[1].max(rate)];
-        row.version.clone_from(&recorded.cluster.version);
-        crate::harness::output::record::print_round(&row, round, times);
+        row.add(demonstration, &plan, &recorded, outcome.exit());
+        row.print_progress(times);
     }
     Ok(row)
 }

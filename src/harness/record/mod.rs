@@ -8,6 +8,7 @@ mod node_symptoms;
 mod plan;
 mod progress;
 pub(crate) mod replay;
+mod report;
 mod runner;
 mod search;
 mod symptoms;
@@ -21,13 +22,14 @@ use linearize::Attention;
 use recorder::{Program, Progress, System};
 
 use self::node_symptoms::{Nodes, RunMode};
+use self::report::RecordReport;
 use crate::harness::args::{FindingArgs, RecordArgs, all_systems};
-use crate::harness::output::record::RecordReport;
+use crate::harness::output::record::{CostReport, SCHEMA};
 use crate::shared::output;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure, Kind};
 use crate::shared::runtime::interrupt;
-use crate::shared::telling::Teller;
+
 use crate::traces::args::JudgingArgs;
 use crate::traces::validate;
 
@@ -118,7 +120,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     if is_new {
         drop(std::fs::remove_dir(&directory));
     }
-    let teller = teller?;
+    let mut teller = teller?;
     let progress = progress_until_ctrl_c(Arc::clone(&judging.attention))?;
     let run: Box<dyn FnOnce() -> _> = if args.deterministic {
         let (recipe, directory, progress) =
@@ -135,53 +137,29 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
         return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
     }
-    let shown = RecordReport {
-        context,
-        system,
-        plan: &plan,
-        recorded: &recorded,
-        seeded: seeded.as_ref(),
-        refusals: progress.refusals(),
-        final_reads: progress.final_reads(),
-        is_validated: args.validate,
-    };
-    let json = crate::harness::output::record::json(&shown);
+    let was_interrupted = recorded.is_interrupted;
+    let report = RecordReport::new(system, &plan, &progress, recorded, seeded);
     if !args.output.format.is_json() {
-        output::print(&crate::harness::output::record::human(&shown))?;
+        output::print(&report.text(&context.program(), args.validate))?;
     } else if !args.validate {
-        output::print(&output::json::text(&json)?)?;
+        output::print(&output::json::text(&report.json(None::<()>, None))?)?;
     }
     if !args.validate {
         return Ok(Exit::Holds);
     }
     // A Ctrl-C that has ended the recording leaves its part to be checked.
-    judging.was_interrupted = recorded.is_interrupted;
+    judging.was_interrupted = was_interrupted;
     judging.attention.interrupt.store(false, Ordering::Relaxed);
-    let mode = if seeded.is_some() || system.is_embedded() {
-        RunMode::Deterministic
-    } else {
-        RunMode::RealTime
-    };
-    check(&judging, teller, json, &Nodes::read(&directory, mode, &[]), &args.findings)
-}
-
-/// Checks the history and the nodes of a recording, and adds the result to its report `json`.
-fn check(
-    plan: &validate::Plan,
-    mut teller: Teller<'_>,
-    mut json: serde_json::Value,
-    nodes: &Nodes<'_>,
-    wanted: &FindingArgs,
-) -> Result<Exit, Failure> {
-    let validation = validate::validate(plan)?;
-    validate::write_witness(plan, &validation, &mut teller);
-    let (mut outcome, report) = validation.report();
-    let mut symptoms = nodes.symptoms(&wanted.alarm);
-    symptoms.retain(|symptom| !symptom.is_among(&wanted.skip));
+    let mode = if report.is_repeatable() { RunMode::Deterministic } else { RunMode::RealTime };
+    let validation = validate::validate(&judging)?;
+    validate::write_witness(&judging, &validation, &mut teller);
+    let (mut outcome, of_history) = validation.report();
+    let nodes = Nodes::read(&directory, mode, &[]);
+    let mut symptoms = nodes.symptoms(&args.findings.alarm);
+    symptoms.retain(|symptom| !symptom.is_among(&args.findings.skip));
     symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
-    (json["validation"], json["findings"]) =
-        (serde_json::json!(report), serde_json::json!(symptoms));
-    Ok(teller.tell(outcome, &json, || Ok(validate::page(plan, &validation, true))))
+    let json = report.json(Some(of_history), Some(&symptoms));
+    Ok(teller.tell(outcome, &json, || Ok(validate::page(&judging, &validation, true))))
 }
 
 /// Fails if no operation was executed, because such a recording says nothing about the system.
@@ -202,7 +180,7 @@ fn cost(args: &RecordArgs) -> Result<Exit, Failure> {
     })?;
     let cost = recorder::cost(folder.path())?;
     output::print(&if args.output.format.is_json() {
-        crate::harness::output::record::cost_json(&cost)?
+        output::json::text(&CostReport { schema: SCHEMA, cost })?
     } else {
         crate::harness::output::record::cost(&cost)
     })?;

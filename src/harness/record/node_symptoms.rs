@@ -4,7 +4,6 @@ use std::path::Path;
 
 use recorder::{ABORT, DIED_OF, FinalReads, Plan};
 use serde::Deserialize;
-use serde_json::Value;
 
 use super::node_logs::{ExitMessage, NodeLogs};
 use super::symptoms::{ALARM, Symptom, lines};
@@ -37,8 +36,15 @@ pub(super) enum RunMode {
 struct Description {
     nodes: usize,
     planned_seconds: f64,
-    node_commands: Vec<Value>,
+    node_commands: Vec<Vec<String>>,
     final_reads: Option<FinalReads>,
+}
+
+/// The parts of a line of the history that say whether an operation has succeeded, and when it began.
+#[derive(Deserialize)]
+struct HistoryLine {
+    r#type: String,
+    invoke: u64,
 }
 
 /// What the directory of a recording says about its nodes.
@@ -195,8 +201,8 @@ impl<'a> Nodes<'a> {
         let end = (self.description.planned_seconds * 1e9) as u64;
         let healed = self.faults.iter().map(|fault| fault.to_ns).fold(end, u64::max);
         let history = lines(&self.logs.directory.join(recorder::HISTORY));
-        let mut operations = history.flat_map(|line| serde_json::from_str::<Value>(&line));
-        operations.any(|one| one["type"] == "ok" && one["invoke"].as_u64() >= Some(healed))
+        let mut operations = history.flat_map(|line| serde_json::from_str::<HistoryLine>(&line));
+        operations.any(|one| one.r#type == "ok" && one.invoke >= healed)
     }
 }
 

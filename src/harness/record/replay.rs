@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use clap::Parser;
 use recorder::seeded::{Recipe, Replayed, SeededRun};
-use serde::Deserialize;
-use serde_json::json;
+use serde::{Deserialize, Serialize};
 
 use super::examiner::{Diagnosis, Examined, Examiner};
 use super::runner::Runner;
 use super::symptoms::Symptom;
 use crate::harness::args::RecordArgs;
+use crate::harness::output::record::SCHEMA;
 use crate::protocols::args::ReplayArgs;
 use crate::shared::args::{AdapterArgs, ThreadsArg};
 use crate::shared::output::formatting::{counted, fact};
@@ -20,7 +20,7 @@ use crate::shared::output::style::one_line;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure, Kind};
 use crate::shared::runtime::{interrupt, waiting};
-use crate::shared::telling::Teller;
+use crate::shared::telling::{Overruled, Report, Teller};
 
 /// Number of changed files that the text names. An upgrade can change hundreds, and the JSON has all.
 const MOST_INPUTS: usize = 10;
@@ -32,14 +32,37 @@ const LONGEST_LINE: usize = 300;
 /// strikes in every seventh run in less than one of a hundred cases.
 const OTHER_SEEDS: u64 = 32;
 
+/// The result of `replay` for a recording.
+#[derive(Serialize)]
+struct ReplayReport {
+    schema: u32,
+    directory: String,
+    same: bool,
+    operations: u64,
+    comparison: Replayed,
+    #[serde(flatten)]
+    runs: Runs,
+}
+
+impl Report for ReplayReport {
+    fn outcome(&self) -> Outcome {
+        outcome(self)
+    }
+
+    fn json(&self, _overruled: Overruled) -> impl Serialize {
+        self
+    }
+}
+
 /// What the runs of a replay have shown.
-#[derive(Default)]
+#[derive(Default, Serialize)]
 struct Runs {
     runs: u64,
     /// Those of the last run, except the ones that the recording has skipped.
     findings: Vec<Symptom>,
     /// Why the first run without a verdict has none.
     undecided: Option<String>,
+    #[serde(skip)]
     acknowledged_writes: u64,
 }
 
@@ -111,16 +134,15 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
     }
     examiner.runner.finish();
 
-    let (place, operations) = (args.file.display().to_string(), again.recorded.counts.operations);
-    let json = json!({
-        "schema": 1, "directory": place, "same": replayed.is_same(), "operations": operations, "comparison": replayed,
-        "runs": runs.runs, "findings": runs.findings, "undecided": runs.undecided,
-    });
-    Ok(teller.tell(
-        outcome(&place, &replayed, &runs, operations),
-        &json,
-        || Err(misplaced_option()),
-    ))
+    let report = ReplayReport {
+        schema: SCHEMA,
+        directory: args.file.display().to_string(),
+        same: replayed.is_same(),
+        operations: again.recorded.counts.operations,
+        comparison: replayed,
+        runs,
+    };
+    Ok(teller.tell_report(&report))
 }
 
 /// Returns the options of the command that has made a recording, which say what counts as a violation.
@@ -167,10 +189,11 @@ fn has_other_server(context: &Context, replayed: &Replayed) -> bool {
     replayed.changed_inputs.iter().any(is_of_server)
 }
 
-fn outcome(place: &str, replayed: &Replayed, runs: &Runs, operations: u64) -> Outcome {
+fn outcome(report: &ReplayReport) -> Outcome {
+    let ReplayReport { directory: place, comparison: replayed, runs, operations, .. } = report;
     let (is_same, all) = (replayed.is_same(), counted(runs.runs, "run"));
     let comparison = match is_same {
-        true => format!("the replay was the same, with {}", counted(operations, "operation")),
+        true => format!("the replay was the same, with {}", counted(*operations, "operation")),
         false => "the replay differs from the recording".to_owned(),
     };
     let (verdict, headline) = match (runs.findings.first(), &runs.undecided) {

@@ -10,6 +10,7 @@ use std::time::Instant;
 
 use recorder::seeded::{Parameter, SearchSpace};
 use recorder::{Fault, System};
+use serde::Serialize;
 
 use self::keeping::FindingStore;
 use self::shrinking::Shrinker;
@@ -18,12 +19,14 @@ use super::runner::{Run, Runner};
 use super::symptoms::Symptom;
 use super::{plan, validation_plan};
 use crate::harness::args::{RecordArgs, fault_names};
-use crate::harness::output::cluster_search::{Finding, Origin, SearchReport};
-use crate::harness::output::record::print_line;
+use crate::harness::output::cluster_search::{Finding, Origin, SearchReport, Unread};
+use crate::harness::output::record::{SCHEMA, print_line};
 use crate::shared::output::formatting::counted;
+use crate::shared::output::outcome::Outcome;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure};
 use crate::shared::runtime::{interrupt, waiting};
+use crate::shared::telling::{Overruled, Report};
 use crate::traces::validate;
 
 /// With etcd, so many take about two minutes on two cores. A search needs them to pass, whatever its time limit.
@@ -52,6 +55,7 @@ pub(super) fn run(
         false => !space.faults.is_empty(),
     };
     let report = SearchReport {
+        schema: SCHEMA,
         system: system.name(),
         seed: plan.seed,
         needed_runs: args.search.runs.unwrap_or(DEFAULT_RUNS),
@@ -81,6 +85,20 @@ struct Search<'a> {
     report: SearchReport,
     /// For each finding, the names of the symptoms that have come with it.
     known: Vec<Vec<String>>,
+}
+
+impl Report for Search<'_> {
+    fn outcome(&self) -> Outcome {
+        self.report.outcome()
+    }
+
+    fn json(&self, _overruled: Overruled) -> impl Serialize {
+        &self.report
+    }
+
+    fn page(&self) -> Result<explorer::Page, Failure> {
+        self.store.page(self.report.findings.first())
+    }
 }
 
 impl Search<'_> {
@@ -130,8 +148,7 @@ impl Search<'_> {
             let saved = self.store.save(folder.path(), STOPPED);
             teller.wrote(Some(saved.map(|path| self.report.stopped_run = Some(path))));
         }
-        let page = || self.store.page(self.report.findings.first());
-        Ok(teller.tell(self.report.outcome(), &self.report.json(), page))
+        Ok(teller.tell_report(&self))
     }
 
     /// Counts a run, and returns it if it has a new symptom.
@@ -191,7 +208,7 @@ impl Search<'_> {
         report.note_refusals(run.progress.refusals());
         report.note_remarks(&run.seeded.remarks);
         if let Some(node) = run.diagnosis.unread.first() {
-            report.unread.get_or_insert_with(|| (0, node.clone())).0 += 1;
+            report.unread.get_or_insert_with(|| Unread { runs: 0, first: node.clone() }).runs += 1;
         }
         let has = |kind| run.diagnosis.faults.iter().any(|fault| fault.fault == kind);
         if has(recorder::STOP) && !has(recorder::ABORT) {
